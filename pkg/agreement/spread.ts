@@ -25,15 +25,25 @@ export function exactReader(name: ArithmeticName): (json: unknown) => Rational |
   });
 }
 
-/** The epsilon of a valid experiment or plan. They keep it as the file has it, because traces and results store them. */
-export function epsilonOf({
-  arithmetic,
-  epsilon,
-}: {
+/**
+ * A value of a valid experiment or plan, as the fraction with which its nodes compute. Experiments and plans keep
+ * values as the file has them, because traces and results store them.
+ */
+export function exactValue(arithmetic: ArithmeticName, json: unknown, name = 'a value'): Rational {
+  const exact = exactReader(arithmetic)(json);
+  if (exact === undefined) throw new RangeError(`${name} is not a number of this arithmetic`);
+  return exact;
+}
+
+/** The spread of such values. */
+export function spreadOf(arithmetic: ArithmeticName, values: readonly unknown[]): Rational {
+  return spread(values.map((json) => exactValue(arithmetic, json)));
+}
+
+/** The epsilon of a valid experiment or plan. */
+export function epsilonOf(problem: {
   readonly arithmetic: ArithmeticName;
   readonly epsilon: unknown;
 }): Rational {
-  const exact = exactReader(arithmetic)(epsilon);
-  if (exact === undefined) throw new RangeError('epsilon is not a number of this arithmetic');
-  return exact;
+  return exactValue(problem.arithmetic, problem.epsilon, 'epsilon');
 }

@@ -93,17 +93,17 @@ function woven(names: readonly string[], more: readonly string[]): readonly stri
 /** Long texts, each with the first field that has it. */
 type Said = Map<string, string>;
 
-type RuleText = Pick<ConfigRule, 'says' | 'ofModel'>;
+type RuleText = Pick<ConfigRule, 'doc' | 'ofModel'>;
 
 /** Tells whether all kinds have a rule. */
-function isShared({ says }: RuleText): boolean {
-  return KIND_LIST.every(([, { rules }]) => rules.some((rule: RuleText) => rule.says === says));
+function isShared({ doc }: RuleText): boolean {
+  return KIND_LIST.every(([, { rules }]) => rules.some((rule: RuleText) => rule.doc === doc));
 }
 
 function list(rules: readonly RuleText[]): string {
   return rules
-    .filter(({ says }) => says !== undefined)
-    .map(({ says, ofModel }) => `- ${says}${ofModel ? ' *model*' : ''}\n`)
+    .filter(({ doc }) => doc !== undefined)
+    .map(({ doc, ofModel }) => `- ${doc}${ofModel ? ' *model*' : ''}\n`)
     .join('');
 }
 

@@ -1,13 +1,14 @@
-/** Plans the adversaries of an agreement run, including the groups that liars keep apart on a graph. */
+/** Plans the adversaries of an agreement run, and the high and the low side that they try to keep apart. */
 import type { AgreementPlan } from '../../agreement/plan.ts';
-import { millis, type NodeId } from '../../core/ids.ts';
+import { ZERO, add, compare, type Rational } from '../../agreement/rational.ts';
+import { exactValue } from '../../agreement/spread.ts';
+import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
 import type { Sides } from '../../faults/adversaries/adversary.ts';
 import type { AdversaryPlan, SchedulerPlan } from '../../faults/adversaries/plan.ts';
 import { LIARS } from '../../faults/adversaries/registry.ts';
 import { type AgreementConfig, schedulerConfigOf } from './schema.ts';
-import { sidesOf, rankedByInput } from './sides.ts';
 import { cutBy, DECIDABLE_NODES_MAX } from '../../topology/conditions.ts';
-import { nodePlaces } from '../config/roster.ts';
+import { nodeIds } from '../config/roster.ts';
 import { agreementGraphOf } from './wiring.ts';
 
 /** Which nodes deceive which, and how. Nothing is random: the configuration and the inputs determine the plan. */
@@ -28,7 +29,7 @@ export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): Adv
   };
 }
 
-/** The sides of a run that has any. */
+/** Undefined if no adversary of the run needs sides. */
 function sidesFor(
   config: AgreementConfig,
   plan: AgreementPlan,
@@ -45,11 +46,11 @@ function sidesFor(
 }
 
 /**
- * The two groups that these liars can keep apart, the one whose lowest input is lower as the low one;
- * where there are none, or none can be found in time, the halves by input.
+ * The two groups that the liars can keep apart on the graph; the low side has the lowest input. If there are no
+ * such groups, or the graph is too large to search, the nodes are split by input.
  */
 function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides {
-  const ids = nodePlaces(config).map(({ id }) => id);
+  const ids = nodeIds(config);
   const correct = plan.ids.filter((id) => !plan.liars.includes(id));
   const graph = ids.length > DECIDABLE_NODES_MAX ? undefined : agreementGraphOf(config);
   const faulty = plan.liars.map((id) => ids.indexOf(id));
@@ -60,4 +61,34 @@ function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides {
   const [lowest] = rankedByInput({ ...plan, ids: [...left, ...right] });
   const leftIsLow = lowest === undefined || left.includes(lowest);
   return leftIsLow ? { low: left, high: right } : { low: right, high: left };
+}
+
+type NodeInputs = Pick<AgreementPlan, 'ids' | 'inputs' | 'arithmetic'>;
+
+/** The nodes by input, lowest first; nodes with equal inputs by id. */
+export function rankedByInput(plan: NodeInputs): readonly NodeId[] {
+  return sortedInputs(plan).map(({ id }) => id);
+}
+
+/**
+ * Splits the nodes `ids` by input.
+ * @param highSide How many are on the high side. Default: those at or above the midpoint of the range.
+ */
+export function sidesOf(plan: NodeInputs, highSide?: number): Sides {
+  const sorted = sortedInputs(plan);
+  const twiceMiddle = add(sorted[0]?.input ?? ZERO, sorted.at(-1)?.input ?? ZERO);
+  const below = sorted.filter(({ input }) => compare(add(input, input), twiceMiddle) < 0);
+  const lows = highSide === undefined ? below.length : sorted.length - highSide;
+  const ids = sorted.map(({ id }) => id);
+  return { low: ids.slice(0, lows), high: ids.slice(lows) };
+}
+
+function sortedInputs({
+  ids,
+  inputs,
+  arithmetic,
+}: NodeInputs): readonly { readonly id: NodeId; readonly input: Rational }[] {
+  return ids
+    .map((id) => ({ id, input: exactValue(arithmetic, inputs[id] ?? 0) }))
+    .toSorted((a, b) => compare(a.input, b.input) || compareNodeIds(a.id, b.id));
 }

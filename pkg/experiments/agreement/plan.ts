@@ -1,10 +1,8 @@
-/** What a run of agreement is made of, drawn from the seed. */
+/** Plans a run of agreement: draws its inputs and crashes from the seed, and fixes the number of rounds. */
 import type { ValueJson } from '../../agreement/arithmetic.ts';
-import { Grid } from '../../agreement/delphi/grid.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
-import { ZERO, toText } from '../../agreement/rational.ts';
-import { roundsGoal, roundsToReach } from '../../agreement/rounds.ts';
-import { exactReader, spread, epsilonOf } from '../../agreement/spread.ts';
+import { toText } from '../../agreement/rational.ts';
+import { spreadOf } from '../../agreement/spread.ts';
 import { honestSpread } from '../../agreement/validity-margin.ts';
 import type { CrashPoint } from '../../core/crash-point.ts';
 import { invariant } from '../../core/errors.ts';
@@ -14,16 +12,16 @@ import { crashLadder } from '../../faults/adversaries/crash-ladder.ts';
 import type { ScheduledFault } from '../../faults/schedule.ts';
 import { bundle } from '../user-code/bundle.ts';
 import { tryRule } from './rule-search.ts';
-import { settingOf } from './rules/model.ts';
+import { fixedRounds } from './rounds.ts';
 import { outsideModel } from './rules.ts';
 import { settled, lostNodes } from '../schedule.ts';
-import { type AgreementConfig, inputsOf } from './schema.ts';
+import { type AgreementConfig, inputsOf, settingOf } from './schema.ts';
 import { liarIds } from '../config/roster.ts';
-import { roundsOnGraph, wiringOf } from './wiring.ts';
+import { wiringOf } from './wiring.ts';
 import { plannedCrashes } from '../crashes.ts';
 import { drawInputs } from '../inputs.ts';
 import type { PlanContext } from '../plan.ts';
-import { rankedByInput } from './sides.ts';
+import { rankedByInput } from './adversaries.ts';
 import { UserRule } from './user-rule.ts';
 
 /**
@@ -39,7 +37,7 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
     code: bundle(rule.file, 'agreement.rule.file'),
     ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
   } as const;
-  // Names the file in what the rule does wrong.
+  // Loads the rule under the name of its file, which later errors then quote.
   UserRule.of(own.code, rule.file);
   const plan = planOf(config, own, context);
   tryRule(plan);
@@ -55,7 +53,7 @@ function planOf(
   const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawInputs(inputsOf(config), { nodes, random });
   const rounds =
-    agreement.stop === 'rounds' ? fixedRounds(config, Object.values(inputs)) : undefined;
+    agreement.stop === 'rounds' ? plannedRounds(config, Object.values(inputs)) : undefined;
   const liars = liarIds(config);
   const crashes = planCrashes(config, {
     ids,
@@ -116,19 +114,9 @@ function planCrashes(
   return plannedCrashes(config.faults, { ids, faulty, f: config.agreement.f, random });
 }
 
-/** R for `stop: rounds`: from the spread of all inputs and the proven factor of the rule. */
-function fixedRounds(config: AgreementConfig, inputs: readonly ValueJson[]): number {
-  const { model, delphi, epsilon, arithmetic, maxRounds } = config.agreement;
-  const read = exactReader(arithmetic);
-  const setting = settingOf(config);
-  const distance = spread(inputs.map((input) => read(input) ?? ZERO));
-  const goal = roundsGoal(arithmetic, epsilonOf({ arithmetic, epsilon }));
-  const rounds =
-    model === 'sync-graph'
-      ? roundsOnGraph(config, distance)
-      : delphi !== undefined
-        ? new Grid(delphi).rounds(setting.n, goal)
-        : roundsToReach(setting, distance, goal, maxRounds);
+/** R for `stop: rounds`, from the inputs that were drawn. */
+function plannedRounds(config: AgreementConfig, inputs: readonly ValueJson[]): number {
+  const rounds = fixedRounds(config, spreadOf(config.agreement.arithmetic, inputs));
   invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
   return rounds;
 }

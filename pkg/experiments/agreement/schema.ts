@@ -8,9 +8,9 @@ import { traceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { schedulerOf } from '../../faults/adversaries/plan.ts';
 import { HOLD_MS } from '../config/sections/adversaries.ts';
-import type { Inputs } from '../config/roster.ts';
-import { rational } from '../../agreement/arithmetic.ts';
-import { MODELS, RULES, STOPS } from '../../agreement/plan.ts';
+import { type Inputs, nodeCount } from '../config/roster.ts';
+import { rational, type ValueJson } from '../../agreement/arithmetic.ts';
+import { type AgreementSetting, MODELS, RULES, STOPS } from '../../agreement/plan.ts';
 import { ONE, ZERO, compare, tidied } from '../../agreement/rational.ts';
 import { topologySchema } from '../config/sections/topology.ts';
 import { outsideModelSchema, positiveValueSchema } from '../config/sections/values.ts';
@@ -42,7 +42,7 @@ const ownRule = z.strictObject({
   factor: factor.optional(),
 });
 
-/** The rule: the name of one of the lab, or a file. */
+/** The averaging rule: the name of a built-in one, or a file. */
 const rule = z.union([z.enum(RULES), ownRule]).default('select');
 
 function isFactor(text: string): boolean {
@@ -166,11 +166,33 @@ export function inputsOf({ nodes }: Pick<AgreementExperiment, 'nodes'>): Inputs 
   return 'count' in nodes ? nodes.inputs : nodes.map(({ input }) => input);
 }
 
-/** The scheduler that is asked for, or that the strategy of the liars brings along. */
+/** Values between which all inputs lie: the inputs themselves, or the bounds from which they are drawn. */
+export function inputBounds(experiment: Pick<AgreementExperiment, 'nodes'>): readonly ValueJson[] {
+  const inputs = inputsOf(experiment);
+  return 'uniform' in inputs ? [inputs.uniform.min, inputs.uniform.max] : inputs;
+}
+
+/** The model, rule, n and f of an experiment. */
+export function settingOf(
+  experiment: Pick<AgreementExperiment, 'agreement' | 'nodes'>,
+): AgreementSetting {
+  const { model, rule: given, f, mixed } = experiment.agreement;
+  return {
+    model,
+    ...(typeof given === 'string'
+      ? { rule: given }
+      : { rule: 'own', claimed: rational.parse(given.factor) }),
+    f,
+    n: nodeCount(experiment),
+    ...(mixed === undefined ? {} : { mixed }),
+  };
+}
+
+/** The scheduler that the file names, or else the one that the liars' strategy implies. */
 export function schedulerConfigOf({
   faults,
 }: Pick<AgreementExperiment, 'faults'>): AgreementExperiment['faults']['scheduler'] {
-  const brought = schedulerOf(faults.liars?.strategy);
-  if (faults.scheduler !== undefined || brought === undefined) return faults.scheduler;
-  return { strategy: brought, holdMs: HOLD_MS };
+  const implied = schedulerOf(faults.liars?.strategy);
+  if (faults.scheduler !== undefined || implied === undefined) return faults.scheduler;
+  return { strategy: implied, holdMs: HOLD_MS };
 }

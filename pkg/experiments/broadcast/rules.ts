@@ -1,67 +1,46 @@
-/** Rules on what a broadcast experiment consists of. */
-import type { Problem } from '../config/problem.ts';
-import { nodePlaces } from '../config/roster.ts';
-import { triggersOf } from '../config/schedule-entry.ts';
+/** The rules that span several fields of a broadcast experiment. */
+import { hasNode } from '../config/roster.ts';
+import { noSuchNode } from '../config/rules/nodes.ts';
+import type { ConfigRule } from '../config/rules/rule.ts';
+import { checkTimedSchedule } from '../config/rules/schedule.ts';
 import { type BroadcastExperiment, OPERATIONS_MAX } from './schema.ts';
-import { problemAt, type ConfigRule, someOf } from '../config/rules/rule.ts';
+
+/** A little more than the run waits after the final reads (`kind.ts`). */
+const SPARE_MS = 2000;
 
 export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
   {
-    says: 'There are at most 100000 operations: `rate` times `loadMs`.',
+    doc: 'There are at most 100000 operations: `rate` times `loadMs`.',
     reads: ['broadcast'],
-    check(experiment): readonly Problem[] {
-      const { rate, loadMs } = experiment.broadcast;
-      if ((rate * loadMs) / 1000 <= OPERATIONS_MAX) return [];
-      const message = `${rate}/s for ${loadMs} ms are more than ${OPERATIONS_MAX} operations; lower rate or loadMs`;
-      return [problemAt(experiment, ['broadcast', 'rate'], message)];
-    },
-  },
-  {
-    says: 'An entry of `faults.schedule` begins with `atMs`, and its nodes are not `f`.',
-    reads: ['faults.schedule'],
-    check(experiment): readonly Problem[] {
-      return experiment.faults.schedule.flatMap((entry, i) => {
-        const path = ['faults', 'schedule', i];
-        if (entry.nodes === 'f') {
-          const message = 'broadcast has no f; use a number of nodes';
-          return [problemAt(experiment, [...path, 'nodes'], message)];
-        }
-        const [when] = triggersOf(entry);
-        if (when === undefined || when.kind === 'time') return [];
-        return [{ path, message: 'in broadcast an entry begins at a time: use atMs' }];
-      });
-    },
-  },
-  {
-    // `faults.plan` names nodes of the experiment.
-    reads: ['nodes', 'faults.plan'],
-    check(experiment): readonly Problem[] {
-      const ids = nodePlaces(experiment).map(({ id }) => id);
-      return (experiment.faults.plan ?? []).flatMap(({ node }, i) =>
-        ids.includes(node)
-          ? []
-          : [
-              problemAt(
-                experiment,
-                ['faults', 'plan', i, 'node'],
-                `there is no such node; the nodes are ${someOf(ids)}`,
-              ),
-            ],
+    check({ broadcast: { rate, loadMs } }, refuse) {
+      if ((rate * loadMs) / 1000 <= OPERATIONS_MAX) return;
+      refuse(
+        'broadcast.rate',
+        `${rate}/s for ${loadMs} ms are more than ${OPERATIONS_MAX} operations; lower rate or loadMs`,
       );
     },
   },
   {
-    says: '`loadMs`, `recoveryMs` and 2 s are within `master.runMs`.',
+    doc: 'An entry of `faults.schedule` begins with `atMs`, and its nodes are not `f`.',
+    reads: ['faults.schedule'],
+    check: checkTimedSchedule,
+  },
+  {
+    reads: ['nodes', 'faults.plan'],
+    check(experiment, refuse) {
+      for (const [i, { node }] of (experiment.faults.plan ?? []).entries()) {
+        if (!hasNode(experiment, node))
+          refuse(['faults', 'plan', i, 'node'], noSuchNode(experiment));
+      }
+    },
+  },
+  {
+    doc: '`loadMs`, `recoveryMs` and 2 s are within `master.runMs`.',
     reads: ['broadcast', 'master.runMs'],
-    check(experiment): readonly Problem[] {
-      const { broadcast, master } = experiment;
-      const lasts = broadcast.loadMs + broadcast.recoveryMs + SPARE_MS;
-      if (lasts < master.runMs) return [];
-      const message = `the client requests take ${lasts} ms; give the run more time`;
-      return [problemAt(experiment, ['master', 'runMs'], message)];
+    check({ broadcast, master }, refuse) {
+      const durationMs = broadcast.loadMs + broadcast.recoveryMs + SPARE_MS;
+      if (durationMs < master.runMs) return;
+      refuse('master.runMs', `the client requests take ${durationMs} ms; give the run more time`);
     },
   },
 ];
-
-/** A little longer than the run's own end (`experiments/broadcast/kind.ts`). */
-const SPARE_MS = 2000;

@@ -1,116 +1,128 @@
-/** Rules on clock synchronization. */
+/** The rules that span several fields of an experiment on clock synchronization. */
 import { neededPeriod, roundBounds } from '../../agreement/clocks/bounds.ts';
-import { clockSetting, type ClocksExperiment } from './schema.ts';
-import type { Problem } from '../config/problem.ts';
-import { liarIds, nodePlaces } from '../config/roster.ts';
-import { TIME_MS_MAX } from '../config/sections/values.ts';
-import { faultsFit } from '../config/rules/faults.ts';
+import { count } from '../../checkers/wording.ts';
+import { liarIds, nodeCount, nodeIds } from '../config/roster.ts';
+import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';
+import { checkBounds, type ConfigRule } from '../config/rules/rule.ts';
 import { anyScheduleRules } from '../config/rules/schedule.ts';
-import { problemAt, type ConfigRule } from '../config/rules/rule.ts';
+import { TIME_MS_MAX } from '../config/sections/values.ts';
+import { clockSetting, type ClocksExperiment } from './schema.ts';
 
 const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   {
-    // Clock synchronization is for `engine: sim`.
     reads: ['engine'],
-    check(experiment): readonly Problem[] {
-      if (experiment.engine === 'sim') return [];
-      const message = 'over TCP all nodes share one machine clock; use engine: sim';
-      return [problemAt(experiment, ['engine'], message)];
+    check({ engine }, refuse) {
+      if (engine === 'sim') return;
+      refuse('engine', 'over TCP all nodes share one machine clock; use engine: sim');
     },
   },
   {
-    // A list of `clocks.offsetsMs` has one offset per node; the bounds of uniform ones are in order.
     reads: ['nodes', 'clocks.offsetsMs'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { offsetsMs } = experiment.clocks;
-      const path = ['clocks', 'offsetsMs'];
-      if ('uniform' in offsetsMs) {
-        const { min, max } = offsetsMs.uniform;
-        if (min <= max) return [];
-        const message = `must not be below min, which is ${min}`;
-        return [problemAt(experiment, [...path, 'uniform', 'max'], message)];
+      const n = nodeCount(experiment);
+      if ('uniform' in offsetsMs)
+        checkBounds('clocks.offsetsMs.uniform', offsetsMs.uniform, refuse);
+      else if (offsetsMs.length !== n) {
+        refuse.withoutValue(
+          'clocks.offsetsMs',
+          `${offsetsMs.length} offsets for ${n} nodes; give one per node`,
+        );
       }
-      const n = nodePlaces(experiment).length;
-      if (offsetsMs.length === n) return [];
-      return [{ path, message: `${offsetsMs.length} offsets for ${n} nodes; give one per node` }];
     },
   },
   {
-    says: '`clocks.f` is below n / 3.',
+    doc: '`clocks.f` is below n / 3.',
     reads: ['nodes', 'clocks.f'],
     ofModel: true,
-    check(experiment): readonly Problem[] {
-      const n = nodePlaces(experiment).length;
+    check(experiment, refuse) {
+      const n = nodeCount(experiment);
       const { f } = experiment.clocks;
-      if (n > 3 * f) return [];
+      if (n > 3 * f) return;
       const most = Math.ceil(n / 3) - 1;
-      const message =
-        `${n} clocks tolerate at most ${most === 1 ? '1 fault' : `${most} faults`} (n > 3f); ` +
-        `set f: ${most}, or use ${3 * f + 1} clocks`;
-      return [problemAt(experiment, ['clocks', 'f'], message)];
+      refuse(
+        'clocks.f',
+        `${n} clocks tolerate at most ${count(most, 'fault')} (n > 3f); set f: ${most}, or use ${3 * f + 1} clocks`,
+      );
     },
   },
   {
-    says: '`clocks.f` is below n / 2, whatever the model: f estimates are dropped on each side.',
+    doc: '`clocks.f` is below n / 2, whatever the model: f estimates are dropped on each side.',
     reads: ['nodes', 'clocks.f'],
-    check(experiment): readonly Problem[] {
-      const n = nodePlaces(experiment).length;
+    check(experiment, refuse) {
+      const n = nodeCount(experiment);
       const { f } = experiment.clocks;
-      if (n > 2 * f) return [];
-      const message = `dropping ${f} estimates on each side leaves none of ${n}; use less than n / 2`;
-      return [problemAt(experiment, ['clocks', 'f'], message)];
+      if (n > 2 * f) return;
+      refuse(
+        'clocks.f',
+        `dropping ${f} estimates on each side leaves none of ${n}; use less than n / 2`,
+      );
     },
   },
   {
-    // `faults.plan` and `faults.liars` of clocks name nodes of the experiment, each once, at most `clocks.f` of
-    // them.
     reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars'],
-    check: (experiment) => faultsFit(experiment, 'clocks', experiment.clocks.f),
+    check: checkFaultBudget,
   },
   {
-    says: 'There is no `network.loss`, `network.reorder`, exponential `network.delayMs` or `faults.schedule`: nodes must know how long messages take.',
+    doc: 'There is no `network.loss`, `network.reorder`, exponential `network.delayMs` or `faults.schedule`: nodes must know how long messages take.',
     reads: ['network.loss', 'network.reorder', 'network.delayMs', 'faults.schedule'],
-    check(experiment): readonly Problem[] {
-      const problems: Problem[] = [];
+    check(experiment, refuse) {
       const { loss, reorder } = experiment.network;
-      const refuse = (field: string, message: string): void => {
-        problems.push(problemAt(experiment, ['network', field], message));
-      };
-      if (loss > 0) refuse('loss', 'a lost message looks like a slow clock; loss must be 0');
-      if (reorder > 0) refuse('reorder', 'it makes messages take longer than delayMs says; use 0');
-      if (hasNoLongestDelay(experiment)) {
-        refuse('delayMs', 'exponential delays have no upper bound; use a number, or {min, max}');
+      if (loss > 0)
+        refuse('network.loss', 'a lost message looks like a slow clock; loss must be 0');
+      if (reorder > 0) {
+        refuse('network.reorder', 'it makes messages take longer than delayMs says; use 0');
       }
-      if (experiment.faults.schedule.length > 0) {
-        const message = 'clock synchronization has no schedule; use faults.plan or faults.liars';
-        problems.push({ path: ['faults', 'schedule'], message });
+      if (hasUnboundedDelays(experiment)) {
+        refuse(
+          'network.delayMs',
+          'exponential delays have no upper bound; use a number, or {min, max}',
+        );
       }
-      return problems;
+      if (experiment.faults.schedule.length === 0) return;
+      refuse.withoutValue(
+        'faults.schedule',
+        'clock synchronization has no schedule; use faults.plan or faults.liars',
+      );
     },
   },
   {
-    // `clocks.periodMs` leaves every node the time to end a round before anyone begins the next.
+    // `clocks.periodMs` lets every node end a round before any node begins the next.
     reads: ['nodes', 'clocks', 'network.delayMs', 'network.clockDrift'],
-    check: roundsFit,
+    check(experiment, refuse) {
+      if (hasUnboundedDelays(experiment)) return;
+      const setting = worstSetting(experiment);
+      if (neededPeriod(setting) <= setting.periodMs) return;
+      const periodMs = shortestPeriod(setting);
+      refuse(
+        'clocks.periodMs',
+        periodMs === undefined
+          ? 'no period is long enough: the clocks are too far apart, or drift apart faster than they are corrected'
+          : `these clock offsets and message delays need ${periodMs} ms or more`,
+      );
+    },
   },
   {
-    says: 'All rounds fit into `master.runMs`.',
+    doc: 'All rounds fit into `master.runMs`.',
     reads: ['nodes', 'clocks', 'network.delayMs', 'network.clockDrift', 'master.runMs'],
-    check(experiment): readonly Problem[] {
-      // The bounds of a period that is too short say nothing.
-      if (hasNoLongestDelay(experiment) || roundsFit(experiment).length > 0) return [];
+    check(experiment, refuse) {
+      if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
-      const setting = clockSetting(experiment, offsetsSpread(experiment));
-      const begun = (setting.spreadMs + periodMs) / (1 - setting.drift);
+      const setting = worstSetting(experiment);
+      // The bounds do not hold for a period that is too short.
+      if (!(neededPeriod(setting) <= periodMs)) return;
+      const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(
         (sum, { rateMs }) => sum + periodMs + rateMs,
-        begun,
+        startMs,
       );
-      if (longest <= experiment.master.runMs) return [];
-      const message = `${rounds} rounds of ${periodMs} ms may take ${Math.ceil(longest)} ms; allow at least that`;
-      return [problemAt(experiment, ['master', 'runMs'], message)];
+      if (longest <= experiment.master.runMs) return;
+      refuse(
+        'master.runMs',
+        `${rounds} rounds of ${periodMs} ms may take ${Math.ceil(longest)} ms; allow at least that`,
+      );
     },
   },
 ];
@@ -122,33 +134,32 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...anyScheduleRules,
 ];
 
-function roundsFit(experiment: ClocksExperiment): readonly Problem[] {
-  if (hasNoLongestDelay(experiment)) return [];
-  const setting = clockSetting(experiment, offsetsSpread(experiment));
-  if (neededPeriod(setting) <= setting.periodMs) return [];
-  let periodMs = setting.periodMs;
-  for (let needed = neededPeriod(setting); needed > periodMs && needed <= TIME_MS_MAX;) {
-    periodMs = Math.ceil(needed);
-    needed = neededPeriod({ ...setting, periodMs });
-  }
-  const isEnough = neededPeriod({ ...setting, periodMs }) <= periodMs;
-  const message = isEnough
-    ? `these clock offsets and message delays need ${periodMs} ms or more`
-    : 'no period is long enough: the clocks are too far apart, or drift apart faster than they are corrected';
-  return [problemAt(experiment, ['clocks', 'periodMs'], message)];
-}
+type Setting = ReturnType<typeof clockSetting>;
 
-/** Then nothing can be computed: one rule says so, the others pass it over. */
-function hasNoLongestDelay({ network: { delayMs } }: ClocksExperiment): boolean {
+/** No bound can be computed then. One rule reports it, and those on time skip their check. */
+function hasUnboundedDelays({ network: { delayMs } }: ClocksExperiment): boolean {
   return typeof delayMs === 'object' && 'mean' in delayMs;
 }
 
-/** The spread of the honest nodes' initial clocks, or its upper bound if they are drawn. */
-function offsetsSpread(experiment: ClocksExperiment): number {
+/** The setting with the spread of the honest nodes' initial clocks, or with its upper bound if they are drawn. */
+function worstSetting(experiment: ClocksExperiment): Setting {
   const { offsetsMs } = experiment.clocks;
-  if ('uniform' in offsetsMs) return offsetsMs.uniform.max - offsetsMs.uniform.min;
+  if ('uniform' in offsetsMs) {
+    return clockSetting(experiment, offsetsMs.uniform.max - offsetsMs.uniform.min);
+  }
   const liars = liarIds(experiment);
-  const places = nodePlaces(experiment);
-  const honest = offsetsMs.filter((_, i) => !liars.some((id) => id === places[i]?.id));
-  return Math.max(...honest) - Math.min(...honest);
+  const ids = nodeIds(experiment);
+  const honest = offsetsMs.filter((_, i) => !liars.some((id) => id === ids[i]));
+  return clockSetting(experiment, Math.max(...honest) - Math.min(...honest));
+}
+
+/** Clocks drift further in a longer period, so this iterates to a fixed point. Undefined if there is none. */
+function shortestPeriod(setting: Setting): number | undefined {
+  let { periodMs } = setting;
+  let needed = neededPeriod(setting);
+  while (needed > periodMs && needed <= TIME_MS_MAX) {
+    periodMs = Math.ceil(needed);
+    needed = neededPeriod({ ...setting, periodMs });
+  }
+  return needed <= periodMs ? periodMs : undefined;
 }

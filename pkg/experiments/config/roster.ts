@@ -50,13 +50,18 @@ export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
   });
 }
 
+/** The ids in the order of the file. */
+export function nodeIds(experiment: WithNodes): readonly NodeId[] {
+  return nodePlaces(experiment).map(({ id }) => id);
+}
+
 export function nodeCount({ nodes }: WithNodes): number {
   return 'count' in nodes ? nodes.count : nodes.length;
 }
 
 /** Whether a node of this name takes part. O(1) where nodes are only counted: there may be a million. */
 export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
-  if (!('count' in nodes)) return nodePlaces({ nodes }).some((place) => place.id === id);
+  if (!('count' in nodes)) return nodes.some((node, i) => (node.id ?? nthId(i)) === id);
   const number = Number(id.slice(1));
   return number >= 1 && number <= nodes.count && id === `n${number}`;
 }
@@ -102,9 +107,7 @@ export function ownNumber(
 export function liarIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
   const liars = ('liars' in config.faults ? config.faults.liars?.nodes : undefined) ?? [];
   if (typeof liars !== 'number') return liars;
-  return nodePlaces(config)
-    .slice(-liars)
-    .map(({ id }) => id);
+  return nodeIds(config).slice(-liars);
 }
 
 export function honestCount(config: Pick<Experiment, 'nodes' | 'faults'>): number {
@@ -114,9 +117,7 @@ export function honestCount(config: Pick<Experiment, 'nodes' | 'faults'>): numbe
 /** The nodes that do not lie, in the order of the file. */
 export function honestIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
   const liars = new Set(liarIds(config));
-  return nodePlaces(config)
-    .map(({ id }) => id)
-    .filter((id) => !liars.has(id));
+  return nodeIds(config).filter((id) => !liars.has(id));
 }
 
 function nthId(index: number): NodeId {

@@ -1,10 +1,11 @@
-/** What the fields `topology` mean: the graph, and whether there is one on the nodes of the experiment. */
+/** Turns a `topology` field into the description of a graph, and checks that the graph can be built. */
 import type { NodeId } from '../../core/ids.ts';
 import { topologyProblem } from '../../topology/build.ts';
 import type { Edge, TopologySpec } from '../../topology/spec.ts';
-import type { Path, Problem } from './problem.ts';
-import { nodeCount, nodePlaces } from './roster.ts';
-import { problemAt, someOf } from './rules/rule.ts';
+import type { Path } from './problem.ts';
+import { nodeCount, nodeIds } from './roster.ts';
+import { abbreviateIds } from './rules/nodes.ts';
+import type { Refuse } from './rules/rule.ts';
 import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';
 import type { Experiment } from '../experiment.ts';
 
@@ -22,28 +23,29 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
     if (!('seed' in topology)) return topology;
     return { ...topology, seed: topology.seed === 'run' ? seed : topology.seed };
   }
-  const places = new Map(nodePlaces(nodes).map(({ id }, i) => [id, i]));
+  const places = new Map(nodeIds(nodes).map((id, i) => [id, i]));
   const at = (id: NodeId): number => places.get(id) ?? -1;
   const edges = directedEdges(topology).map(([from, to]): Edge => [at(from), at(to)]);
   return { kind: 'edges', edges };
 }
 
-/** Why there is no such graph on these nodes. @param path The path of the field. */
-export function missingGraph(
-  topology: TopologyConfig,
-  experiment: Experiment,
+/** Refuses a topology that cannot be built on the nodes of the experiment. */
+export function checkTopology(
   path: Path,
-): readonly Problem[] {
-  if (Array.isArray(topology)) {
-    const ids = new Set(nodePlaces(experiment).map(({ id }) => id));
-    return topology.flatMap((text: string, i) => {
-      const { from, to } = edgeOf(text);
-      const stray = [from, to].find((id) => !ids.has(id));
-      if (stray === undefined) return [];
-      const message = `there is no node ${stray}; the nodes are ${someOf([...ids])}`;
-      return [problemAt(experiment, [...path, i], message)];
-    });
+  topology: TopologyConfig,
+  experiment: WithNodes,
+  refuse: Refuse,
+): void {
+  if (!Array.isArray(topology)) {
+    const problem = topologyProblem(topologySpec(topology, experiment), nodeCount(experiment));
+    if (problem !== undefined) refuse(path, problem);
+    return;
   }
-  const problem = topologyProblem(topologySpec(topology, experiment), nodeCount(experiment));
-  return problem === undefined ? [] : [problemAt(experiment, path, problem)];
+  const ids = new Set(nodeIds(experiment));
+  topology.forEach((text: string, i) => {
+    const { from, to } = edgeOf(text);
+    const unknown = [from, to].find((id) => !ids.has(id));
+    if (unknown === undefined) return;
+    refuse([...path, i], `there is no node ${unknown}; the nodes are ${abbreviateIds([...ids])}`);
+  });
 }

@@ -8,7 +8,7 @@ import { axesOf, cellCount, cellsOf, CELLS_MAX, type Combination } from './combi
 import { problemsOf } from './issues.ts';
 import { kindText, pathText, type Problem, valueText, valueAt } from './problem.ts';
 import { PER_NODE } from './roster.ts';
-import type { FieldName, ConfigRule } from './rules/rule.ts';
+import { checkRule, type ConfigRule, type FieldName } from './rules/rule.ts';
 import { sweptPathProblems } from './rules/sweep.ts';
 import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kinds.ts';
 import { experimentSchema } from './schema.ts';
@@ -163,9 +163,9 @@ export function checkConfig<K extends KindName>(
   return rules
     .filter(({ reads }) => !reads.some((name) => broken.some(overlaps(name))))
     .flatMap((rule) => {
-      if (rule.ofModel === undefined) return rule.check(experiment);
+      if (rule.ofModel === undefined) return checkRule(rule, experiment);
       if (label) return [];
-      return rule.check(experiment).map((problem) => mayBeLabelled(problem, experiment));
+      return checkRule(rule, experiment).map((problem) => mayBeLabelled(problem, experiment));
     });
 }
 

@@ -1,96 +1,77 @@
-/** Rules between the fields of a protocol's experiment. */
-import { overBudgetText, faultyNodesExist } from '../config/rules/faults.ts';
-import { missingGraph } from '../config/topology.ts';
-import type { Problem } from '../config/problem.ts';
-import { liarIds, nodePlaces } from '../config/roster.ts';
+/** The rules that span several fields of an experiment with a user's protocol. */
+import { hasNode } from '../config/roster.ts';
+import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
-import { inputRules, nodeRules } from '../config/rules/nodes.ts';
-import { problemAt, someOf, type ConfigRule } from '../config/rules/rule.ts';
-import { anyScheduleRules } from '../config/rules/schedule.ts';
-import { triggersOf } from '../config/schedule-entry.ts';
+import { inputRules, nodeRules, noSuchNode } from '../config/rules/nodes.ts';
+import type { ConfigRule } from '../config/rules/rule.ts';
+import { anyScheduleRules, checkBeforeEnd, scheduleEntries } from '../config/rules/schedule.ts';
+import { checkTopology } from '../config/topology.ts';
 import { type ProtocolExperiment, REQUESTS_MAX } from './schema.ts';
 
 const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   {
-    says: 'A protocol is either a `protocol.file` or a `protocol.program`.',
+    doc: 'A protocol is either a `protocol.file` or a `protocol.program`.',
     reads: ['protocol.file', 'protocol.program'],
-    check: ({ protocol: { file, program } }) => {
-      if ((file === undefined) !== (program === undefined)) return [];
-      const message =
+    check({ protocol: { file, program } }, refuse) {
+      if ((file === undefined) !== (program === undefined)) return;
+      refuse.withoutValue(
+        'protocol',
         file === undefined
           ? 'names no protocol: add file: ./mine.mjs, or program: [python3, ./mine.py]'
-          : 'has both a file and a program; leave one out';
-      return [{ path: ['protocol'], message }];
+          : 'has both a file and a program; leave one out',
+      );
     },
   },
   {
-    says: '`protocol.requests` name nodes of the experiment, and begin before `master.runMs`.',
+    doc: '`protocol.requests` name nodes of the experiment, and begin before `master.runMs`.',
     reads: ['nodes', 'protocol.requests', 'master.runMs'],
-    check(experiment): readonly Problem[] {
-      const ids = nodePlaces(experiment).map(({ id }) => id);
-      const { runMs } = experiment.master;
-      return experiment.protocol.requests.flatMap(({ node, atMs }, i): readonly Problem[] => {
+    check(experiment, refuse) {
+      for (const [i, { node, atMs }] of experiment.protocol.requests.entries()) {
         const path = ['protocol', 'requests', i];
-        if (!ids.includes(node)) {
-          const message = `there is no such node; the nodes are ${someOf(ids)}`;
-          return [problemAt(experiment, [...path, 'node'], message)];
-        }
-        if (atMs < runMs) return [];
-        const message = `the run ends at master.runMs = ${runMs} at the latest`;
-        return [problemAt(experiment, [...path, 'atMs'], message)];
-      });
+        if (hasNode(experiment, node)) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
+        else refuse([...path, 'node'], noSuchNode(experiment));
+      }
     },
   },
   {
-    says: 'Clients ask 10,000 times at most, and `protocol.load` ends before `master.runMs`.',
+    doc: 'Clients ask 10,000 times at most, and `protocol.load` ends before `master.runMs`.',
     reads: ['protocol.load', 'master.runMs'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { load } = experiment.protocol;
-      if (load === undefined) return [];
+      if (load === undefined) return;
       const { rate, fromMs, forMs, operations } = load;
-      const path = ['protocol', 'load'];
-      const { runMs } = experiment.master;
-      if ((rate * forMs) / 1000 > REQUESTS_MAX) {
-        const most = Math.floor((REQUESTS_MAX * 1000) / forMs);
-        const message = `these are ${Math.ceil((rate * forMs) / 1000)} requests, more than ${REQUESTS_MAX}: use ${most} at most`;
-        return [problemAt(experiment, [...path, 'rate'], message)];
-      }
-      if (!Object.values(operations).some((share) => share > 0)) {
-        return [problemAt(experiment, [...path, 'operations'], 'no operation has a share above 0')];
-      }
-      if (fromMs + forMs < runMs) return [];
-      const message = `the run ends at master.runMs = ${runMs} at the latest`;
-      return [problemAt(experiment, [...path, 'forMs'], message)];
+      const requests = Math.ceil((rate * forMs) / 1000);
+      if (requests > REQUESTS_MAX) {
+        const rateMax = Math.floor((REQUESTS_MAX * 1000) / forMs);
+        refuse(
+          'protocol.load.rate',
+          `these are ${requests} requests, more than ${REQUESTS_MAX}: use ${rateMax} at most`,
+        );
+      } else if (!Object.values(operations).some((share) => share > 0)) {
+        refuse('protocol.load.operations', 'no operation has a share above 0');
+      } else checkBeforeEnd(['protocol', 'load', 'forMs'], fromMs + forMs, experiment, refuse);
     },
   },
   {
-    says: 'There is a graph of the kind `protocol.topology` on so many nodes.',
+    doc: 'There is a graph of the kind `protocol.topology` on so many nodes.',
     reads: ['nodes', 'protocol.topology'],
-    check: (experiment) =>
-      missingGraph(experiment.protocol.topology, experiment, ['protocol', 'topology']),
+    check: (experiment, refuse) =>
+      checkTopology(['protocol', 'topology'], experiment.protocol.topology, experiment, refuse),
   },
   {
-    says: '`faults.plan` and `faults.liars` of a protocol name nodes of the experiment, each once, at most `protocol.f` of them.',
+    doc: '`faults.plan` and `faults.liars` of a protocol name nodes of the experiment, each once, at most `protocol.f` of them.',
     reads: ['nodes', 'protocol.f', 'faults.plan', 'faults.liars'],
-    check(experiment): readonly Problem[] {
-      const { f } = experiment.protocol;
-      const strangers = faultyNodesExist(experiment);
-      const liars = liarIds(experiment).length;
-      const planned = experiment.faults.plan?.length ?? 0;
-      if (liars + planned <= f) return strangers;
-      const message = `${overBudgetText(planned, liars, `protocol.f = ${f}`)}; raise f, or name fewer`;
-      return [...strangers, { path: ['faults', liars > 0 ? 'liars' : 'plan'], message }];
-    },
+    check: (experiment, refuse) => checkFaultBudget(experiment, refuse, 'raise f, or name fewer'),
   },
   {
-    says: 'A protocol has no rounds that the lab knows: an entry of its `faults.schedule` begins with `atMs` or `whenDecided`.',
+    doc: 'A protocol has no rounds that the lab knows: an entry of its `faults.schedule` begins with `atMs` or `whenDecided`.',
     reads: ['faults.schedule'],
-    check: ({ faults }) =>
-      faults.schedule.flatMap((entry, i) =>
-        triggersOf(entry).some(({ kind }) => kind === 'round')
-          ? [{ path: ['faults', 'schedule', i, 'atRound'], message: 'use atMs or whenDecided' }]
-          : [],
-      ),
+    check(experiment, refuse) {
+      for (const [{ atRound }, path] of scheduleEntries(experiment)) {
+        if (atRound !== undefined)
+          refuse.withoutValue([...path, 'atRound'], 'use atMs or whenDecided');
+      }
+    },
   },
 ];
 

@@ -1,151 +1,138 @@
-/** Rules on agreement on vectors. */
-import { rational } from '../../agreement/arithmetic.ts';
-import { fraction, fromNumber, mul, sub, ZERO, type Rational } from '../../agreement/rational.ts';
+/** The rules that span several fields of an experiment on vectors. */
+import { fraction, fromNumber, mul, sub, type Rational } from '../../agreement/rational.ts';
+import { exactValue } from '../../agreement/spread.ts';
 import { parsePoints } from '../../agreement/vectors/point.ts';
 import { vectorRounds } from '../../agreement/vectors/rounds.ts';
 import { VECTOR_RULES } from '../../agreement/vectors/rules.ts';
-import type { Problem } from '../config/problem.ts';
-import { nodePlaces } from '../config/roster.ts';
-import type { VectorsExperiment } from './schema.ts';
-import { faultsFit } from '../config/rules/faults.ts';
+import { count } from '../../checkers/wording.ts';
+import { nodeCount } from '../config/roster.ts';
+import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';
+import { checkBounds, type ConfigRule } from '../config/rules/rule.ts';
 import { anyScheduleRules } from '../config/rules/schedule.ts';
-import { problemAt, type ConfigRule } from '../config/rules/rule.ts';
+import type { VectorsExperiment } from './schema.ts';
 
-/** The rule that keeps the hull, by what it tolerates. */
-const TOLERANT = { crashes: 'mid-extremes', lies: 'safe-area' } as const;
+/** The averaging rule that keeps points in the hull, by the faults that it tolerates. */
+const HULL_RULES = { crashes: 'mid-extremes', lies: 'safe-area' } as const;
 
-/** With more, `safe-area` looks at more than 126 points a round. */
+/** With more nodes, `safe-area` examines more than 126 points a round. */
 const SAFE_NODES_MAX = 10;
 
 const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   {
-    // A list of `vectors.inputs` has one point per node, all of them with as many coordinates.
+    // A list of `vectors.inputs` has one point per node, all of the same dimension.
     reads: ['nodes', 'vectors.inputs'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { inputs } = experiment.vectors;
-      const path = ['vectors', 'inputs'];
-      if ('uniform' in inputs) {
-        const { min, max } = inputs.uniform;
-        if (min <= max) return [];
-        const message = `must not be below min, which is ${min}`;
-        return [problemAt(experiment, [...path, 'uniform', 'max'], message)];
+      const n = nodeCount(experiment);
+      if ('uniform' in inputs) checkBounds('vectors.inputs.uniform', inputs.uniform, refuse);
+      else if (inputs.length !== n) {
+        refuse.withoutValue(
+          'vectors.inputs',
+          `${inputs.length} points for ${n} nodes; give one per node`,
+        );
+      } else {
+        const dimension = inputDimension(experiment);
+        for (const [i, { length }] of inputs.entries()) {
+          if (length === dimension) continue;
+          refuse(['vectors', 'inputs', i], `has ${length} coordinates, the first ${dimension}`);
+        }
       }
-      const n = nodePlaces(experiment).length;
-      if (inputs.length !== n) {
-        const message = `${inputs.length} points for ${n} nodes; give one per node`;
-        return [{ path, message }];
-      }
-      const d = inputs[0]?.length;
-      return inputs.flatMap((point, i) =>
-        point.length === d
-          ? []
-          : [
-              problemAt(
-                experiment,
-                [...path, i],
-                `has ${point.length} coordinates, the first ${d}`,
-              ),
-            ],
+    },
+  },
+  {
+    doc: 'The rule [tolerates](theory.md#vectors) `vectors.f` faults.',
+    reads: ['nodes', 'vectors.f', 'vectors.rule', 'vectors.inputs'],
+    ofModel: true,
+    check(experiment, refuse) {
+      const n = nodeCount(experiment);
+      const { f, rule } = experiment.vectors;
+      const { tolerates, nodesPerFault } = VECTOR_RULES[rule];
+      const k = nodesPerFault(inputDimension(experiment));
+      if (n > k * f) return;
+      const most = Math.ceil(n / k) - 1;
+      const faults = tolerates === 'lies' ? count(most, 'liar') : count(most, 'crash', 'crashes');
+      refuse(
+        'vectors.f',
+        `${n} nodes tolerate at most ${faults} with ${rule} (n > ${k}f); set f: ${most}, or use ${k * f + 1} nodes`,
       );
     },
   },
   {
-    says: 'The rule [tolerates](theory.md#vectors) `vectors.f` faults.',
-    reads: ['nodes', 'vectors.f', 'vectors.rule', 'vectors.inputs'],
-    ofModel: true,
-    check(experiment): readonly Problem[] {
-      const n = nodePlaces(experiment).length;
-      const { f, rule } = experiment.vectors;
-      const { tolerates, nodesPerFault } = VECTOR_RULES[rule];
-      const k = nodesPerFault(dimensionIn(experiment));
-      if (n > k * f) return [];
-      const what = tolerates === 'lies' ? 'liars' : 'crashes';
-      const most = Math.ceil(n / k) - 1;
-      const message =
-        `${n} nodes tolerate at most ${most} ${most === 1 ? what.slice(0, -1) : what} with ${rule} (n > ${k}f); ` +
-        `set f: ${most}, or use ${k * f + 1} nodes`;
-      return [problemAt(experiment, ['vectors', 'f'], message)];
-    },
-  },
-  {
-    // `vectors.rule: safe-area` knows points that are safe from one liar: `vectors.f` is at most 1, of at most 10
-    // nodes.
+    // `safe-area` tolerates one liar, among few nodes.
     reads: ['nodes', 'vectors.f', 'vectors.rule'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
+      const n = nodeCount(experiment);
       const { f, rule } = experiment.vectors;
       const { faultsMax } = VECTOR_RULES[rule];
       if (f > faultsMax) {
-        const message = `${rule} tolerates at most ${faultsMax} liar; use trimmed-midpoint for more`;
-        return [problemAt(experiment, ['vectors', 'f'], message)];
+        refuse(
+          'vectors.f',
+          `${rule} tolerates at most ${faultsMax} liar; use trimmed-midpoint for more`,
+        );
+      } else if (rule === 'safe-area' && n > SAFE_NODES_MAX) {
+        refuse.withoutValue(
+          'nodes',
+          `${n} nodes make too many sets of d + 2 points; at most ${SAFE_NODES_MAX}, or trimmed-midpoint`,
+        );
       }
-      const n = nodePlaces(experiment).length;
-      if (rule !== 'safe-area' || n <= SAFE_NODES_MAX) return [];
-      const message = `${n} nodes make too many sets of d + 2 points; at most ${SAFE_NODES_MAX}, or trimmed-midpoint`;
-      return [{ path: ['nodes'], message }];
     },
   },
   {
-    // `faults.liars` of vectors need a rule that tolerates lies.
     reads: ['vectors.rule', 'faults.liars'],
     ofModel: true,
-    check(experiment): readonly Problem[] {
-      const { rule } = experiment.vectors;
-      if (experiment.faults.liars === undefined || VECTOR_RULES[rule].tolerates === 'lies')
-        return [];
-      const message = `${rule} tolerates crashes only; use safe-area or trimmed-midpoint`;
-      return [{ path: ['faults', 'liars'], message }];
+    check({ vectors: { rule }, faults }, refuse) {
+      if (faults.liars === undefined || VECTOR_RULES[rule].tolerates === 'lies') return;
+      refuse.withoutValue(
+        'faults.liars',
+        `${rule} tolerates crashes only; use safe-area or trimmed-midpoint`,
+      );
     },
   },
   {
-    // `vectors.rule: coordinate-wise` and `trimmed-midpoint` keep points in the box only: `vectors.validity` is
-    // `box`.
     reads: ['vectors.rule', 'vectors.validity'],
     ofModel: true,
-    check(experiment): readonly Problem[] {
-      const { rule, validity } = experiment.vectors;
-      if (validity === 'box' || VECTOR_RULES[rule].validity === 'hull') return [];
-      const message = `${rule} does not keep points in the hull; take box, or rule: ${TOLERANT[VECTOR_RULES[rule].tolerates]}`;
-      return [problemAt(experiment, ['vectors', 'validity'], message)];
+    check({ vectors: { rule, validity } }, refuse) {
+      if (validity === 'box' || VECTOR_RULES[rule].validity === 'hull') return;
+      refuse(
+        'vectors.validity',
+        `${rule} does not keep points in the hull; use box, or rule: ${HULL_RULES[VECTOR_RULES[rule].tolerates]}`,
+      );
     },
   },
   {
-    // `faults.plan` and `faults.liars` of vectors name nodes of the experiment, each once, at most `vectors.f` of
-    // them.
     reads: ['nodes', 'vectors.f', 'faults.plan', 'faults.liars'],
-    check: (experiment) => faultsFit(experiment, 'vectors', experiment.vectors.f),
+    check: checkFaultBudget,
   },
   {
-    // The rounds that the proven factor asks for are at most `vectors.maxRounds`.
+    // The proven number of rounds is at most `vectors.maxRounds`.
     reads: ['nodes', 'vectors'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { f, rule, epsilon, maxRounds } = experiment.vectors;
-      if (f >= nodePlaces(experiment).length) {
-        return [problemAt(experiment, ['vectors', 'f'], 'at least one node must survive')];
+      if (f >= nodeCount(experiment)) {
+        refuse('vectors.f', 'at least one node must survive');
+        return;
       }
-      const size = largestSizeSquared(experiment);
-      const rounds = vectorRounds({ rule, f }, size, rational.parse(epsilon) ?? ZERO, maxRounds);
-      if (rounds !== undefined) return [];
-      const message = `${maxRounds} rounds are not enough for epsilon = ${epsilon}; allow more`;
-      return [problemAt(experiment, ['vectors', 'maxRounds'], message)];
+      const size = inputSizeSquared(experiment);
+      const goal = exactValue('rational', epsilon);
+      if (vectorRounds({ rule, f }, size, goal, maxRounds) !== undefined) return;
+      refuse(
+        'vectors.maxRounds',
+        `${maxRounds} rounds are not enough for epsilon = ${epsilon}; allow more`,
+      );
     },
   },
   {
-    says: 'There is no `network.loss` and no `faults.schedule`.',
+    doc: 'There is no `network.loss` and no `faults.schedule`.',
     reads: ['network.loss', 'faults.schedule'],
-    check(experiment): readonly Problem[] {
-      const problems: Problem[] = [];
-      if (experiment.network.loss > 0) {
-        const message = 'lost messages are not resent: loss must be 0';
-        problems.push(problemAt(experiment, ['network', 'loss'], message));
-      }
-      if (experiment.faults.schedule.length > 0) {
-        const message =
-          'agreement on vectors has no schedule; use faults.plan, faults.crash or faults.liars';
-        problems.push({ path: ['faults', 'schedule'], message });
-      }
-      return problems;
+    check({ network, faults }, refuse) {
+      if (network.loss > 0) refuse('network.loss', 'lost messages are not resent: loss must be 0');
+      if (faults.schedule.length === 0) return;
+      refuse.withoutValue(
+        'faults.schedule',
+        'agreement on vectors has no schedule; use faults.plan, faults.crash or faults.liars',
+      );
     },
   },
 ];
@@ -157,13 +144,12 @@ export const VECTORS_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   ...anyScheduleRules,
 ];
 
-/** The number of coordinates. */
-function dimensionIn({ vectors: { inputs } }: VectorsExperiment): number {
+function inputDimension({ vectors: { inputs } }: VectorsExperiment): number {
   return 'uniform' in inputs ? inputs.uniform.dimension : (inputs[0]?.length ?? 0);
 }
 
 /** The squared size of the inputs, or its upper bound if they are drawn. */
-function largestSizeSquared({ vectors: { inputs, rule } }: VectorsExperiment): Rational {
+function inputSizeSquared({ vectors: { inputs, rule } }: VectorsExperiment): Rational {
   if (!('uniform' in inputs)) {
     return VECTOR_RULES[rule].sizeSquared(parsePoints(inputs, inputs[0]?.length ?? 0));
   }

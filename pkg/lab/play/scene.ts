@@ -13,7 +13,7 @@ import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
 import { largestTolerable, resilience } from '../../agreement/resilience.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../checkers/wording.ts';
-import { settingOf } from '../../experiments/agreement/rules/model.ts';
+import { settingOf } from '../../experiments/agreement/schema.ts';
 import { liarIds, nodeCount, ownNumber } from '../../experiments/config/roster.ts';
 import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';

@@ -9,7 +9,7 @@
 import { nearest, withArithmetic } from '../../../agreement/arithmetic.ts';
 import { Grid, between, type Checkpoint, type Weights } from '../../../agreement/delphi/grid.ts';
 import { ZERO, compare, fraction, toText, type Rational } from '../../../agreement/rational.ts';
-import { exactReader, spread } from '../../../agreement/spread.ts';
+import { spread } from '../../../agreement/spread.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from './history.ts';
 import { quote, show } from '../../../checkers/wording.ts';
 import type { Audit } from './heard.ts';
@@ -70,13 +70,13 @@ export function weightsApart({ plan, honest }: AgreementHistory): readonly strin
 
 /** What an honest node began a round with; undefined when that is not known. */
 function weightsIn(
-  { plan }: AgreementHistory,
+  { plan, exact }: AgreementHistory,
   grid: Grid,
   node: NodeHistory,
   round: number,
 ): Weights | undefined {
   if (round > 0) return node.weights.get(round);
-  const input = exactReader(plan.arithmetic)(plan.inputs[node.id]);
+  const input = exact(plan.inputs[node.id]);
   return input === undefined ? undefined : grid.weightsOf(input);
 }
 

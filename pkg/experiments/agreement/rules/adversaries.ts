@@ -1,13 +1,13 @@
-/** Rules on what adversaries need. */
+/** Rules on the strategies of liars and schedulers, and on the crash ladder. */
 import { schedulerOf } from '../../../faults/adversaries/plan.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
-import { unusable, unusableScheduler } from '../usable.ts';
-import type { Problem } from '../../config/problem.ts';
-import { honestIds, nodePlaces } from '../../config/roster.ts';
+import { hasNode, honestIds, nodeCount } from '../../config/roster.ts';
+import { noSuchNode } from '../../config/rules/nodes.ts';
+import type { ConfigRule } from '../../config/rules/rule.ts';
 import { type AgreementExperiment, schedulerConfigOf } from '../schema.ts';
-import { problemAt, someOf, type ConfigRule } from '../../config/rules/rule.ts';
+import { unusable, unusableScheduler } from '../usable.ts';
 
-/** Strategies of liars and schedulers that ask on which side a node is. */
+/** The strategies of liars and schedulers that treat the high and the low side differently. */
 const SIDED: readonly string[] = [
   'split-brain',
   'withhold-and-split',
@@ -20,116 +20,100 @@ const SIDED: readonly string[] = [
 
 export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
-    says:
+    doc:
       '`faults.liars.strategy` is one that the model allows: `forged-sender`, `broadcast-split` and ' +
       '`witness-lies` need reliable broadcast, `graph-cut` a graph that it can cut, and ' +
       '`withhold-and-split` an asynchronous model.',
     reads: ['agreement.model', 'faults.liars'],
-    check(experiment): readonly Problem[] {
-      const strategy = experiment.faults.liars?.strategy;
-      if (strategy === undefined) return [];
-      const message = unusable(strategy, experiment.agreement.model);
-      if (message === undefined) return [];
-      return [problemAt(experiment, ['faults', 'liars', 'strategy'], message)];
+    check({ agreement: { model }, faults: { liars } }, refuse) {
+      const reason = liars && unusable(liars.strategy, model);
+      if (reason !== undefined) refuse('faults.liars.strategy', reason);
     },
   },
   {
-    // `faults.liars.lastRound` belongs to `silent-after`.
     reads: ['faults.liars'],
-    check(experiment): readonly Problem[] {
-      const { liars } = experiment.faults;
-      if (liars?.lastRound === undefined || liars.strategy === 'silent-after') return [];
-      const message = `${liars.strategy} does not use lastRound; use silent-after, or leave it out`;
-      return [problemAt(experiment, ['faults', 'liars', 'lastRound'], message)];
+    check({ faults: { liars } }, refuse) {
+      if (liars?.lastRound === undefined || liars.strategy === 'silent-after') return;
+      refuse(
+        'faults.liars.lastRound',
+        `${liars.strategy} does not use lastRound; use silent-after, or leave it out`,
+      );
     },
   },
   {
-    says:
+    doc:
       '`faults.scheduler` needs an asynchronous model, and `core-split` one with reports of what was delivered. ' +
       '`withhold-and-split` brings its own scheduler, `withhold`; `own-side` allows none.',
     reads: ['agreement.model', 'faults.liars', 'faults.scheduler'],
-    check(experiment): readonly Problem[] {
-      const { agreement, faults } = experiment;
-      const { liars, scheduler } = faults;
-      if (scheduler === undefined) return [];
-      const path = ['faults', 'scheduler', 'strategy'];
-      const message = unusableScheduler(scheduler.strategy, agreement.model);
-      if (message !== undefined) return [problemAt(experiment, path, message)];
-      if (liars !== undefined && LIARS[liars.strategy].sides === 'everyone') {
-        const sides = `${liars.strategy} splits all nodes into sides, but a scheduler splits only the honest ones; leave one of them out`;
-        return [problemAt(experiment, path, sides)];
+    check({ agreement: { model }, faults: { liars, scheduler } }, refuse) {
+      if (scheduler === undefined) return;
+      const field = 'faults.scheduler.strategy';
+      const reason = unusableScheduler(scheduler.strategy, model);
+      const implied = schedulerOf(liars?.strategy);
+      if (reason !== undefined) refuse(field, reason);
+      else if (liars !== undefined && LIARS[liars.strategy].sides === 'everyone') {
+        refuse(
+          field,
+          `${liars.strategy} splits all nodes into sides, but a scheduler splits only the honest ones; leave one of them out`,
+        );
+      } else if (implied !== undefined && scheduler.strategy !== implied) {
+        refuse(field, `${liars?.strategy} needs the scheduler ${implied}`);
       }
-      const brought = schedulerOf(liars?.strategy);
-      if (brought === undefined || scheduler.strategy === brought) return [];
-      const other = `${liars?.strategy} needs the scheduler ${brought}`;
-      return [problemAt(experiment, path, other)];
     },
   },
   {
-    // `faults.scheduler.node` names a node of the experiment with `slow-node`, and only then.
+    // `faults.scheduler.node` names a node with `slow-node`, and only then.
     reads: ['nodes', 'faults.scheduler'],
-    check(experiment): readonly Problem[] {
-      const { scheduler } = experiment.faults;
-      if (scheduler === undefined) return [];
-      const { strategy, node } = scheduler;
-      const path = ['faults', 'scheduler', 'node'];
+    check(experiment, refuse) {
+      const { strategy, node } = experiment.faults.scheduler ?? {};
+      const field = 'faults.scheduler.node';
       if (strategy !== 'slow-node') {
-        if (node === undefined) return [];
-        return [problemAt(experiment, path, `${strategy} applies to all nodes; leave it out`)];
-      }
-      const ids = nodePlaces(experiment).map(({ id }) => id);
-      if (node === undefined) return [{ path, message: 'slow-node needs the name of a node' }];
-      if (ids.includes(node)) return [];
-      return [problemAt(experiment, path, `there is no such node; the nodes are ${someOf(ids)}`)];
+        if (node !== undefined) refuse(field, `${strategy} applies to all nodes; leave it out`);
+      } else if (node === undefined) refuse(field, 'slow-node needs the name of a node');
+      else if (!hasNode(experiment, node)) refuse(field, noSuchNode(experiment));
     },
   },
   {
-    says:
+    doc:
       '`faults.highSide` leaves an honest node for the lower group, and is for these strategies: ' +
       `${SIDED.map((name) => `\`${name}\``).join(', ')}.`,
     reads: ['nodes', 'faults.liars', 'faults.scheduler', 'faults.highSide'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { highSide, liars } = experiment.faults;
-      if (highSide === undefined) return [];
-      const path = ['faults', 'highSide'];
-      const scheduler = schedulerConfigOf(experiment)?.strategy;
-      const asked = [liars?.strategy ?? '', scheduler ?? ''].some((name) => SIDED.includes(name));
-      if (!asked) {
-        return [
-          problemAt(experiment, path, 'no strategy of this experiment uses highSide; remove it'),
-        ];
+      if (highSide === undefined) return;
+      const strategies = [liars?.strategy, schedulerConfigOf(experiment)?.strategy];
+      const honest = honestIds(experiment).length;
+      if (!strategies.some((name) => SIDED.includes(name ?? ''))) {
+        refuse('faults.highSide', 'no strategy of this experiment uses highSide; remove it');
+      } else if (highSide >= honest) {
+        refuse(
+          'faults.highSide',
+          `of ${honest} honest nodes, at least one must be on the low side`,
+        );
       }
-      const { length } = honestIds(experiment);
-      if (highSide < length) return [];
-      const message = `of ${length} honest nodes, at least one must be on the low side`;
-      return [problemAt(experiment, path, message)];
     },
   },
   {
-    says:
+    doc:
       '`faults.crash.ladder` needs the model `sync-crash`, fewer crashes than nodes, and no ' +
       '`faults.crash.probability`.',
     reads: ['nodes', 'agreement.model', 'faults.crash'],
-    check(experiment): readonly Problem[] {
-      const { crash } = experiment.faults;
+    check(experiment, refuse) {
+      const { ladder, probability } = experiment.faults.crash;
+      if (ladder === undefined) return;
       const { model } = experiment.agreement;
-      if (crash.ladder === undefined) return [];
-      const path = ['faults', 'crash', 'ladder'];
+      const crashes = ladder.reduce((sum, count) => sum + count, 0);
+      const n = nodeCount(experiment);
       if (model !== 'sync-crash') {
-        return [
-          problemAt(experiment, path, `a crash ladder needs the model sync-crash, not ${model}`),
-        ];
+        refuse('faults.crash.ladder', `a crash ladder needs the model sync-crash, not ${model}`);
+      } else if (crashes >= n) {
+        refuse('faults.crash.ladder', `${crashes} crashes leave none of the ${n} nodes`);
+      } else if (probability > 0) {
+        refuse(
+          'faults.crash.probability',
+          'use either crash.probability or crash.ladder, not both',
+        );
       }
-      const crashes = crash.ladder.reduce((sum, count) => sum + count, 0);
-      const { length } = nodePlaces(experiment);
-      if (crashes >= length) {
-        return [
-          problemAt(experiment, path, `${crashes} crashes leave none of the ${length} nodes`),
-        ];
-      }
-      if (crash.probability === 0) return [];
-      const message = 'use either crash.probability or crash.ladder, not both';
-      return [problemAt(experiment, ['faults', 'crash', 'probability'], message)];
     },
   },
 ];

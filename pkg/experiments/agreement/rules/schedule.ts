@@ -2,10 +2,9 @@
 import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { isSynchronous } from '../../../agreement/protocol.ts';
 import { REORDER_MS } from '../../../faults/link-switch.ts';
-import type { Problem } from '../../config/problem.ts';
-import { liarIds, nodePlaces } from '../../config/roster.ts';
-import { problemAt, type ConfigRule } from '../../config/rules/rule.ts';
-import { ofEachEntry } from '../../config/rules/schedule.ts';
+import { liarIds, nodeCount } from '../../config/roster.ts';
+import type { ConfigRule } from '../../config/rules/rule.ts';
+import { scheduleEntries } from '../../config/rules/schedule.ts';
 import {
   actionOf,
   concerned,
@@ -24,7 +23,7 @@ const SCHEDULE = 'faults.schedule';
 
 export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
-    says:
+    doc:
       'In synchronous models `faults.schedule` has no `pause` and no `burn`, and `network.roundMs` is long enough ' +
       `for the delays that it adds (\`reorder\`: up to ${REORDER_MS} ms).`,
     reads: [
@@ -35,45 +34,51 @@ export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
       SCHEDULE,
     ],
     ofModel: true,
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { model } = experiment.agreement;
-      if (!isSynchronous({ model })) return [];
-      const unsteady = ofEachEntry(experiment, (entry, path) => {
-        if (entry.fault === 'pause' || entry.fault === 'burn') {
-          const message = `${model} needs every node to keep up with the rounds: no ${entry.fault}`;
-          return [{ path, message }];
+      if (!isSynchronous({ model })) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        const { fault } = entry;
+        if (fault === 'pause' || fault === 'burn') {
+          refuse.withoutValue(
+            path,
+            `${model} needs every node to keep up with the rounds: no ${fault}`,
+          );
+        } else if (losesMessages(actionOf(entry))) {
+          refuse.withoutValue(
+            path,
+            `${model} needs every message to arrive within its round: no ${fault}`,
+          );
         }
-        if (!losesMessages(actionOf(entry))) return [];
-        const message = `${model} needs every message to arrive within its round: no ${entry.fault}`;
-        return [{ path, message }];
-      });
+      }
       const { delayMs, roundMs } = experiment.network;
       const usual = delayBounds(delayMs).max;
       const longest = usual + longestAdded(experiment.faults.schedule);
-      const isNews = roundMs >= ROUND_PER_DELAY * usual;
-      if (!isNews || roundMs >= ROUND_PER_DELAY * longest) return unsteady;
-      const message =
+      // `model.ts` refuses rounds that are too short even without the schedule.
+      if (roundMs < ROUND_PER_DELAY * usual || roundMs >= ROUND_PER_DELAY * longest) return;
+      refuse(
+        'network.roundMs',
         `${model} needs rounds of at least ${ROUND_PER_DELAY} times the longest delay, which ` +
-        `faults.schedule raises to ${longest} ms: ${ROUND_PER_DELAY * longest} ms`;
-      return [...unsteady, problemAt(experiment, ['network', 'roundMs'], message)];
+          `faults.schedule raises to ${longest} ms: ${ROUND_PER_DELAY * longest} ms`,
+      );
     },
   },
   {
-    says: `\`restart\`, \`partition\` and \`loss\` in \`faults.schedule\` are for ${modelsWith(({ asksAgain }) => asksAgain)}.`,
+    doc: `\`restart\`, \`partition\` and \`loss\` in \`faults.schedule\` are for ${modelsWith(({ asksAgain }) => asksAgain)}.`,
     reads: ['agreement.model', 'agreement.outsideModel', SCHEDULE],
     ofModel: true,
-    /** This covers asynchronous models; the synchronous ones have rules of their own. */
-    check(experiment): readonly Problem[] {
+    // The rule above covers synchronous models.
+    check(experiment, refuse) {
       const { model } = experiment.agreement;
-      if (isSynchronous({ model }) || ALGORITHMS[model].asksAgain) return [];
-      return ofEachEntry(experiment, (entry, path) => {
-        if (!losesMessages(actionOf(entry))) return [];
-        return [{ path, message: `${model} needs every message to arrive: no ${entry.fault}` }];
-      });
+      if (isSynchronous({ model }) || ALGORITHMS[model].asksAgain) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (!losesMessages(actionOf(entry))) continue;
+        refuse.withoutValue(path, `${model} needs every message to arrive: no ${entry.fault}`);
+      }
     },
   },
   {
-    says:
+    doc:
       'In asynchronous models every `pause`, `partition` and `loss` of `faults.schedule` ends (`forMs`), unless its ' +
       'nodes and all others that fail are at most `agreement.f`.',
     reads: [
@@ -86,30 +91,31 @@ export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
       SCHEDULE,
     ],
     ofModel: true,
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { agreement, faults } = experiment;
-      if (isSynchronous(agreement)) return [];
+      if (isSynchronous(agreement)) return;
       const planned = faults.plan?.map(({ node }) => node) ?? [];
       const { named, drawn } = concerned(
         experiment,
         faults.schedule.filter((entry) => isKilling(entry.fault) || isLasting(entry)),
         [...liarIds(experiment), ...planned],
       );
-      const failing = Math.min(named.size + drawn, nodePlaces(experiment).length);
-      if (failing <= agreement.f) return [];
-      return ofEachEntry(experiment, (entry, path) => {
-        if (!isLasting(entry)) return [];
-        const way = entry.fault === 'loss' ? ', or take network.loss for the whole run' : '';
-        const message =
+      const failing = Math.min(named.size + drawn, nodeCount(experiment));
+      if (failing <= agreement.f) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (!isLasting(entry)) continue;
+        const alternative = entry.fault === 'loss' ? ', or use network.loss for the whole run' : '';
+        refuse.withoutValue(
+          path,
           `this ${entry.fault} is never healed, and the nodes that fail or are cut off, ${failing}, are ` +
-          `more than agreement.f = ${agreement.f}; give it forMs${way}`;
-        return [{ path, message }];
-      });
+            `more than agreement.f = ${agreement.f}; give it forMs${alternative}`,
+        );
+      }
     },
   },
 ];
 
-/** The most that a message can be late by entries that may last at the same time, in ms. */
+/** The longest delay that entries add to a message, in ms. Entries that may overlap in time add up. */
 function longestAdded(schedule: readonly ScheduleEntry[]): number {
   const spans = schedule.map((entry) => {
     const [when] = triggersOf(entry);

@@ -4,35 +4,32 @@ import type { LiarStrategy } from '../../../faults/adversaries/adversary.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
 import { DECIDABLE_NODES_MAX, robustnessCut, type Cut } from '../../../topology/conditions.ts';
 import { leastInDegree } from '../../../topology/properties.ts';
-import type { Problem } from '../../config/problem.ts';
-import { liarIds, nodePlaces } from '../../config/roster.ts';
-import { missingGraph } from '../../config/topology.ts';
+import { liarIds, nodeIds } from '../../config/roster.ts';
+import { abbreviateIds } from '../../config/rules/nodes.ts';
+import type { ConfigRule } from '../../config/rules/rule.ts';
+import { checkTopology } from '../../config/topology.ts';
+import { fixedRounds, inputSpread, provenRounds } from '../rounds.ts';
 import type { AgreementExperiment } from '../schema.ts';
-import { cutOf, agreementGraphOf, roundsOnGraph, roundsProvenOnGraph } from '../wiring.ts';
-import { inputSpread } from './numbers.ts';
-import { problemAt, type ConfigRule, someOf } from '../../config/rules/rule.ts';
+import { cutOf, agreementGraphOf } from '../wiring.ts';
+import { misplacedTexts } from './numbers.ts';
 
 const FIELD = ['agreement', 'topology'];
 
 export const topologyRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
-    // `agreement.topology` is for sync-graph; all other models run on the complete graph.
     reads: ['agreement.model', 'agreement.topology'],
-    check(experiment): readonly Problem[] {
-      const { model, topology } = experiment.agreement;
-      if (model === 'sync-graph' || topology === 'complete') return [];
-      return [
-        problemAt(experiment, FIELD, `${model} runs on the complete graph; use model: sync-graph`),
-      ];
+    check({ agreement: { model, topology } }, refuse) {
+      if (model === 'sync-graph' || topology === 'complete') return;
+      refuse(FIELD, `${model} runs on the complete graph; use model: sync-graph`);
     },
   },
   {
-    // `agreement.topology` can be built on the nodes of the experiment.
     reads: ['nodes', 'agreement.topology'],
-    check: (experiment) => missingGraph(experiment.agreement.topology, experiment, FIELD),
+    check: (experiment, refuse) =>
+      checkTopology(FIELD, experiment.agreement.topology, experiment, refuse),
   },
   {
-    says:
+    doc:
       'In sync-graph the graph [tolerates](theory.md#incomplete-graphs) `agreement.f` liars, and the lab can ' +
       'decide that.',
     reads: [
@@ -45,51 +42,58 @@ export const topologyRules: readonly ConfigRule<AgreementExperiment>[] = [
       'agreement.outsideModel',
     ],
     ofModel: true,
-    check: graphToleratesLies,
+    check(experiment, refuse) {
+      const reason = graphWeakness(experiment);
+      if (reason !== undefined) refuse(FIELD, reason);
+    },
   },
   {
-    says:
+    doc:
       'In sync-graph with `stop: rounds`, the proven number of rounds is at most `agreement.maxRounds`. On a graph ' +
       'that does not tolerate the liars (`outsideModel: label`), nodes take `agreement.maxRounds`.',
     reads: ['nodes', 'agreement'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { model, stop, maxRounds, outsideModel } = experiment.agreement;
-      if (model !== 'sync-graph' || stop !== 'rounds') return [];
-      const tolerated = graphToleratesLies(experiment).length === 0;
-      const rounds = tolerated ? roundsProvenOnGraph : roundsOnGraph;
-      const refused = outsideModel === 'refuse' && !tolerated;
-      if (refused || rounds(experiment, inputSpread(experiment)) !== undefined) return [];
-      const message =
+      if (model !== 'sync-graph' || stop !== 'rounds' || misplacedTexts(experiment).length > 0)
+        return;
+      const tolerated = graphWeakness(experiment) === undefined;
+      if (!tolerated && outsideModel === 'refuse') return;
+      const spread = inputSpread(experiment);
+      const rounds = tolerated
+        ? provenRounds(experiment, spread, maxRounds)
+        : fixedRounds(experiment, spread);
+      if (rounds !== undefined) return;
+      refuse(
+        'agreement.stop',
         `agreement.maxRounds = ${maxRounds} rounds are not proven to be enough; raise it, or epsilon, ` +
-        'or use stop: master, which mostly ends much earlier';
-      return [problemAt(experiment, ['agreement', 'stop'], message)];
+          'or use stop: master, which mostly ends much earlier',
+      );
     },
   },
 ];
 
-function graphToleratesLies(experiment: AgreementExperiment): readonly Problem[] {
+/** Why the graph is not known to tolerate f liars; undefined if it tolerates them. */
+function graphWeakness(experiment: AgreementExperiment): string | undefined {
   const { model, f } = experiment.agreement;
-  const ids = nodePlaces(experiment).map(({ id }) => id);
+  const ids = nodeIds(experiment);
   const graph = agreementGraphOf(experiment);
-  // Too many faults for any graph are another rule's business.
-  if (model !== 'sync-graph' || graph === undefined || ids.length <= 3 * f) return [];
+  // Another rule refuses more faults than any graph tolerates.
+  if (model !== 'sync-graph' || graph === undefined || ids.length <= 3 * f) return undefined;
   const cut = cutOf(graph, f);
-  if (cut === 'none') return [];
+  if (cut === 'none') return undefined;
   // A cut that works with arbitrary lies may not work with these lies.
   const alike = allLieAlike(experiment);
   if (cut === 'undecided' || (alike && ids.length > DECIDABLE_NODES_MAX)) {
-    const message =
+    return (
       `whether a graph like this tolerates f = ${f} is decided for at most ` +
       `${DECIDABLE_NODES_MAX} nodes, and there are ${ids.length}; larger ones need ` +
       `${2 * f + 1} nodes that speak to all and hear all, as {kind: core, size: ${2 * f + 1}} ` +
-      'has them';
-    return [problemAt(experiment, FIELD, message)];
+      'has them'
+    );
   }
   if (alike) {
     const split = robustnessCut(graph, f + 1, f + 1);
-    return split === undefined
-      ? []
-      : [problemAt(experiment, FIELD, describeSplit(split, ids, f + 1))];
+    return split && describeSplit(split, ids, f + 1);
   }
   const message = `the graph does not tolerate f = ${f}: ${describeCut(cut, ids, f + 1)}`;
   const degree = leastInDegree(graph);
@@ -97,7 +101,7 @@ function graphToleratesLies(experiment: AgreementExperiment): readonly Problem[]
     f === 0 || degree > 2 * f
       ? ''
       : `; each node has to hear more than 2f others, and one hears ${degree}`;
-  return [problemAt(experiment, FIELD, message + hint)];
+  return message + hint;
 }
 
 /**
@@ -113,7 +117,7 @@ function allLieAlike(experiment: AgreementExperiment): boolean {
 
 /** Describes two groups that liars can keep apart even when they send every node the same value. */
 function describeSplit({ left, right, faulty }: Cut, ids: readonly NodeId[], r: number): string {
-  const set = naming(ids);
+  const set = setFormatter(ids);
   return (
     `the graph is not (${r}, ${r})-robust, which w-msr needs even if liars send the same ` +
     `value to all: but for F = ${set(faulty)}, no node of L = ${set(left)} hears ${r} nodes ` +
@@ -127,7 +131,7 @@ function describeCut(
   ids: readonly NodeId[],
   threshold: number,
 ): string {
-  const set = naming(ids);
+  const set = setFormatter(ids);
   const many = `${threshold} ${threshold === 1 ? 'node' : 'nodes'}`;
   return (
     `with F = ${set(faulty)} lying, no node of L = ${set(left)} hears ${many} outside L and F, and ` +
@@ -135,6 +139,6 @@ function describeCut(
   );
 }
 
-function naming(ids: readonly NodeId[]): (members: readonly number[]) => string {
-  return (members) => `{${someOf(members.flatMap((i) => ids[i] ?? []))}}`;
+function setFormatter(ids: readonly NodeId[]): (members: readonly number[]) => string {
+  return (members) => `{${abbreviateIds(members.flatMap((i) => ids[i] ?? []))}}`;
 }

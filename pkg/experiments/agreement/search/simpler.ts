@@ -1,11 +1,81 @@
-/** Simpler inputs, lies, limits, epsilon and rounds. */
-import { rational, type ValueJson } from '../../../agreement/arithmetic.ts';
+/** Shrinks a failing agreement experiment towards a textbook example: few nodes, few faults, plain inputs and lies. */
+import type { ValueJson } from '../../../agreement/arithmetic.ts';
 import { compare, toNumber } from '../../../agreement/rational.ts';
+import { epsilonOf, exactValue } from '../../../agreement/spread.ts';
+import type { NodeId } from '../../../core/ids.ts';
 import type { LiarName } from '../../../faults/adversaries/names.ts';
-import { type AgreementConfig, inputsOf } from '../schema.ts';
+import { liarIds, nodeCount, nodeIds } from '../../config/roster.ts';
+import type { Shrinking } from '../../search/kind-search.ts';
+import { reductionsWith, reseeded } from '../../search/reductions.ts';
+import { restrict } from '../../search/subset.ts';
+import { promisedRounds } from '../rounds.ts';
+import { type AgreementConfig, type AgreementExperiment, inputsOf } from '../schema.ts';
 
-/** 0 for the lower and 1 for the upper half of the range; then one input at a time. */
-export function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, void> {
+const REDUCTIONS = [
+  reseeded(smallScopes),
+  ...reductionsWith<'agreement'>([
+    plainerLies,
+    simplerInputs,
+    fewerRounds,
+    largerEpsilon,
+    defaultLimits,
+  ]),
+];
+
+export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreement'> {
+  // If the experiment has too few rounds, so may its smallest form.
+  if (hasTooFewRounds(failing)) return { reductions: [...REDUCTIONS, fewestRounds] };
+  return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
+}
+
+/** With too few rounds even a correct algorithm fails, which is usually a different failure. */
+function hasTooFewRounds(config: AgreementExperiment): boolean {
+  const promised = promisedRounds(config);
+  return promised !== undefined && promised >= config.agreement.maxRounds;
+}
+
+/** Experiments up to this many nodes are tried from the smallest up. Larger ones shrink by leaving nodes out. */
+const SCOPE_MAX = 6;
+
+/**
+ * Enumerates the numbers of nodes, faulty nodes and crashes, smallest first. Honest nodes with extreme inputs
+ * are chosen first.
+ */
+function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const liars = liarIds(config);
+  const crashing = (config.faults.plan ?? []).map(({ node }) => node);
+  const steady = byExtremes(config).filter((id) => !liars.includes(id) && !crashing.includes(id));
+  const { f } = config.agreement;
+  for (let n = 1; n <= Math.min(SCOPE_MAX, nodeCount(config) - 1); n++) {
+    for (let faulty = 0; faulty <= Math.min(f, n - 1); faulty++) {
+      for (let crashes = 0; crashes <= Math.min(faulty, crashing.length); crashes++) {
+        const lying = Math.min(liars.length, faulty - crashes);
+        const chosen = [...liars.slice(0, lying), ...crashing.slice(0, crashes)];
+        const keep = new Set([...chosen, ...steady.slice(0, n - chosen.length)]);
+        if (keep.size !== n) continue;
+        yield restrict(config, keep, faulty);
+      }
+    }
+  }
+}
+
+/** The ids, alternating between the lowest and the highest remaining input. */
+function byExtremes(config: AgreementConfig): readonly NodeId[] {
+  const inputs = inputsOf(config);
+  const rising = nodeIds(config)
+    .map((id, index) => ({
+      id,
+      input: exactValue(config.agreement.arithmetic, 'uniform' in inputs ? 0 : inputs[index]),
+    }))
+    .toSorted((a, b) => compare(a.input, b.input))
+    .map(({ id }) => id);
+  const falling = rising.toReversed();
+  const turns = rising.flatMap((id, index) => [id, falling[index] ?? id]);
+  return [...new Set(turns)];
+}
+
+/** Replaces the lower half of the range by 0 and the upper half by 1; then simplifies one input at a time. */
+function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, void> {
   const given = inputsOf(config);
   const inputs = 'uniform' in given ? [] : given;
   const numbers = inputs.map(numberOf);
@@ -21,7 +91,7 @@ export function* simplerInputs(config: AgreementConfig): Generator<AgreementConf
 }
 
 /** Lowers the round limit. On a graph it is unknown how many rounds a correct run needs. */
-export function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
+function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   if (agreement.model === 'sync-graph') return;
   for (const maxRounds of [3, 5, 10, 20, 50, 100]) {
@@ -31,7 +101,7 @@ export function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig
 }
 
 /** So few rounds that most experiments fail. */
-export function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
+function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   for (const maxRounds of [1, 2]) {
     if (maxRounds >= agreement.maxRounds) return;
@@ -39,19 +109,18 @@ export function* fewestRounds(config: AgreementConfig): Generator<AgreementConfi
   }
 }
 
-/** A larger epsilon: a plainer violation. */
-export function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, void> {
+/** A larger epsilon makes a violation plainer. */
+function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
-  const now = rational.parse(agreement.epsilon);
+  const current = epsilonOf(agreement);
   for (const epsilon of [0.5, 0.1, 0.01, 0.001]) {
-    const larger = rational.parse(epsilon);
-    if (now === undefined || larger === undefined || compare(larger, now) <= 0) return;
+    if (compare(exactValue(agreement.arithmetic, epsilon), current) <= 0) return;
     yield { ...config, agreement: { ...agreement, epsilon } };
   }
 }
 
-/** Limits as they are by default. */
-export function* usualLimits(config: AgreementConfig): Generator<AgreementConfig, void> {
+/** Resets time limits to their defaults. */
+function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { network, master } = config;
   yield { ...config, master: { ...master, runMs: 120_000 } };
   yield { ...config, network: { ...network, roundMs: 1000 } };
@@ -61,8 +130,7 @@ export function* usualLimits(config: AgreementConfig): Generator<AgreementConfig
 /** From the plainest up; `silent` is what a crash looks like. All others are less plain than these. */
 const PLAINEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
 
-/** A plainer way to lie. */
-export function* plainerLies(config: AgreementConfig): Generator<AgreementConfig, void> {
+function* plainerLies(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { faults } = config;
   const { liars } = faults;
   if (liars === undefined) return;
@@ -82,6 +150,5 @@ function withInputs(config: AgreementConfig, inputs: readonly ValueJson[]): Agre
 }
 
 function numberOf(value: ValueJson): number {
-  const exact = rational.parse(value);
-  return exact === undefined ? 0 : toNumber(exact);
+  return toNumber(exactValue('rational', value));
 }

@@ -11,19 +11,18 @@ import { isSynchronous } from '../../../agreement/protocol.ts';
 import { largestTolerable } from '../../../agreement/resilience.ts';
 import { type Random, pick } from '../../../core/random.ts';
 import { usableLiars } from '../usable.ts';
-import type { AgreementExperiment, AgreementConfig } from '../schema.ts';
+import { type AgreementExperiment, type AgreementConfig, settingOf } from '../schema.ts';
 import type { Swarm } from '../../search/kind-search.ts';
-import { settingOf } from '../rules/model.ts';
-import { promisedRounds } from './promise.ts';
+import { promisedRounds } from '../rounds.ts';
 import { ACTION_KINDS } from '../../../faults/schedule.ts';
 
 /** Most nodes of a drawn experiment: beyond a dozen, runs get slower and not more interesting. */
 const NODES_MAX = 13;
 
-/** Time enough for messages that are lost again and again, in ms of virtual time. */
+/** Enough virtual time for messages that are lost many times in a row. */
 const RUN_MS = 3_600_000;
 
-/** Limits the number of nodes that send to all; with reliable broadcast it allows eight. */
+/** Limits the size of a run. With reliable broadcast it allows eight nodes. */
 const MESSAGES_PER_ROUND_MAX = 1100;
 
 export const agreementSwarm: Swarm<'agreement'> = { draw: drawExperiment, admits: isWorthTrying };
@@ -74,7 +73,7 @@ function drawMix(f: number, random: Random): object {
   return { asymmetric, symmetric, benign: f - asymmetric - symmetric };
 }
 
-/** It ends, and soon enough to leave time for others. */
+/** Whether theory guarantees that the run ends, and it is cheap enough to leave time for other seeds. */
 function isWorthTrying(experiment: AgreementExperiment): boolean {
   const setting = settingOf(experiment);
   if (ALGORITHMS[setting.model].messagesPerRound(setting) > MESSAGES_PER_ROUND_MAX) return false;
@@ -87,7 +86,7 @@ function drawTopology(f: number, random: Random): unknown {
   return pick(['complete', 'wheel', { kind: 'core', size: 2 * f + 1 }], random);
 }
 
-/** Even ones, two camps, one against all, all equal, or neighbours far from zero. */
+/** Uniform inputs, two camps, one outlier, all equal, or close together far from zero. */
 function drawInputs(count: number, model: Model, random: Random): unknown {
   const low = random.integer(21) - 10;
   const ids = Array.from({ length: count }, (_, index) => index);
@@ -123,7 +122,7 @@ function drawNetwork({ network }: AgreementConfig, model: Model, random: Random)
   };
 }
 
-export interface ScheduleDraw {
+interface ScheduleDraw {
   readonly model: Model;
   readonly count: number;
   /** Faulty nodes that the budget still allows. */

@@ -1,89 +1,72 @@
-/** Rules between the fields of the network that no model is concerned with. */
+/** Rules on the network that hold in every model. */
 import { isLoopback } from '../../../core/ip.ts';
-import { nodePlaces } from '../roster.ts';
-import type { Problem } from '../problem.ts';
-import { problemAt, someOf, type ConfigRule } from './rule.ts';
+import { nodeIds } from '../roster.ts';
+import { noSuchNode } from './nodes.ts';
+import { checkBounds, type ConfigRule } from './rule.ts';
 
 export const networkRules: readonly ConfigRule[] = [
   {
-    // `network.clockDrift` is for `engine: sim`.
     reads: ['engine', 'network.clockDrift'],
-    check(experiment): readonly Problem[] {
-      if (experiment.engine === 'sim' || experiment.network.clockDrift === 0) return [];
-      const message = 'only simulated clocks can drift; use engine: sim, or 0';
-      return [problemAt(experiment, ['network', 'clockDrift'], message)];
+    check({ engine, network }, refuse) {
+      if (engine === 'sim' || network.clockDrift === 0) return;
+      refuse('network.clockDrift', 'only simulated clocks can drift; use engine: sim, or 0');
     },
   },
   {
-    // The bounds of uniform delays are in order.
     reads: ['network.delayMs'],
-    check(experiment): readonly Problem[] {
-      const { delayMs } = experiment.network;
-      if (typeof delayMs === 'number' || !('min' in delayMs) || delayMs.min <= delayMs.max)
-        return [];
-      const message = `must not be below min, which is ${delayMs.min}`;
-      return [problemAt(experiment, ['network', 'delayMs', 'max'], message)];
+    check({ network: { delayMs } }, refuse) {
+      if (typeof delayMs === 'number' || !('min' in delayMs)) return;
+      checkBounds('network.delayMs', delayMs, refuse);
     },
   },
   {
-    // Every region has a delay to each, and `network.delayMs.nodes` names nodes and regions that exist.
+    // Every region has a delay to every region, and `network.delayMs.nodes` names nodes and regions that exist.
     reads: ['network.delayMs', 'nodes'],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const { delayMs } = experiment.network;
-      if (typeof delayMs === 'number' || !('regions' in delayMs)) return [];
-      const path = ['network', 'delayMs'];
+      if (typeof delayMs === 'number' || !('regions' in delayMs)) return;
       const { regions, nodes = {} } = delayMs;
       const names = Object.keys(regions);
+      const list = names.join(', ');
       if (names.length === 0) {
-        return [problemAt(experiment, [...path, 'regions'], 'name at least one: {eu: [1]}')];
+        refuse('network.delayMs.regions', 'name at least one: {eu: [1]}');
+        return;
       }
-      const ids = nodePlaces(experiment).map(({ id }) => id);
-      const rows = Object.entries(regions).flatMap(([name, row]) => {
-        const at = [...path, 'regions', name];
-        // Such keys have no order of their own.
-        if (/^\d+$/.test(name))
-          return [problemAt(experiment, at, `a region name cannot be a number; use r${name}`)];
-        if (row.length === names.length) return [];
-        const message = `has ${row.length} of ${names.length} delays; give one to each of ${names.join(', ')}`;
-        return [problemAt(experiment, at, message)];
-      });
-      const places = Object.entries(nodes).flatMap(([id, region]) => {
-        const at = [...path, 'nodes', id];
-        if (!ids.some((known) => known === id)) {
-          return [problemAt(experiment, at, `there is no such node; the nodes are ${someOf(ids)}`)];
+      for (const [name, row] of Object.entries(regions)) {
+        const path = ['network', 'delayMs', 'regions', name];
+        // JavaScript sorts numeric keys, so they would lose the order of the file.
+        if (/^\d+$/.test(name)) refuse(path, `a region name cannot be a number; use r${name}`);
+        else if (row.length !== names.length) {
+          refuse(path, `has ${row.length} of ${names.length} delays; give one to each of ${list}`);
         }
-        if (names.includes(region)) return [];
-        return [problemAt(experiment, at, `there is no such region; they are ${names.join(', ')}`)];
-      });
-      return [...rows, ...places];
+      }
+      const ids = new Set<string>(nodeIds(experiment));
+      for (const [id, region] of Object.entries(nodes)) {
+        const path = ['network', 'delayMs', 'nodes', id];
+        if (!ids.has(id)) refuse(path, noSuchNode(experiment));
+        else if (!names.includes(region)) refuse(path, `there is no such region; they are ${list}`);
+      }
     },
   },
   {
-    // `network.queueBytesMax` holds at least one frame of `network.frameBytesMax`.
     reads: ['network.frameBytesMax', 'network.queueBytesMax'],
-    check(experiment): readonly Problem[] {
-      const { frameBytesMax, queueBytesMax } = experiment.network;
-      if (queueBytesMax >= frameBytesMax) return [];
-      const message = `must hold the largest frame: at least frameBytesMax, which is ${frameBytesMax}`;
-      return [problemAt(experiment, ['network', 'queueBytesMax'], message)];
+    check({ network: { frameBytesMax, queueBytesMax } }, refuse) {
+      if (queueBytesMax >= frameBytesMax) return;
+      refuse(
+        'network.queueBytesMax',
+        `must hold the largest frame: at least frameBytesMax, which is ${frameBytesMax}`,
+      );
     },
   },
   {
-    // `security.mode: off` is for nodes and a master on addresses of this machine.
+    // `security.mode: off` is only for loopback addresses.
     reads: ['security.mode', 'master.ip', 'nodes'],
-    check(experiment): readonly Problem[] {
-      const { nodes } = experiment;
-      const { ip: master, listen = master } = experiment.master;
+    check({ nodes, master, security }, refuse) {
       const places = 'count' in nodes ? [{ ip: nodes.ip, listen: undefined }] : nodes;
-      const ips = [
-        master,
-        listen,
-        ...places.flatMap((place) => [place.ip, place.listen ?? place.ip]),
-      ];
+      const ips = [master, ...places].flatMap(({ ip, listen = ip }) => [ip, listen]);
       const open = ips.find((ip) => !isLoopback(ip));
-      if (experiment.security.mode !== 'off' || open === undefined) return [];
-      const message = `other machines can reach ${open}; use auth or tls`;
-      return [problemAt(experiment, ['security', 'mode'], message)];
+      if (security.mode !== 'off' || open === undefined) return;
+      refuse('security.mode', `other machines can reach ${open}; use auth or tls`);
     },
   },
 ];

@@ -1,8 +1,7 @@
-/** Rules on `faults.schedule`: which nodes its entries concern, when they begin, and what a model tolerates. */
-
-import type { NodeId } from '../../../core/ids.ts';
-import type { Path, Problem } from '../problem.ts';
-import { hasNode, honestCount, liarIds, nodeCount, nodePlaces, ownNumber } from '../roster.ts';
+/** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
+import type { Experiment } from '../../experiment.ts';
+import type { Path } from '../problem.ts';
+import { hasNode, honestCount, liarIds, nodeCount, ownNumber } from '../roster.ts';
 import {
   concerned,
   isKilling,
@@ -11,155 +10,156 @@ import {
   sizeOf,
   triggersOf,
 } from '../schedule-entry.ts';
-import type { Experiment } from '../../experiment.ts';
-import { problemAt, type ConfigRule, someOf } from './rule.ts';
-import { missingGraph } from '../topology.ts';
+import { checkTopology } from '../topology.ts';
+import { noSuchNode } from './nodes.ts';
+import type { ConfigRule, Refuse } from './rule.ts';
 
 const SCHEDULE = 'faults.schedule';
 
-/** What every experiment demands of its schedule. */
+/** What every kind demands of its schedule. */
 export const anyScheduleRules: readonly ConfigRule[] = [
   {
-    // An entry of `faults.schedule` has exactly one of `atMs`, `atRound` and `whenDecided`.
     reads: [SCHEDULE],
-    check: (experiment) => ofEachEntry(experiment, hasOneTrigger),
+    check(experiment, refuse) {
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        const given = triggersOf(entry).length;
+        if (given === 1) continue;
+        const found = given === 0 ? 'none' : `${given} of them`;
+        refuse.withoutValue(
+          path,
+          `expected exactly one of atMs, atRound and whenDecided, found ${found}`,
+        );
+      }
+    },
   },
   {
-    says:
+    doc:
       'An entry of `faults.schedule` can begin: `atMs` is below `master.runMs`, `atRound` at most ' +
       '`agreement.maxRounds`, `whenDecided` at most the number of nodes that do not lie.',
     reads: ['nodes', 'agreement.maxRounds', 'faults.liars', SCHEDULE, 'master.runMs'],
-    check: (experiment) => ofEachEntry(experiment, canBegin),
+    check(experiment, refuse) {
+      const maxRounds = ownNumber(experiment, 'maxRounds');
+      for (const [{ atMs, atRound = 0, whenDecided = 0 }, path] of scheduleEntries(experiment)) {
+        if (atMs !== undefined) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
+        // Kinds without rounds have rules of their own on the other triggers.
+        if (maxRounds === undefined) continue;
+        if (atRound > maxRounds) {
+          const limit = `${experiment.experiment}.maxRounds = ${maxRounds}`;
+          refuse([...path, 'atRound'], `no node goes beyond round ${limit}`);
+        }
+        const honest = honestCount(experiment);
+        if (whenDecided > honest)
+          refuse([...path, 'whenDecided'], `only ${honest} nodes can decide`);
+      }
+    },
   },
   {
-    says:
+    doc:
       'An entry of `faults.schedule` concerns at least one node, and each only once. It chooses no more than there ' +
       'are honest nodes. A partition leaves a node on the other side.',
     reads: ['nodes', 'agreement.f', 'faults.liars', SCHEDULE],
-    check: (experiment) => ofEachEntry(experiment, nodesExist),
+    check(experiment, refuse) {
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (entry.fault === 'cut' && typeof entry.edges !== 'number') {
+          checkTopology([...path, 'edges'], entry.edges, experiment, refuse);
+        } else checkSelection([...path, 'nodes'], entry, experiment, refuse);
+      }
+    },
   },
   {
-    says:
+    doc:
       'A node fails in one way only: it lies, crashes by `faults.plan`, or is killed by `faults.schedule`, once or ' +
       'several times. Enough honest nodes are left for random crashes.',
     reads: ['nodes', 'agreement.f', 'faults.plan', 'faults.liars', SCHEDULE],
-    check(experiment): readonly Problem[] {
+    check(experiment, refuse) {
       const planned = experiment.faults.plan?.map(({ node }) => node) ?? [];
-      const failing = new Set([...liarIds(experiment), ...planned]);
-      const { named } = concerned(experiment, killEntries(experiment), planned);
-      // Liars are faulty too, but the honest count already excludes them.
       const liars = new Set(liarIds(experiment));
-      const doomed = [...named].filter((id) => hasNode(experiment, id) && !liars.has(id));
-      let left = honestCount(experiment) - doomed.length;
-      return ofEachEntry(experiment, ({ fault, nodes }, path) => {
-        if (!isKilling(fault)) return [];
+      const honest = honestCount(experiment);
+      const { named } = concerned(experiment, killEntries(experiment), planned);
+      let left =
+        honest - [...named].filter((id) => hasNode(experiment, id) && !liars.has(id)).length;
+      for (const [{ fault, nodes }, path] of scheduleEntries(experiment)) {
+        if (!isKilling(fault)) continue;
         if (typeof nodes === 'object') {
-          return nodes.flatMap((id, i) => {
-            if (!failing.has(id) || nodes.indexOf(id) < i) return [];
-            const message = `${id} lies, or crashes by faults.plan: the schedule cannot kill it as well`;
-            return [problemAt(experiment, [...path, 'nodes', i], message)];
-          });
+          for (const [i, id] of nodes.entries()) {
+            if (nodes.indexOf(id) < i || !(liars.has(id) || planned.includes(id))) continue;
+            refuse(
+              [...path, 'nodes', i],
+              `${id} lies, or crashes by faults.plan: the schedule cannot kill it as well`,
+            );
+          }
+          continue;
         }
-        const available = left;
-        left = Math.max(0, left - sizeOf(nodes, experiment));
-        // Another rule reports an entry that is too large even without other crashes.
         const size = sizeOf(nodes, experiment);
-        if (size <= available || size > honestCount(experiment)) return [];
-        const message = `would kill ${size} nodes, but only ${available} are left that do not fail anyway`;
-        return [problemAt(experiment, [...path, 'nodes'], message)];
-      });
+        // The rule above reports an entry that is too large even without other crashes.
+        if (size > left && size <= honest) {
+          refuse(
+            [...path, 'nodes'],
+            `would kill ${size} nodes, but only ${left} are left that do not fail anyway`,
+          );
+        }
+        left = Math.max(0, left - size);
+      }
     },
   },
 ];
 
-type EntryCheck<E> = (entry: ScheduleEntry, path: Path, experiment: E) => readonly Problem[];
-
-export function ofEachEntry<E extends Experiment>(
-  experiment: E,
-  check: EntryCheck<E>,
-): readonly Problem[] {
-  return experiment.faults.schedule.flatMap((entry, i) =>
-    check(entry, ['faults', 'schedule', i], experiment),
-  );
+/** The entries of the schedule, each with its path. */
+export function scheduleEntries({
+  faults,
+}: Experiment): readonly (readonly [ScheduleEntry, Path])[] {
+  return faults.schedule.map((entry, i) => [entry, ['faults', 'schedule', i]]);
 }
 
-function hasOneTrigger(entry: ScheduleEntry, path: Path): readonly Problem[] {
-  const given = triggersOf(entry).length;
-  if (given === 1) return [];
-  const found = given === 0 ? 'none' : `${given} of them`;
-  const message = `expected exactly one of atMs, atRound and whenDecided, found ${found}`;
-  return [{ path, message }];
-}
-
-function canBegin(entry: ScheduleEntry, path: Path, experiment: Experiment): readonly Problem[] {
-  const { runMs } = experiment.master;
-  const maxRounds = ownNumber(experiment, 'maxRounds');
-  const honest = honestCount(experiment);
-  return triggersOf(entry).flatMap((when) => {
-    if (when.kind === 'time') {
-      if (when.ms < runMs) return [];
-      const message = `the run ends at master.runMs = ${runMs} at the latest`;
-      return [problemAt(experiment, [...path, 'atMs'], message)];
+/** For kinds without rounds, decisions and f: every entry begins at a time, and none selects `f` nodes. */
+export function checkTimedSchedule(experiment: Experiment, refuse: Refuse): void {
+  const kind = experiment.experiment;
+  for (const [entry, path] of scheduleEntries(experiment)) {
+    const [trigger] = triggersOf(entry);
+    if (entry.nodes === 'f') refuse([...path, 'nodes'], `${kind} has no f; use a number of nodes`);
+    else if (trigger !== undefined && trigger.kind !== 'time') {
+      refuse.withoutValue(path, `in ${kind} an entry begins at a time: use atMs`);
     }
-    // Other kinds have their own rule that entries must begin at a time.
-    if (maxRounds === undefined) return [];
-    switch (when.kind) {
-      case 'round': {
-        if (when.round <= maxRounds) return [];
-        const message = `no node goes beyond round ${experiment.experiment}.maxRounds = ${maxRounds}`;
-        return [problemAt(experiment, [...path, 'atRound'], message)];
-      }
-      case 'decided': {
-        if (when.count <= honest) return [];
-        const message = `only ${honest} nodes can decide`;
-        return [problemAt(experiment, [...path, 'whenDecided'], message)];
-      }
-    }
-  });
+  }
 }
 
-function nodesExist(entry: ScheduleEntry, path: Path, experiment: Experiment): readonly Problem[] {
-  const { fault, nodes } = entry;
-  if (fault === 'cut' && typeof entry.edges !== 'number') {
-    return missingGraph(entry.edges, experiment, [...path, 'edges']);
-  }
-  const at = [...path, 'nodes'];
-  const size = sizeOf(nodes, experiment);
-  if (fault === 'partition' && size === nodeCount(experiment)) {
-    const message = 'a partition of all nodes cuts no node off; leave at least one out';
-    return [problemAt(experiment, at, message)];
-  }
-  if (typeof nodes === 'object') return namedExist(nodes, at, experiment);
-  // A kind without f reports that in its own rule.
-  if (nodes === 'f' && ownNumber(experiment, 'f') === undefined) return [];
-  if (size === 0) {
-    const message = `selects no nodes, ${nobody(entry, experiment)}`;
-    return [problemAt(experiment, at, message)];
-  }
-  const honest = honestCount(experiment);
-  if (size <= honest) return [];
-  const there = ownNumber(experiment, 'f') === undefined ? 'there are' : 'do not lie';
-  const message = `would draw ${size} nodes, but only ${honest} ${there}`;
-  return [problemAt(experiment, at, message)];
+/** Refuses a time that the run cannot reach. */
+export function checkBeforeEnd(
+  path: Path,
+  ms: number,
+  { master: { runMs } }: Experiment,
+  refuse: Refuse,
+): void {
+  if (ms >= runMs) refuse(path, `the run ends at master.runMs = ${runMs} at the latest`);
 }
 
-function nobody({ nodes }: ScheduleEntry, { experiment }: Experiment): string {
-  if (nodes === 'f') return `as ${experiment}.f is 0`;
-  return nodes === 'minority' ? 'as a minority needs at least 3 nodes' : 'as all of them lie';
-}
-
-function namedExist(
-  nodes: readonly NodeId[],
-  at: Path,
+/** The field `nodes` of an entry selects at least one node, and only nodes that exist. */
+function checkSelection(
+  path: Path,
+  { fault, nodes }: ScheduleEntry,
   experiment: Experiment,
-): readonly Problem[] {
-  return nodes.flatMap((id, i) => {
-    if (nodes.indexOf(id) < i) {
-      return [problemAt(experiment, [...at, i], `${id} is already in this list`)];
+  refuse: Refuse,
+): void {
+  const size = sizeOf(nodes, experiment);
+  const honest = honestCount(experiment);
+  const hasF = ownNumber(experiment, 'f') !== undefined;
+  if (fault === 'partition' && size === nodeCount(experiment)) {
+    refuse(path, 'a partition of all nodes cuts no node off; leave at least one out');
+  } else if (typeof nodes === 'object') {
+    for (const [i, id] of nodes.entries()) {
+      if (nodes.indexOf(id) < i) refuse([...path, i], `${id} is already in this list`);
+      else if (!hasNode(experiment, id)) refuse([...path, i], noSuchNode(experiment));
     }
-    if (hasNode(experiment, id)) return [];
-    const ids = nodePlaces(experiment).map((place) => place.id);
-    const message = `there is no such node; the nodes are ${someOf(ids)}`;
-    return [problemAt(experiment, [...at, i], message)];
-  });
+  } else if (size > honest) {
+    refuse(
+      path,
+      `would draw ${size} nodes, but only ${honest} ${hasF ? 'do not lie' : 'there are'}`,
+    );
+  } else if (size === 0 && nodes === 'f') {
+    // For a kind without f, `checkTimedSchedule` reports it.
+    if (hasF) refuse(path, `selects no nodes, as ${experiment.experiment}.f is 0`);
+  } else if (size === 0) {
+    const reason = nodes === 'minority' ? 'a minority needs at least 3 nodes' : 'all of them lie';
+    refuse(path, `selects no nodes, as ${reason}`);
+  }
 }

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { ZERO, fromText, max, toText } from '../../../../pkg/agreement/rational.ts';
 import { splitInputs } from '../../../docs/adversaries/worst-case.ts';
 import { reportAgreement } from '../../../../pkg/experiments/agreement/result.ts';
-import { sidesOf } from '../../../../pkg/experiments/agreement/sides.ts';
+import { sidesOf } from '../../../../pkg/experiments/agreement/adversaries.ts';
 import { usableLiars } from '../../../../pkg/experiments/agreement/usable.ts';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
 import { toYaml } from '../../../../pkg/experiments/config/resolved.ts';

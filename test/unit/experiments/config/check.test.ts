@@ -264,9 +264,9 @@ describe('rules between fields', () => {
     ]);
   });
 
-  it('each say what they demand', () => {
-    const rules = KIND_LIST.flatMap(([, kind]) => kind.rules.flatMap(({ says }) => says ?? []));
+  it('are documented in whole sentences', () => {
+    const rules = KIND_LIST.flatMap(([, kind]) => kind.rules.flatMap(({ doc }) => doc ?? []));
     expect(rules).to.have.length.above(50);
-    for (const says of rules) expect(says).to.match(/\.$/);
+    for (const doc of rules) expect(doc).to.match(/\.$/);
   });
 });

@@ -2,9 +2,10 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { agreementConfig } from '../../../support/config.ts';
+import { agreementConfig, expectRefused } from '../../../support/config.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
 import { inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
+import { planRun } from '../../../../pkg/experiments/plan-run.ts';
 
 const agreement = (inputs: string, arithmetic: string): string =>
   `experiment: agreement
@@ -78,5 +79,23 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
         expect(inputsIn(text)).to.deep.equal(values.map((value) => value + 0));
       }),
     );
+  });
+});
+
+describe('the rules and the plan read inputs alike', () => {
+  // As decimals the inputs are 0.0008 apart, so one halving is enough. As doubles they are a little further apart.
+  const text = (arithmetic: string): string => `experiment: agreement
+nodes: {inputs: [1000000000.1, 1000000000.1, 1000000000.1, 1000000000.1008]}
+agreement:
+  {model: sync-byzantine, rule: midpoint, f: 1, epsilon: 0.000400001, maxRounds: 1, arithmetic: ${arithmetic},
+  stop: rounds}
+`;
+
+  it('as doubles: too few rounds are refused, and do not crash the planning', () => {
+    expectRefused(text('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
+  });
+
+  it('as fractions: one round is planned', () => {
+    expect(planRun(load(text('rational')), 1).setup.plan).to.have.property('rounds', 1);
   });
 });
