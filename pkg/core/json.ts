@@ -4,3 +4,13 @@ export type Json =
 
 /** A JSON object. */
 export type JsonObject = { readonly [key: string]: Json };
+
+/** An object with text keys whose values are not checked yet. */
+export type UnknownRecord = Readonly<Record<string, unknown>>;
+
+/** Whether a value is an object, and neither null nor a list. */
+export function isRecord(value: Json | undefined): value is JsonObject;
+export function isRecord(value: unknown): value is UnknownRecord;
+export function isRecord(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

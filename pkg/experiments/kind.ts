@@ -35,6 +35,10 @@ export interface Kind<K extends KindName> {
   readonly standIn: Readonly<Record<string, object>>;
   /** Section and field of the list of what each node starts with. */
   readonly inputsAt?: readonly [section: string, field: string];
+  /** Sets the defaults that depend on other fields, in the plain data of a file that is not validated yet. */
+  readonly addDefaults?: (data: unknown) => void;
+  /** The fields that such a file computes with as exact fractions. Their numbers keep all digits. */
+  readonly exactFields?: (data: unknown) => readonly string[];
   /** The rules that join several fields, in the order of the documentation. */
   readonly rules: readonly ConfigRule<Experiment<K>>[];
   /** Why no guarantee holds for a valid experiment that breaks the conditions of its model on request. */

@@ -1,5 +1,5 @@
 /** Runs an experiment in the browser, with the lab's own validation, simulator, checks and figures. */
-import { accept } from '../experiments/config/accept.ts';
+import { parseExperiment } from '../experiments/config/parse.ts';
 import { parseYaml } from '../experiments/config/yaml-source.ts';
 import { play, type Played, type PlayOptions } from '../lab/play/play.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
@@ -23,7 +23,7 @@ export async function simulate(
 export function configOf(source: string | object): ExperimentConfig {
   const data =
     typeof source === 'string' ? parseYaml(source) : { value: source, lineOf: () => undefined };
-  return accept(data, {
+  return parseExperiment(data, {
     called: 'experiment',
     name: 'playground',
     // Only one run of a sweep is shown.

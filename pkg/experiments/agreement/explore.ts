@@ -1,19 +1,17 @@
 /**
- * Approximate agreement in small scope: the shipped state machines under every order of deliveries and
- * every crash, judged in every state by the checks that judge a run.
+ * Model checking of agreement: runs the real state machines under every order of deliveries and every crash, and
+ * judges each state with the checks of a run.
  */
-import { provenFactor } from '../../agreement/contraction.ts';
 import type { AgreementMessage } from '../../agreement/message.ts';
-import type { AgreementPlan, RuleName } from '../../agreement/plan.ts';
+import type { AgreementPlan } from '../../agreement/plan.ts';
 import { agreementProcess, isSynchronous } from '../../agreement/protocol.ts';
-import { ONE, mul, toText, type Rational } from '../../agreement/rational.ts';
 import { AGREEMENT_CHECKS } from './checks/registry.ts';
 import type { Check } from '../../checkers/check.ts';
 import { AgreementHistory } from './checks/history.ts';
-import { LabError, invariant } from '../../core/errors.ts';
+import { LabError } from '../../core/errors.ts';
 import { recordsOf } from '../explored.ts';
 import type { RunSetup } from '../plan.ts';
-import { millis, nodeId, type NodeId } from '../../core/ids.ts';
+import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Explorable, Fact } from '../../core/process.ts';
 import {
@@ -27,14 +25,14 @@ import { UserRule } from './user-rule.ts';
 
 type Node = Explorable<AgreementMessage>;
 
-/** What no state may violate, and what must hold besides once nothing can happen any more. */
+/** The checks for every state, and the further checks for final states. */
 const ALWAYS = ['validity', 'integrity', 'contraction', 'epsilon-agreement'];
 const FINALLY = ['termination', 'crash-budget'];
 
 export interface AgreementScopeOptions {
-  /** The process of a node; by default the one that is shipped. */
+  /** The process of a node; tests pass faulty ones. */
   readonly make?: (id: NodeId) => Node;
-  /** The names of the checks that no state may violate; by default all that can be applied to any. */
+  /** The names of the checks that no state may violate; by default `ALWAYS`. */
   readonly always?: readonly string[];
 }
 
@@ -60,36 +58,6 @@ export function exploreAgreement(
   const rule = plan.code === undefined ? undefined : UserRule.of(plan.code).applyInTime;
   const make = (id: NodeId): Node => agreementProcess(id, explored, undefined, rule);
   return exploreStates({ ...agreementScope(explored, { make }), ...limits });
-}
-
-/** async-crash with f = 1 and fixed rounds, in exact fractions; epsilon is what is proven. */
-export function smallPlan(
-  rule: RuleName,
-  rounds: number,
-  inputs: readonly number[],
-): AgreementPlan {
-  const ids = inputs.map((_, index) => nodeId(`n${index + 1}`));
-  const setting = { model: 'async-crash', rule, n: ids.length, f: 1 } as const;
-  const factor = provenFactor(setting);
-  invariant(factor !== undefined, 'a rule that converges');
-  let epsilon: Rational = ONE;
-  for (let round = 0; round < rounds; round++) epsilon = mul(epsilon, factor);
-  return {
-    experiment: 'agreement',
-    ids,
-    inputs: Object.fromEntries(ids.map((id, index) => [id, inputs[index] ?? 0])),
-    model: setting.model,
-    rule,
-    f: setting.f,
-    epsilon: toText(epsilon),
-    stop: 'rounds',
-    rounds,
-    maxRounds: rounds,
-    arithmetic: 'rational',
-    roundMs: millis(1000),
-    liars: [],
-    crashes: [],
-  };
 }
 
 /** All runs of a plan of an asynchronous model without an oracle. */

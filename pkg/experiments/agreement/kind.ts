@@ -9,7 +9,9 @@ import { agreementPlan } from './plan.ts';
 import { reportAgreement, type AgreementResult } from './result.ts';
 import { AgreementMonitor } from './run-monitor.ts';
 import {
+  addDefaultRule,
   AGREEMENT_DOC,
+  exactFields,
   type AgreementConfig,
   agreementExperimentSchema,
   type AgreementExperiment,
@@ -49,6 +51,8 @@ export const agreement: Kind<'agreement'> = {
   sections: ['agreement'],
   standIn: { nodes: { count: 1, inputs: [0] }, agreement: { f: 0 } },
   inputsAt: ['nodes', 'inputs'],
+  addDefaults: addDefaultRule,
+  exactFields,
   rules: AGREEMENT_RULES,
   outsideModel,
   checks: AGREEMENT_CHECKS,

@@ -1,4 +1,4 @@
-/** How a liar reads and rewrites what is said in agreement: one lens for each family of messages. */
+/** The lenses through which liars read and rewrite messages of agreement, one for each family of messages. */
 import type { Arithmetic } from '../../agreement/arithmetic.ts';
 import { float, fromExact, nearest, rational } from '../../agreement/arithmetic.ts';
 import { Grid, type DelphiSpec } from '../../agreement/delphi/grid.ts';
@@ -22,12 +22,12 @@ export function agreementLens<V>(
   return model === 'async-binary' ? binaryLens(arithmetic) : valueLens(arithmetic);
 }
 
-/** Tells whether something can be said in the messages of a model. */
+/** Whether the messages of a model have this feature. */
 export function canSay(model: Model, feature: LensFeature): boolean {
   return agreementLens(model, float)[feature] !== undefined;
 }
 
-/** Values that are plainly sent, and frozen ones. */
+/** For plain values, and the frozen values of nodes that have halted. */
 function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
@@ -111,9 +111,9 @@ function common<V>(arithmetic: Arithmetic<V>): Omit<AgreementLens<V>, 'read'> {
     atRound: (body, round) => ({ ...body, round }),
     raw(body, content) {
       const field = ['value', 'values', 'ids', 'quotes'].find((name) => name in body) ?? 'value';
-      const said = Object.assign({ ...body }, { [field]: content });
-      if (content === undefined) Reflect.deleteProperty(said, field);
-      return said;
+      const message = Object.assign({ ...body }, { [field]: content });
+      if (content === undefined) Reflect.deleteProperty(message, field);
+      return message;
     },
     numbers: numbersOf(arithmetic),
   };

@@ -1,4 +1,4 @@
-/** A node that averages by a rule of the user's own: what goes wrong in the rule ends the node, and the trace says it. */
+/** A node that averages with a user's rule. If the rule fails, the node stops and records the error in the trace. */
 import type { AgreementMessage } from '../../agreement/message.ts';
 import type { Memory } from '../../agreement/memory.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
@@ -15,7 +15,7 @@ export class RuleProcess implements Process<AgreementMessage> {
   readonly #process: Process<AgreementMessage>;
   #isBroken = false;
 
-  /** @param isReal In real time each call of the rule is ended when it does not return. */
+  /** @param isReal In real time, each call of the rule has a time limit. */
   constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
     this.#self = self;
     this.#rule = UserRule.of(plan.code ?? '');

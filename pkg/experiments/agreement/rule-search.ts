@@ -1,6 +1,6 @@
 /**
- * Puts a rule of the user's own to the test before a run: with the inputs, and against the worst that the faults
- * of the model can do in one round (`agreement/worst-round.ts`).
+ * Tests a user's averaging rule before a run: on the inputs, and against the worst that the faults of the model
+ * can do in one round (`agreement/worst-round.ts`).
  */
 import { float } from '../../agreement/arithmetic.ts';
 import type { OwnRule } from '../../agreement/own-rule.ts';
@@ -14,14 +14,14 @@ import { RuleError, UserRule } from './user-rule.ts';
 /** With more nodes the search takes longer than a run. */
 export const SEARCHED_NODES_MAX = 24;
 
-export interface RuleSearch {
+interface RuleSearch {
   /** The worst round; absent when there are too many nodes, or more faults than the model tolerates. */
   readonly worst?: WorstRound;
   /** Describes the inputs and the result if the rule left their range. */
   readonly stray?: string;
 }
 
-const known = new WeakMap<UserRule, Map<string, RuleSearch>>();
+const cache = new WeakMap<UserRule, Map<string, RuleSearch>>();
 
 /** @throws {RuleError} when the rule does not give a number for each of the values. */
 export function searchRule(plan: AgreementPlan): RuleSearch {
@@ -29,15 +29,15 @@ export function searchRule(plan: AgreementPlan): RuleSearch {
   const setting = settingOfPlan(plan);
   const { model, n, f, mixed } = setting;
   const key = JSON.stringify([model, n, f, mixed]);
-  const searches = known.get(rule) ?? new Map<string, RuleSearch>();
-  known.set(rule, searches);
+  const searches = cache.get(rule) ?? new Map<string, RuleSearch>();
+  cache.set(rule, searches);
   const search = searches.get(key) ?? searchFor(setting, rule.applyInTime);
   searches.set(key, search);
   return search;
 }
 
 /**
- * Lets the rule average the inputs, as a node may have to, and looks for the worst round.
+ * Applies the rule to the inputs twice, and searches for its worst round.
  * @throws {RuleError} when the rule cannot be used.
  */
 export function tryRule(plan: AgreementPlan): void {
@@ -85,7 +85,7 @@ function crashesIn({ model, f }: AgreementSetting): readonly number[] {
   return model === 'sync-crash' ? Array.from({ length: f + 1 }, (_, count) => count) : [f];
 }
 
-/** Computes a next value, and tells when the rule has left the range of the values that it got. */
+/** Computes a next value. `stray` describes the call if the result is outside the range of the rule's arguments. */
 export function watch(
   rule: OwnRule,
   average: (watched: OwnRule) => number,

@@ -14,6 +14,8 @@ import { type AgreementSetting, MODELS, RULES, STOPS } from '../../agreement/pla
 import { ONE, ZERO, compare, tidied } from '../../agreement/rational.ts';
 import { topologySchema } from '../config/sections/topology.ts';
 import { outsideModelSchema, positiveValueSchema } from '../config/sections/values.ts';
+import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
+import { setDefault, valueAt } from '../config/problem.ts';
 
 const mixCount = z
   .int()
@@ -160,6 +162,21 @@ export const agreementExperimentSchema = z.strictObject({
 
 export type AgreementExperiment = DeepReadonly<z.output<typeof agreementExperimentSchema>>;
 export type AgreementConfig = AgreementExperiment & { readonly name: string };
+
+/** A model without the rule `select` defaults to its first rule. */
+export function addDefaultRule(data: unknown): void {
+  const model = valueAt(data, ['agreement', 'model']);
+  const algorithm = Object.values(ALGORITHMS).find((one) => one.model === model);
+  if (algorithm === undefined || algorithm.rules.includes('select')) return;
+  setDefault(data, 'agreement', 'rule', algorithm.rules[0]);
+}
+
+/** The fields that are exact fractions with `arithmetic: rational`. */
+export function exactFields(data: unknown): readonly string[] {
+  if (!/^rational$/i.test(String(valueAt(data, ['agreement', 'arithmetic'])))) return [];
+  const own = ['epsilon', 'delphi.rho0', 'delphi.delta'].map((name) => `agreement.${name}`);
+  return ['nodes.inputs', 'nodes.input', ...own];
+}
 
 /** The inputs as the file gives them. */
 export function inputsOf({ nodes }: Pick<AgreementExperiment, 'nodes'>): Inputs {

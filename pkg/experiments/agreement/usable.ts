@@ -1,4 +1,4 @@
-/** Which strategies make sense where: by what the messages of a model can say. */
+/** Which strategies of liars and schedulers fit which model. It depends on what the model's messages can express. */
 import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
 import type { Model } from '../../agreement/plan.ts';
 import { isSynchronous } from '../../agreement/protocol.ts';
@@ -8,8 +8,8 @@ import { LIARS, SCHEDULERS } from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
 import { canSay } from './lens.ts';
 
-/** Why a strategy cannot be used where the protocol has nothing of the kind. */
-const WANTING: Readonly<Record<LensFeature, string>> = {
+/** The reason that is given when a model lacks the feature that a strategy needs. */
+const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
   halted: 'no node announces its decision',
   inNameOf: 'messages name no origin, and the transport proves who speaks',
   isSown: 'nothing is broadcast reliably',
@@ -17,7 +17,7 @@ const WANTING: Readonly<Record<LensFeature, string>> = {
   quote: 'no node quotes others, as in a gradecast',
 };
 
-/** Why liars cannot lie in this way, for people; undefined when they can. */
+/** Why a strategy of liars does not fit a model; undefined if it does. */
 export function unusable(name: LiarName, model: Model): string | undefined {
   const { needs, sides, scheduler, truthful, partial }: LiarStrategy = LIARS[name];
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
@@ -32,20 +32,21 @@ export function unusable(name: LiarName, model: Model): string | undefined {
   if (scheduler !== undefined && isSynchronous({ model })) {
     return `messages of ${model} arrive on time under any scheduler; use split-brain`;
   }
-  return needs === undefined || canSay(model, needs) ? undefined : `in ${model} ${WANTING[needs]}`;
+  return needs === undefined || canSay(model, needs)
+    ? undefined
+    : `in ${model} ${MISSING_FEATURE[needs]}`;
 }
 
-/** Why a scheduler cannot do its work, for people; undefined when it can. */
+/** Why a scheduler does not fit a model; undefined if it does. */
 export function unusableScheduler(name: SchedulerName, model: Model): string | undefined {
   if (isSynchronous({ model })) {
     return `messages of ${model} arrive on time; use an asynchronous model`;
   }
   const { needs }: Scheduler = SCHEDULERS[name];
   if (needs === undefined || canSay(model, needs)) return undefined;
-  return `in ${model} ${WANTING[needs]}; use slow-side`;
+  return `in ${model} ${MISSING_FEATURE[needs]}; use slow-side`;
 }
 
-/** Those that can be used. */
 export function usableLiars(model: Model): readonly LiarName[] {
   return LIAR_NAMES.filter((name) => unusable(name, model) === undefined);
 }

@@ -1,4 +1,4 @@
-/** An averaging rule in a file of the user's own: its code as a function, and what goes wrong in it in words. */
+/** Loads and calls a user's averaging rule, and turns its failures into errors that name the line and the arguments. */
 import type { OwnRule, RuleContext } from '../../agreement/own-rule.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import { LabError } from '../../core/errors.ts';
@@ -13,63 +13,63 @@ export class RuleError extends LabError {
   }
 }
 
-/** As many as realms: several codes take turns in a sweep only. */
-const KNOWN_MAX = 8;
+/** As many as there are cached realms. Only a sweep alternates between rules. */
+const CACHED_MAX = 8;
 
 /** Most values that are listed in a message. */
 const LISTED_MAX = 12;
 
 export class UserRule {
-  static readonly #known = new Map<string, UserRule>();
+  static readonly #cache = new Map<string, UserRule>();
   readonly #code: string;
   readonly #file: string;
   readonly #realm: Realm;
   readonly #rule: OwnRule;
-  /** What the rule was given last. */
-  #given: readonly [values: readonly number[], context: RuleContext] | undefined;
+  /** The arguments of the last call. */
+  #lastArguments: readonly [values: readonly number[], context: RuleContext] | undefined;
 
   private constructor(code: string, file: string) {
     this.#code = code;
     this.#file = file;
     this.#realm = Realm.of(code);
-    this.#rule = functionIn(this.#realm, file);
+    this.#rule = loadRule(this.#realm, file);
   }
 
   /**
-   * @param file Its name, for messages about what has no line.
+   * @param file Names the rule in errors that have no line number.
    * @throws {RuleError} when the code has no rule.
    */
   static of(code: string, file = 'the rule'): UserRule {
-    const known = UserRule.#known.get(code);
-    if (known !== undefined) return known;
+    const cached = UserRule.#cache.get(code);
+    if (cached !== undefined) return cached;
     const rule = new UserRule(code, file);
-    const [oldest] = UserRule.#known.keys();
-    if (UserRule.#known.size >= KNOWN_MAX && oldest !== undefined) UserRule.#known.delete(oldest);
-    UserRule.#known.set(code, rule);
+    const [oldest] = UserRule.#cache.keys();
+    if (UserRule.#cache.size >= CACHED_MAX && oldest !== undefined) UserRule.#cache.delete(oldest);
+    UserRule.#cache.set(code, rule);
     return rule;
   }
 
-  /** The function behind the rule of a plan; undefined for the rules of the lab. */
+  /** The function behind the rule of a plan; undefined for built-in rules. */
   static in({ code }: Pick<AgreementPlan, 'code'>): OwnRule | undefined {
     return code === undefined ? undefined : UserRule.of(code).apply;
   }
 
   /** The rule. @throws {RuleError} when it gives no number. */
   readonly apply: OwnRule = (values, context) => {
-    this.#given = [values, context];
+    this.#lastArguments = [values, context];
     const rule = this.#rule;
     let result: unknown;
     try {
-      // A copy, as it may sort its list, or take things out.
+      // A copy, because the rule may modify its list.
       result = rule([...values], context);
     } catch (error) {
       throw this.#failure(this.#realm.describe(error));
     }
     if (typeof result === 'number' && Number.isFinite(result)) return result;
-    throw this.#failure({ text: `returned ${shown(result)}, which is no finite number` });
+    throw this.#failure({ text: `returned ${describeResult(result)}, which is no finite number` });
   };
 
-  /** The same, ended when it does not return. It takes some 50 us more. */
+  /** Like `apply`, with a time limit, which costs about 50 us a call. */
   readonly applyInTime: OwnRule = (values, context) => {
     try {
       return withinTime(() => this.apply(values, context));
@@ -85,10 +85,10 @@ export class UserRule {
 
   /** The error of the last call, which did not return. */
   endless(): RuleError {
-    const [values, context] = this.#given ?? [];
+    const [values, context] = this.#lastArguments ?? [];
     // The profiler knows nothing of code that was optimized before it began, so it gets a fresh copy.
     const realm = Realm.fresh(this.#code);
-    const rule = functionIn(realm, this.#file);
+    const rule = loadRule(realm, this.#file);
     const where =
       values === undefined || context === undefined
         ? undefined
@@ -98,7 +98,7 @@ export class UserRule {
   }
 
   #failure({ text, where }: Pick<Thrown, 'text'> & Partial<Thrown>): RuleError {
-    const [values = [], context] = this.#given ?? [];
+    const [values = [], context] = this.#lastArguments ?? [];
     const more = values.length > LISTED_MAX ? `, ... (${values.length} values)` : '';
     const list = `[${values.slice(0, LISTED_MAX).join(', ')}${more}]`;
     const sizes = `{ n: ${context?.n}, f: ${context?.f}, own: ${context?.own} }`;
@@ -113,7 +113,7 @@ export class UserRule {
   }
 }
 
-function functionIn(realm: Realm, file: string): OwnRule {
+function loadRule(realm: Realm, file: string): OwnRule {
   let found: unknown;
   try {
     found = realm.load();
@@ -136,7 +136,7 @@ function noRandom(): never {
   throw new Error('a rule has no random numbers: the same values must always give the same result');
 }
 
-function shown(result: unknown): string {
+function describeResult(result: unknown): string {
   if (typeof result === 'string') return JSON.stringify(result);
   if (typeof result !== 'object' || result === null) return String(result);
   return `a ${Object.prototype.toString.call(result).slice(8, -1)}`;

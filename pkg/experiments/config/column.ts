@@ -22,12 +22,12 @@ export interface Selection {
 export function readColumn(file: string, { column, row }: Selection): Column {
   const table = readTable(file);
   if ('message' in table) return table;
-  return row === undefined ? columnOf(table, column) : rowOf(table, row);
+  return row === undefined ? numbersInColumn(table, column) : numbersInRow(table, row);
 }
 
-function columnOf(table: Table, column: string | number | undefined): Column {
+function numbersInColumn(table: Table, column: string | number | undefined): Column {
   const { rows } = table;
-  const found = placeOf(rows, column);
+  const found = findColumn(rows, column);
   if ('message' in found) return found;
   const { place, below } = found;
   const numberAt = (row: TableRow | undefined): boolean => isNumber(row?.cells[place]);
@@ -35,7 +35,7 @@ function columnOf(table: Table, column: string | number | undefined): Column {
   const data = rows[first];
   if (data === undefined) return { message: `has no numbers in column ${column ?? place + 1}` };
   // Above the titles there may be a heading.
-  const head = rows.findIndex(({ cells }) => data.cells.length < 2 || filledIn(cells) > 1);
+  const head = rows.findIndex(({ cells }) => data.cells.length < 2 || filledCells(cells) > 1);
   const skipped = rows
     .slice(Math.max(below, head), first)
     .find((row) => !isHeading(row, { place, data, isFirst: row === rows[head] }));
@@ -100,17 +100,21 @@ function isHeading(
   );
 }
 
-function filledIn(cells: readonly string[]): number {
+function filledCells(cells: readonly string[]): number {
   return cells.filter((cell) => cell !== '').length;
 }
 
-interface Place {
+interface ColumnPosition {
+  /** From 0. */
   readonly place: number;
   /** The first row that may have numbers. */
   readonly below: number;
 }
 
-function placeOf(rows: readonly TableRow[], column: string | number | undefined): Place | Unusable {
+function findColumn(
+  rows: readonly TableRow[],
+  column: string | number | undefined,
+): ColumnPosition | Unusable {
   const width = Math.max(0, ...rows.map(({ cells }) => cells.length));
   if (typeof column === 'number') {
     if (!Number.isInteger(column) || column < 1 || column > width) {
@@ -145,7 +149,7 @@ function placeOf(rows: readonly TableRow[], column: string | number | undefined)
   };
 }
 
-/** `station, 2023, 2024`, or `0, 1, 2` as programs count columns: beside a text, and not so in the next row. */
+/** Whether the titles are numbers, as in `station, 2023, 2024` or `id, 0, 1, 2`: only the first row counts up. */
 function hasNumberedTitles([head, next]: readonly TableRow[]): boolean {
   return countsUp(head) && !countsUp(next);
 }
@@ -161,7 +165,7 @@ function countsUp(row: TableRow | undefined): boolean {
   );
 }
 
-function rowOf({ rows, isDecimalComma }: Table, row: string | number): Column {
+function numbersInRow({ rows, isDecimalComma }: Table, row: string | number): Column {
   const below = rows.findIndex(({ cells }) => cells.slice(1).some(isNumber));
   const data = below < 0 ? [] : rows.slice(hasNumberedTitles(rows) ? 1 : below);
   const wanted = `${row}`.trim().toLowerCase();

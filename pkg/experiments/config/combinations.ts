@@ -14,7 +14,7 @@ export interface SweptValue {
 /** One combination. */
 export interface Combination {
   readonly values: readonly SweptValue[];
-  /** The experiment with these values; undefined when a value has no place in it. */
+  /** The experiment with these values; undefined if a value cannot be set, for the reason `problem`. */
   readonly data: unknown;
   readonly problem?: string;
 }
@@ -31,7 +31,7 @@ export interface SweptField {
   readonly values: readonly unknown[];
 }
 
-/** How many combinations there are, also where these are too many to be listed. */
+/** The number of combinations, computed without listing them. */
 export function cellCount({ sweep }: Pick<Experiment, 'sweep'>): number {
   return Object.values(sweep ?? {}).reduce<number>(
     (product, values) => (typeof values === 'object' ? product * lengthOf(values) : product),
@@ -41,18 +41,18 @@ export function cellCount({ sweep }: Pick<Experiment, 'sweep'>): number {
 
 /** All combinations; the last field varies fastest. */
 export function cellsOf(experiment: Experiment): readonly Combination[] {
-  const { sweep: _, ...base } = experiment;
+  const { sweep: _, ...data } = experiment;
   return axesOf(experiment).reduce<readonly Combination[]>(
-    (cells, { name, values }) =>
-      cells.flatMap((cell) => values.map((value) => extended(cell, { name, value }))),
-    [{ values: [], data: base }],
+    (partial, { name, values }) =>
+      partial.flatMap((base) => values.map((value) => withValue(base, { name, value }))),
+    [{ values: [], data }],
   );
 }
 
-function extended(cell: Combination, swept: SweptValue): Combination {
-  const values = [...cell.values, swept];
-  if (cell.problem !== undefined) return { ...cell, values };
-  const outcome = setAt(cell.data, swept.name, swept.value);
+function withValue(base: Combination, swept: SweptValue): Combination {
+  const values = [...base.values, swept];
+  if (base.problem !== undefined) return { ...base, values };
+  const outcome = setAt(base.data, swept.name, swept.value);
   return outcome.problem === undefined
     ? { values, data: outcome.value }
     : { values, data: undefined, problem: outcome.problem };

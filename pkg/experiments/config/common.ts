@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { masterSchema, securitySchema } from './sections/run.ts';
 
-/** What can carry an experiment: real TCP, or the simulator. */
+/** Real processes over TCP, or the simulator. */
 export const ENGINES = ['tcp', 'sim'] as const;
 
 /** Longest name of an experiment, in characters. */
@@ -11,7 +11,7 @@ export const NAME_LENGTH_MAX = 64;
 /** One line. */
 const NAME_PATTERN = /^[^\r\n]+$/;
 
-/** What a file begins with; the order of keys is that of the documentation. */
+/** The first fields of every file, in the order of the documentation. */
 export function opening<K extends string>(experiment: K, doc: string) {
   return {
     name: z
@@ -47,10 +47,10 @@ export function opening<K extends string>(experiment: K, doc: string) {
   };
 }
 
-/** What surrounds the run. */
+/** The sections that follow `faults` in every file. */
 export const surroundings = { master: masterSchema, security: securitySchema };
 
-/** What a schema makes of a section, as it is handed on. */
+/** The output of a schema, made read-only at every depth. */
 export type DeepReadonly<T> = unknown extends T
   ? T
   : T extends string | number | boolean | undefined

@@ -1,13 +1,11 @@
 /** Reads the edges of a graph out of a table, as people and collections of networks save them. */
-import { ConfigError } from '../../core/errors.ts';
-import { cellText, type Unusable } from './table.ts';
+import { cellText, readTableText, type Unusable } from './table.ts';
 import { EDGES_MAX } from './sections/topology.ts';
-import { readSource } from './source.ts';
 
 /** The edges as `topology` names them, and how many nodes they need. */
 export type Edges = { readonly edges: readonly string[]; readonly nodes: number } | Unusable;
 
-interface Ends {
+interface EdgeLine {
   readonly line: number;
   readonly ends: readonly [from: string, to: string];
 }
@@ -53,16 +51,11 @@ export function readEdges(file: string, directed: boolean): Edges {
   };
 }
 
-function linesOf(file: string): readonly Ends[] | Unusable {
-  let text: string;
-  try {
-    text = readSource(file);
-  } catch (error) {
-    if (error instanceof ConfigError) return { message: error.issues[0]?.message ?? error.message };
-    throw error;
-  }
+function linesOf(file: string): readonly EdgeLine[] | Unusable {
+  const text = readTableText(file);
+  if (typeof text !== 'string') return text;
   const rows = text
-    .split(/\r\n?|\n/)
+    .split('\n')
     .map((content, i) => ({ line: i + 1, cells: COMMENT.test(content) ? [] : cellsOf(content) }))
     .filter(({ cells }) => cells.some((cell) => cell !== ''))
     // Matrix Market begins with the size of the matrix.
@@ -75,7 +68,7 @@ function linesOf(file: string): readonly Ends[] | Unusable {
   }));
 }
 
-/** Spaces divide a line only if nothing else does, as names may have them. */
+/** Spaces separate cells only if nothing else does, because names may contain them. */
 function cellsOf(content: string): readonly string[] {
   const line = content
     .replaceAll(/"([^"]*)"/g, (_, name: string) => name.trim().replaceAll(/[\s,;]/g, '_'))
@@ -87,8 +80,8 @@ function cellsOf(content: string): readonly string[] {
     .map((cell) => (DECIMAL.test(cell) ? String(Number(cell)) : cell));
 }
 
-/** `source, target`: names that no edge has. */
-function isTitle({ ends }: Ends, others: readonly Ends[]): boolean {
+/** Whether the first line holds titles such as `source, target`: names that occur in no edge. */
+function isTitle({ ends }: EdgeLine, others: readonly EdgeLine[]): boolean {
   if (others.length === 0 || ends.some((end) => NUMBER.test(end) || NODE.test(end))) return false;
   return !others.some((other) => other.ends.some((end) => ends.includes(end)));
 }

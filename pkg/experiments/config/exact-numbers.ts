@@ -1,14 +1,12 @@
 /**
- * Numbers with more digits than a double holds. YAML rounds them when it reads them, which is right for times and
- * shares. Where an experiment computes in exact fractions, its values must be those that the file says: there the
- * text of such a number takes its place, as if it stood in quotes.
+ * Numbers with more digits than a double holds. Rounding them is right for times and shares. But an experiment that
+ * computes in exact fractions must get the values that the file says, so there such a number is kept as text.
  */
-import { type Document, type Scalar, visit } from 'yaml';
+import { type Document, visit } from 'yaml';
 import { rational } from '../../agreement/arithmetic.ts';
-import { valueAt, type Path } from './problem.ts';
 
-/** A number of a file that its double is not equal to. */
-class LongNumber {
+/** A number that differs from its nearest double. `parse.ts` chooses one of the two forms by the field. */
+export class LongNumber {
   readonly rounded: number;
   readonly text: string;
 
@@ -18,50 +16,33 @@ class LongNumber {
   }
 }
 
-/** The fields that are read as fractions, in an experiment or in the lists of its sweep. */
-const EXACT_FIELDS =
-  /^(sweep\.)?(nodes(\.\d+)*\.inputs?|agreement\.(epsilon|delphi\.(rho0|delta))|vectors\.(epsilon|inputs))(\.\d+)*$/;
-
-/** Marks the numbers of a parsed text that were rounded; `settleNumber` has to follow. */
+/** Replaces each number of a YAML document that had to be rounded by a `LongNumber`. */
 export function markLongNumbers(document: Document): void {
   visit(document, {
     Scalar: (key, scalar) => {
-      const text = key === 'key' ? undefined : lostText(scalar);
-      if (text !== undefined) scalar.value = new LongNumber(Number(scalar.value), text);
+      const { value, source } = scalar;
+      if (key === 'key' || typeof value !== 'number' || source === undefined) return;
+      scalar.value = markIfRounded(value, toDecimal(source));
     },
   });
 }
 
-/** The number that a text of digits says, marked when it has to be rounded. */
-export function readNumber(text: string): unknown {
+/** The number in a cell of a table; a `LongNumber` if it has to be rounded. */
+export function readNumber(text: string): number | LongNumber {
   const value = Number(text);
-  const exact = rational.parse(text);
-  const rounded = rational.parse(value);
-  if (exact === undefined || rounded === undefined) return value;
-  return rational.compare(exact, rounded) === 0 ? value : new LongNumber(value, text);
+  return Number.isFinite(value) ? markIfRounded(value, text) : value;
 }
 
-/** A marked number as its text where fractions are computed, and rounded elsewhere. Other values stay as they are. */
-export function settleNumber(value: unknown, path: Path, experiment: unknown): unknown {
-  if (!(value instanceof LongNumber)) return value;
-  const isRational = /^rational$/i.test(String(valueAt(experiment, ['agreement', 'arithmetic'])));
-  const field = path.join('.');
-  const isExact = (isRational || field.includes('vectors.')) && EXACT_FIELDS.test(field);
-  return isExact ? value.text : value.rounded;
+function markIfRounded(value: number, text: string): number | LongNumber {
+  const [exact, rounded] = [rational.parse(text), rational.parse(value)];
+  if (exact === undefined) return value;
+  return rounded !== undefined && rational.equals(exact, rounded)
+    ? value
+    : new LongNumber(value, text);
 }
 
-/** What a number says exactly, if its double is another one. */
-function lostText({ value, source }: Scalar): string | undefined {
-  if (typeof value !== 'number' || source === undefined) return undefined;
-  const text = decimalOf(source);
-  const exact = rational.parse(text);
-  if (exact === undefined) return undefined;
-  const rounded = rational.parse(value);
-  return rounded !== undefined && rational.compare(exact, rounded) === 0 ? undefined : text;
-}
-
-/** YAML also knows 0x1F, 0o17, +1, .5 and 5. */
-function decimalOf(source: string): string {
+/** Rewrites the other forms that YAML accepts: 0x1F, 0o17, +1, .5 and 5. */
+function toDecimal(source: string): string {
   if (/^0[xo]/.test(source)) return `${BigInt(source)}`;
   return source
     .replace(/^\+/, '')

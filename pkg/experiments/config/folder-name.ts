@@ -1,9 +1,9 @@
-/** Names of folders from names that people choose. */
+/** Turns the name of an experiment into the name of a folder. */
 
 /** Long enough to tell experiments apart, and short enough for every file system. */
 const LENGTH_MAX = 64;
 
-/** The name without accents, and with "-" for what some file system or shell minds. */
+/** Drops accents, and writes "-" for characters that a file system or shell may reject. */
 export function folderName(name: string): string {
   const safe = name
     .normalize('NFD')

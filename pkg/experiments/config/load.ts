@@ -1,7 +1,7 @@
 /** Loads an experiment from a file, or from a program's object reduced to plain data, and applies the options. */
 import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../../core/errors.ts';
-import { accept } from './accept.ts';
+import { parseExperiment } from './parse.ts';
 import { readColumn } from './column.ts';
 import { readEdges } from './edges.ts';
 import { folderName } from './folder-name.ts';
@@ -29,7 +29,7 @@ export interface LoadOptions {
  *   from an option is listed last, under the option's name.
  */
 export function loadConfig({ file, text, overrides = {} }: LoadOptions): ExperimentConfig {
-  return acceptAt(parseYaml(text ?? readSource(file)), { file, called: file, overrides });
+  return parseAt(parseYaml(text ?? readSource(file)), { file, called: file, overrides });
 }
 
 export interface ObjectOptions {
@@ -38,11 +38,11 @@ export interface ObjectOptions {
   readonly overrides?: Overrides;
 }
 
-/** What an experiment without a file is called in messages, and where it has no name. */
+/** What messages call an experiment without a file; also its default name. */
 const NO_FILE = 'experiment';
 
 /**
- * The same for an experiment that a program has as an object, with the fields of the file.
+ * Like `loadConfig`, for an object with the fields of the file.
  *
  * @throws {ConfigError} with everything that is wrong.
  */
@@ -56,7 +56,7 @@ export function configOf(
     throw new ConfigError(NO_FILE, issues);
   }
   const source = { value, lineOf: () => undefined };
-  return acceptAt(source, { file: join(folder, NO_FILE), called: NO_FILE, overrides });
+  return parseAt(source, { file: join(folder, NO_FILE), called: NO_FILE, overrides });
 }
 
 interface Place {
@@ -67,10 +67,10 @@ interface Place {
   readonly overrides: Overrides;
 }
 
-function acceptAt(source: Parameters<typeof accept>[0], place: Place): ExperimentConfig {
+function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): ExperimentConfig {
   const { file, called, overrides } = place;
   const folder = dirname(resolve(file));
-  const config = accept(source, {
+  const config = parseExperiment(source, {
     called,
     name: folderName(parse(file).name),
     overrides,
@@ -83,7 +83,7 @@ function acceptAt(source: Parameters<typeof accept>[0], place: Place): Experimen
   return placed(config, folder);
 }
 
-/** The same experiment with absolute paths. @param folder That of its file. */
+/** Makes the paths of an experiment absolute. @param folder The folder of its file. */
 export function placed<K extends KindName>(
   config: ExperimentConfig<K>,
   folder: string,
@@ -92,7 +92,7 @@ export function placed<K extends KindName>(
 }
 
 /** A program's experiment object, reduced to what a file can express. */
-export interface PlainData {
+interface PlainData {
   readonly value: unknown;
   /** The values that a file cannot express. */
   readonly problems: readonly Problem[];
@@ -101,8 +101,8 @@ export interface PlainData {
 /** A deep copy of plain data. Fields that are undefined are left out. */
 function plainData(data: unknown): PlainData {
   const problems: Problem[] = [];
-  const copy = (value: unknown, path: Path, around: readonly object[]): unknown => {
-    const found = strangeness(value, around);
+  const copy = (value: unknown, path: Path, ancestors: readonly object[]): unknown => {
+    const found = nonDataType(value, ancestors);
     if (found !== undefined) {
       problems.push({
         path,
@@ -110,7 +110,7 @@ function plainData(data: unknown): PlainData {
       });
     }
     if (found !== undefined || typeof value !== 'object' || value === null) return value;
-    const within = [...around, value];
+    const within = [...ancestors, value];
     if (Array.isArray(value)) return value.map((item, i) => copy(item, [...path, i], within));
     return Object.fromEntries(
       Object.entries(value)
@@ -121,13 +121,13 @@ function plainData(data: unknown): PlainData {
   return { value: copy(data, [], []), problems };
 }
 
-/** What a value is, if it is no plain data. */
-function strangeness(value: unknown, around: readonly object[]): string | undefined {
+/** Names the type of a value that is not plain data. */
+function nonDataType(value: unknown, ancestors: readonly object[]): string | undefined {
   if (typeof value === 'bigint' || typeof value === 'function' || typeof value === 'symbol') {
     return `a ${typeof value}`;
   }
   if (typeof value !== 'object' || value === null) return undefined;
-  if (around.includes(value)) return 'an object that contains itself';
+  if (ancestors.includes(value)) return 'an object that contains itself';
   // Objects of another context, as in notebooks, have other prototypes.
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   return kind === 'Object' || kind === 'Array' ? undefined : `a ${kind}`;

@@ -36,9 +36,9 @@ export function readMatrix(file: string): Matrix {
     const same = titles.find((title) => title.toLowerCase() === line.title.toLowerCase());
     return { ...line, title: same ?? line.title };
   });
-  const stranger = lines.find(({ title }) => !titles.includes(title));
-  if (stranger !== undefined) {
-    const { line, title } = stranger;
+  const unknown = lines.find(({ title }) => !titles.includes(title));
+  if (unknown !== undefined) {
+    const { line, title } = unknown;
     return {
       message: `line ${line} begins with ${cellText(title)}; expected a title of the first row: ${titles.join(', ')}`,
     };
@@ -50,10 +50,12 @@ export function readMatrix(file: string): Matrix {
     return { message: `has ${count} "${titles[odd]}"; every column needs one row` };
   }
   const ordered = rows.flat();
-  // From a place to itself, tables often say nothing.
-  const isBare = ordered.every(({ cells }, i) => isEmptyCell(cells[i] ?? ''));
+  // Tables often leave the delay from a region to itself empty.
+  const hasEmptyDiagonal = ordered.every(({ cells }, i) => isEmptyCell(cells[i] ?? ''));
   for (const { line, title, cells } of ordered) {
-    const bad = cells.findIndex((cell, i) => !isNumber(cell) && !(isBare && titles[i] === title));
+    const bad = cells.findIndex(
+      (cell, i) => !isNumber(cell) && !(hasEmptyDiagonal && titles[i] === title),
+    );
     if (bad < 0) continue;
     const place = `from ${title} to ${titles[bad]}`;
     return {

@@ -1,4 +1,4 @@
-/** Which code of users an experiment runs, from its data alone: nothing of it is loaded to find out. */
+/** Lists the user code that an experiment would run, without loading any of it. */
 import { isArray } from '../../wire/values/plain.ts';
 import type { Path } from './problem.ts';
 

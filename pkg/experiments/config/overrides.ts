@@ -3,12 +3,12 @@ import type { ConfigIssue } from '../../core/errors.ts';
 import { type Path, pathText, valueText } from './problem.ts';
 import { parseYaml } from './yaml-source.ts';
 
-/** What the command line puts in place of, or in addition to, what the file says. */
+/** Options of the command line that replace or add fields of the file. */
 export interface Overrides {
   /** `path.to.field=value` each; the value is YAML. Later ones win. */
   readonly sets?: readonly string[];
   readonly seed?: number;
-  /** Checked here, like a value of the file. */
+  /** Validated later, like a value of the file. */
   readonly engine?: string;
   /** The prefix of option names in messages. Default: `--`. */
   readonly prefix?: string;
@@ -22,16 +22,16 @@ export interface Override {
 }
 
 /** The outcome: new data, the overrides in force, and what is wrong with the options themselves. */
-export interface Overridden {
+interface Overridden {
   readonly value: unknown;
   readonly applied: readonly Override[];
   readonly issues: readonly ConfigIssue[];
 }
 
-/** Applies the overrides in order: sets, seed, engine. The data handed in is not modified. */
+/** Applies the overrides in order: sets, seed, engine. `value` is not modified. */
 export function applyOverrides(value: unknown, overrides: Overrides): Overridden {
   const { sets = [], seed, engine, prefix = '--' } = overrides;
-  // Refused as a whole: that no field can be set in it says nothing new.
+  // The validation refuses such data as a whole, so problems of single options would add nothing.
   const isScalar = typeof value !== 'object' && value !== undefined;
   if (isScalar || Array.isArray(value)) return { value, applied: [], issues: [] };
   const parsed = sets.map(parseSet);
@@ -88,17 +88,17 @@ export function parsePath(text: string): Path | undefined {
 }
 
 /** A copy of `data` with another value at a path such as `nodes[2].port`. */
-export function setAt(data: unknown, path: string, value: unknown): Outcome {
+export function setAt(data: unknown, path: string, value: unknown): SetResult {
   const steps = parsePath(path);
   if (steps === undefined) return { problem: `${path} is no path such as agreement.f` };
   return withValue(data, steps, 0, value);
 }
 
-type Outcome =
+type SetResult =
   { readonly value: unknown; readonly problem?: undefined } | { readonly problem: string };
 
 /** A copy of `data` with another value at the path from step `depth` on. */
-function withValue(data: unknown, path: Path, depth: number, value: unknown): Outcome {
+function withValue(data: unknown, path: Path, depth: number, value: unknown): SetResult {
   const step = path[depth];
   if (step === undefined) return { value };
   const here = depth === 0 ? 'the experiment' : pathText(path.slice(0, depth));

@@ -1,4 +1,5 @@
-/** What can be wrong with an experiment, and how paths and values are written in messages. */
+/** Paths into the plain data of an experiment, problems at such paths, and how messages write both. */
+import { isRecord } from '../../core/json.ts';
 
 /** A place in an experiment: keys of mappings and indices of lists. */
 export type Path = readonly (string | number)[];
@@ -49,11 +50,25 @@ export function kindText(value: unknown): string {
 export function valueAt(root: unknown, path: Path): unknown {
   let value = root;
   for (const step of path) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, step))
-      return undefined;
-    value = Object.entries(value).find(([key]) => key === String(step))?.[1];
+    if (typeof value !== 'object' || value === null) return undefined;
+    const property = Object.getOwnPropertyDescriptor(value, step);
+    // The length of a list is no entry of it.
+    value = property?.enumerable === true ? Reflect.get(value, step) : undefined;
   }
   return value;
+}
+
+/** Whether a value is a mapping of YAML: a plain object, and no list, date or `LongNumber`. */
+export function isMapping(value: unknown): value is Record<string, unknown> {
+  return isRecord(value) && Object.getPrototypeOf(value) === Object.prototype;
+}
+
+/** Sets a field unless it is there, and adds its section if that is missing. Leaves data of another shape alone. */
+export function setDefault(data: unknown, section: string, field: string, value: unknown): void {
+  if (!isMapping(data)) return;
+  if (data[section] === undefined) data[section] = {};
+  const fields = data[section];
+  if (isMapping(fields) && !(field in fields)) fields[field] = value;
 }
 
 /** True when `path` is `prefix` or below it. */

@@ -11,7 +11,7 @@ export interface NodePlace {
   readonly ip: string;
   /** 0: any free port. */
   readonly port: number;
-  /** Where it listens, if others reach it by another address. */
+  /** The address on which the node listens, if that differs from `ip`. */
   readonly listen?: string;
   /** The machine on which it runs, if that is given. */
   readonly host?: string;
@@ -67,14 +67,14 @@ export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
 }
 
 /**
- * Whether a run counts its nodes, instead of keeping what each of them did: there are too many, or only sums
- * were requested. The one place that decides it; `CrowdPlan` is what such a run is made of.
+ * Whether a run only counts its nodes instead of recording what each did: there are too many, or the file asks for
+ * `trace.level: sums`. This is the only place that decides it.
  */
 export function isCrowd(experiment: Pick<Experiment, 'nodes' | 'trace'>): boolean {
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
-/** The same run with more or fewer records. `sums` stays: it is another simulation, in which a seed gives another run. */
+/** Changes the trace level, except `sums`: that is a different simulation, in which the seed gives another run. */
 export function withTrace<E extends Pick<Experiment, 'trace'>>(
   experiment: E,
   level: 'facts' | 'full',
@@ -82,7 +82,7 @@ export function withTrace<E extends Pick<Experiment, 'trace'>>(
   return experiment.trace.level === 'sums' ? experiment : { ...experiment, trace: { level } };
 }
 
-/** The same where they may be left out; undefined unless every node has one. */
+/** The inputs, for kinds in which they are optional; undefined unless every node has one. */
 export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
   if ('count' in nodes) return 'inputs' in nodes ? nodes.inputs : undefined;
   const inputs = nodes.flatMap((node) =>
@@ -91,10 +91,7 @@ export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
   return inputs.length === nodes.length ? inputs : undefined;
 }
 
-/**
- * A number of the section that is named like the kind: most kinds set their algorithm there, with the most
- * nodes that may fail as `f`. Undefined where there is none.
- */
+/** A number from the section that is named like the kind, such as `agreement.f`; undefined if the kind has none. */
 export function ownNumber(
   experiment: Pick<Experiment, 'experiment'>,
   field: 'f' | 'maxRounds',

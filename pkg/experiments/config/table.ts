@@ -11,14 +11,14 @@ import { readNumber } from './exact-numbers.ts';
 export interface TableRow {
   /** Its first line in the file, from 1. */
   readonly line: number;
-  /** Without spaces around them. */
+  /** Trimmed. */
   readonly cells: readonly string[];
 }
 
 export interface Table {
-  /** Those that are not empty. */
+  /** The rows that are not empty. */
   readonly rows: readonly TableRow[];
-  /** A comma begins decimals, and points part thousands. */
+  /** Whether commas mark decimals, and points separate thousands. */
   readonly isDecimalComma: boolean;
 }
 
@@ -33,21 +33,14 @@ type Delimiter = '\t' | ';' | ',' | ' ';
 const COMMENT = /^\s*[#%]\s+/;
 
 export function readTable(file: string): Table | Unusable {
-  let text: string;
-  try {
-    text = readSource(file);
-  } catch (error) {
-    if (error instanceof ConfigError) return { message: error.issues[0]?.message ?? error.message };
-    throw error;
-  }
-  // Edited by several programs, a file may mix the ends of lines.
-  text = text.replaceAll(/\r\n?/g, '\n').trimEnd();
-  if (/^\s*[[{]/.test(text)) return listIn(text);
+  const text = readTableText(file);
+  if (typeof text !== 'string') return text;
+  if (/^\s*[[{]/.test(text)) return jsonTable(text);
   const delimiter = delimiterOf(text.split('\n').filter((line) => line.trim() !== ''));
   const rows = delimiter === ' ' ? spacedRows(text) : separatedRows(text, delimiter);
   if ('message' in rows) return rows;
   const filled = rows
-    .map(({ line, cells }) => ({ line, cells: cells.map(tidied) }))
+    .map(({ line, cells }) => ({ line, cells: cells.map(cleanCell) }))
     .filter(({ cells }) => cells.some((cell) => cell !== ''));
   return {
     rows: filled,
@@ -58,13 +51,23 @@ export function readTable(file: string): Table | Unusable {
   };
 }
 
-/** Without what marks a line as a comment: it may hold the titles. */
-function tidied(cell: string, place: number): string {
-  return mark(place === 0 ? cell.replace(COMMENT, '').trim() : cell.trim());
+/** The text of a file, with the line ends unified: a file that several programs have edited may mix them. */
+export function readTableText(file: string): string | Unusable {
+  try {
+    return readSource(file).replaceAll(/\r\n?/g, '\n').trimEnd();
+  } catch (error) {
+    if (error instanceof ConfigError) return { message: error.issues[0]?.message ?? error.message };
+    throw error;
+  }
+}
+
+/** Trims a cell and removes a comment sign before it, because a comment may hold the titles. */
+function cleanCell(cell: string, place: number): string {
+  return withAsciiMinus(place === 0 ? cell.replace(COMMENT, '').trim() : cell.trim());
 }
 
 /** A list of numbers in JSON is a table with one column. */
-function listIn(text: string): Table | Unusable {
+function jsonTable(text: string): Table | Unusable {
   let list: unknown;
   try {
     list = JSON.parse(text);
@@ -98,10 +101,10 @@ function separatedRows(text: string, delimiter: Delimiter): readonly TableRow[] 
 /** Columns with spaces between them, as `numpy.savetxt`, R and many instruments write them. */
 function spacedRows(text: string): readonly TableRow[] {
   const rows = text.split('\n').map((line, i) => ({ line: i + 1, cells: wordsOf(line) }));
-  const width = usualWidth(rows.map(({ cells }) => cells));
+  const width = medianWidth(rows.map(({ cells }) => cells));
   return rows.map((row) => {
     const { cells } = row;
-    // R leaves out the title of the names of rows.
+    // R gives the column of row names no title.
     return cells.length === width - 1 && !cells.some(isNumber)
       ? { ...row, cells: ['', ...cells] }
       : row;
@@ -114,12 +117,12 @@ function wordsOf(line: string): readonly string[] {
   return words.map((word) => word.replaceAll('"', ''));
 }
 
-function usualWidth(rows: readonly (readonly string[])[]): number {
+function medianWidth(rows: readonly (readonly string[])[]): number {
   const widths = rows.map(({ length }) => length).toSorted((a, b) => a - b);
   return widths[widths.length >> 1] ?? 0;
 }
 
-/** What most lines have, and a comma only when nothing else does. @param lines Those that are not empty. */
+/** The delimiter that most lines have; a comma only if nothing else fits. @param lines Without empty ones. */
 function delimiterOf(lines: readonly string[]): Delimiter {
   const most = (holds: (line: string) => boolean): boolean =>
     lines.filter(holds).length * 2 > lines.length;
@@ -128,7 +131,7 @@ function delimiterOf(lines: readonly string[]): Delimiter {
   const hasCommas = most((line) => line.includes(','));
   // `12 500` is one number, and `21,5 23,4` are two.
   const words = lines.map((line) => (isNumber(line.trim()) ? [line] : wordsOf(line)));
-  const width = usualWidth(words);
+  const width = medianWidth(words);
   const isSpaced =
     width > 1 &&
     most((line) => {
@@ -138,11 +141,11 @@ function delimiterOf(lines: readonly string[]): Delimiter {
   if (isSpaced) return ' ';
   // One number a line with a decimal comma below a title without one.
   const [title = '', ...rest] = lines;
-  const isLone =
+  const isOneColumn =
     !title.includes(',') &&
     rest.length > 0 &&
     rest.every((line) => /^\s*[+-]?\d+(?:,\d+)?\s*$/.test(line));
-  return isLone ? ';' : ',';
+  return isOneColumn ? ';' : ',';
 }
 
 /** `12`, `-3.5`, `,5`, `1e-3` */
@@ -154,8 +157,7 @@ const GROUPED = /^[+-]?\d{1,3}([ '\u2019\u00a0\u202f.,])\d{3}(?:\1\d{3})*(?:(?!\
 /** How programs write that there is no value. */
 const MISSING = /^(?:nan|na|n\/a|#n\/a|null|none|nil|missing|-+|\?)?$/i;
 
-/** A cell with typographic signs replaced by their keyboard equivalents. */
-export function mark(cell: string): string {
+function withAsciiMinus(cell: string): string {
   return cell.replace(/^[\u2212\u2013](?=[\d.,])/, '-');
 }
 
@@ -163,7 +165,7 @@ export function isNumber(cell: string | undefined): boolean {
   return cell !== undefined && (PLAIN.test(cell) || GROUPED.test(cell));
 }
 
-/** Empty, or a word for it. */
+/** Whether a cell is empty, or marks a missing value. */
 export function isEmptyCell(cell: string): boolean {
   return MISSING.test(cell);
 }
@@ -175,7 +177,7 @@ export function cellText(cell = ''): string {
 
 /**
  * Tells whether commas begin the decimals in a table. `30,250` alone may be either.
- * @param isLikely Where nothing else tells: programs put semicolons between cells where commas begin decimals.
+ * @param isLikely Decides ambiguous cases. Programs separate cells by semicolons where commas mark decimals.
  */
 function usesDecimalComma(cells: readonly string[], isLikely: boolean): boolean {
   const withComma = cells.filter((cell) => cell.includes(',') && isNumber(cell));
@@ -184,12 +186,12 @@ function usesDecimalComma(cells: readonly string[], isLikely: boolean): boolean 
   return withComma.length > 0 && (!areThousands || isLikely);
 }
 
-/** The number that a cell says. */
+/** The number in a cell; a `LongNumber` if it has to be rounded. */
 export function numberIn(cell: string, isDecimalComma: boolean): unknown {
   const bare = cell.replaceAll(/['\u2019\u00a0\u202f ]/g, '');
   const text = isDecimalComma
     ? bare.replaceAll('.', '').replace(',', '.')
     : bare.replaceAll(',', '');
-  // Two points part thousands in any country.
+  // Two points separate thousands in any locale.
   return readNumber(/\..*\./.test(text) ? text.replaceAll('.', '') : text);
 }

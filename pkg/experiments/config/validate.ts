@@ -11,8 +11,9 @@ import { PER_NODE } from './roster.ts';
 import { checkRule, type ConfigRule, type FieldName } from './rules/rule.ts';
 import { sweptPathProblems } from './rules/sweep.ts';
 import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kinds.ts';
-import { experimentSchema } from './schema.ts';
+import { experimentSchema } from './describe.ts';
 import type { Experiment, KindName } from '../experiment.ts';
+import { isRecord, type UnknownRecord } from '../../core/json.ts';
 
 /** `experiment` is present exactly when there are no problems. */
 export interface Validated {
@@ -22,20 +23,20 @@ export interface Validated {
 
 /**
  * Validates fields, then the rules between them. When fields are wrong, the rules that do not read
- * any of them are checked all the same, so that one attempt shows all there is to mend.
+ * any of them are checked all the same, so that one attempt shows everything that needs fixing.
  */
 export function validate(data: unknown): Validated {
-  if (!isMapping(data)) return { problems: [{ path: [], message: notMapping(data) }] };
-  // How the command line says that a file is to be run without its sweep.
+  if (!isRecord(data)) return { problems: [{ path: [], message: notMapping(data) }] };
+  // `--set sweep=null` runs a file without its sweep.
   if (data['sweep'] === null) return validate(without(data, '', ['.sweep']));
   const kind = z.object({ experiment: z.enum(KIND_NAMES) }).safeParse(data);
   if (!kind.success) {
-    const { problems } = validate({ ...data, experiment: kindMeant(data) });
+    const { problems } = validate({ ...data, experiment: guessKind(data) });
     return { problems: [...problemsOf(kind.error.issues, data), ...problems] };
   }
   const parsed = experimentSchema.safeParse(data);
   if (parsed.success) {
-    // What a sweep replaces is judged in each combination.
+    // Rules on swept fields are checked for each combination instead.
     const replaced = axesOf(parsed.data).map(({ name }) => name);
     const problems = checkConfig(parsed.data, replaced);
     if (problems.length > 0) return { problems };
@@ -44,26 +45,26 @@ export function validate(data: unknown): Validated {
   }
   const problems = problemsOf(parsed.error.issues, data);
   const broken = problems.map(({ path }) => path.slice(0, path[0] === 'nodes' ? 1 : 2).join('.'));
-  const mended = experimentSchema.safeParse(mend(data, broken));
-  if (!mended.success) return { problems };
-  return { problems: [...problems, ...checkConfig(mended.data, broken)] };
+  const repaired = experimentSchema.safeParse(withStandIns(data, broken));
+  if (!repaired.success) return { problems };
+  return { problems: [...problems, ...checkConfig(repaired.data, broken)] };
 }
 
-/** The kind of an experiment that does not name one: by its sections. */
-function kindMeant(data: Mapping): string {
+/** Guesses the kind from the sections, for data that names no valid kind. */
+function guessKind(data: UnknownRecord): string {
   const meant = KIND_LIST.find(([, { sections }]) => sections.some((name) => name in data));
   return meant?.[0] ?? 'agreement';
 }
 
 /** Most combinations of a sweep whose problems are shown. */
-const BROKEN_CELLS_MAX = 3;
+const BROKEN_SHOWN_MAX = 3;
 
 /** What is wrong with the combinations of a sweep, each of which is an experiment of its own. */
 function sweepProblems(experiment: Experiment): readonly Problem[] {
   if (experiment.sweep === undefined) return [];
   const path = ['sweep'];
-  const idle = sweptPathProblems(experiment);
-  if (idle.length > 0) return idle;
+  const ofPaths = sweptPathProblems(experiment);
+  if (ofPaths.length > 0) return ofPaths;
   const empty = axesOf(experiment).find(({ values }) => values.length === 0);
   if (empty !== undefined) {
     return [{ path: [...path, empty.name], message: 'to must not be below from' }];
@@ -72,20 +73,20 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
     const message = `asks for ${cellCount(experiment)} combinations; at most ${CELLS_MAX} are run`;
     return [{ path, message }];
   }
-  const cells = cellsOf(experiment);
-  const broken = cells.flatMap((cell) => {
-    const problems = problemsOfCell(cell);
-    return problems === '' ? [] : [`with ${combinationText(cell)}: ${problems}`];
+  const combinations = cellsOf(experiment);
+  const broken = combinations.flatMap((combination) => {
+    const problems = problemsOfCell(combination);
+    return problems === '' ? [] : [`with ${combinationText(combination)}: ${problems}`];
   });
-  const someRun = broken.length < cells.length;
+  const someRun = broken.length < combinations.length;
   if (someRun && experiment.sweep.skipInvalid) return [];
-  const more = broken.length - BROKEN_CELLS_MAX;
-  const shown = broken.slice(0, BROKEN_CELLS_MAX);
+  const more = broken.length - BROKEN_SHOWN_MAX;
+  const shown = broken.slice(0, BROKEN_SHOWN_MAX);
   return shown.map((message, index) => {
     if (index < shown.length - 1) return { path, message };
     const others = more > 0 ? ` (and ${more} more like this)` : '';
-    const way = someRun ? '; sweep.skipInvalid: true leaves such combinations out' : '';
-    return { path, message: `${message}${others}${way}` };
+    const hint = someRun ? '; sweep.skipInvalid: true leaves such combinations out' : '';
+    return { path, message: `${message}${others}${hint}` };
   });
 }
 
@@ -114,34 +115,32 @@ export function combinationText({ values }: Pick<Combination, 'values'>): string
   return values.map(({ name, value }) => `${name} = ${valueText(value)}`).join(', ');
 }
 
-type Mapping = Readonly<Record<string, unknown>>;
-
 /** A copy without the broken fields, completed so that the schema accepts it. */
-function mend(data: Mapping, broken: readonly FieldName[]): Mapping {
-  const copy: Mapping = Object.fromEntries(
+function withStandIns(data: UnknownRecord, broken: readonly FieldName[]): UnknownRecord {
+  const copy: UnknownRecord = Object.fromEntries(
     Object.entries(data)
       .filter(([key]) => !broken.includes(key))
-      .map(([key, section]) => [key, isMapping(section) ? without(section, key, broken) : section]),
+      .map(([key, section]) => [key, isRecord(section) ? without(section, key, broken) : section]),
   );
   const kind = KIND_LIST.find(([name]) => name === copy['experiment'])?.[1] ?? KINDS.agreement;
-  // No rule looks at the stand-ins: it would read a broken path.
+  // No rule sees the stand-ins, because rules that read a broken field are skipped.
   const completed = Object.entries(kind.standIn).map(([name, standIn]) => {
     const section = copy[name];
-    // Nodes are a list or a section; what is there of them stays.
+    // `nodes` may be a list, so it cannot be merged with its stand-in.
     if (name === 'nodes') return [name, section ?? standIn];
-    return [name, { ...standIn, ...(isMapping(section) ? section : {}) }];
+    return [name, { ...standIn, ...(isRecord(section) ? section : {}) }];
   });
   return { ...copy, ...Object.fromEntries(completed) };
 }
 
-function without(section: Mapping, name: string, broken: readonly FieldName[]): Mapping {
+function without(
+  section: UnknownRecord,
+  name: string,
+  broken: readonly FieldName[],
+): UnknownRecord {
   return Object.fromEntries(
     Object.entries(section).filter(([key]) => !broken.includes(`${name}.${key}`)),
   );
-}
-
-function isMapping(data: unknown): data is Mapping {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
 }
 
 function notMapping(data: unknown): string {
@@ -165,17 +164,17 @@ export function checkConfig<K extends KindName>(
     .flatMap((rule) => {
       if (rule.ofModel === undefined) return checkRule(rule, experiment);
       if (label) return [];
-      return checkRule(rule, experiment).map((problem) => mayBeLabelled(problem, experiment));
+      return checkRule(rule, experiment).map((problem) => withLabelHint(problem, experiment));
     });
 }
 
-function mayBeLabelled(
+function withLabelHint(
   problem: Problem,
   { experiment }: { readonly experiment: KindName },
 ): Problem {
   const { message } = problem;
-  const way = `${experiment}.outsideModel: label runs it anyway, without any guarantee`;
-  return { ...problem, message: `${message}; ${way}` };
+  const hint = `${experiment}.outsideModel: label runs it anyway, without any guarantee`;
+  return { ...problem, message: `${message}; ${hint}` };
 }
 
 /** True for the field itself, the section around it and the fields inside it. */

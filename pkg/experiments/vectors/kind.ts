@@ -165,6 +165,7 @@ export const vectors: Kind<'vectors'> = {
   sections: ['vectors'],
   standIn: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
   inputsAt: ['vectors', 'inputs'],
+  exactFields: () => ['vectors.epsilon', 'vectors.inputs'],
   rules: VECTORS_RULES,
   outsideModel: (experiment) => outsideModelLabel(conditionsBroken(VECTORS_RULES, experiment)),
   checks: VECTORS_CHECKS,

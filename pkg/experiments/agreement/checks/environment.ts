@@ -11,7 +11,7 @@ import { count, names } from '../../../checkers/wording.ts';
 /** Why a violation would not be the program's fault; undefined when it would. */
 export function excuseOf(history: AgreementHistory): string | undefined {
   const { plan } = history;
-  // The check of integrity reports it.
+  // The check `integrity` fails for it.
   const failed = [...history.nodes.values()].filter(({ failure }) => failure !== undefined);
   if (failed.length > 0) return `your rule threw an error on ${names(failed.map(({ id }) => id))}`;
   const killed = history.dead.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
@@ -22,8 +22,8 @@ export function excuseOf(history: AgreementHistory): string | undefined {
     );
   }
   // If the experiment asks for message loss outside the model, missing values are no excuse.
-  const asked = plan.resendMs !== undefined && plan.outsideModel !== undefined;
-  const [late] = asked ? [] : lateValues(history);
+  const isRequested = plan.resendMs !== undefined && plan.outsideModel !== undefined;
+  const [late] = isRequested ? [] : lateValues(history);
   if (late === undefined) return undefined;
   return `a message was too late for the model: ${describeLate(late)}`;
 }
@@ -47,7 +47,6 @@ export function lateValues(history: AgreementHistory): readonly LateValue[] {
   );
 }
 
-/** What happened, for a sentence. */
 export function describeLate({ at, from, round }: LateValue): string {
   return `at the end of round ${round}, ${at} had no value of ${from}, which was alive`;
 }

@@ -1,4 +1,4 @@
-/** A run of agreement as its trace tells it. */
+/** Reads the trace of an agreement run into what each node held, received and decided. All checks use this. */
 import { deceiversOf } from '../../../agreement/deceivers.ts';
 import type { Weights } from '../../../agreement/delphi/grid.ts';
 import type { AgreementPlan } from '../../../agreement/plan.ts';
@@ -14,7 +14,7 @@ import type { Rational } from '../../../agreement/rational.ts';
 export interface RoundFact {
   readonly round: number;
   readonly value: Json;
-  /** What the value was made of: values of the round before; none for round 0. */
+  /** The values of the previous round from which it was computed; none for round 0. */
   readonly heard: readonly HeardJson[];
 }
 
@@ -31,19 +31,19 @@ export interface EchoFact {
 
 /** What one node reported, in its own order. */
 export class NodeHistory extends ProcessHistory {
-  /** It may say anything: nothing is demanded of it, and its values mean nothing. */
+  /** The node may send anything, so no check applies to it. */
   readonly byzantine: boolean;
-  /** It leaves messages out, but what it says is true. */
+  /** The node omits messages, but does not lie. */
   readonly omissive: boolean;
   readonly rounds: RoundFact[] = [];
   readonly decisions: DecisionFact[] = [];
-  /** In async-binary: what it said besides its own value. */
+  /** In async-binary: the echoes that it sent besides its own value. */
   readonly echoes: EchoFact[] = [];
   /** In async-delphi: the weights with which it began each round but the first. */
   readonly weights = new Map<number, Weights>();
   readonly missing: { readonly round: number; readonly from: readonly NodeId[] }[] = [];
   exhausted = false;
-  /** What the user's own rule did wrong on it. */
+  /** The error of the user's rule on this node. */
   failure: string | undefined;
 
   constructor(id: NodeId, fault: 'none' | 'lies' | 'omissions') {
@@ -58,7 +58,7 @@ export class NodeHistory extends ProcessHistory {
   }
 
   heldIn(round: number): Json | undefined {
-    // Rounds are consecutive in a sound trace; one that is not must not be misread.
+    // Rounds are consecutive, unless the trace is incomplete or the node is wrong.
     const fact = this.rounds[round];
     return fact?.round === round
       ? fact.value
@@ -103,7 +103,7 @@ export class AgreementHistory extends RunHistory<NodeHistory> {
     return this.honest.filter(({ dead }) => !dead);
   }
 
-  /** How many nodes were faulty: dead, for a time or for good, or Byzantine. */
+  /** How many nodes were faulty: crashed, restarted, lying or omitting. */
   get faulty(): number {
     return [...this.nodes.values()].filter(
       ({ dead, byzantine, omissive, restarts }) => dead || byzantine || omissive || restarts > 0,

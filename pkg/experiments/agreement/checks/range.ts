@@ -18,7 +18,7 @@ export function exactRangeOf(values: readonly Rational[]): ExactRange | undefine
   return { low, high };
 }
 
-/** The range and what is at most `margin` outside it. */
+/** The range, extended by `margin` on both sides. */
 export function widened({ low, high }: ExactRange, margin: Rational): ExactRange {
   return { low: sub(low, margin), high: add(high, margin) };
 }

@@ -10,23 +10,22 @@ import { roundsTable } from '../checks/rounds-table.ts';
 import { names, quote, show } from '../../../checkers/wording.ts';
 import { compareNodeIds } from '../../../core/ids.ts';
 
-/** What a failed check means, told from the run's trace. */
+/** Explains a failed check; without an explanation of its own, by the detail of the finding. */
 export function explain(history: AgreementHistory, finding: Finding): string {
-  const told = TELLERS.get(finding.name)?.(history, finding);
-  return told ?? finding.detail;
+  return EXPLAINERS.get(finding.name)?.(history, finding) ?? finding.detail;
 }
 
-type Teller = (history: AgreementHistory, finding: Finding) => string | undefined;
+type Explainer = (history: AgreementHistory, finding: Finding) => string | undefined;
 
-const TELLERS: ReadonlyMap<string, Teller> = new Map<string, Teller>([
-  ['epsilon-agreement', tellDisagreement],
-  ['termination', tellExhaustion],
-  ['contraction', tellWidening],
-  ['validity', tellStray],
+const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
+  ['epsilon-agreement', explainDisagreement],
+  ['termination', explainExhaustion],
+  ['contraction', explainWidening],
+  ['validity', explainStray],
 ]);
 
 /** "n2 decided 1 in round 1 although n1 decided 0 in round 1: ..." */
-function tellDisagreement(history: AgreementHistory): string | undefined {
+function explainDisagreement(history: AgreementHistory): string | undefined {
   const decided = history.honest.flatMap((node) => {
     const [decision] = node.decisions;
     const exact = decision === undefined ? undefined : history.exact(decision.value);
@@ -42,13 +41,18 @@ function tellDisagreement(history: AgreementHistory): string | undefined {
     `${second.node.id} decided ${quote(second.decision.value)} in round ${second.decision.round} ` +
       `although ${first.node.id} decided ${quote(first.decision.value)} in round ` +
       `${first.decision.round}: ${show(sub(high.exact, low.exact))} apart with epsilon ${epsilon}`,
-    `; ${meeting(history, low.node, high.node, round)}. `,
+    `; ${lastAgreement(history, low.node, high.node, round)}. `,
     compareHeard(history, low.node, high.node, round),
   ].join('');
 }
 
 /** When the values of two nodes were last within epsilon of each other. */
-function meeting(history: AgreementHistory, a: NodeHistory, b: NodeHistory, until: number): string {
+function lastAgreement(
+  history: AgreementHistory,
+  a: NodeHistory,
+  b: NodeHistory,
+  until: number,
+): string {
   const { epsilon } = history;
   for (let round = until; round >= 0; round--) {
     const [left, right] = [history.exact(a.heldIn(round)), history.exact(b.heldIn(round))];
@@ -61,7 +65,7 @@ function meeting(history: AgreementHistory, a: NodeHistory, b: NodeHistory, unti
 }
 
 /** "n1 gave up after round 5 with 0, n2 with 1: ..." */
-function tellExhaustion(history: AgreementHistory): string | undefined {
+function explainExhaustion(history: AgreementHistory): string | undefined {
   const rows = roundsTable(history);
   const last = rows.findLast(({ exact }) => exact.size >= 2);
   const [before] = rows;
@@ -83,7 +87,7 @@ function tellExhaustion(history: AgreementHistory): string | undefined {
 }
 
 /** The finding, and what the two nodes furthest apart had heard. */
-function tellWidening(history: AgreementHistory, finding: Finding): string | undefined {
+function explainWidening(history: AgreementHistory, finding: Finding): string | undefined {
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
   const row = roundsTable(history).find(({ round }) => round === after);
@@ -97,7 +101,7 @@ function tellWidening(history: AgreementHistory, finding: Finding): string | und
 }
 
 /** The first value outside the range of the inputs, and what it was made of. */
-function tellStray(history: AgreementHistory, finding: Finding): string | undefined {
+function explainStray(history: AgreementHistory, finding: Finding): string | undefined {
   const inputs = history.honest.flatMap(({ id }) => history.exact(history.plan.inputs[id]) ?? []);
   const [low, high] = extremes(inputs.map((exact) => ({ exact })));
   if (low === undefined || high === undefined) return undefined;
@@ -109,9 +113,10 @@ function tellStray(history: AgreementHistory, finding: Finding): string | undefi
     for (const [id, value] of row.values) {
       if (!isStray(value)) continue;
       const heard = history.nodes.get(id)?.rounds[row.round]?.heard ?? [];
-      const told = heard.filter(([, json]) => isStray(json));
+      const strays = heard.filter(([, json]) => isStray(json));
       const list = heard.map(([from, json]) => `${quote(json)} of ${from}`).join(', ');
-      const whose = told.length === 0 ? '' : `. The value of ${told[0]?.[0]} is outside the range`;
+      const whose =
+        strays.length === 0 ? '' : `. The value of ${strays[0]?.[0]} is outside the range`;
       return `${finding.detail} It was computed from ${list}${whose}.`;
     }
   }
@@ -136,7 +141,7 @@ function compareHeard(
   if (left === undefined || right === undefined) return 'They held their inputs.';
   return (
     `For round ${round} ${a.id} used ${listOf(left)}, and ${b.id} used ${listOf(right)}` +
-    `${parting(history, left, right)}.`
+    `${describeDifference(history, left, right)}.`
   );
 }
 
@@ -160,7 +165,7 @@ function listOf(heard: Heard): string {
     .join(', ');
 }
 
-function parting({ nodes }: AgreementHistory, left: Heard, right: Heard): string {
+function describeDifference({ nodes }: AgreementHistory, left: Heard, right: Heard): string {
   const other = new Map(right);
   const twoFaced = left.filter(([from, value]) => {
     const claim = other.get(from);

@@ -60,7 +60,7 @@ function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): 
   return `${who} agreed on ${value}${apart === 0 ? '' : `, to within ${atMost(apart)}`}${where}`;
 }
 
-/** How far the survivors had come together in the last round that all of them reached. */
+/** Describes the spread of the survivors in the last round that all of them reached. */
 function undecidedSentence(
   nodes: readonly NodeResult[],
   rounds: readonly RoundResult[],
@@ -90,11 +90,11 @@ function failuresText(nodes: readonly NodeResult[]): string {
   const lied = nodes.filter(({ fate }) => fate === 'byzantine').length;
   // A node that decided before it crashed counts as decided.
   const crashed = nodes.filter(({ fate, decision }) => fate === 'crashed' && decision === null);
-  const deeds = [
+  const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
     ...(lied === 0 ? [] : [`${lied} lied`]),
   ];
-  return deeds.length === 0 ? '' : `; ${deeds.join(' and ')}`;
+  return parts.length === 0 ? '' : `; ${parts.join(' and ')}`;
 }
 
 /** The most nodes that are listed individually. */
@@ -109,10 +109,10 @@ const DIGITS = 7;
 function graphLines({ graph }: AgreementResult, width: number): string[] {
   if (graph === undefined) return [];
   const { edges, leastHeard, diameter, robustness } = graph;
-  const far =
+  const reach =
     diameter === null ? 'Some nodes cannot reach all others.' : `Its diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
-  const text = `The graph has ${count(edges, 'edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${far}`;
+  const text = `The graph has ${count(edges, 'edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
   return hanging('  graph     ', text, width);
 }
 
@@ -166,7 +166,6 @@ export class PlainLines {
     return this.#head;
   }
 
-  /** The lines that an event gives rise to. */
   observe(event: RunEvent): string[] {
     const progress = this.#progress;
     progress.observe(event);

@@ -1,4 +1,4 @@
-/** What has to be seen of the values of a run: epsilon, or how far the inputs lie apart if that is less. */
+/** The smallest difference that shown values must reveal: epsilon, or the spread of the inputs if that is less. */
 import { toNumber } from '../../../agreement/rational.ts';
 import type { ArithmeticName } from '../../../agreement/arithmetic.ts';
 import { exactReader, spread, epsilonOf } from '../../../agreement/spread.ts';
@@ -6,7 +6,7 @@ import { apartOf } from '../../../core/digits.ts';
 import type { Json } from '../../../core/json.ts';
 import type { AgreementResult } from '../result.ts';
 
-/** @param inputs Those of honest nodes. */
+/** @param inputs The inputs of the honest nodes. */
 export function visible(
   inputs: readonly (Json | undefined)[],
   { epsilon, arithmetic }: { readonly epsilon: Json; readonly arithmetic: ArithmeticName },

@@ -39,16 +39,16 @@ export const anyScheduleRules: readonly ConfigRule[] = [
     reads: ['nodes', 'agreement.maxRounds', 'faults.liars', SCHEDULE, 'master.runMs'],
     check(experiment, refuse) {
       const maxRounds = ownNumber(experiment, 'maxRounds');
-      for (const [{ atMs, atRound = 0, whenDecided = 0 }, path] of scheduleEntries(experiment)) {
+      for (const [{ atMs, atRound, whenDecided }, path] of scheduleEntries(experiment)) {
         if (atMs !== undefined) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
         // Kinds without rounds have rules of their own on the other triggers.
         if (maxRounds === undefined) continue;
-        if (atRound > maxRounds) {
+        if (atRound !== undefined && atRound > maxRounds) {
           const limit = `${experiment.experiment}.maxRounds = ${maxRounds}`;
           refuse([...path, 'atRound'], `no node goes beyond round ${limit}`);
         }
         const honest = honestCount(experiment);
-        if (whenDecided > honest)
+        if (whenDecided !== undefined && whenDecided > honest)
           refuse([...path, 'whenDecided'], `only ${honest} nodes can decide`);
       }
     },

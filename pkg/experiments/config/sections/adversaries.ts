@@ -10,7 +10,7 @@ import { LAST_ROUND } from '../../../faults/liar.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema } from './values.ts';
 
-/** How long a scheduler holds messages back where nothing is said: many times what a round takes. */
+/** How long a scheduler holds messages back by default: many times the duration of a round. */
 export const HOLD_MS = 1000;
 
 export const liarNodes = z

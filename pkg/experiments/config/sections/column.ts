@@ -1,10 +1,10 @@
-/** How a field names the table that holds its numbers. `complete.ts` reads it before the validation. */
+/** The forms in which a field refers to a table. `parse.ts` inlines such tables before the validation. */
 import * as z from 'zod';
 
-/** Files that the experiment itself names were read before. */
+/** A reference that reaches the validation can only come from a sweep. */
 export const UNREAD = 'a sweep reads no files; write the values here';
 
-function unread(_: unknown, context: z.RefinementCtx): never {
+function refuseReference(_: unknown, context: z.RefinementCtx): never {
   context.addIssue({ code: 'custom', message: UNREAD });
   return z.NEVER;
 }
@@ -13,12 +13,12 @@ function unread(_: unknown, context: z.RefinementCtx): never {
 const fileName = z
   .string()
   .regex(/\.\w+$/)
-  .transform(unread);
+  .transform(refuseReference);
 
 /** A table with titles in its first row and its first column. */
 export const matrixSchemas = [
   fileName,
-  z.strictObject({ file: z.string() }).transform(unread),
+  z.strictObject({ file: z.string() }).transform(refuseReference),
 ] as const;
 
 /** A list of edges. */
@@ -31,7 +31,7 @@ export const fileSchemas = [
         description: 'Whether the first node speaks to the second one, but not the other way.',
       }),
     })
-    .transform(unread),
+    .transform(refuseReference),
 ] as const;
 
 export const columnSchemas = [
@@ -58,5 +58,5 @@ export const columnSchemas = [
             'For a table with one column per node, such as one for each sensor: which row. Its first cell is no value.',
         }),
     })
-    .transform(unread),
+    .transform(refuseReference),
 ] as const;

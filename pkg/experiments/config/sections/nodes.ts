@@ -1,4 +1,4 @@
-/** The section `nodes`: who takes part, where they listen and what they start with. */
+/** The section `nodes`: their names, addresses and inputs. */
 import * as z from 'zod';
 import { columnSchemas } from './column.ts';
 import {
@@ -18,7 +18,7 @@ export const CROWD_MAX = 1_000_000;
 
 const PORTS = /^\d{1,5}-\d{1,5}$/;
 
-/** The first and the last port of a range; undefined when it is none. */
+/** Parses a range such as `7100-7199`; undefined if it is invalid. */
 export function portsOf(
   text: string,
 ): { readonly first: number; readonly last: number } | undefined {
@@ -129,7 +129,7 @@ const listedWithoutInputs = z
 /** Inputs may be left out. */
 export const freeNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
 
-/** The same for gossip, where there may be many more. */
+/** For gossip: inputs are optional, and there may be a million nodes. */
 export const gossipNodesSchema = z
   .union([
     withoutInputs

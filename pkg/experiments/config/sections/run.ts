@@ -19,7 +19,7 @@ export const traceSchema = z
   .prefault({})
   .meta(about);
 
-/** The same where the simulator can count nodes instead of following each (`roster.ts`, `isCrowd`). */
+/** For gossip, where the simulator can count nodes instead of following each (`roster.ts`, `isCrowd`). */
 export const gossipTraceSchema = z
   .strictObject({
     level: z

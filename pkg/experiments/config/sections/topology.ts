@@ -161,7 +161,7 @@ export const topologySchema = forms(fixedSeed)
       'A file has two columns, the ends of each edge; `{file: edges.csv, directed: true}`: one way.',
   });
 
-/** The same, where each run may have a graph of its own. */
+/** For kinds in which each run may draw its own graph. */
 export const drawnTopologySchema = forms(seedOfRun)
   .optional()
   .meta({
