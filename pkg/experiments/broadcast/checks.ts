@@ -1,7 +1,7 @@
 /**
- * The checks of broadcast, in display order. Every value acknowledged to a client must reach all nodes in the
- * end. The figures come from the workbench's set-full checker. That checker calls a value stable if the very
- * last read has it, so the last read of every node is checked here.
+ * The checks of broadcast, in display order. Every value acknowledged to a client must eventually reach all nodes. The
+ * counts come from the workbench's set-full checker. That checker calls a value stable if the last read of the whole
+ * run has it, so this file also checks the last read of each node.
  */
 import { duration } from '../../checkers/rounding.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -24,22 +24,22 @@ import type { Check } from '../../checkers/check.ts';
 /** Without losses, a value reaches all nodes within this time plus a few hops, even after a fault. */
 const REPAIR_MS = 8000;
 
-/** The longest until nodes compare what they have once more, or ask again. */
+/** The longest wait before nodes compare their values again, or repeat a request. */
 const AGAIN_MS = 4000;
 
-/** More links than a value goes over, one after another, and than a comparison takes. */
+/** An upper bound on the consecutive hops that a value, or a comparison of values, takes. */
 const HOPS = 10;
 
-/** What a link and a node take besides the delay of the experiment. */
+/** The time that a link and a node add to each hop, on top of the configured delay. */
 const HOP_MS = 20;
 
 /** A value that the last read of a node lacks. */
 interface Lack {
   readonly node: NodeId;
-  /** When it was acknowledged. */
+  /** When the value was acknowledged. */
   readonly at: number;
   readonly readAt: number;
-  /** The node had shown it before. */
+  /** The node had acknowledged or returned the value earlier. */
   readonly forgotten: boolean;
 }
 
@@ -47,7 +47,7 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
   const { broadcasts, stable, lost, neverRead, stableLatencies } = broadcastMeasures(history);
   const lacks = lacksOf(history);
   const lacking = [...new Set(lacks.map(({ node }) => node))];
-  // Without a later read of the same node it is unknown whether it has a value.
+  // Without a later read at the same node, it is unknown whether the node has a value.
   const unread = [
     ...(lost > 0
       ? [`${count(lost, 'value')} disappeared after clients had read ${lost === 1 ? 'it' : 'them'}`]
@@ -69,14 +69,14 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
   });
 }
 
-/** Why the missing values may not be lost; undefined if one certainly is. */
+/** The reason why the missing values may not be lost; undefined if at least one is certainly lost. */
 function excuseOf(history: BroadcastHistory, lacks: readonly Lack[]): string | undefined {
-  // What a node has acknowledged and not told yet dies with it.
+  // Values that a node has acknowledged but not yet forwarded are lost when it crashes.
   if ([...history.nodes.values()].some(({ dead, restarts }) => dead || restarts > 0)) {
     return 'a node that crashes forgets what it has not passed on';
   }
   const { plan } = history;
-  // With `flood` what is lost is never sent again, but it takes its time over all links.
+  // `flood` never resends a lost message, but a value may need one hop per node to arrive.
   if (plan.variant === 'flood') {
     const { droppedByFault, lostToCrash, lostToSevered } = trafficOf(history).totals;
     if (droppedByFault + lostToCrash + lostToSevered > 0) return undefined;
@@ -90,7 +90,7 @@ function excuseOf(history: BroadcastHistory, lacks: readonly Lack[]): string | u
   const needed = neededMs({
     firstMs: REPAIR_MS + HOPS * (plan.delayMs ?? 0),
     againMs: AGAIN_MS,
-    // One shows what it has, the other asks, and is answered.
+    // A digest, a request for the missing values, and the reply.
     messages: 3,
     loss: plan.loss ?? 0,
     things: history.operations * plan.ids.length,
@@ -124,7 +124,7 @@ function lacksOf(history: BroadcastHistory): readonly Lack[] {
   });
 }
 
-/** All values that clients could assume a node knows. */
+/** The values that a node has acknowledged or returned to clients. */
 function shownBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
   const shown = new Set<Json>();
   for (const { f, value } of operations) {

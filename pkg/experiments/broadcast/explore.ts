@@ -1,6 +1,6 @@
 /**
- * Broadcast in small scope: the values that clients bring, with variant `flood`, under every order of messages. The
- * other variants repeat what may be lost, by the clock, which the explorer does not have.
+ * Model checking of broadcast: the clients' broadcasts with variant `flood`, under every order of messages. The other
+ * variants retransmit on timers, and the explorer has no clock.
  */
 import { names, quote } from '../../checkers/wording.ts';
 import { LabError } from '../../core/errors.ts';
@@ -20,7 +20,10 @@ import {
 } from '../../sim/explore/explorer.ts';
 import type { RunSetup } from '../plan.ts';
 
-/** No node crashes, as values may die with a node. @throws {LabError} `ERR_EXPLORE` for other variants. */
+/**
+ * Explores without crashes, as a crash may lose values.
+ * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
+ */
 export function exploreBroadcast(
   { plan: given, seed }: RunSetup<BroadcastPlan>,
   limits: ExploreLimits,
@@ -31,7 +34,7 @@ export function exploreBroadcast(
       'try --set broadcast.variant=flood';
     throw new LabError('ERR_EXPLORE', message);
   }
-  // Nodes are read after every event instead.
+  // The planned reads are dropped: nodes are read after every event instead.
   const operations = given.operations.filter(({ value }) => value !== null);
   const plan = { ...given, operations };
   return exploreStates<Envelope>({
@@ -49,10 +52,10 @@ export function exploreBroadcast(
 
 const READER = nodeId('c1');
 
-/** A node whose values are read after every event. They are all that matters of it. */
+/** A node that is read after every event. Its values are all the state that the explorer distinguishes. */
 class Explored implements Explorable<Envelope> {
   readonly #process: LoadedNode;
-  /** What came before the start. */
+  /** The events that arrived before `start`. */
   readonly #early: string[] = [];
   #values: readonly Json[] | undefined;
 
@@ -92,7 +95,7 @@ function valuesIn({ body: { messages } }: Envelope): readonly Json[] {
   return isPayload(messages) && Array.isArray(messages) ? messages.filter(isPayload) : [];
 }
 
-/** In the end every node has what any of them was told. */
+/** Checks that in a final state every node has every value that any node has. */
 function violation({ outlines, ended }: Reached): string | undefined {
   if (!ended) return undefined;
   const known = [...outlines].map(([id, { facts }]) => {

@@ -42,14 +42,14 @@ export class BroadcastHistory extends RunHistory<BroadcastNodeHistory> {
     return history;
   }
 
-  /** Operations of all clients. */
+  /** The number of answered operations, over all clients. */
   get operations(): number {
     return [...this.nodes.values()].reduce((sum, { operations }) => sum + operations.length, 0);
   }
 
   /**
-   * The same as Jepsen writes it, for the checkers of the workbench. A node answers in the step in which it
-   * is asked, so an operation begins and ends at once.
+   * The operations in Jepsen's history format, for the checkers of the workbench. A node answers in the step in which
+   * it receives the request, so each operation is invoked and completed at the same instant.
    */
   get ops(): readonly Op[] {
     const answered = [...this.nodes.values()].flatMap(({ id, operations }, process) =>
@@ -66,16 +66,16 @@ export class BroadcastHistory extends RunHistory<BroadcastNodeHistory> {
   }
 }
 
-/** Maelstrom's statistics for a lab run, so that the two can be compared. */
+/** Maelstrom's statistics for a lab run, so that lab runs and Maelstrom runs can be compared. */
 export interface BroadcastMeasures {
   readonly operations: number;
   readonly broadcasts: number;
-  /** Messages between nodes for each operation of a client, reads included. */
+  /** Messages between nodes per client operation, reads included. */
   readonly messagesPerOp: number;
   readonly stable: number;
   readonly lost: number;
   readonly neverRead: number;
-  /** Until all read it, in ms, by quantile; empty when nothing is stable. */
+  /** The time until every read returned a value, in ms, by quantile; empty if no value is stable. */
   readonly stableLatencies: Readonly<Record<string, number>>;
 }
 

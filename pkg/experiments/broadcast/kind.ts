@@ -31,7 +31,7 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { BroadcastHistory, broadcastMeasures } from './history.ts';
 
-/** How long after the last reads the run ends in any case. */
+/** The run ends at the latest this long after the final reads. */
 const SPARE_MS = 2000;
 
 function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext): BroadcastPlan {
@@ -71,7 +71,7 @@ function operations(
   return all;
 }
 
-/** What the search for failing seeds, shrinking and sweeps have to know of broadcast. */
+/** Support for seed search, shrinking and sweeps. */
 const broadcastSearch: KindSearch<'broadcast'> = {
   follow: ({ plan }) => new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, figuresOf),
   figures: [
@@ -104,7 +104,7 @@ function figuresOf(history: BroadcastHistory): Metrics {
   };
 }
 
-/** Clients that ask for a shorter time, or less often. */
+/** Shrinks the client load: a shorter duration, or a lower rate. */
 function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
   const { broadcast } = config;
   for (const loadMs of [100, 1000, Math.floor(broadcast.loadMs / 2)]) {

@@ -1,4 +1,4 @@
-/** The result of a run of broadcast (docs/results.md), from the trace and the verdicts alone. */
+/** Builds the result of a broadcast run (docs/results.md) from its trace. */
 import { BroadcastHistory, broadcastMeasures, type BroadcastMeasures } from './history.ts';
 import { judgeBroadcast } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
@@ -8,7 +8,6 @@ import { scheduledFaults, type FaultResult, type Report, type ResultHead } from 
 
 export interface BroadcastResult extends ResultHead {
   readonly experiment: 'broadcast';
-  /** As Maelstrom counts. */
   readonly measures: BroadcastMeasures;
 }
 

@@ -1,4 +1,4 @@
-/** Whose clients have not got all their answers yet, and when a run of broadcast is over. */
+/** Tracks which nodes still have client requests to answer, and when a broadcast run is over. */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -7,10 +7,10 @@ import { timeIsOver, type Conclusion, type Order, type RunMonitor } from '../run
 export class BroadcastMonitor implements RunMonitor {
   readonly awaited = 'to answer its clients';
   readonly endsAt: Millis;
-  /** No model bounds it. */
+  /** Broadcast has no fault budget. */
   readonly faultyMax = Infinity;
   readonly #plan: BroadcastPlan;
-  /** Operations that are still to be answered, by node. */
+  /** The number of unanswered operations, by node. */
   readonly #left: Map<NodeId, number>;
   readonly #unfinished: Set<NodeId>;
   readonly #faulty = new Set<NodeId>();

@@ -13,7 +13,7 @@ import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { millisSchema } from '../config/sections/values.ts';
 
-/** Most operations of one run: each has a record in the trace, and reads have all values in theirs. */
+/** The limit on operations per run: each gets a trace record, and the record of a read lists all values. */
 export const OPERATIONS_MAX = 100_000;
 
 const broadcastSchema = z

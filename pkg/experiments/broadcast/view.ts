@@ -45,7 +45,7 @@ export function broadcastSteps(config: BroadcastConfig, seed: number): StepLines
   });
 }
 
-/** The figures of a run of broadcast in words, as Maelstrom counts them. */
+/** The summary lines: Maelstrom's statistics in words. */
 export function broadcastLines({ measures }: BroadcastResult, width: number): string[] {
   const { operations, broadcasts, messagesPerOp, lost, neverRead, stableLatencies } = measures;
   const quantiles = Object.entries(stableLatencies)
@@ -95,7 +95,7 @@ function carriesValues(messages: unknown): boolean {
   );
 }
 
-/** An answer is compared with what clients had told the nodes until then. */
+/** Plots how many of the values broadcast before each read were missing from its answer. */
 function lacksFigure(history: BroadcastHistory, records: readonly TraceRecord[]): LinesFigure {
   const nodes = [...history.nodes.values()];
   const told = nodes
@@ -127,7 +127,10 @@ function lacksFigure(history: BroadcastHistory, records: readonly TraceRecord[])
   };
 }
 
-/** By time: how many values an answer lacked. */
+/**
+ * For each read at a node: its time, and how many values it lacked.
+ * @param broadcastTimes When the values were acknowledged, in ascending order.
+ */
 function lacksOf(
   { operations }: BroadcastNodeHistory,
   told: readonly number[],
@@ -153,7 +156,7 @@ function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFig
   };
 }
 
-/** What came of a run of broadcast, in one sentence. */
+/** The outcome in one sentence. */
 function broadcastSentence({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');

@@ -20,7 +20,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
 import { findingsOf, type Check } from '../../checkers/check.ts';
 
-/** Agreement: at every instant of every round the clocks of correct nodes are as close as is proven. */
+/** Agreement: at every instant of every round, the skew between correct clocks is within the proven bound. */
 function checkClockAgreement(history: ClocksHistory): Outcome {
   const { bounds, plan } = history;
   const skews = roundSkews(history);
@@ -41,8 +41,8 @@ function checkClockAgreement(history: ClocksHistory): Outcome {
 }
 
 /**
- * Validity: clocks still tell time. The first clock that shows the time of a round, and the last, do so a
- * period after the round before, but for what is proven: lies move them no farther than honest errors.
+ * Validity: clocks keep real time. The first and the last correct clock each start a round one period after they
+ * started the previous round, within the proven error. So lies move a clock no further than honest errors can.
  */
 function checkClockValidity(history: ClocksHistory): Outcome {
   const { bounds, plan } = history;
@@ -92,7 +92,7 @@ function checkClockTermination(history: ClocksHistory): Outcome {
   });
 }
 
-/** No more nodes failed than the run is built for. */
+/** At most f nodes crashed or lied. */
 function checkClockBudget(history: ClocksHistory): Outcome {
   const { plan, dead, cut } = history;
   const { f, liars } = plan;
@@ -105,7 +105,6 @@ function checkClockBudget(history: ClocksHistory): Outcome {
   });
 }
 
-/** A time for people. */
 function msText(ms: number): string {
   return `${Number(ms.toPrecision(4))} ms`;
 }
@@ -114,13 +113,13 @@ function incomplete({ cut }: ClocksHistory, rounds: number): string {
   return `Only ${count(rounds, 'round')} can be judged: ${cut ?? 'some honest nodes did not finish the next one'}`;
 }
 
-/** Rounding of sums of doubles, in ms: clocks are exact but for this. */
+/** The tolerance for floating-point rounding, in ms. Clock arithmetic is otherwise exact. */
 const ROUNDING_MS = 1e-6;
 
 /**
- * Integrity: a clock begins with its offset and changes by corrections only; a round begins when the clock
- * shows its time; a correction is the midpoint of n estimates, the own one 0; and what is estimated of a
- * correct node is as near the truth as delays and drift allow.
+ * Integrity: a clock starts at its offset and changes only by corrections. A round starts when the clock shows the
+ * round's time. A correction is the fault-tolerant midpoint of n estimates, with 0 for the node itself. An estimate of
+ * a correct clock is as accurate as delays and drift allow.
  */
 function checkClockIntegrity(history: ClocksHistory): Outcome {
   const { correct, unreadable, cut } = history;
@@ -193,7 +192,7 @@ function wrongEstimate(
   return undefined;
 }
 
-/** The world is as the bounds assume: hardware clocks run at a rate within 1 - drift and 1 + drift. */
+/** The assumption behind the bounds holds: hardware clocks run at a rate between 1 - drift and 1 + drift. */
 function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
   const violations: string[] = [];
   let worst = 0;
@@ -216,7 +215,7 @@ function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
   });
 }
 
-/** Every correct node spoke to each other node once in every round, and said nothing else. */
+/** Every correct node sent one message per round to each other node, and nothing else. */
 function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
   const each = plan.rounds * (plan.ids.length - 1);
   const violations = correct.flatMap(({ id, counts: [own] }) => {
@@ -235,7 +234,7 @@ function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
   });
 }
 
-/** `0.01 %` */
+/** Formats a drift rate, such as `0.01 %`. */
 function driftText(rate: number): string {
   return `${short(100 * rate, 3)} %`;
 }
@@ -289,7 +288,6 @@ export const CLOCKS_CHECKS: readonly Check<ClocksHistory>[] = [
   },
 ];
 
-/** Judges a run. */
 export function judgeClocks(history: ClocksHistory): Judgement {
   const checks = findingsOf(CLOCKS_CHECKS, history);
   return { verdict: worstOf(checks), checks };

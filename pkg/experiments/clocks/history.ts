@@ -11,10 +11,10 @@ import { countOf, heardOf } from '../../checkers/fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 
-/** The trace tells times to the microsecond; what follows from a few of them may be wrong by this, in ms. */
+/** The tolerance for values derived from a few trace times, which are rounded to microseconds. */
 export const SLACK_MS = 0.005;
 
-/** What the clocks of a node showed at a fact, in ms. */
+/** The two clocks of a node at the time of one fact, in ms. */
 export interface ClockMark {
   readonly at: number;
   /** The reading of the hardware clock. */
@@ -25,27 +25,28 @@ export interface ClockMark {
   readonly by: number;
 }
 
+/** A correction, with the estimates that it was computed from. */
 export interface Adjustment extends ClockMark {
   readonly heard: readonly (readonly [NodeId, number])[];
 }
 
 export class ClockNodeHistory extends ProcessHistory {
-  /** All facts, in order. */
+  /** One reading per fact, in order. */
   readonly marks: ClockMark[] = [];
-  /** By round: when its clock showed the time of it. */
+  /** By round: the reading at the start of the round. */
   readonly rounds: ClockMark[] = [];
-  /** By round: its correction. */
+  /** By round: the correction made in the round. */
   readonly adjustments: Adjustment[] = [];
 
-  /** How far the logical clock is ahead of the hardware clock in the end, in ms; undefined: not known. */
+  /** How far the logical clock is ahead of the hardware clock at the end, in ms; undefined if unknown. */
   get correction(): number | undefined {
     const last = this.marks.at(-1);
     return last === undefined ? undefined : last.value - last.local;
   }
 
   /**
-   * What the logical clock shows at a time that lies between two facts, or at one of them.
-   * @param after Whether a correction at this very time has been made.
+   * The value of the logical clock at a true time; undefined before the first fact and after the last.
+   * @param after Whether to include a correction made at exactly this time.
    */
   clockAt(at: number, after: boolean): number | undefined {
     const next = this.#marksUpTo(at, after);
@@ -57,7 +58,7 @@ export class ClockNodeHistory extends ProcessHistory {
     return before.value + (at - before.at) * rate;
   }
 
-  /** How many marks lie before a time, or before it and at it. O(log n). */
+  /** Counts the readings before a time, and with `inclusive` those at that time too. O(log n). */
   #marksUpTo(at: number, inclusive: boolean): number {
     let [low, high] = [0, this.marks.length];
     while (low < high) {
@@ -92,7 +93,7 @@ export class ClockNodeHistory extends ProcessHistory {
 
 export class ClocksHistory extends RunHistory<ClockNodeHistory> {
   readonly plan: ClocksPlan;
-  /** By round. */
+  /** The proven bounds, by round. */
   readonly bounds: readonly RoundBound[];
 
   constructor(plan: ClocksPlan) {
@@ -119,22 +120,24 @@ function numberOf(field: unknown): number | undefined {
   return typeof field === 'number' && Number.isFinite(field) ? field : undefined;
 }
 
-/** The two clocks that are farthest apart. */
+/** The largest difference between two clocks at one instant. */
 export interface Skew {
   readonly ms: number;
-  /** When it was. */
   readonly at: number;
   readonly ahead: NodeId;
   readonly behind: NodeId;
 }
 
-/** A round as true time sees it: from the first correct clock that shows its time to the last. */
+/** The true times at which the first and the last correct clock started a round. */
 export interface RoundSpan {
   readonly first: number;
   readonly last: number;
 }
 
-/** The rounds that all correct nodes reached, round 0 first; as they all end somewhere, R + 1 of them. */
+/**
+ * The start of each round that all correct nodes reached, from round 0. A complete run of R rounds has R + 1 spans,
+ * because the last round ends where round R would start.
+ */
 export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan[] {
   const reached = Math.min(plan.rounds + 1, ...correct.map(({ rounds }) => rounds.length));
   if (correct.length === 0) return [];
@@ -145,9 +148,9 @@ export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan
 }
 
 /**
- * The greatest skew at any instant of each round: from the first correct clock that shows the time of the round
- * to the first that shows the next one's. So no instant from round 0 to the end of the last is left out. Between
- * facts clocks are linear, so their difference is greatest just before or after one.
+ * The largest skew at any instant of each round. A round lasts from when the first correct clock starts it until the
+ * first correct clock starts the next, so no instant is left out. Clocks are linear between facts, so their difference
+ * is largest just before or just after a fact.
  */
 export function roundSkews(history: ClocksHistory): readonly Skew[] {
   const { correct } = history;

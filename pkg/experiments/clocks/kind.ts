@@ -56,7 +56,7 @@ export function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPl
   };
 }
 
-/** By node; each has a stream of its own. */
+/** The initial clock offsets by node. Each node draws from its own random stream. */
 function drawOffsets(
   { clocks: { offsetsMs } }: ClocksConfig,
   { nodes, random }: PlanContext,
@@ -70,7 +70,7 @@ function drawOffsets(
   );
 }
 
-/** What the search for failing seeds, shrinking and sweeps have to know of clock synchronization. */
+/** Support for seed search, shrinking and sweeps. */
 const clocksSearch: KindSearch<'clocks'> = {
   follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, figuresOf),
   figures: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
@@ -97,13 +97,12 @@ function figuresOf(history: ClocksHistory): Metrics {
   };
 }
 
-/** Clocks that do not drift. */
 function* steadyClocks(config: ClocksConfig): Generator<ClocksConfig, void> {
   const { network } = config;
   if (network.clockDrift > 0) yield { ...config, network: { ...network, clockDrift: 0 } };
 }
 
-/** Clocks that are right at the start, or wrong by round numbers. */
+/** Replaces one offset at a time with 0 or a rounder number. */
 function* simplerOffsets(config: ClocksConfig): Generator<ClocksConfig, void> {
   const { clocks } = config;
   const { offsetsMs } = clocks;

@@ -1,4 +1,4 @@
-/** What clock synchronization demands of its nodes. */
+/** The node program of clock synchronization: an honest clock, or a two-faced clock for a liar. */
 import { ClockNode } from '../../agreement/clocks/clock-node.ts';
 import { parseClockMessage } from '../../agreement/clocks/message.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';

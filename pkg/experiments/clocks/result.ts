@@ -1,4 +1,4 @@
-/** What the result of a run of clock synchronization says, from the trace and the verdicts alone. */
+/** Builds the result of a clock synchronization run from its trace. */
 import { lowerBound, steadyBound } from '../../agreement/clocks/bounds.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import { ClocksHistory, type ClockNodeHistory, roundSkews } from './history.ts';
@@ -10,11 +10,11 @@ import type { FaultResult, Report, ResultHead } from '../result-head.ts';
 
 export interface ClocksResult extends ResultHead {
   readonly experiment: 'clocks';
-  /** Present when the run was outside its model on request: the reason. No guarantee holds. */
+  /** The reason why no guarantee holds, if the experiment asked to run outside its model. */
   readonly outsideModel?: string;
   readonly nodes: readonly ClockNodeResult[];
   readonly rounds: readonly ClockRoundResult[];
-  /** What the proven bound of a round tends to, in ms. */
+  /** The limit of the proven skew bound over many rounds, in ms. */
   readonly steadyMs: number;
   /** The lower bound on the skew that any algorithm can guarantee, in ms: u (1 - 1/n). */
   readonly lowerBoundMs: number;
@@ -24,16 +24,16 @@ export interface ClockNodeResult {
   readonly id: NodeId;
   /** How far the logical clock was ahead of the hardware clock at the start, in ms. */
   readonly offsetMs: number;
-  /** The same in the end; null for liars, and where it is not known. */
+  /** The same difference at the end; null for liars, and if unknown. */
   readonly correctionMs: number | null;
   readonly fate: 'correct' | 'crashed' | 'byzantine';
 }
 
 export interface ClockRoundResult {
   readonly round: number;
-  /** The farthest that two correct clocks were apart at any instant of the round, in ms. */
+  /** The largest skew between two correct clocks at any instant of the round, in ms. */
   readonly skewMs: number;
-  /** The most that is proven of the round, in ms. */
+  /** The proven bound on that skew, in ms. */
   readonly boundMs: number;
 }
 

@@ -54,7 +54,10 @@ const clocksSchema = z
   })
   .meta({ description: 'How far the clocks are apart, and how they are brought together.' });
 
-/** @param spreadMs The most by which initial clocks differ. */
+/**
+ * The parameters that the proven bounds depend on.
+ * @param spreadMs The largest difference between initial clocks.
+ */
 export function clockSetting(
   { clocks, network }: Pick<ClocksExperiment, 'clocks' | 'network'>,
   spreadMs: number,
@@ -65,8 +68,8 @@ export function clockSetting(
 }
 
 /**
- * In real time. A packet is on the wire for as long as the simulator has it; then the receiver holds it back
- * for the injected delay, by its own clock.
+ * The bounds on a message's delay in real time: the simulator's link latency, plus the injected delay, which the
+ * receiver measures with its own drifting clock.
  */
 function realDelay(
   delayMs: ClocksExperiment['network']['delayMs'],

@@ -1,21 +1,24 @@
-/** How long a run of gossip lasts, as far as its configuration says. Times are in milliseconds. */
+/** How long a gossip run lasts, according to its configuration. Times are in milliseconds. */
 import { durationOf, triggersOf } from '../config/schedule-entry.ts';
 import { type GossipExperiment, IN_ROUNDS } from './schema.ts';
 
 /** How long membership is watched after the last fault of the schedule has begun or healed. */
 const WATCH_MS = 10_000;
 
-/** Averaging begins at a random moment of the first cycle and waits for one after the last, on busy machines too. */
+/** Averaging starts at a random moment of the first cycle and waits one cycle after the last, on busy machines too. */
 const SPARE_CYCLES = 3;
 const SPARE_MS = 2000;
 
-/** Virtual time is no limit: thirty years. */
+/** About thirty years: in effect, no limit on virtual time. */
 const VIRTUAL_MS = 1e12;
 
 type Gossip = NonNullable<GossipExperiment['gossip']>;
 type Messages = Gossip['messages'];
 
-/** When a rumor begins. @param index Rumors are counted from 0. */
+/**
+ * When a rumor starts.
+ * @param index Rumors are counted from 0.
+ */
 export function beginsAt(index: number, { perSecond }: Pick<Messages, 'perSecond'>): number {
   return (1000 * index) / perSecond;
 }
@@ -34,7 +37,7 @@ export function isOpenEnded({
   return isSpread || averaging?.topology !== undefined;
 }
 
-/** When the run is over at the latest: `forMs`, or when there is time for all that is to be done. */
+/** The latest end of the run: `forMs`, or else enough time for rumors, membership and averaging to finish. */
 export function durationMs(experiment: GossipExperiment): number {
   const { forMs, gossip, membership, averaging, engine, master } = experiment;
   if (forMs !== undefined) return forMs;
@@ -51,18 +54,15 @@ export function durationMs(experiment: GossipExperiment): number {
 }
 
 /**
- * Nodes lose interest in a rumor, and go on to tell it when all have heard: what it costs shows only when they have
- * fallen silent.
+ * Whether nodes stop spreading a rumor by a stop rule. They keep sending after all nodes have heard it, so its cost is
+ * known only once they have all stopped.
  */
 export function fallsSilent({ gossip }: Pick<GossipExperiment, 'gossip'>): boolean {
   if (gossip === undefined || gossip.stop === 'never') return false;
   return IN_ROUNDS.some((mode) => mode === gossip.mode);
 }
 
-/**
- * The time after which no node spreads a rumor any more. A node that heard it late has as many rounds as the
- * first one.
- */
+/** The time after which no node spreads a rumor any more. The last node to hear it gets as many rounds as the first. */
 function talkMs({ roundMs, roundsMax }: Gossip): number {
   return 2 * roundMs * (roundsMax + 1);
 }

@@ -1,6 +1,6 @@
 /**
- * Rumors in small scope: the nodes of mode `spec`, which tell others at once, under every order of messages. The
- * other modes, membership and averaging live by the clock, which the explorer does not have.
+ * Model checking of rumors: mode `spec`, which forwards a rumor at once, under every order of messages. The other
+ * modes, membership and averaging depend on timers, and the explorer has no clock.
  */
 import { names } from '../../checkers/wording.ts';
 import { LabError } from '../../core/errors.ts';
@@ -25,8 +25,8 @@ import { GossipHistory } from './checks/history.ts';
 import { spreadsOf } from './checks/spread.ts';
 
 /**
- * As many nodes crash as `faults.plan` names, at any moment.
- * @throws {LabError} `ERR_EXPLORE` when something in the experiment needs a clock.
+ * Lets as many nodes crash as `faults.plan` lists, at any moment.
+ * @throws {LabError} `ERR_EXPLORE` if the experiment is a crowd or needs a clock.
  */
 export function exploreGossip(
   { plan: given, seed }: RunSetup<GossipPlan>,
@@ -60,11 +60,11 @@ export function exploreGossip(
   });
 }
 
-/** A node of which everything that matters is known from outside: which rumors it has. */
+/** A node whose relevant state, the rumors that it has, is tracked from the facts that it emits. */
 class Explored implements Explorable<GossipNodeMessage> {
   readonly #process: Process<GossipNodeMessage>;
   readonly #knows = new Set<string>();
-  /** What came before the start. */
+  /** The events that arrived before `start`. */
   readonly #early: string[] = [];
   #started = false;
 
@@ -98,7 +98,10 @@ class Explored implements Explorable<GossipNodeMessage> {
   }
 }
 
-/** In the end all living nodes know what one of them knows, if each tells all others. */
+/**
+ * Checks `exactly-once` in every state. If each node sends to all others, also checks that in a final state all living
+ * nodes have every rumor that any of them has.
+ */
 function violation(plan: GossipPlan, reached: Reached, tellsAll: boolean): string | undefined {
   const history = GossipHistory.of(plan, recordsOf(reached));
   const { verdict, detail } = checkExactlyOnce(history);

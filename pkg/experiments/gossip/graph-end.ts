@@ -1,4 +1,7 @@
-/** When a run on a graph is over, by what its nodes say: no node can hear anything new, and averaging is done. */
+/**
+ * Termination detection for gossip on a graph, from the records of the nodes: spreading is over when no node can hear
+ * anything new, and averaging when the estimates have converged.
+ */
 import { type NodeId, millis } from '../../core/ids.ts';
 import { CONCLUDE } from '../../gossip/averaging/averaging.ts';
 import { AveragingWatch, type Holding } from '../../gossip/averaging/watch.ts';
@@ -10,7 +13,7 @@ import { EdgeCuts } from '../../gossip/edge-cuts.ts';
 import { RumorGraph } from '../../gossip/rumor-graph.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** What a node has to do with a rumor. */
+/** The state of a node that knows a rumor. */
 type State = 'tells' | 'stopped';
 
 interface SpreadingRumor {
@@ -18,12 +21,13 @@ interface SpreadingRumor {
   front: Front;
 }
 
-/** The chance of waiting this many times the mean for news from a given neighbour is e^-40. */
+/** The stall timeout, in mean waiting times for news from a given neighbour. A longer wait has probability e^-40. */
 const PATIENCE = 40;
 
 /** Time for the last messages and reports on a busy machine. */
 const SPARE_MS = 2000;
 
+/** Follows the front of each rumor, and moves the end of the run as long as rumors can spread. */
 export class RumorsEnd {
   readonly #cuts: EdgeCuts;
   readonly #places: ReadonlyMap<NodeId, number>;
@@ -32,10 +36,11 @@ export class RumorsEnd {
   readonly #audienceOf: (node: number) => readonly number[] | undefined;
   /** After this long without news, in ms, spreading counts as over: nodes may be paused or partitioned for good. */
   readonly #patienceMs: number;
-  /** How long a message may be on its way whose sender has stopped or died. */
+  /** How long a message may still be in flight after its sender has stopped or died. */
   readonly #graceMs: number;
+  /** When the last news came, or the last rumor or fault is planned. */
   #newsAt: number;
-  /** Whether every rumor has come to its end; undefined: not known since the last change. */
+  /** Whether every rumor has stopped spreading; undefined if that must be computed again. */
   #isOver: boolean | undefined;
 
   constructor(
@@ -82,7 +87,7 @@ export class RumorsEnd {
     this.#isOver = undefined;
   }
 
-  /** It has forgotten all rumors. */
+  /** A restarted node has forgotten all rumors. */
   back(id: NodeId): void {
     const node = this.#places.get(id);
     if (node === undefined) return;
@@ -113,7 +118,7 @@ export class RumorsEnd {
   }
 }
 
-/** Follows the estimates that nodes report, and tells all of them when it is enough. */
+/** Follows the estimates that nodes report, and commands all nodes to conclude when averaging is over. */
 export class AveragingEnd {
   readonly #watch: AveragingWatch;
   readonly #places: ReadonlyMap<NodeId, number>;
@@ -122,9 +127,9 @@ export class AveragingEnd {
   readonly #dead = new Set<number>();
   readonly #cycleMs: number;
   readonly #healedMs: number;
-  /** The latest cycle of which a node has told. */
+  /** The highest cycle that any node has reported. */
   #cycle = 0;
-  /** By then all nodes have reported their results, unless they are paused for good. */
+  /** By this time all nodes have reported their results, unless they are paused for good. */
   endsAt: number;
   #concluded = false;
 
@@ -141,7 +146,7 @@ export class AveragingEnd {
     });
     this.#nodes = [...this.#inputs];
     this.#watch = new AveragingWatch({
-      // Nodes report at different moments, so the mean is not known exactly. But it lies between their estimates.
+      // Nodes report at different moments, so the mean is known only to lie between their estimates.
       plan: { ...plan, tolerance: plan.tolerance / 2 },
       healedMs,
       isCut: (from, to) => edges.isCutForGood(from, to),
@@ -152,7 +157,7 @@ export class AveragingEnd {
     this.#watch.look(0);
   }
 
-  /** @param forNow It will begin again with its input, however near to the mean it was. */
+  /** @param forNow The node will restart from its input, however close to the mean it was. */
   died(id: NodeId, forNow: boolean): void {
     const node = this.#places.get(id);
     if (node === undefined) return;
@@ -175,12 +180,12 @@ export class AveragingEnd {
     this.#watch.look(cycle);
     if (!this.#watch.isOver || fact.at < this.#healedMs) return undefined;
     this.#concluded = true;
-    // All have a cycle to hear of it before the last one.
+    // Every node gets one cycle to receive the command before the last cycle.
     const args = { cycle: cycle + 2 };
     return { fact: { kind: 'conclude', ...args }, command: CONCLUDE, args };
   }
 
-  /** Reports become rarer with time, and a restarted node has all cycles before it. */
+  /** The deadline grows with the time, as reports become rarer and a restarted node runs all cycles again. */
   #deadline(now: number): number {
     return 2 * now + 8 * this.#cycleMs + SPARE_MS;
   }

@@ -1,4 +1,4 @@
-/** Gossip, failure detection and averaging, as one of the kinds of experiments. */
+/** The experiment kind for rumor spreading, failure detection and averaging. */
 import { anyScheduleRules } from '../config/rules/schedule.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { inputRules, nodeRules } from '../config/rules/nodes.ts';

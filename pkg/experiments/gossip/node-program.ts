@@ -1,4 +1,4 @@
-/** What gossip demands of its nodes. */
+/** The node program of gossip: rumors, membership and averaging in one process. */
 import { GossipProcess } from '../../gossip/node/gossip-node.ts';
 import { parseGossipNodeMessage } from '../../gossip/node/message.ts';
 import type { MakeOwnMode } from '../../gossip/node/rumors.ts';
@@ -33,7 +33,7 @@ interface OwnProgram extends Required<Pick<NodeProgram, 'guarded'>> {
   readonly make: (context: ProcessContext) => MakeOwnMode;
 }
 
-/** For a mode that a user wrote. Other nodes start faster without it. */
+/** Loads the support for a user's mode on demand, so that nodes with a built-in mode start faster. */
 async function ownProgram(): Promise<OwnProgram> {
   const { OwnSpreading } = await import('./own-spreading.ts');
   const { guarded } = await import('../../protocol/loop-guard.ts');

@@ -1,7 +1,6 @@
 /**
- * A way of spreading rumors that a user wrote: its file, its code in the plan and in the run folder, and whether
- * it failed. All that gossip needs of the code of users is here, except the process of a node
- * (`own-spreading.ts`).
+ * A gossip mode that a user wrote: its file, its code in the plan and in the run folder, and the check that it did not
+ * fail. The process that runs the mode on a node is in `own-spreading.ts`.
  */
 import { resolve } from 'node:path';
 import { objectOf } from '../../checkers/fields.ts';
@@ -26,14 +25,17 @@ const SHAPE: ExportShape = {
   foreign: ['needs', 'request', 'down', 'back', 'until', 'checks', 'invariants', 'measures'],
 };
 
-/** @throws {LabError} `ERR_PROTOCOL` when the file holds no way of spreading rumors. */
+/**
+ * Bundles the user's file and checks its exports.
+ * @throws {LabError} `ERR_PROTOCOL` if the file does not export a gossip mode.
+ */
 export function ownMode({ file, settings }: Exclude<Mode, string>): OwnMode {
   const code = bundle(file, 'gossip.mode.file');
   exportsOf(code, file, SHAPE);
   return { code, settings: plain(settings, 'gossip.mode.settings') };
 }
 
-/** undefined for the modes of the lab. */
+/** The bundled code of a user's mode; undefined for a built-in mode. */
 export function codeOf({ rumors }: GossipPlan): string | undefined {
   const mode = rumors?.mode;
   return typeof mode === 'object' ? mode.code : undefined;
@@ -49,7 +51,7 @@ export function withCode(plan: GossipPlan, change: (code: string) => string): Go
 /** The name of the file that replaces the user's file in a run folder. */
 const BUNDLE_FILE = 'mode.js';
 
-/** `no-errors` */
+/** `no-errors`: no handler of the user's mode threw or hung. */
 export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {
   const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
     id,

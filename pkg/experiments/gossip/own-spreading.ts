@@ -1,6 +1,6 @@
 /**
- * A way of spreading rumors that a user wrote. The user's handlers decide whom to tell and when. This process
- * carries the payloads, counts the links on their way, and records who began and who heard which rumor.
+ * Runs a gossip mode that a user wrote. The user's handlers decide which peers get a rumor, and when. This process
+ * carries the payloads, counts hops, and records which node started and which nodes heard each rumor.
  */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -26,10 +26,10 @@ export interface OwnSpreadingOptions
 type Message = RumorMessage | OwnMessage;
 type Effects = Effect<Message>[];
 
-/** The rumors that a node can tell: the latest ones. */
+/** A node can forward only this many of the latest rumors. */
 const RUMORS_MAX = 10_000;
 
-/** The handlers that are called for a rumor that is new to the node, and for one that it knows. */
+/** The names of the handlers for a new rumor and for a known one. */
 const LEARNED = 'learned';
 const AGAIN = 'again';
 
@@ -49,7 +49,7 @@ export class OwnSpreading implements Gossip<Message> {
   readonly #handlers: HandlerProcess;
   readonly #memory = new RumorMemory();
   readonly #rumors = new Map<RumorId, Rumor>();
-  /** All that take part, with this node. */
+  /** All participants, including this node. */
   #participants: readonly NodeId[];
   #published = 0;
 
@@ -141,7 +141,7 @@ export class OwnSpreading implements Gossip<Message> {
       );
   }
 
-  /** What `node` has besides: `GossipNode` in `pkg/protocol/index.ts`. */
+  /** The members that a gossip mode finds on `node` besides the usual ones: `GossipNode` in `pkg/protocol/index.ts`. */
   #functions(send: Send): object {
     const { self, random, fanOut } = this.#options;
     const participants = (): readonly NodeId[] => this.#participants;
@@ -169,7 +169,10 @@ export class OwnSpreading implements Gossip<Message> {
   }
 }
 
-/** Under the kind `rumor` payloads are counted, and with a point those of other protocols. */
+/**
+ * Unwraps a rumor, and renames user messages with a reserved kind: traffic statistics count `rumor` as a payload, and a
+ * kind with a dot as a message of another protocol.
+ */
 function messageOf(message: UserMessage): Message {
   if (message instanceof Telling) return message.message;
   const isTaken = message.kind === 'rumor' || message.kind.includes('.');

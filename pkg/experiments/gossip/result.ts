@@ -1,4 +1,4 @@
-/** What the result of a run of gossip says. */
+/** Builds the result of a gossip run from its trace. */
 import { GossipHistory, type GossipNodeHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
 import { measuresOf, type GossipMeasures } from './checks/measures.ts';
@@ -14,9 +14,9 @@ export interface GossipResult extends ResultHead {
   readonly experiment: 'gossip';
   /** Empty if the nodes are only counted; `crowd` then describes them. */
   readonly nodes: readonly GossipNodeResult[];
-  /** At most `RUMORS_SHOWN` of them; the trace has all. */
+  /** The first `RUMORS_SHOWN` rumors; the trace has all of them. */
   readonly rumors: readonly RumorResult[];
-  /** What was measured, beside theory. */
+  /** The measurements, with the predictions of theory. */
   readonly measures: GossipMeasures;
   readonly crowd?: CrowdResult;
 }
@@ -24,10 +24,10 @@ export interface GossipResult extends ResultHead {
 export interface GossipNodeResult {
   readonly id: NodeId;
   readonly fate: 'correct' | 'crashed';
-  /** Rumors that began here, and those of others that it heard. */
+  /** How many rumors the node started, and how many rumors of other nodes it heard. */
   readonly published: number;
   readonly delivered: number;
-  /** With averaging: where it began, and where it ended; null when it did not. */
+  /** With averaging: the node's input, and its final estimate, which is null if it did not finish. */
   readonly input?: number;
   readonly average?: number | null;
 }
@@ -35,17 +35,16 @@ export interface GossipNodeResult {
 export interface RumorResult {
   readonly id: string;
   readonly atMs: number;
-  /** How many have heard it besides its origin, and who could have and has not. */
+  /** How many nodes besides the origin heard the rumor, and the reachable nodes that did not. */
   readonly delivered: number;
   readonly missed: readonly NodeId[];
-  /** When the last one heard it, and when its origin knew that all have it; ms since the start. */
+  /** When the last node heard the rumor, and when the origin knew that all had it; in ms since the start of the run. */
   readonly lastMs: number | null;
   readonly completeMs: number | null;
 }
 
 const RUMORS_SHOWN = 1000;
 
-/** What the trace of a run of gossip says: the verdict, and the figures. */
 export function reportGossip(
   plan: GossipPlan,
   records: Iterable<TraceRecord>,

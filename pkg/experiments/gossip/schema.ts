@@ -16,11 +16,11 @@ import {
 import { drawnTopologySchema } from '../config/sections/topology.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../membership/settings.ts';
 
-/** Most rumors of one experiment, and the largest of them. */
+/** The limits on the number of rumors in an experiment, and on their size. */
 const RUMORS_MAX = 100_000;
 const RUMOR_BYTES_MAX = 1_048_576;
 
-/** Modes in which nodes speak once per round. */
+/** Whether nodes contact one peer per round in this mode. */
 export const IN_ROUNDS: readonly GossipModeName[] = ['push', 'pull', 'push-pull'];
 
 const fanOut = z

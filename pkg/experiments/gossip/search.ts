@@ -1,4 +1,4 @@
-/** What the search for failing seeds, shrinking and sweeps have to know of gossip. */
+/** Support for seed search, shrinking and sweeps of gossip. */
 import { trafficOf } from '../../checkers/traffic.ts';
 import { nodePlaces } from '../config/roster.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
@@ -86,7 +86,7 @@ function figuresOf({ rumors, membership, averaging }: GossipMeasures, sent: numb
   };
 }
 
-/** Without one of the things that are done at the same time. */
+/** Leaves out one of rumors, membership and averaging. */
 function* fewerSections(config: GossipConfig): Generator<GossipConfig, void> {
   const { gossip, ...withoutGossip } = config;
   const { membership, ...withoutMembership } = config;
@@ -96,7 +96,7 @@ function* fewerSections(config: GossipConfig): Generator<GossipConfig, void> {
   if (averaging !== undefined) yield withoutAveraging;
 }
 
-/** One rumor, a few of them, or half as many; and from wherever. */
+/** Lets any node start rumors; then tries one rumor, three, and half as many. */
 function* fewerRumors(config: GossipConfig): Generator<GossipConfig, void> {
   const { gossip } = config;
   if (gossip === undefined) return;

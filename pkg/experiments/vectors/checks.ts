@@ -28,7 +28,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
 import { findingsOf, type Check } from '../../checkers/check.ts';
 
-/** Compared by squares, exactly. */
+/** Epsilon-agreement in Euclidean distance. Squares are compared, so the test is exact. */
 function checkVectorAgreement(history: VectorsHistory): Outcome {
   const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
   const { decisions } = history;
@@ -72,7 +72,7 @@ function checkVectorTermination(history: VectorsHistory): Outcome {
   });
 }
 
-/** No more nodes died or lied than the run is built for. */
+/** At most f nodes crashed or lied, unless the run is outside its model on request. */
 function checkVectorBudget(history: VectorsHistory): Outcome {
   const { plan, excuse } = history;
   const tally = `${failuresText(history, plan.liars)}; ${toleratedText(plan.f, plan.outsideModel === undefined)}.`;
@@ -86,9 +86,9 @@ function checkVectorBudget(history: VectorsHistory): Outcome {
 }
 
 /**
- * Validity: every point of every honest node, in every round, lies in the convex hull of their inputs, or with
- * the weaker box validity in the smallest box around them; exactly, but for what a grid moves points by
- * (`strayOf`). Crashed nodes count as well. What liars say counts nowhere.
+ * Validity: every point of every honest node, in every round, lies in the convex hull of the honest inputs, or with box
+ * validity in their bounding box. The test is exact, apart from the distance by which a grid may move points
+ * (`strayOf`). Crashed nodes count; liars do not.
  */
 function checkVectorValidity(history: VectorsHistory): Outcome {
   const { plan, honest, inputs } = history;
@@ -98,7 +98,7 @@ function checkVectorValidity(history: VectorsHistory): Outcome {
   for (const { id, rounds, decisions } of honest) {
     const held = rounds.map(({ value }, round) => ({ value, what: `had in round ${round}` }));
     const decided = decisions.map(({ value }) => ({ value, what: 'decided' }));
-    // The decision first: it is what others act upon.
+    // Decisions come first, as they are what users act on.
     for (const { value, what } of [...decided, ...held]) {
       judged += 1;
       const outside =
@@ -127,13 +127,13 @@ export function decidedOutsideHull(history: VectorsHistory): VectorsHistory['pla
     .map(({ id }) => id);
 }
 
-/** By how much a grid may have moved points. */
+/** Describes how far a grid may move points; empty without a grid. */
 function gridText(plan: VectorsPlan): string {
   const stray = strayOf(plan);
   return compare(stray, ZERO) === 0 ? '' : ` (the grid may move each coordinate by ${show(stray)})`;
 }
 
-/** The points in whose hull all must be: the inputs, or on a grid the corners of a small box around each. */
+/** The points whose hull is the valid region: the inputs, or on a grid the corners of a small box around each. */
 function withStray({ inputs, plan }: VectorsHistory): readonly Point[] {
   const stray = strayOf(plan);
   if (compare(stray, ZERO) === 0) return inputs;
@@ -150,8 +150,8 @@ function withStray({ inputs, plan }: VectorsHistory): readonly Point[] {
 }
 
 /**
- * With the half-space that proves it; undefined when the point is inside.
- * @param roomy Points whose hull may be larger, and takes longer to look at.
+ * Describes a half-space that separates the point from the hull; undefined if the point is inside.
+ * @param widened The inputs with the tolerance of the grid. Their hull is slower to test, so it is tested second.
  */
 function outsideHull(
   inputs: readonly Point[],
@@ -179,15 +179,16 @@ function outsideBox(inputs: readonly Point[], value: Point): string | undefined 
   return `but for coordinate ${axis + 1}, the range of the inputs is ${interval({ low, high })}`;
 }
 
-/** With all digits unless they are many. */
+/** Formats a point exactly, unless that would be too long. */
 export function pointText(point: Point): string {
   const exact = `(${point.map(toText).join(', ')})`;
   return exact.length <= 60 ? exact : `(${point.map(show).join(', ')})`;
 }
 
 /**
- * Integrity of honest nodes: round 0 holds the input; every later point follows by the rule from those of
- * n - f nodes, each once, the own included, as they held them unless they lie; a decision is what was held.
+ * Integrity of honest nodes. Round 0 holds the input. Every later point follows by the rule from the points of n - f
+ * distinct nodes, including the node itself, and honest senders really held those points. A decision is the point of
+ * its round.
  */
 function checkVectorIntegrity(history: VectorsHistory): Outcome {
   const { unreadable, plan, honest } = history;
@@ -230,7 +231,7 @@ function wrongStep(
   if (senders.size !== heard.length || heard.length !== quorum || !senders.has(node.id)) {
     return `used the points of ${[...senders].join(', ')}, instead of ${quorum} nodes including itself`;
   }
-  // A liar may have told this node any point.
+  // A liar may have sent this node any point.
   const forged = heard.find(
     ([from, point]) =>
       !plan.liars.includes(from) && !same(point, nodes.get(from)?.rounds[round - 1]?.value),
@@ -245,12 +246,12 @@ function wrongStep(
     : `continued with ${pointText(value)}, which is not what ${plan.rule} gives`;
 }
 
-/** Contraction: by the factor that is proven, squared and exact, over all honest who reached the round. */
+/** Contraction: each round shrinks the honest points by at least the proven factor. Squares are compared exactly. */
 function checkVectorContraction(history: VectorsHistory): Outcome {
   const { plan } = history;
   const { sizeSquared, snaps } = VECTOR_RULES[plan.rule];
   const epsilon = rational.parse(plan.epsilon) ?? ZERO;
-  // What is nearer than that already need not come nearer on a grid.
+  // On a grid, points that are already within epsilon need not come closer.
   const near = snaps ? mul(epsilon, epsilon) : ZERO;
   const factor = vectorFactorSquared(plan.rule, plan.f);
   const violations: string[] = [];
@@ -330,7 +331,6 @@ export const VECTORS_CHECKS: readonly Check<VectorsHistory>[] = [
   },
 ];
 
-/** Judges a run. */
 export function judgeVectors(history: VectorsHistory): Judgement {
   const checks = findingsOf(VECTORS_CHECKS, history);
   return { verdict: worstOf(checks), checks };

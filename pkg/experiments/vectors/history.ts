@@ -1,4 +1,4 @@
-/** A run of agreement on vectors as its trace tells it. */
+/** A run of vector agreement read from its trace: the point of each node in each round, and its decisions. */
 import { dimensionOf, type VectorsPlan } from '../../agreement/vectors/plan.ts';
 import { parsePoint, parsePoints, type Point } from '../../agreement/vectors/point.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -10,7 +10,7 @@ import { count, names } from '../../checkers/wording.ts';
 
 export interface PointRound {
   readonly value: Point;
-  /** What the value was made of; nothing in round 0. */
+  /** The points that the value was computed from; empty in round 0. */
   readonly heard: readonly (readonly [from: NodeId, value: Point])[];
 }
 
@@ -74,12 +74,12 @@ export class VectorsHistory extends RunHistory<VectorNodeHistory> {
     return this.honest.filter(({ dead }) => !dead);
   }
 
-  /** Nodes that died or lie. */
+  /** The number of nodes that died or lie. */
   get faulty(): number {
     return new Set([...this.plan.liars, ...this.dead.map(({ id }) => id)]).size;
   }
 
-  /** First decisions, those of nodes that crashed later as well. */
+  /** The first decision of each honest node, even if the node crashed later. */
   get decisions(): readonly { readonly id: NodeId; readonly value: Point }[] {
     return this.honest.flatMap(({ id, decisions: [first] }) =>
       first === undefined ? [] : [{ id, value: first.value }],
@@ -93,12 +93,12 @@ export class VectorsHistory extends RunHistory<VectorNodeHistory> {
       .filter((value) => value !== undefined);
   }
 
-  /** Rounds that any honest node reached, round 0 included. */
+  /** The number of rounds that any honest node reached, round 0 included. */
   get length(): number {
     return Math.max(0, ...this.honest.map(({ rounds }) => rounds.length));
   }
 
-  /** Why a violation would not be the program's fault: too many nodes died unplanned. */
+  /** The reason why a violation would not be the program's fault: unplanned deaths exceeded the fault budget. */
   get excuse(): string | undefined {
     const killed = this.dead.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
     if (killed.length === 0 || this.faulty <= this.plan.f) return undefined;

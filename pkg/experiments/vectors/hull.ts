@@ -1,11 +1,11 @@
 /**
- * Is a point in the convex hull of others? Exactly, and with a proof either way: weights that make the
- * point of the others, or a half-space that holds all the others and not the point.
+ * Decides exactly whether a point lies in the convex hull of other points, with a proof either way: the weights of a
+ * convex combination, or a half-space that contains the other points but not this one.
  *
- * It is phase 1 of the simplex method on  sum w_j p_j = x,  sum w_j = 1,  w_j >= 0.  If some sum of
- * artificial variables must stay above 0, the dual solution is the half-space (Farkas). The pivots are
- * those of Bland, so that it ends (Bland 1977), on a tableau of integers, whose divisions leave no remainder
- * (Edmonds 1967, Bareiss 1968). At most d + 1 weights are not 0 (Carathéodory).
+ * The method is phase 1 of the simplex algorithm on sum w_j p_j = x, sum w_j = 1, w_j >= 0. If the sum of the
+ * artificial variables cannot reach 0, the dual solution is the half-space (Farkas). Bland's pivot rule ensures
+ * termination (Bland 1977). The tableau holds integers, and its divisions are exact (Edmonds 1967, Bareiss 1968). At
+ * most d + 1 weights are nonzero (Carathéodory).
  */
 import type { Point } from '../../agreement/vectors/point.ts';
 import { fraction, type Rational } from '../../agreement/rational.ts';
@@ -13,20 +13,17 @@ import { fraction, type Rational } from '../../agreement/rational.ts';
 export type HullProof =
   | {
       readonly inside: true;
-      /** One per point, at least 0, their sum 1. */
+      /** One weight per point. They are nonnegative and sum to 1. */
       readonly weights: readonly Rational[];
     }
   | {
       readonly inside: false;
-      /**
-       * u and c, without a common factor: u . p + c <= 0 for all points p of the hull, and > 0 for the
-       * point in question.
-       */
+      /** Coprime u and c, such that u . p + c <= 0 for every point p of the hull, and u . x + c > 0. */
       readonly direction: readonly bigint[];
       readonly offset: bigint;
     };
 
-/** Tells whether `x` lies in the hull of the points, with the proof. */
+/** Decides whether `x` lies in the hull of the points, and returns the proof. */
 export function hullProof(points: readonly Point[], x: Point): HullProof {
   const tableau = new Tableau(points, x);
   while (tableau.improve());
@@ -34,17 +31,17 @@ export function hullProof(points: readonly Point[], x: Point): HullProof {
 }
 
 /**
- * Entries are `scale` times those of the rational tableau. Columns: the points, then one artificial
- * variable per row, then the right side. The last row is the objective, the sum of the artificials.
+ * A fraction-free simplex tableau: entries are `scale` times those of the rational tableau. The columns are the points,
+ * one artificial variable per row, and the right-hand side. The objective is the sum of the artificials.
  */
 class Tableau {
   readonly #count: number;
   readonly #size: number;
   readonly #rows: bigint[][];
   readonly #objective: bigint[];
-  /** The variable that each row determines. */
+  /** The basic variable of each row. */
   readonly #basis: number[];
-  /** -1 where an equation was turned round, so that its right side is not below 0. */
+  /** -1 for each equation that was negated to make its right-hand side nonnegative. */
   readonly #signs: readonly bigint[];
   readonly #unit: bigint;
   #scale = 1n;
@@ -72,7 +69,7 @@ class Tableau {
     );
   }
 
-  /** One pivot. @returns false when none makes the sum of the artificial variables smaller. */
+  /** Performs one pivot. Returns false if no pivot can reduce the sum of the artificial variables. */
   improve(): boolean {
     const entering = this.#objective.findIndex((gain, j) => j < this.#count && gain > 0n);
     if (entering < 0) return false;
@@ -97,7 +94,7 @@ class Tableau {
     const dual = this.#signs.map(
       (sign, i) => sign * (at(this.#objective, this.#count + i) + this.#scale),
     );
-    // The equations are in multiples of 1/unit, the last one is not.
+    // The coordinate equations were scaled by `unit`; the last equation, for the sum of the weights, was not.
     const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
     const common = all.reduce(gcd, 0n);
     const [offset = 0n, ...direction] = all.map((entry) => entry / common).toReversed();
@@ -116,7 +113,7 @@ class Tableau {
     return column >= this.#count && column < this.#right;
   }
 
-  /** Row i bounds the entering variable more tightly than row k; ties by the variable (Bland). */
+  /** The ratio test: whether row i bounds the entering variable more tightly than row k. Bland's rule breaks ties. */
   #isBefore(i: number, k: number, entering: number): boolean {
     const [one = [], other = []] = [this.#rows[i], this.#rows[k]];
     const left = at(one, this.#right) * at(other, entering);
@@ -153,7 +150,7 @@ function lcm(a: bigint, b: bigint): bigint {
   return (a / gcd(a, b)) * b;
 }
 
-/** Not below 0. */
+/** The result is nonnegative. */
 function gcd(a: bigint, b: bigint): bigint {
   let [x, y] = [a, b];
   while (y !== 0n) [x, y] = [y, x % y];

@@ -61,7 +61,7 @@ export function vectorsPlan(config: VectorsConfig, context: PlanContext): Vector
   };
 }
 
-/** By node; each has a stream of its own. */
+/** The input points by node. Each node draws from its own random stream. */
 function drawPoints(
   { vectors: { inputs } }: VectorsConfig,
   { nodes, random }: PlanContext,
@@ -76,7 +76,7 @@ function drawPoints(
   );
 }
 
-/** What the search for failing seeds, shrinking and sweeps have to know of agreement on vectors. */
+/** Support for seed search, shrinking and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
   follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, figuresOf),
   figures: [
@@ -113,7 +113,7 @@ function figuresOf(history: VectorsHistory): Metrics {
   };
 }
 
-/** The origin in place of a point, or whole coordinates. */
+/** Replaces one input at a time with the origin, or rounds its coordinates to integers. */
 function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
   const { vectors } = config;
   const { inputs } = vectors;
@@ -135,7 +135,7 @@ function isSame(a: PointJson, b: PointJson): boolean {
   return a.every((value, index) => value === b[index]);
 }
 
-/** A larger epsilon: fewer rounds. */
+/** A larger epsilon needs fewer rounds. */
 function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
   const { vectors } = config;
   const now = rational.parse(vectors.epsilon);

@@ -1,4 +1,4 @@
-/** What the result of a run of agreement on vectors says, from the trace and the verdicts alone. */
+/** Builds the result of a vector agreement run from its trace. */
 import { toNumber } from '../../agreement/rational.ts';
 import type { VectorsPlan } from '../../agreement/vectors/plan.ts';
 import { diameterSquared, pointJson, type PointJson } from '../../agreement/vectors/point.ts';
@@ -12,11 +12,11 @@ import type { FaultResult, Report, ResultHead } from '../result-head.ts';
 
 export interface VectorsResult extends ResultHead {
   readonly experiment: 'vectors';
-  /** Present when the run was outside its model on request: the reason. No guarantee holds. */
+  /** The reason why no guarantee holds, if the experiment asked to run outside its model. */
   readonly outsideModel?: string;
   readonly nodes: readonly VectorNodeResult[];
   readonly rounds: readonly VectorRoundResult[];
-  /** The nodes whose decision is not in the convex hull of the inputs, whatever was asked. */
+  /** The nodes that decided outside the convex hull of the inputs, even if `validity: box` allows it. */
   readonly outsideHull: readonly NodeId[];
 }
 
@@ -32,7 +32,7 @@ export interface VectorRoundResult {
   readonly round: number;
   /** The diameter of the points of all honest nodes that reached the round. */
   readonly diameter: number;
-  /** The most that theory allows at the start of the round. */
+  /** The proven bound on the diameter at the start of the round. */
   readonly bound: number;
 }
 

@@ -10,7 +10,7 @@ import { DIMENSIONS } from '../../agreement/vectors/point.ts';
 import { VECTOR_RULE_NAMES } from '../../agreement/vectors/rules.ts';
 import { outsideModelSchema, positiveValueSchema, valueSchema } from '../config/sections/values.ts';
 
-/** Most rounds: an exact coordinate grows by a bit a round. */
+/** The limit on rounds: an exact coordinate grows by one bit per round. */
 const ROUNDS_MAX = 2000;
 
 const point = z.array(valueSchema).min(DIMENSIONS.min).max(DIMENSIONS.max);

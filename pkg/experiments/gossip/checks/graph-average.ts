@@ -1,4 +1,7 @@
-/** `average` on a graph: the estimates come together at the expected pace, and nodes that stop may be wrong. */
+/**
+ * The check `average` on a graph: estimates must converge at the pace that theory expects. Nodes that stop by
+ * themselves may be far from the mean.
+ */
 import { conclude, type Evidence, type Outcome } from '../../../checkers/finding.ts';
 import { atMost, short } from '../../../checkers/rounding.ts';
 import { count, whole } from '../../../checkers/wording.ts';
@@ -9,32 +12,36 @@ import type { GossipPlan } from '../../../gossip/plan.ts';
 import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';
 import type { AveragingReport } from './averaging.ts';
 
+/** How far averaging on a graph converged. */
 export interface Settled extends Decisions {
-  /** How many parts the living nodes form between which there is no path. */
+  /** The number of parts, with no path between them, that the living nodes form. */
   readonly parts: number;
   /** After how many cycles all estimates were within the tolerance; null: never. */
   readonly nearAfter: number | null;
 }
 
 export interface GraphAveraging extends Settled {
-  /** The cycles of which `variance` speaks: not all, as there may be a million. */
+  /** The cycles that the entries of `variance` belong to. Not all are recorded, as there may be a million. */
   readonly cycles: readonly number[];
   /** With `averaging.stop`: living nodes that never decided. */
   readonly undecided?: number;
 }
 
-/** The pace is compared after this many cycles, unless the run ends far from the mean: each costs O(n edges). */
+/**
+ * The pace is compared after this many cycles, unless the run ends far from the mean. Computing the expectation costs
+ * O(n edges) per cycle.
+ */
 const COMPARED_CYCLES = 10;
 
 /**
- * By Markov's inequality, the sum of squares is 10^4 times its expectation in at most one of 10^4 runs. Another factor
- * of 10 allows for the order of the turns.
+ * The factor by which the imbalance may exceed its expectation. By Markov's inequality, it is 10^4 times too large in
+ * at most one of 10^4 runs. Another factor of 10 allows for the order in which nodes take their turns.
  */
 const IMPLAUSIBLE = 1e5;
 
 /**
- * The share of the imbalance that theory expects to be left after each cycle from 0 on. It ends where the computation
- * would take too long, and is empty in runs with faults.
+ * The share of the imbalance that theory expects to remain after each cycle, from 0 on. The list ends where the
+ * computation would take too long, and is empty for runs with faults.
  */
 export function expectedImbalance(
   plan: GossipPlan,
@@ -123,7 +130,7 @@ function partsText({ parts }: Settled): string | undefined {
   return `The graph has ${whole(parts)} parts with no path between them, and each has a mean of its own.`;
 }
 
-/** Nothing is promised of nodes that stop when their estimates hardly move. */
+/** Judges the decisions of nodes that stop when their estimates hardly move. Theory guarantees nothing for them. */
 function decisions({ report, graph, allowed }: GraphAverageRun): Nearness {
   const { decided, largest, median, undecided = 0 } = graph;
   if (largest === null) return { isNear: false, said: 'No node decided.' };

@@ -1,23 +1,27 @@
-/** `coverage` on a graph: the rounds of a rumor have as many new hearers as theory expects, given who told it. */
+/**
+ * The check `coverage` on a graph: each round must inform as many nodes as theory expects, given the nodes that were
+ * spreading the rumor.
+ */
 import { conclude, type Outcome } from '../../../checkers/finding.ts';
 import { UNLIKELY } from '../../../checkers/time-left.ts';
 import { count, percent, whole } from '../../../checkers/wording.ts';
 import { chanceOfAll, type Round } from '../../../gossip/theory/hearers.ts';
 
-/** What came of rumors on a graph. The numbers of nodes are sums over all rumors. */
+/** How far rumors spread on a graph. Node counts are summed over all rumors. */
 export interface GraphReach {
-  /** Until the last node heard a rumor, on average; null in modes without rounds. */
+  /** The mean number of rounds until the last delivery; null in modes without rounds. */
   readonly rounds: number | null;
-  /** Living nodes that never heard it, and those of them to which no path led. */
+  /** Living nodes that never heard the rumor. */
   readonly missed: number;
+  /** The missed nodes to which no path led. */
   readonly cutOff: number;
-  /** Living nodes that had not stopped telling it in the end. */
+  /** Living nodes that were still spreading the rumor at the end. */
   readonly telling: number;
 }
 
 export interface GraphRumor extends GraphReach {
   readonly id: string;
-  /** Each round beside theory. Empty where theory does not describe them. */
+  /** The measured and expected deliveries of each round; empty if theory does not cover the run. */
   readonly compared: readonly Round[];
 }
 
@@ -35,9 +39,9 @@ export function totalReach(rumors: readonly GraphRumor[]): GraphReach {
 export interface GraphSpread {
   readonly rumors: readonly GraphRumor[];
   readonly living: number;
-  /** The run ended at its planned time, not because the rumors had. */
+  /** The run ended at its planned time, not because spreading had stopped. */
   readonly isTimedOut: boolean;
-  /** Faults of which `cutOff` knows nothing kept nodes apart to the end. */
+  /** Faults that `cutOff` does not account for kept nodes apart until the end. */
   readonly isParted?: boolean;
   readonly cut: string | undefined;
   readonly excuse?: string | undefined;
@@ -61,7 +65,7 @@ export function checkGraphCoverage(run: GraphSpread): Outcome {
   });
 }
 
-/** Says which nodes heard the rumors, and why others did not. */
+/** Describes how many nodes heard the rumors, and why the others did not. */
 function reachText({ rumors, living, isTimedOut, isParted }: GraphSpread): string {
   const { missed, cutOff } = totalReach(rumors);
   const isOne = rumors.length === 1;

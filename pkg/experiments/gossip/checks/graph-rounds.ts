@@ -1,4 +1,6 @@
-/** Reads the rounds of rumors on a graph from the times at which single nodes heard them and stopped telling them. */
+/**
+ * Reconstructs the rounds of each rumor on a graph, from the times at which nodes heard it and stopped spreading it.
+ */
 import { EdgeCuts } from '../../../gossip/edge-cuts.ts';
 import type { RumorsPlan } from '../../../gossip/plan.ts';
 import { RumorGraph } from '../../../gossip/rumor-graph.ts';
@@ -26,6 +28,7 @@ export function graphSpreadOf(history: GossipHistory, plan: RumorsPlan): GraphSp
   };
 }
 
+/** Replays crashes and cuts round by round, to compute what theory expects of each round. */
 class RoundReplay {
   readonly #history: GossipHistory;
   readonly #plan: RumorsPlan;
@@ -76,7 +79,7 @@ class RoundReplay {
     };
   }
 
-  /** Theory knows crashes and cuts, and takes every message to arrive in its own round. */
+  /** Whether theory applies: it covers only crashes and cuts, and assumes that messages arrive in their own round. */
   #isInStep({ delivered }: Spread): boolean {
     const { turns, plan } = this.#history;
     const { roundMs } = this.#plan;
@@ -91,11 +94,11 @@ class RoundReplay {
     const { hearers, isDead, isCut } = this.#graph;
     if (hearers === undefined) return [];
     const { roundMs, stop } = this.#plan;
-    // Without feedback, a node stops right after it has told the rumor; otherwise instead of telling it.
+    // Without feedback, a node stops just after sending the rumor; with feedback, it stops instead of sending.
     const extra = 'feedback' in stop && !stop.feedback ? 1 : 0;
     // In these rounds, it is unknown whether the fault or the message came first.
     const unclear = new Set(this.#changes.map((at) => this.#roundAt(at)));
-    // A rumor that is stuck must show, so the rounds after the last delivery count as well.
+    // The rounds after the last delivery count too, so that a stalled rumor is detected.
     const end = Math.max(last, this.#roundAt(this.#history.runMs) - 1);
     const nodes = [...heard.keys()];
     const rounds: Round[] = [];
@@ -125,7 +128,7 @@ class RoundReplay {
 }
 
 interface RumorRounds {
-  /** For each node, the round in which it heard the rumor, and stopped telling it; Infinity: never. */
+  /** By node, the rounds in which it heard the rumor and stopped spreading it; Infinity: never. */
   readonly heard: readonly number[];
   readonly stopped: readonly number[];
   readonly began: number;

@@ -1,4 +1,4 @@
-/** A run of gossip as its trace tells it. */
+/** A gossip run read from its trace: rumors, membership changes and averaging reports, node by node. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
@@ -8,7 +8,7 @@ import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
 import { thrownFact, type ThrownFact } from '../../user-code/errors.ts';
 
-/** A rumor that began somewhere. */
+/** A node started a rumor. */
 export interface PublishFact {
   readonly id: RumorId;
   readonly origin: NodeId;
@@ -22,7 +22,7 @@ export interface DeliverFact {
   readonly at: number;
 }
 
-/** A node changed its mind about another one. */
+/** A node changed its view of the member `id`. */
 export interface MemberFact {
   readonly id: NodeId;
   readonly state: RecordedMemberState;
@@ -33,44 +33,44 @@ export interface MemberFact {
 export type RecordedMemberState = (typeof MEMBER_STATES)[number];
 const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const;
 
-/** A node seen in such a state no longer takes part. */
+/** Whether the member is considered to take no further part. */
 export function isGone({ state }: MemberFact): boolean {
   return state === 'dead' || state === 'left';
 }
 
-/** An origin learned that all have its rumor. */
+/** An origin learned that all nodes have its rumor. */
 export interface CompleteFact {
   readonly at: number;
-  /** The nodes that it considered gone and did not wait for. */
+  /** The nodes that the origin considered gone and did not wait for. */
   readonly without: ReadonlySet<NodeId>;
 }
 
-/** Where a node stood at the end of a cycle of averaging. */
+/** A node's state at the end of a cycle of averaging. */
 export interface AverageFact {
   readonly cycle: number;
   readonly value: number;
-  /** Its shares of what is averaged and of what it is divided by. */
+  /** The node's estimate is mass / weight. */
   readonly mass: number;
   readonly weight: number;
-  /** Mass that it has given to others and taken from them since its start. */
+  /** The total mass that the node has sent and received since it started. */
   readonly sentMass: number;
   readonly receivedMass: number;
   readonly at: number;
 }
 
-/** What one node reported, in its own order. */
+/** The facts of one node, in the order in which it reported them. */
 export class GossipNodeHistory extends ProcessHistory {
   readonly published: PublishFact[] = [];
   readonly delivered: DeliverFact[] = [];
-  /** Its own rumors of which it learned that all have them. */
+  /** The node's own rumors that it knows to have reached all nodes. */
   readonly completed = new Map<RumorId, CompleteFact>();
-  /** When it stopped telling each rumor. */
+  /** When the node stopped spreading each rumor. */
   readonly stopped = new Map<RumorId, number>();
   readonly members: MemberFact[] = [];
   readonly averages: AverageFact[] = [];
-  /** With `averaging.stop`: when it decided by itself, and on what. */
+  /** With `averaging.stop`: the cycle in which the node decided, and its decision. */
   decided: { readonly cycle: number; readonly value: number } | undefined;
-  /** The value with which it ended. */
+  /** The node's final estimate. */
   averaged: number | undefined;
   /** Set if a handler of a user's mode failed. */
   threw: ThrownFact | undefined;
@@ -84,7 +84,7 @@ export class GossipNodeHistory extends ProcessHistory {
         return typeof id === 'string' && this.published.push({ id, origin: this.id, at }) > 0;
       case 'complete':
         if (typeof id !== 'string') return false;
-        // By the order of its records: within one moment it may change its mind and learn this.
+        // Record order decides, not time: a node's view may change at the same instant as a rumor completes.
         this.completed.set(id, { at, without: this.#gone });
         return true;
       case 'stopped':
@@ -168,14 +168,14 @@ export class GossipHistory extends RunHistory<GossipNodeHistory> {
     return history;
   }
 
-  /** All rumors, in the order in which they began. */
+  /** All rumors, in the order in which they started. */
   get rumors(): readonly PublishFact[] {
     return [...this.nodes.values()]
       .flatMap(({ published }) => published)
       .toSorted((a, b) => a.at - b.at);
   }
 
-  /** When the latest process of a node began; 0 when it is the first one. */
+  /** When a node was last restarted; 0 if it never was. */
   bornAt(id: NodeId): number {
     return this.deaths.findLast((death) => death.id === id && death.back)?.at ?? 0;
   }
@@ -185,7 +185,7 @@ function numberOf(value: unknown): number | undefined {
   return typeof value === 'number' ? value : undefined;
 }
 
-/** JSON writes null for a number that is beyond the doubles. */
+/** Reads a number that may have overflowed: JSON writes null for numbers that are not finite. */
 function amountOf(value: unknown): number | undefined {
   return value === null ? Number.NaN : numberOf(value);
 }

@@ -1,4 +1,4 @@
-/** Whether a rumor of mode `reliable` had the time to reach every node, and its origin to learn it. */
+/** The time by which a rumor of mode `reliable` must have reached every node, and its origin must know that it has. */
 import { duration } from '../../../checkers/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../gossip/reliable/settings.ts';
 import { cutShort, neededMs } from '../../../checkers/time-left.ts';
@@ -14,13 +14,13 @@ const REPAIR_MS = 8000;
 /** How long nodes may keep their raised timeouts after a period of late messages. */
 const RELEARN_MS = 30_000;
 
-/** More links than a rumor and the receipt for it go over, one after another. */
+/** An upper bound on the consecutive hops that a rumor and its acknowledgement take. */
 const HOPS = 10;
 
 export class RumorTime {
   readonly #history: GossipHistory;
   readonly #repairedAt: number;
-  /** What losses and delays add. */
+  /** The extra time allowed for losses and delays. */
   readonly #slackMs: number;
 
   constructor(history: GossipHistory, troubles: Outages) {
@@ -41,7 +41,7 @@ export class RumorTime {
     });
   }
 
-  /** Why a rumor that began `at` some time may merely not have got through yet; undefined: it had its time. */
+  /** The reason why a rumor that started at this time may still be incomplete; undefined if it had enough time. */
   lacking(at: number): string | undefined {
     const due = Math.max(at + CALM_MS, this.#repairedAt) + this.#slackMs;
     const short = cutShort(this.#history, due);
@@ -57,7 +57,7 @@ export class RumorTime {
       : undefined;
   }
 
-  /** With this setting, in whole seconds, a run lasts until then. */
+  /** The `gossip.settleMs`, rounded up to whole seconds, that makes the run last until `due`. */
   #settleMs(due: number): number {
     const last = Math.max(...this.#history.rumors.map(({ at }) => at));
     return 1000 * Math.ceil((due - last) / 1000);

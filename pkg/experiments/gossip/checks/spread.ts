@@ -1,35 +1,35 @@
-/** How far every rumor came: what the checks and the result are made of. */
+/** Which nodes each rumor reached and missed: the basis of the rumor checks and of the result. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
 import type { DeliverFact, GossipHistory } from './history.ts';
 import { END, Outages } from '../../outages.ts';
 
-/** One rumor's way through the nodes. */
+/** How one rumor spread. */
 export interface Spread {
   readonly id: RumorId;
   readonly origin: NodeId;
   readonly at: number;
   /** First deliveries, by node. */
   readonly delivered: ReadonlyMap<NodeId, DeliverFact>;
-  /** Nodes that could have heard it and have not: alive to the end, and then not cut off from its origin. */
+  /** The `ignorant` nodes that were not cut off from the origin at the end. */
   readonly missed: readonly NodeId[];
-  /** All that lived to the end without it, whether they could be reached or not. */
+  /** The nodes that lived to the end without hearing the rumor, reachable or not. */
   readonly ignorant: readonly NodeId[];
-  /** The origin died, or was stopped to the end: perhaps before any node heard the rumor. */
+  /** The origin died, or was paused until the end, perhaps before any node heard the rumor. */
   readonly originFell: boolean;
-  /** When its origin knew that everyone alive has it; undefined: never. */
+  /** When the origin knew that all living nodes had the rumor; undefined: never. */
   readonly completeAt: number | undefined;
   /** The nodes that the origin considered gone and did not wait for. */
   readonly completeWithout: ReadonlySet<NodeId>;
 }
 
-/** O(rumors x nodes). */
+/** The spread of every rumor, in the order in which they started. O(rumors x nodes). */
 export function spreadsOf(history: GossipHistory): readonly Spread[] {
   const troubles = new Outages(history);
   const delivered = deliveries(history);
   return history.rumors.map(({ id, origin, at }): Spread => {
     const reached = delivered.get(id) ?? new Map<NodeId, DeliverFact>();
-    // A restarted process hears what its predecessor began.
+    // A restarted origin may hear the rumor that its predecessor started.
     reached.delete(origin);
     const complete = history.nodes.get(origin)?.completed.get(id);
     const ignorant = [...history.nodes.values()]

@@ -3,12 +3,12 @@ import type { NodeId } from '../../../core/ids.ts';
 import { isGone, type GossipHistory, type MemberFact } from './history.ts';
 import { Outages } from '../../outages.ts';
 
-/** How one node saw another one, from `at` on. */
+/** How an observer saw a member from `at` on. */
 export interface ViewChange extends MemberFact {
   readonly observer: NodeId;
 }
 
-/** All changes of mind, in order of time. */
+/** The view changes of all nodes, in order of time. */
 export function changesOf({ nodes }: GossipHistory): readonly ViewChange[] {
   return [...nodes.values()]
     .flatMap(({ id: observer, members }) => members.map((fact) => ({ ...fact, observer })))
@@ -31,17 +31,17 @@ export interface Opinions {
 }
 
 export interface ViewsReport {
-  /** Different sets of living members that any node ever had once it knew all. */
+  /** The number of distinct sets of living members that nodes held, once they had learned of all members. */
   readonly ever: number;
-  /** How many of them there were at a time, whenever that changed; the first `CHANGES_MAX` changes. */
+  /** The number of distinct views over time, limited to its first `CHANGES_MAX` changes. */
   readonly overTime: readonly Opinions[];
 }
 
 const CHANGES_MAX = 500;
 
 /**
- * How far the nodes agreed on who is alive. When all see the same in the same order, there is one view at a
- * time and one more with every change; more say that they disagreed on the way (Rapid, ATC 2018, section 7).
+ * Measures how well the nodes agreed on who is alive. If all nodes see the same changes in the same order, each change
+ * adds one view. More views show that the nodes disagreed in between (Rapid, ATC 2018, section 7).
  */
 export function viewsOf(history: GossipHistory): ViewsReport {
   const troubles = new Outages(history);
@@ -55,7 +55,7 @@ export function viewsOf(history: GossipHistory): ViewsReport {
     alive.set(observer, view);
     if (isGone(change)) view.delete(id);
     else view.add(id);
-    // Before the first whole view nodes get to know each other.
+    // Until its view is complete for the first time, a node is still discovering its peers.
     if (!current.has(observer) && view.size < history.plan.ids.length) continue;
     const text = [...view].toSorted().join(' ');
     ever.add(text);

@@ -1,4 +1,4 @@
-/** The figures of a run too large to show single nodes: curves over all of them. */
+/** The figures of a crowd, which is too large to show single nodes: curves over all nodes. */
 import { count } from '../../../checkers/wording.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import { expectedFactor } from '../../../gossip/theory/averaging.ts';

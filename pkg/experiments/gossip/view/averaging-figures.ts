@@ -1,4 +1,4 @@
-/** How nodes come to the mean of their inputs: their estimates, and the variance beside what theory expects. */
+/** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
 import { percent, count } from '../../../checkers/wording.ts';
 import { exactMean } from '../../../agreement/exact-sums.ts';
 import { apartOf, digitsFor } from '../../../core/digits.ts';
@@ -65,7 +65,10 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
   ];
 }
 
-/** On a graph there is no constant factor: differences between neighbours vanish fast, those between regions slowly. */
+/**
+ * The imbalance by cycle on a graph. It declines by no constant factor: differences between neighbours vanish fast,
+ * those between regions slowly.
+ */
 export function imbalanceFigure(
   plan: GossipPlan,
   report: AveragingReport,
@@ -104,7 +107,7 @@ function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
     .map(([cycle, value]) => [cycle, Number.isFinite(value) ? value : null]);
 }
 
-/** Faults may take a part of the sum, and then the nodes agree on another value. */
+/** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
 function titleOf({ mean, settled, bias, distance, variance, graph }: AveragingReport): string {
   if (graph?.nearAfter === null)
     return `The nodes end up to ${short(distance + Math.abs(bias), 2)} away from the mean`;

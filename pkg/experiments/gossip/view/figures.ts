@@ -1,4 +1,4 @@
-/** What can be seen of a run of gossip: a few figures for each thing that the nodes did, and the messages last. */
+/** The figures of a gossip run: those of rumors, membership and averaging, and then the messages. */
 import { idOf, objectOf } from '../../../checkers/fields.ts';
 import { quote } from '../../../checkers/wording.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
@@ -62,7 +62,7 @@ function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): read
   });
 }
 
-/** Messages that brought a rumor first, and those that carry a share of the sum. */
+/** Returns a predicate for the messages that first delivered a rumor, or that carry mass. */
 function firstToTell(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
   const first = new Set<string>();
   for (const { kind, from, node, id } of records) {
@@ -70,7 +70,7 @@ function firstToTell(records: readonly TraceRecord[]): (message: PairedMessage) 
   }
   return ({ from, to, body }) =>
     body['kind'] === 'averaging.mass' ||
-    // The same one may come again: `delete` says whether this is the first.
+    // A rumor may arrive twice over a link: `delete` is true only the first time.
     (body['kind'] === 'rumor' &&
       first.delete(`${from}>${to} ${quote(objectOf(body['body'])?.['id'])}`));
 }

@@ -1,4 +1,4 @@
-/** The lines of a run of gossip for a pipe or a file: one per step, none twice. */
+/** The progress of a gossip run as plain lines, for a pipe or a file. Each step is reported once. */
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
@@ -34,7 +34,7 @@ export class GossipLines {
     return this.#head;
   }
 
-  /** The lines that an event gives rise to. */
+  /** Returns the new lines for an event. */
   observe(event: RunEvent): string[] {
     this.#progress.observe(event);
     if (event.kind !== 'record') return phaseLines(event);

@@ -1,6 +1,6 @@
 /**
- * The picture of a run of gossip on a terminal: how far the rumors are, how the others see each node, how
- * near the averages are, and what has happened. None of its lines is wider than the terminal.
+ * The live picture of a gossip run on a terminal: the progress of rumors, the views of each node, the spread of the
+ * estimates, and recent events. No line is wider than the terminal.
  */
 import colours from 'picocolors';
 import type { NodeId } from '../../../core/ids.ts';
@@ -13,7 +13,7 @@ import { GossipProgress } from './progress.ts';
 const COLUMNS_UNKNOWN = 80;
 const BAR_MAX = 40;
 const EVENTS_MAX = 8;
-/** With more nodes than this only those are shown that some node does not consider alive. */
+/** Above this many nodes, only those that some node suspects or considers dead are shown. */
 const NODES_MAX = 12;
 
 export class GossipPicture {
@@ -31,9 +31,8 @@ export class GossipPicture {
     this.#progress.observe(event);
   }
 
-  /** The whole picture as lines. */
   draw(columns: number | undefined): string {
-    // The last column stays free: some terminals go on to the next line once it is written.
+    // The last column stays free: some terminals wrap as soon as it is written.
     const width = (columns || COLUMNS_UNKNOWN) - 1;
     return [
       ...wrap(this.#head, width),

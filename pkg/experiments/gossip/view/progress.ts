@@ -1,4 +1,4 @@
-/** What a watcher of a run of gossip knows so far: the one model behind every way of showing it. */
+/** The state of a gossip run in progress, shared by the plain lines and the terminal picture. */
 import { isNodeId, type NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import { isCrowd, nodeCount, nodePlaces } from '../../config/roster.ts';
@@ -9,7 +9,7 @@ import { handlerText } from '../../view/handler-text.ts';
 import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
 
-/** How others see a node. */
+/** How many other nodes consider a node alive, suspect or dead. */
 export interface NodeProgress {
   alive: number;
   suspect: number;
@@ -17,23 +17,24 @@ export interface NodeProgress {
 }
 
 export class GossipProgress extends RunProgress {
+  /** The number of nodes. */
   readonly of: number;
   readonly ids: readonly NodeId[];
-  /** Rumors that have begun, how many nodes heard them in all, and how many rumors all have heard. */
+  /** The numbers of rumors started, of deliveries, and of rumors that have reached all nodes. */
   published = 0;
   deliveries = 0;
   everywhere = 0;
-  /** The highest cycle of averaging that any node has ended, and the range of the latest values. */
+  /** The highest cycle of averaging that any node has finished. */
   cycle = 0;
-  /** What happened, a phrase each. */
+  /** Notable events, one phrase each. */
   readonly events: string[] = [];
   readonly #heard = new Map<string, number>();
   readonly #values = new Map<NodeId, number>();
-  /** Set for a crowd, which reports on all nodes at once. */
+  /** The spread of the estimates in a crowd, which reports on all nodes at once. */
   #range: number | undefined;
-  /** By observer and subject. */
+  /** Member states, by observer and then by member. */
   readonly #views = new Map<NodeId, Map<NodeId, string>>();
-  /** Nodes that all others think are dead. */
+  /** The nodes that all other nodes consider dead. */
   readonly #buried = new Set<NodeId>();
 
   constructor(config: GossipConfig) {
@@ -42,14 +43,14 @@ export class GossipProgress extends RunProgress {
     this.of = nodeCount(config);
   }
 
-  /** How far apart the values of averaging are; undefined before there are any. */
+  /** The spread of the latest estimates; undefined before the first report. */
   get range(): number | undefined {
     if (this.#values.size === 0) return this.#range;
     const values = [...this.#values.values()];
     return Math.max(...values) - Math.min(...values);
   }
 
-  /** How the others see a node; undefined without membership. */
+  /** How the other living nodes see a node; undefined without membership. */
   seen(id: NodeId): NodeProgress | undefined {
     if (this.#views.size === 0) return undefined;
     const seen = { alive: 0, suspect: 0, dead: 0 };
@@ -95,7 +96,7 @@ export class GossipProgress extends RunProgress {
     if (heard === this.of - 1) this.everywhere += 1;
   }
 
-  /** A step of a rumor in a crowd; its origin is not counted. */
+  /** Counts a step of a rumor in a crowd. Step 0 is the origin, which is not a delivery. */
   #spread({ step, heard, lacking }: TraceRecord): void {
     if (step === 0) this.published += 1;
     else this.deliveries += Number(heard);
@@ -132,7 +133,6 @@ export class GossipProgress extends RunProgress {
   }
 }
 
-/** A text of a record; '' for what is none. */
 function word(json: Json | undefined): string {
   return typeof json === 'string' ? json : '';
 }

@@ -1,4 +1,4 @@
-/** How rumors spread: how many know them, and who told whom. */
+/** The figures of rumors: how many nodes know each rumor over time, and the tree along which it spread. */
 import { count } from '../../../checkers/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
 import { within } from '../../../checkers/rounding.ts';
@@ -7,13 +7,13 @@ import { placesOf, rounded } from '../../view/timeline.ts';
 import type { GossipHistory } from '../checks/history.ts';
 import { spreadsOf, type Spread } from '../checks/spread.ts';
 
-/** Points of all curves, and edges of all trees: a page with more would be slow to load. */
+/** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
 const POINTS_MAX = 50_000;
 
-/** More steps of one curve cannot be told apart. */
+/** More steps in one curve would blur together. */
 const STEPS_MAX = 200;
 
-/** A rumor with its deliveries in order of time, in ms since it began. */
+/** A rumor with its deliveries in order of time, in ms since it started. */
 interface Wave {
   readonly spread: Spread;
   readonly heard: readonly (readonly [node: string, from: string, afterMs: number])[];
@@ -21,7 +21,7 @@ interface Wave {
 
 export function rumorFigures(history: GossipHistory): readonly Figure[] {
   const waves = spreadsOf(history).map(waveOf);
-  // The one that reached the fewest; of these the slowest.
+  // The rumor that missed the most nodes; among equals, the slowest.
   const [slowest] = waves.toSorted(
     (a, b) => b.spread.missed.length - a.spread.missed.length || lastMs(b) - lastMs(a),
   );

@@ -14,7 +14,7 @@ import type { GraphReach } from '../checks/graph-coverage.ts';
 import { apartOf, digitsFor } from '../../../core/digits.ts';
 import { hanging, number } from '../../view/text.ts';
 
-/** What came of a run of gossip, in one sentence: a clause for each thing that the nodes did. */
+/** The outcome in one sentence, with a clause each for rumors, membership and averaging. */
 function gossipSentence(result: GossipResult): string {
   const { rumors, membership, averaging } = result.measures;
   const clauses = [
@@ -29,7 +29,7 @@ function gossipSentence(result: GossipResult): string {
     ...(averaging === undefined ? [] : [averageClause(result, averaging)]),
   ];
   const [first = 'the nodes did nothing', ...more] = clauses;
-  // Names of nodes stay as they are.
+  // A node id is not capitalized.
   const isName = /^n\d/.test(first);
   return [isName ? first : `${first.charAt(0).toUpperCase()}${first.slice(1)}`, ...more].join('; ');
 }
@@ -118,7 +118,7 @@ function averageClause(
   return `${who} nodes computed the mean of the inputs, ${value}${near}${time}`;
 }
 
-/** The figures of a run of gossip in words, theory beside what was measured. */
+/** The summary lines: the measurements, next to what theory expects. */
 function gossipLines({ measures, config }: GossipResult, width: number): string[] {
   const { rumors, membership, averaging } = measures;
   return [

@@ -1,4 +1,4 @@
-/** Judges the reads and writes of clients. Each key is a register of its own, and holds null at first. */
+/** The check `linearizable` for the requests of clients. Each key is a separate register that starts as null. */
 import { duration } from '../../../checkers/rounding.ts';
 import type { Outcome } from '../../../checkers/finding.ts';
 import { conclude } from '../../../checkers/finding.ts';
@@ -12,7 +12,7 @@ import {
 import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
 
-/** A request that a node has begun. */
+/** A request that a node has received, with the time of its invocation (`from`) and its answer, if any. */
 interface Asked extends PlannedRequest {
   readonly from: number;
   readonly answer: { readonly at: number; readonly value: Json } | undefined;
@@ -55,8 +55,8 @@ export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
 }
 
 /**
- * In the order of their beginnings, without those that certainly did nothing, and without reads that were not answered.
- * Clocks of two processes may differ, so that each request may have taken a little longer.
+ * The requests in order of invocation, without unanswered reads and without updates that were answered with false. Each
+ * interval is widened by the node's clock error, as the clocks of two processes may differ.
  */
 function askedIn(history: ProtocolHistory): readonly Asked[] {
   return history.plan.requests
