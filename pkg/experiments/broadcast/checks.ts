@@ -6,20 +6,14 @@
 import { duration } from '../../checkers/rounding.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
-import {
-  conclude,
-  type Outcome,
-  worstOf,
-  type Finding,
-  type Judgement,
-} from '../../checkers/finding.ts';
+import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
 import { END, Outages } from '../outages.ts';
 import { cutShort, neededMs } from '../../checkers/time-left.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { count, names } from '../../checkers/wording.ts';
 import { type BroadcastHistory, type BroadcastNodeHistory, broadcastMeasures } from './history.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
-import type { Check } from '../../checkers/check.ts';
+import { findingsOf, type Check } from '../../checkers/check.ts';
 
 /** Without losses, a value reaches all nodes within this time plus a few hops, even after a fault. */
 const REPAIR_MS = 8000;
@@ -32,6 +26,24 @@ const HOPS = 10;
 
 /** The time that a link and a node add to each hop, on top of the configured delay. */
 const HOP_MS = 20;
+
+export const BROADCAST_CHECKS: readonly Check<BroadcastHistory>[] = [
+  {
+    name: 'nothing-lost',
+    doc: 'in the end, every acknowledged value must be readable from every surviving node',
+    check: checkNothingLost,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+];
+
+export function judgeBroadcast(history: BroadcastHistory): Judgement {
+  const checks = findingsOf(BROADCAST_CHECKS, history);
+  return { verdict: worstOf(checks), checks };
+}
 
 /** A value that the last read of a node lacks. */
 interface Lack {
@@ -136,22 +148,4 @@ function shownBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
 
 function valuesIn(read: Json): ReadonlySet<Json> {
   return new Set(Array.isArray(read) ? (read as readonly Json[]) : []);
-}
-
-export const BROADCAST_CHECKS: readonly Check<BroadcastHistory>[] = [
-  {
-    name: 'nothing-lost',
-    doc: 'in the end, every acknowledged value must be readable from every surviving node',
-    check: checkNothingLost,
-  },
-  {
-    name: 'accounting',
-    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
-    check: checkAccounting,
-  },
-];
-
-export function judgeBroadcast(history: BroadcastHistory): Judgement {
-  const checks = BROADCAST_CHECKS.map(({ name, check }): Finding => ({ name, ...check(history) }));
-  return { verdict: worstOf(checks), checks };
 }

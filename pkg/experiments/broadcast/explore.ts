@@ -20,6 +20,8 @@ import {
 } from '../../sim/explore/explorer.ts';
 import type { RunSetup } from '../plan.ts';
 
+const READER = nodeId('c1');
+
 /**
  * Explores without crashes, as a crash may lose values.
  * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
@@ -49,8 +51,6 @@ export function exploreBroadcast(
     describe: ({ from, to, body }) => `${to} gets ${JSON.stringify(body.body)} from ${from}`,
   });
 }
-
-const READER = nodeId('c1');
 
 /** A node that is read after every event. Its values are all the state that the explorer distinguishes. */
 class Explored implements Explorable<Envelope> {

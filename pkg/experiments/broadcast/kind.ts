@@ -34,6 +34,58 @@ import { BroadcastHistory, broadcastMeasures } from './history.ts';
 /** The run ends at the latest this long after the final reads. */
 const SPARE_MS = 2000;
 
+declare module '../experiment.ts' {
+  interface KindTypes {
+    broadcast: {
+      schema: typeof broadcastExperimentSchema;
+      experiment: BroadcastExperiment;
+      plan: BroadcastPlan;
+      message: Envelope;
+      result: BroadcastResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const broadcastSearch: KindSearch<'broadcast'> = {
+  follow: ({ plan }) => new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, figuresOf),
+  figures: [
+    { name: 'messagesPerOp' },
+    { name: 'stableMs', mayLack: true },
+    { name: 'lost' },
+    { name: 'sent' },
+  ],
+  table: {
+    columns: [
+      { head: 'messages/op', figure: 'messagesPerOp' },
+      { head: 'stable ms', figure: 'stableMs' },
+      { head: 'lost', figure: 'lost' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: ['stable ms: the median time until all nodes read a value.'],
+    goal: 'had a value that all nodes read',
+  },
+  shrinking: () => ({ reductions: reductionsWith([lessLoad]) }),
+  essentials: ['broadcast.variant'],
+};
+
+export const broadcast: Kind<'broadcast'> = {
+  order: 3,
+  schema: broadcastExperimentSchema,
+  doc: BROADCAST_DOC,
+  sections: ['broadcast'],
+  standIn: { nodes: { count: 1 } },
+  rules: [...nodeRules, ...broadcastRules, ...networkRules, ...anyScheduleRules],
+  checks: BROADCAST_CHECKS,
+  plan: (config, context) => ({ plan: broadcastPlan(config, context) }),
+  inputsOf: () => undefined,
+  monitor: (plan) => new BroadcastMonitor(plan),
+  report: ({ plan }, records) => reportBroadcast(plan, records),
+  search: broadcastSearch,
+  explore: exploreBroadcast,
+  view: broadcastView,
+};
+
 function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext): BroadcastPlan {
   const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const { variant, topology, loadMs, recoveryMs } = config.broadcast;
@@ -71,29 +123,6 @@ function operations(
   return all;
 }
 
-/** Support for seed search, shrinking and sweeps. */
-const broadcastSearch: KindSearch<'broadcast'> = {
-  follow: ({ plan }) => new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, figuresOf),
-  figures: [
-    { name: 'messagesPerOp' },
-    { name: 'stableMs', mayLack: true },
-    { name: 'lost' },
-    { name: 'sent' },
-  ],
-  table: {
-    columns: [
-      { head: 'messages/op', figure: 'messagesPerOp' },
-      { head: 'stable ms', figure: 'stableMs' },
-      { head: 'lost', figure: 'lost' },
-      { head: 'sent', figure: 'sent' },
-    ],
-    notes: ['stable ms: the median time until all nodes read a value.'],
-    goal: 'had a value that all nodes read',
-  },
-  shrinking: () => ({ reductions: reductionsWith([lessLoad]) }),
-  essentials: ['broadcast.variant'],
-};
-
 function figuresOf(history: BroadcastHistory): Metrics {
   const measures = broadcastMeasures(history);
   return {
@@ -116,32 +145,3 @@ function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
     yield { ...config, broadcast: { ...broadcast, rate } };
   }
 }
-
-declare module '../experiment.ts' {
-  interface KindTypes {
-    broadcast: {
-      schema: typeof broadcastExperimentSchema;
-      experiment: BroadcastExperiment;
-      plan: BroadcastPlan;
-      message: Envelope;
-      result: BroadcastResult;
-    };
-  }
-}
-
-export const broadcast: Kind<'broadcast'> = {
-  order: 3,
-  schema: broadcastExperimentSchema,
-  doc: BROADCAST_DOC,
-  sections: ['broadcast'],
-  standIn: { nodes: { count: 1 } },
-  rules: [...nodeRules, ...broadcastRules, ...networkRules, ...anyScheduleRules],
-  checks: BROADCAST_CHECKS,
-  plan: (config, context) => ({ plan: broadcastPlan(config, context) }),
-  inputsOf: () => undefined,
-  monitor: (plan) => new BroadcastMonitor(plan),
-  report: ({ plan }, records) => reportBroadcast(plan, records),
-  search: broadcastSearch,
-  explore: exploreBroadcast,
-  view: broadcastView,
-};

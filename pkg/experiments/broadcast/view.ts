@@ -28,6 +28,17 @@ import type { KindView } from '../kind.ts';
 /** The approximate number of progress lines about answers. */
 const STEPS = 10;
 
+/** More dots would blur together. */
+const ANSWERS_MAX = 2000;
+
+export const broadcastView: KindView<'broadcast'> = {
+  lines: broadcastSteps,
+  picture: broadcastSteps,
+  outcome: broadcastLines,
+  summary: broadcastSentence,
+  figures: broadcastFigures,
+};
+
 export function broadcastSteps(config: BroadcastConfig, seed: number): StepLines {
   const { variant, rate, loadMs } = config.broadcast;
   const nodes = count(nodePlaces(config).length, 'node');
@@ -43,6 +54,22 @@ export function broadcastSteps(config: BroadcastConfig, seed: number): StepLines
         : undefined;
     },
   });
+}
+
+/** The outcome in one sentence. */
+function broadcastSentence({ measures, checks }: BroadcastResult): string {
+  const { broadcasts, lost, neverRead, stableLatencies } = measures;
+  const values = count(broadcasts, 'value');
+  if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
+    const slowest = stableLatencies['1'] ?? 0;
+    return `All ${values} reached every surviving node, the slowest after ${duration(slowest)}`;
+  }
+  if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
+  const losses = [
+    ...(lost === 0 ? [] : [`${lost} disappeared after clients had read them`]),
+    ...(neverRead === 0 ? [] : [`${neverRead} were never read`]),
+  ];
+  return `Of ${values}, ${losses.join(', and ')}`;
 }
 
 /** The summary lines: Maelstrom's statistics in words. */
@@ -64,9 +91,6 @@ export function broadcastLines({ measures }: BroadcastResult, width: number): st
   ] as const;
   return lines.flatMap(([title, text]) => hanging(`  ${title.padEnd(10)}`, text, width));
 }
-
-/** More dots would blur together. */
-const ANSWERS_MAX = 2000;
 
 function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]): readonly Figure[] {
   const history = BroadcastHistory.of(plan, records);
@@ -155,27 +179,3 @@ function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFig
     rows,
   };
 }
-
-/** The outcome in one sentence. */
-function broadcastSentence({ measures, checks }: BroadcastResult): string {
-  const { broadcasts, lost, neverRead, stableLatencies } = measures;
-  const values = count(broadcasts, 'value');
-  if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
-    const slowest = stableLatencies['1'] ?? 0;
-    return `All ${values} reached every surviving node, the slowest after ${duration(slowest)}`;
-  }
-  if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
-  const losses = [
-    ...(lost === 0 ? [] : [`${lost} disappeared after clients had read them`]),
-    ...(neverRead === 0 ? [] : [`${neverRead} were never read`]),
-  ];
-  return `Of ${values}, ${losses.join(', and ')}`;
-}
-
-export const broadcastView: KindView<'broadcast'> = {
-  lines: broadcastSteps,
-  picture: broadcastSteps,
-  outcome: broadcastLines,
-  summary: broadcastSentence,
-  figures: broadcastFigures,
-};

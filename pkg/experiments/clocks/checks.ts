@@ -20,6 +20,63 @@ import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
 import { findingsOf, type Check } from '../../checkers/check.ts';
 
+/** The tolerance for floating-point rounding, in ms. Clock arithmetic is otherwise exact. */
+const ROUNDING_MS = 1e-6;
+
+export const CLOCKS_CHECKS: readonly Check<ClocksHistory>[] = [
+  {
+    name: 'agreement',
+    doc: 'honest clocks must always be as close together as theory guarantees',
+    check: checkClockAgreement,
+    final: true,
+  },
+  {
+    name: 'validity',
+    doc: 'honest clocks must run as fast as real time, within the guaranteed error',
+    check: checkClockValidity,
+    final: true,
+  },
+  {
+    name: 'termination',
+    doc: 'every surviving honest node must correct its clock in every round',
+    check: checkClockTermination,
+  },
+  {
+    name: 'integrity',
+    doc:
+      'every correction must follow from one estimate per node, and no estimate may be further off ' +
+      'than delays and drift allow',
+    check: checkClockIntegrity,
+    final: true,
+  },
+  {
+    name: 'fault-budget',
+    doc: 'at most f nodes may crash, or show different times to different nodes',
+    check: checkClockBudget,
+    final: true,
+  },
+  {
+    name: 'clock-rates',
+    doc: 'hardware clocks may not drift more than clocks.drift says',
+    check: checkClockRates,
+  },
+  {
+    name: 'messages',
+    doc: 'every honest node must send one message per round to each other node',
+    check: checkClockMessages,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+];
+
+export function judgeClocks(history: ClocksHistory): Judgement {
+  const checks = findingsOf(CLOCKS_CHECKS, history);
+  return { verdict: worstOf(checks), checks };
+}
+
 /** Agreement: at every instant of every round, the skew between correct clocks is within the proven bound. */
 function checkClockAgreement(history: ClocksHistory): Outcome {
   const { bounds, plan } = history;
@@ -91,30 +148,6 @@ function checkClockTermination(history: ClocksHistory): Outcome {
       `${count(plan.rounds, 'round')}.`,
   });
 }
-
-/** At most f nodes crashed or lied. */
-function checkClockBudget(history: ClocksHistory): Outcome {
-  const { plan, dead, cut } = history;
-  const { f, liars } = plan;
-  const crashed = dead.map(({ id }) => id);
-  const tally = `${failuresText(history, liars)}; ${toleratedText(f, plan.outsideModel === undefined)}.`;
-  return conclude({
-    violations: new Set([...liars, ...crashed]).size > f ? [tally] : [],
-    doubts: cut === undefined ? [] : [`Not all crashes may be known: ${cut}`],
-    confirmed: tally,
-  });
-}
-
-function msText(ms: number): string {
-  return `${Number(ms.toPrecision(4))} ms`;
-}
-
-function incomplete({ cut }: ClocksHistory, rounds: number): string {
-  return `Only ${count(rounds, 'round')} can be judged: ${cut ?? 'some honest nodes did not finish the next one'}`;
-}
-
-/** The tolerance for floating-point rounding, in ms. Clock arithmetic is otherwise exact. */
-const ROUNDING_MS = 1e-6;
 
 /**
  * Integrity: a clock starts at its offset and changes only by corrections. A round starts when the clock shows the
@@ -192,6 +225,19 @@ function wrongEstimate(
   return undefined;
 }
 
+/** At most f nodes crashed or lied. */
+function checkClockBudget(history: ClocksHistory): Outcome {
+  const { plan, dead, cut } = history;
+  const { f, liars } = plan;
+  const crashed = dead.map(({ id }) => id);
+  const tally = `${failuresText(history, liars)}; ${toleratedText(f, plan.outsideModel === undefined)}.`;
+  return conclude({
+    violations: new Set([...liars, ...crashed]).size > f ? [tally] : [],
+    doubts: cut === undefined ? [] : [`Not all crashes may be known: ${cut}`],
+    confirmed: tally,
+  });
+}
+
 /** The assumption behind the bounds holds: hardware clocks run at a rate between 1 - drift and 1 + drift. */
 function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
   const violations: string[] = [];
@@ -234,61 +280,15 @@ function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
   });
 }
 
+function msText(ms: number): string {
+  return `${Number(ms.toPrecision(4))} ms`;
+}
+
+function incomplete({ cut }: ClocksHistory, rounds: number): string {
+  return `Only ${count(rounds, 'round')} can be judged: ${cut ?? 'some honest nodes did not finish the next one'}`;
+}
+
 /** Formats a drift rate, such as `0.01 %`. */
 function driftText(rate: number): string {
   return `${short(100 * rate, 3)} %`;
-}
-
-export const CLOCKS_CHECKS: readonly Check<ClocksHistory>[] = [
-  {
-    name: 'agreement',
-    doc: 'honest clocks must always be as close together as theory guarantees',
-    check: checkClockAgreement,
-    final: true,
-  },
-  {
-    name: 'validity',
-    doc: 'honest clocks must run as fast as real time, within the guaranteed error',
-    check: checkClockValidity,
-    final: true,
-  },
-  {
-    name: 'termination',
-    doc: 'every surviving honest node must correct its clock in every round',
-    check: checkClockTermination,
-  },
-  {
-    name: 'integrity',
-    doc:
-      'every correction must follow from one estimate per node, and no estimate may be further off ' +
-      'than delays and drift allow',
-    check: checkClockIntegrity,
-    final: true,
-  },
-  {
-    name: 'fault-budget',
-    doc: 'at most f nodes may crash, or show different times to different nodes',
-    check: checkClockBudget,
-    final: true,
-  },
-  {
-    name: 'clock-rates',
-    doc: 'hardware clocks may not drift more than clocks.drift says',
-    check: checkClockRates,
-  },
-  {
-    name: 'messages',
-    doc: 'every honest node must send one message per round to each other node',
-    check: checkClockMessages,
-  },
-  {
-    name: 'accounting',
-    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
-    check: checkAccounting,
-  },
-];
-
-export function judgeClocks(history: ClocksHistory): Judgement {
-  const checks = findingsOf(CLOCKS_CHECKS, history);
-  return { verdict: worstOf(checks), checks };
 }

@@ -15,7 +15,7 @@ import { RunHistory } from '../../checkers/run-history.ts';
 export const SLACK_MS = 0.005;
 
 /** The two clocks of a node at the time of one fact, in ms. */
-export interface ClockMark {
+interface ClockMark {
   readonly at: number;
   /** The reading of the hardware clock. */
   readonly local: number;
@@ -129,7 +129,7 @@ export interface Skew {
 }
 
 /** The true times at which the first and the last correct clock started a round. */
-export interface RoundSpan {
+interface RoundSpan {
   readonly first: number;
   readonly last: number;
 }

@@ -26,8 +26,63 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { ClocksHistory, roundSkews } from './history.ts';
 
+declare module '../experiment.ts' {
+  interface KindTypes {
+    clocks: {
+      schema: typeof clocksExperimentSchema;
+      experiment: ClocksExperiment;
+      plan: ClocksPlan;
+      message: ClockMessage;
+      result: ClocksResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const clocksSearch: KindSearch<'clocks'> = {
+  follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, figuresOf),
+  figures: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
+  table: {
+    columns: [
+      { head: 'skew ms', figure: 'skewMs' },
+      { head: 'proven', figure: 'steadyMs' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: [
+      'skew ms: how far the honest clocks were apart in the last round; proven: the limit of what theory guarantees.',
+    ],
+    goal: 'finished a round',
+  },
+  shrinking: () => ({ reductions: reductionsWith([steadyClocks, simplerOffsets, fewerRounds]) }),
+  essentials: ['clocks.f'],
+};
+
+export const clocks: Kind<'clocks'> = {
+  order: 5,
+  schema: clocksExperimentSchema,
+  doc: CLOCKS_DOC,
+  sections: ['clocks'],
+  standIn: { nodes: { count: 1 }, clocks: { offsetsMs: [0], f: 0 } },
+  inputsAt: ['clocks', 'offsetsMs'],
+  rules: CLOCKS_RULES,
+  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(CLOCKS_RULES, experiment)),
+  checks: CLOCKS_CHECKS,
+  plan: (config, context) => ({ plan: clocksPlan(config, context) }),
+  inputsOf: ({ inputs }) => inputs,
+  monitor: (plan) =>
+    new LastFactMonitor({
+      ...plan,
+      awaited: 'to end their last round',
+      cause: 'every surviving node had finished its last round',
+      isLast: ({ kind, round }) => kind === 'round' && round === plan.rounds,
+    }),
+  report: ({ plan }, records) => reportClocks(plan, records),
+  search: clocksSearch,
+  view: clocksView,
+};
+
 /** The plan of a valid configuration. */
-export function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
+function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
   const { f, periodMs, rounds } = config.clocks;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawOffsets(config, context);
@@ -70,25 +125,6 @@ function drawOffsets(
   );
 }
 
-/** Support for seed search, shrinking and sweeps. */
-const clocksSearch: KindSearch<'clocks'> = {
-  follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, figuresOf),
-  figures: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
-  table: {
-    columns: [
-      { head: 'skew ms', figure: 'skewMs' },
-      { head: 'proven', figure: 'steadyMs' },
-      { head: 'sent', figure: 'sent' },
-    ],
-    notes: [
-      'skew ms: how far the honest clocks were apart in the last round; proven: the limit of what theory guarantees.',
-    ],
-    goal: 'finished a round',
-  },
-  shrinking: () => ({ reductions: reductionsWith([steadyClocks, simplerOffsets, fewerRounds]) }),
-  essentials: ['clocks.f'],
-};
-
 function figuresOf(history: ClocksHistory): Metrics {
   return {
     skewMs: roundSkews(history).at(-1)?.ms ?? null,
@@ -122,39 +158,3 @@ function* fewerRounds(config: ClocksConfig): Generator<ClocksConfig, void> {
     yield { ...config, clocks: { ...clocks, rounds } };
   }
 }
-
-declare module '../experiment.ts' {
-  interface KindTypes {
-    clocks: {
-      schema: typeof clocksExperimentSchema;
-      experiment: ClocksExperiment;
-      plan: ClocksPlan;
-      message: ClockMessage;
-      result: ClocksResult;
-    };
-  }
-}
-
-export const clocks: Kind<'clocks'> = {
-  order: 5,
-  schema: clocksExperimentSchema,
-  doc: CLOCKS_DOC,
-  sections: ['clocks'],
-  standIn: { nodes: { count: 1 }, clocks: { offsetsMs: [0], f: 0 } },
-  inputsAt: ['clocks', 'offsetsMs'],
-  rules: CLOCKS_RULES,
-  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(CLOCKS_RULES, experiment)),
-  checks: CLOCKS_CHECKS,
-  plan: (config, context) => ({ plan: clocksPlan(config, context) }),
-  inputsOf: ({ inputs }) => inputs,
-  monitor: (plan) =>
-    new LastFactMonitor({
-      ...plan,
-      awaited: 'to end their last round',
-      cause: 'every surviving node had finished its last round',
-      isLast: ({ kind, round }) => kind === 'round' && round === plan.rounds,
-    }),
-  report: ({ plan }, records) => reportClocks(plan, records),
-  search: clocksSearch,
-  view: clocksView,
-};

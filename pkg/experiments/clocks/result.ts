@@ -20,7 +20,7 @@ export interface ClocksResult extends ResultHead {
   readonly lowerBoundMs: number;
 }
 
-export interface ClockNodeResult {
+interface ClockNodeResult {
   readonly id: NodeId;
   /** How far the logical clock was ahead of the hardware clock at the start, in ms. */
   readonly offsetMs: number;

@@ -1,6 +1,6 @@
 /** How long a gossip run lasts, according to its configuration. Times are in milliseconds. */
 import { durationOf, triggersOf } from '../config/schedule-entry.ts';
-import { type GossipExperiment, IN_ROUNDS } from './schema.ts';
+import { type GossipExperiment, isRoundBased } from './schema.ts';
 
 /** How long membership is watched after the last fault of the schedule has begun or healed. */
 const WATCH_MS = 10_000;
@@ -59,7 +59,7 @@ export function durationMs(experiment: GossipExperiment): number {
  */
 export function fallsSilent({ gossip }: Pick<GossipExperiment, 'gossip'>): boolean {
   if (gossip === undefined || gossip.stop === 'never') return false;
-  return IN_ROUNDS.some((mode) => mode === gossip.mode);
+  return isRoundBased(gossip.mode);
 }
 
 /** The time after which no node spreads a rumor any more. The last node to hear it gets as many rounds as the first. */

@@ -14,6 +14,9 @@ import { exportsOf, type ExportShape } from '../user-code/exports.ts';
 import type { GossipHistory } from './checks/history.ts';
 import type { GossipConfig } from './schema.ts';
 
+/** The name of the file that replaces the user's file in a run folder. */
+const BUNDLE_FILE = 'mode.js';
+
 type Mode = NonNullable<GossipConfig['gossip']>['mode'];
 
 /** `GossipMode` in `pkg/protocol/index.ts`. */
@@ -47,9 +50,6 @@ export function withCode(plan: GossipPlan, change: (code: string) => string): Go
   const mode = { ...rumors.mode, code: change(rumors.mode.code) };
   return { ...plan, rumors: { ...rumors, mode } };
 }
-
-/** The name of the file that replaces the user's file in a run folder. */
-const BUNDLE_FILE = 'mode.js';
 
 /** `no-errors`: no handler of the user's mode threw or hung. */
 export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {

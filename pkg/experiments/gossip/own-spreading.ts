@@ -18,8 +18,7 @@ import { HandlerProcess, type HandlerOptions } from '../../protocol/handler-proc
 import type { UserMessage } from '../../protocol/plan.ts';
 import type { Send } from '../../protocol/node-api.ts';
 
-export interface OwnSpreadingOptions
-  extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
+interface OwnSpreadingOptions extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
   readonly mode: OwnMode;
 }
 

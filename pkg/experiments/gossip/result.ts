@@ -3,12 +3,15 @@ import { GossipHistory, type GossipNodeHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
 import { measuresOf, type GossipMeasures } from './checks/measures.ts';
 import { spreadsOf } from './checks/spread.ts';
-import { crowdHistory, reportCrowd, type CrowdResult } from './crowd/report.ts';
+import { CrowdHistory } from './crowd/history.ts';
+import { reportCrowd, type CrowdResult } from './crowd/report.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { scheduledFaults, type FaultResult, type Report, type ResultHead } from '../result-head.ts';
+
+const RUMORS_SHOWN = 1000;
 
 export interface GossipResult extends ResultHead {
   readonly experiment: 'gossip';
@@ -21,7 +24,7 @@ export interface GossipResult extends ResultHead {
   readonly crowd?: CrowdResult;
 }
 
-export interface GossipNodeResult {
+interface GossipNodeResult {
   readonly id: NodeId;
   readonly fate: 'correct' | 'crashed';
   /** How many rumors the node started, and how many rumors of other nodes it heard. */
@@ -32,7 +35,7 @@ export interface GossipNodeResult {
   readonly average?: number | null;
 }
 
-export interface RumorResult {
+interface RumorResult {
   readonly id: string;
   readonly atMs: number;
   /** How many nodes besides the origin heard the rumor, and the reachable nodes that did not. */
@@ -43,13 +46,11 @@ export interface RumorResult {
   readonly completeMs: number | null;
 }
 
-const RUMORS_SHOWN = 1000;
-
 export function reportGossip(
   plan: GossipPlan,
   records: Iterable<TraceRecord>,
 ): Report<GossipResult> {
-  if (plan.crowd !== undefined) return reportCrowd(crowdHistory(plan, plan.crowd, records));
+  if (plan.crowd !== undefined) return reportCrowd(CrowdHistory.of(plan, plan.crowd, records));
   const history = GossipHistory.of(plan, records);
   const nodes = [...history.nodes.values()];
   return {

@@ -7,21 +7,19 @@ import { gossipNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
 import { gossipTraceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { millisSchema, nodeIdSchema } from '../config/sections/values.ts';
-import {
-  GOSSIP_MODES,
-  type GossipModeName,
-  ROUNDS_MAX,
-  AVERAGING_PROTOCOLS,
-} from '../../gossip/plan.ts';
+import { GOSSIP_MODES, ROUNDS_MAX, AVERAGING_PROTOCOLS } from '../../gossip/plan.ts';
 import { drawnTopologySchema } from '../config/sections/topology.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../membership/settings.ts';
+import type { MongeringMode } from '../../gossip/mongering/settings.ts';
 
 /** The limits on the number of rumors in an experiment, and on their size. */
 const RUMORS_MAX = 100_000;
 const RUMOR_BYTES_MAX = 1_048_576;
 
 /** Whether nodes contact one peer per round in this mode. */
-export const IN_ROUNDS: readonly GossipModeName[] = ['push', 'pull', 'push-pull'];
+export function isRoundBased(mode: string | object): mode is MongeringMode {
+  return mode === 'push' || mode === 'pull' || mode === 'push-pull';
+}
 
 const fanOut = z
   .union([
@@ -181,7 +179,7 @@ const gossipSchema = z
   })
   .transform(({ roundsMax, settleMs, ...gossip }) => {
     const { topology, mode } = gossip;
-    const isOpenEnded = topology !== undefined && IN_ROUNDS.some((name) => name === mode);
+    const isOpenEnded = topology !== undefined && isRoundBased(mode);
     return {
       ...gossip,
       roundsMax: roundsMax ?? (topology === undefined ? 30 : ROUNDS_MAX),

@@ -28,61 +28,53 @@ import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
 import { findingsOf, type Check } from '../../checkers/check.ts';
 
-/** Epsilon-agreement in Euclidean distance. Squares are compared, so the test is exact. */
-function checkVectorAgreement(history: VectorsHistory): Outcome {
-  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
-  const { decisions } = history;
-  const squared = diameterSquared(decisions.map(({ value }) => value));
-  const distance = short(Math.sqrt(toNumber(squared)), 3);
-  const text =
-    (compare(squared, ZERO) === 0
-      ? `All ${count(decisions.length, 'decision')} are equal`
-      : `The ${count(decisions.length, 'decision')} are at most ${distance} apart`) +
-    `; ${show(epsilon)} is allowed.`;
-  return conclude({
-    violations: compare(squared, mul(epsilon, epsilon)) > 0 ? [text] : [],
-    doubts:
-      decisions.length === 0 ? ['No node decided, so there are no decisions to compare.'] : [],
-    excuse: history.excuse,
-    confirmed: text,
-  });
-}
+export const VECTORS_CHECKS: readonly Check<VectorsHistory>[] = [
+  {
+    name: 'validity',
+    doc:
+      'no point may leave the convex hull of the honest inputs, or, with `validity: box`, the ' +
+      'smallest box around them',
+    check: checkVectorValidity,
+    final: true,
+  },
+  {
+    name: 'epsilon-agreement',
+    doc: 'no two decisions may differ by more than epsilon',
+    check: checkVectorAgreement,
+    final: true,
+  },
+  {
+    name: 'termination',
+    doc: 'every surviving honest node must decide once, in the planned round',
+    check: checkVectorTermination,
+  },
+  {
+    name: 'integrity',
+    doc: 'every honest node must compute its points by the rule, from the points of n - f nodes',
+    check: checkVectorIntegrity,
+    final: true,
+  },
+  {
+    name: 'crash-budget',
+    doc: 'at most f nodes may crash or lie',
+    check: checkVectorBudget,
+    final: true,
+  },
+  {
+    name: 'contraction',
+    doc: 'in every round, the points must come closer at least as much as theory guarantees',
+    check: checkVectorContraction,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+];
 
-function checkVectorTermination(history: VectorsHistory): Outcome {
-  const { plan, survivors, cut } = history;
-  const violations: string[] = [];
-  for (const { id, decisions, rounds } of survivors) {
-    const [decision] = decisions;
-    if (decision === undefined && cut === undefined) {
-      violations.push(`${id} never decided. It got no further than round ${rounds.length - 1}`);
-    } else if (decisions.length > 1) {
-      violations.push(`${id} decided ${decisions.length} times`);
-    } else if (decision !== undefined && decision.round !== plan.rounds) {
-      violations.push(`${id} decided in round ${decision.round} instead of ${plan.rounds}`);
-    }
-  }
-  return conclude({
-    violations,
-    doubts: [
-      ...(cut === undefined ? [] : [`Not all decisions are known: ${cut}`]),
-      ...(survivors.length === 0 ? ['No honest node survived.'] : []),
-    ],
-    excuse: history.excuse,
-    confirmed: `All ${count(survivors.length, 'surviving honest node')} decided in round ${plan.rounds}, as planned.`,
-  });
-}
-
-/** At most f nodes crashed or lied, unless the run is outside its model on request. */
-function checkVectorBudget(history: VectorsHistory): Outcome {
-  const { plan, excuse } = history;
-  const tally = `${failuresText(history, plan.liars)}; ${toleratedText(plan.f, plan.outsideModel === undefined)}.`;
-  const asked = plan.outsideModel !== undefined;
-  return conclude({
-    violations: history.faulty > plan.f && !asked ? [tally] : [],
-    doubts: history.cut === undefined ? [] : [`Not all crashes may be known: ${history.cut}`],
-    excuse,
-    confirmed: tally,
-  });
+export function judgeVectors(history: VectorsHistory): Judgement {
+  const checks = findingsOf(VECTORS_CHECKS, history);
+  return { verdict: worstOf(checks), checks };
 }
 
 /**
@@ -179,10 +171,48 @@ function outsideBox(inputs: readonly Point[], value: Point): string | undefined 
   return `but for coordinate ${axis + 1}, the range of the inputs is ${interval({ low, high })}`;
 }
 
-/** Formats a point exactly, unless that would be too long. */
-export function pointText(point: Point): string {
-  const exact = `(${point.map(toText).join(', ')})`;
-  return exact.length <= 60 ? exact : `(${point.map(show).join(', ')})`;
+/** Epsilon-agreement in Euclidean distance. Squares are compared, so the test is exact. */
+function checkVectorAgreement(history: VectorsHistory): Outcome {
+  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
+  const { decisions } = history;
+  const squared = diameterSquared(decisions.map(({ value }) => value));
+  const distance = short(Math.sqrt(toNumber(squared)), 3);
+  const text =
+    (compare(squared, ZERO) === 0
+      ? `All ${count(decisions.length, 'decision')} are equal`
+      : `The ${count(decisions.length, 'decision')} are at most ${distance} apart`) +
+    `; ${show(epsilon)} is allowed.`;
+  return conclude({
+    violations: compare(squared, mul(epsilon, epsilon)) > 0 ? [text] : [],
+    doubts:
+      decisions.length === 0 ? ['No node decided, so there are no decisions to compare.'] : [],
+    excuse: history.excuse,
+    confirmed: text,
+  });
+}
+
+function checkVectorTermination(history: VectorsHistory): Outcome {
+  const { plan, survivors, cut } = history;
+  const violations: string[] = [];
+  for (const { id, decisions, rounds } of survivors) {
+    const [decision] = decisions;
+    if (decision === undefined && cut === undefined) {
+      violations.push(`${id} never decided. It got no further than round ${rounds.length - 1}`);
+    } else if (decisions.length > 1) {
+      violations.push(`${id} decided ${decisions.length} times`);
+    } else if (decision !== undefined && decision.round !== plan.rounds) {
+      violations.push(`${id} decided in round ${decision.round} instead of ${plan.rounds}`);
+    }
+  }
+  return conclude({
+    violations,
+    doubts: [
+      ...(cut === undefined ? [] : [`Not all decisions are known: ${cut}`]),
+      ...(survivors.length === 0 ? ['No honest node survived.'] : []),
+    ],
+    excuse: history.excuse,
+    confirmed: `All ${count(survivors.length, 'surviving honest node')} decided in round ${plan.rounds}, as planned.`,
+  });
 }
 
 /**
@@ -246,6 +276,19 @@ function wrongStep(
     : `continued with ${pointText(value)}, which is not what ${plan.rule} gives`;
 }
 
+/** At most f nodes crashed or lied, unless the run is outside its model on request. */
+function checkVectorBudget(history: VectorsHistory): Outcome {
+  const { plan, excuse } = history;
+  const tally = `${failuresText(history, plan.liars)}; ${toleratedText(plan.f, plan.outsideModel === undefined)}.`;
+  const asked = plan.outsideModel !== undefined;
+  return conclude({
+    violations: history.faulty > plan.f && !asked ? [tally] : [],
+    doubts: history.cut === undefined ? [] : [`Not all crashes may be known: ${history.cut}`],
+    excuse,
+    confirmed: tally,
+  });
+}
+
 /** Contraction: each round shrinks the honest points by at least the proven factor. Squares are compared exactly. */
 function checkVectorContraction(history: VectorsHistory): Outcome {
   const { plan } = history;
@@ -264,74 +307,27 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
     worst = Math.max(worst, ratio);
     if (compare(after, max(near, mul(factor, before))) <= 0) continue;
     violations.push(
-      `Round ${round - 1} left ${figure(ratio)} of the largest distance. Theory guarantees at most ${limit(factor)}`,
+      `Round ${round - 1} left ${percent(ratio)} of the largest distance. Theory guarantees at most ${limit(factor)}`,
     );
   }
   return conclude({
     violations,
     doubts: history.cut === undefined ? [] : [`Not all rounds are known: ${history.cut}`],
     excuse: history.excuse,
-    confirmed: `The slowest round left ${figure(worst)} of the largest distance; theory guarantees ${limit(factor)} or less.`,
+    confirmed: `The slowest round left ${percent(worst)} of the largest distance; theory guarantees ${limit(factor)} or less.`,
   });
 }
 
-function limit(factorSquared: ReturnType<typeof vectorFactorSquared>): string {
-  return figure(Math.sqrt(toNumber(factorSquared)));
+/** Formats a point exactly, unless that would be too long. */
+function pointText(point: Point): string {
+  const exact = `(${point.map(toText).join(', ')})`;
+  return exact.length <= 60 ? exact : `(${point.map(show).join(', ')})`;
 }
 
-function figure(ratio: number): string {
-  return percent(ratio);
+function limit(factorSquared: ReturnType<typeof vectorFactorSquared>): string {
+  return percent(Math.sqrt(toNumber(factorSquared)));
 }
 
 function same(a: Point, b: Point | undefined): boolean {
   return b !== undefined && comparePoints(a, b) === 0;
-}
-
-export const VECTORS_CHECKS: readonly Check<VectorsHistory>[] = [
-  {
-    name: 'validity',
-    doc:
-      'no point may leave the convex hull of the honest inputs, or, with `validity: box`, the ' +
-      'smallest box around them',
-    check: checkVectorValidity,
-    final: true,
-  },
-  {
-    name: 'epsilon-agreement',
-    doc: 'no two decisions may differ by more than epsilon',
-    check: checkVectorAgreement,
-    final: true,
-  },
-  {
-    name: 'termination',
-    doc: 'every surviving honest node must decide once, in the planned round',
-    check: checkVectorTermination,
-  },
-  {
-    name: 'integrity',
-    doc: 'every honest node must compute its points by the rule, from the points of n - f nodes',
-    check: checkVectorIntegrity,
-    final: true,
-  },
-  {
-    name: 'crash-budget',
-    doc: 'at most f nodes may crash or lie',
-    check: checkVectorBudget,
-    final: true,
-  },
-  {
-    name: 'contraction',
-    doc: 'in every round, the points must come closer at least as much as theory guarantees',
-    check: checkVectorContraction,
-  },
-  {
-    name: 'accounting',
-    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
-    check: checkAccounting,
-  },
-];
-
-export function judgeVectors(history: VectorsHistory): Judgement {
-  const checks = findingsOf(VECTORS_CHECKS, history);
-  return { verdict: worstOf(checks), checks };
 }

@@ -8,7 +8,7 @@ import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 import { count, names } from '../../checkers/wording.ts';
 
-export interface PointRound {
+interface PointRound {
   readonly value: Point;
   /** The points that the value was computed from; empty in round 0. */
   readonly heard: readonly (readonly [from: NodeId, value: Point])[];

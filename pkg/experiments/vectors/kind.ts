@@ -30,8 +30,71 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { VectorsHistory } from './history.ts';
 
+declare module '../experiment.ts' {
+  interface KindTypes {
+    vectors: {
+      schema: typeof vectorsExperimentSchema;
+      experiment: VectorsExperiment;
+      plan: VectorsPlan;
+      message: PointMessage;
+      result: VectorsResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const vectorsSearch: KindSearch<'vectors'> = {
+  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, figuresOf),
+  figures: [
+    { name: 'rounds', mayLack: true },
+    { name: 'diameter', mayLack: true },
+    { name: 'sent' },
+  ],
+  table: {
+    columns: [
+      { head: 'rounds', figure: 'rounds' },
+      { head: 'diameter', figure: 'diameter' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: [
+      'rounds: until all points were within epsilon; diameter: the largest distance in the last round.',
+    ],
+    goal: 'agreed',
+  },
+  shrinking: () => ({ reductions: reductionsWith([simplerPoints, largerEpsilon]) }),
+  essentials: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
+};
+
+export const vectors: Kind<'vectors'> = {
+  order: 4,
+  schema: vectorsExperimentSchema,
+  doc: VECTORS_DOC,
+  sections: ['vectors'],
+  standIn: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
+  inputsAt: ['vectors', 'inputs'],
+  rules: VECTORS_RULES,
+  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(VECTORS_RULES, experiment)),
+  checks: VECTORS_CHECKS,
+  plan: (config, context) => {
+    const plan = vectorsPlan(config, context);
+    const { liars } = config.faults;
+    return liars === undefined ? { plan } : { plan, adversary: { strategy: liars.strategy } };
+  },
+  inputsOf: ({ inputs }) => inputs,
+  monitor: (plan) =>
+    new LastFactMonitor({
+      ...plan,
+      awaited: 'to decide',
+      cause: 'every surviving node had decided',
+      isLast: ({ kind }) => kind === 'decide',
+    }),
+  report: ({ plan, adversary }, records) => reportVectors(plan, records, adversary?.strategy),
+  search: vectorsSearch,
+  view: vectorsView,
+};
+
 /** The plan of a valid configuration. */
-export function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
+function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const { rule, validity, f, epsilon, maxRounds } = config.vectors;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawPoints(config, context);
@@ -75,29 +138,6 @@ function drawPoints(
     }),
   );
 }
-
-/** Support for seed search, shrinking and sweeps. */
-const vectorsSearch: KindSearch<'vectors'> = {
-  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, figuresOf),
-  figures: [
-    { name: 'rounds', mayLack: true },
-    { name: 'diameter', mayLack: true },
-    { name: 'sent' },
-  ],
-  table: {
-    columns: [
-      { head: 'rounds', figure: 'rounds' },
-      { head: 'diameter', figure: 'diameter' },
-      { head: 'sent', figure: 'sent' },
-    ],
-    notes: [
-      'rounds: until all points were within epsilon; diameter: the largest distance in the last round.',
-    ],
-    goal: 'agreed',
-  },
-  shrinking: () => ({ reductions: reductionsWith([simplerPoints, largerEpsilon]) }),
-  essentials: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
-};
 
 function figuresOf(history: VectorsHistory): Metrics {
   const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
@@ -145,43 +185,3 @@ function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
     yield { ...config, vectors: { ...vectors, epsilon } };
   }
 }
-
-declare module '../experiment.ts' {
-  interface KindTypes {
-    vectors: {
-      schema: typeof vectorsExperimentSchema;
-      experiment: VectorsExperiment;
-      plan: VectorsPlan;
-      message: PointMessage;
-      result: VectorsResult;
-    };
-  }
-}
-
-export const vectors: Kind<'vectors'> = {
-  order: 4,
-  schema: vectorsExperimentSchema,
-  doc: VECTORS_DOC,
-  sections: ['vectors'],
-  standIn: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
-  inputsAt: ['vectors', 'inputs'],
-  rules: VECTORS_RULES,
-  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(VECTORS_RULES, experiment)),
-  checks: VECTORS_CHECKS,
-  plan: (config, context) => {
-    const plan = vectorsPlan(config, context);
-    const { liars } = config.faults;
-    return liars === undefined ? { plan } : { plan, adversary: { strategy: liars.strategy } };
-  },
-  inputsOf: ({ inputs }) => inputs,
-  monitor: (plan) =>
-    new LastFactMonitor({
-      ...plan,
-      awaited: 'to decide',
-      cause: 'every surviving node had decided',
-      isLast: ({ kind }) => kind === 'decide',
-    }),
-  report: ({ plan, adversary }, records) => reportVectors(plan, records, adversary?.strategy),
-  search: vectorsSearch,
-  view: vectorsView,
-};

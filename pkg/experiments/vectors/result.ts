@@ -20,7 +20,7 @@ export interface VectorsResult extends ResultHead {
   readonly outsideHull: readonly NodeId[];
 }
 
-export interface VectorNodeResult {
+interface VectorNodeResult {
   readonly id: NodeId;
   readonly input: PointJson;
   readonly fate: 'correct' | 'crashed' | 'byzantine';

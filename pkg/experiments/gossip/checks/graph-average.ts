@@ -61,7 +61,7 @@ export function expectedImbalance(
   }).filter(Number.isFinite);
 }
 
-export interface GraphAverageRun extends Pick<Evidence, 'doubts' | 'excuse'> {
+interface GraphAverageRun extends Pick<Evidence, 'doubts' | 'excuse'> {
   readonly plan: GossipPlan;
   readonly report: AveragingReport;
   readonly graph: GraphAveraging;

@@ -5,7 +5,7 @@ import { EdgeCuts } from '../../../gossip/edge-cuts.ts';
 import type { RumorsPlan } from '../../../gossip/plan.ts';
 import { RumorGraph } from '../../../gossip/rumor-graph.ts';
 import type { Round } from '../../../gossip/theory/hearers.ts';
-import { IN_ROUNDS } from '../schema.ts';
+import { isRoundBased } from '../schema.ts';
 import type { GraphRumor, GraphSpread } from './graph-coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { spreadsOf, type Spread } from './spread.ts';
@@ -59,7 +59,7 @@ class RoundReplay {
     );
     const stopped = nodes.map((node) => this.#roundAt(node.stopped.get(id)));
     const last = Math.max(...heard.filter(Number.isFinite));
-    const hasRounds = IN_ROUNDS.some((mode) => mode === this.#plan.mode);
+    const hasRounds = isRoundBased(this.#plan.mode);
     const compared =
       hasRounds && this.#isInStep(spread) ? this.#compare({ heard, stopped, began, last }) : [];
     this.#advance(Number.MAX_VALUE);

@@ -9,7 +9,7 @@ import { RunHistory } from '../../../checkers/run-history.ts';
 import { thrownFact, type ThrownFact } from '../../user-code/errors.ts';
 
 /** A node started a rumor. */
-export interface PublishFact {
+interface PublishFact {
   readonly id: RumorId;
   readonly origin: NodeId;
   readonly at: number;
@@ -30,7 +30,7 @@ export interface MemberFact {
   readonly at: number;
 }
 
-export type RecordedMemberState = (typeof MEMBER_STATES)[number];
+type RecordedMemberState = (typeof MEMBER_STATES)[number];
 const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const;
 
 /** Whether the member is considered to take no further part. */
@@ -39,7 +39,7 @@ export function isGone({ state }: MemberFact): boolean {
 }
 
 /** An origin learned that all nodes have its rumor. */
-export interface CompleteFact {
+interface CompleteFact {
   readonly at: number;
   /** The nodes that the origin considered gone and did not wait for. */
   readonly without: ReadonlySet<NodeId>;

@@ -25,7 +25,7 @@ export function lastSeen(
 }
 
 /** The number of different membership views among the participating nodes, from a given time on. */
-export interface Opinions {
+interface Opinions {
   readonly atMs: number;
   readonly distinct: number;
 }

@@ -7,7 +7,7 @@ import type { Figure, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline.ts';
 import { short } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, leftOut, sampleOf } from '../../view/sample.ts';
-import { crowdAverages, spreadingOf } from './checks.ts';
+import { crowdAverages, spreadingOf } from './measures.ts';
 import type { CrowdHistory } from './history.ts';
 import { imbalanceFigure } from '../view/averaging-figures.ts';
 

@@ -9,7 +9,7 @@ import type { PairedMessage } from '../../view/paired.ts';
 import { placesOf, rounded } from '../../view/timeline.ts';
 import { GossipHistory } from '../checks/history.ts';
 import { crowdFigures } from '../crowd/figures.ts';
-import { crowdHistory } from '../crowd/report.ts';
+import { CrowdHistory } from '../crowd/history.ts';
 import { averagingFigures } from './averaging-figures.ts';
 import { membershipFigures } from './membership-figures.ts';
 import { rumorFigures } from './rumor-figures.ts';
@@ -18,7 +18,7 @@ export function gossipFigures(
   plan: GossipPlan,
   records: readonly TraceRecord[],
 ): readonly Figure[] {
-  if (plan.crowd !== undefined) return crowdFigures(crowdHistory(plan, plan.crowd, records));
+  if (plan.crowd !== undefined) return crowdFigures(CrowdHistory.of(plan, plan.crowd, records));
   const history = GossipHistory.of(plan, records);
   return [
     ...(plan.rumors === undefined ? [] : rumorFigures(history)),

@@ -10,7 +10,7 @@ import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
 
 /** How many other nodes consider a node alive, suspect or dead. */
-export interface NodeProgress {
+interface NodeProgress {
   alive: number;
   suspect: number;
   dead: number;

@@ -14,6 +14,14 @@ import type { GraphReach } from '../checks/graph-coverage.ts';
 import { apartOf, digitsFor } from '../../../core/digits.ts';
 import { hanging, number } from '../../view/text.ts';
 
+export const gossipView: KindView<'gossip'> = {
+  lines: (config, seed) => new GossipLines(config, seed),
+  picture: (config, seed) => new GossipPicture(config, seed),
+  outcome: gossipLines,
+  summary: gossipSentence,
+  figures: gossipFigures,
+};
+
 /** The outcome in one sentence, with a clause each for rumors, membership and averaging. */
 function gossipSentence(result: GossipResult): string {
   const { rumors, membership, averaging } = result.measures;
@@ -247,11 +255,3 @@ function timesText({ p50, p99, max }: Times): string {
 function hopsText(hop: RumorMeasures['lastHop']): string {
   return hop === null ? '' : `, over ${number(hop.mean, 3)} hops on average and ${hop.max} at most`;
 }
-
-export const gossipView: KindView<'gossip'> = {
-  lines: (config, seed) => new GossipLines(config, seed),
-  picture: (config, seed) => new GossipPicture(config, seed),
-  outcome: gossipLines,
-  summary: gossipSentence,
-  figures: gossipFigures,
-};

@@ -1,7 +1,7 @@
 /** The check `linearizable` for the requests of clients. Each key is a separate register that starts as null. */
 import { duration } from '../../../checkers/rounding.ts';
-import type { Outcome } from '../../../checkers/finding.ts';
-import { conclude } from '../../../checkers/finding.ts';
+import { objectOf } from '../../../checkers/fields.ts';
+import { conclude, type Outcome } from '../../../checkers/finding.ts';
 import { count } from '../../../checkers/wording.ts';
 import type { Json } from '../../../core/json.ts';
 import { Numbering } from '../../../maelstrom/workbench/checkers/numbering.ts';
@@ -103,11 +103,5 @@ function explain(key: string, request: Asked | undefined): string {
 }
 
 function field(args: Json, name: string): Json {
-  if (typeof args !== 'object' || args === null || Array.isArray(args)) return null;
-  const value: unknown = Reflect.get(args, name);
-  return isJson(value) ? value : null;
-}
-
-function isJson(value: unknown): value is Json {
-  return value !== undefined;
+  return objectOf(args)?.[name] ?? null;
 }

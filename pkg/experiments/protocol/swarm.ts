@@ -1,0 +1,73 @@
+/** Swarm testing of a user's protocol (`--swarm`): draws a variant of the experiment for each seed. */
+import { pick, type Random } from '../../core/random.ts';
+import type { Swarm } from '../search/kind-search.ts';
+import { unmetNeed } from './needs.ts';
+import type { ProtocolConfig } from './schema.ts';
+import { nodeCount } from '../config/roster.ts';
+
+const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 }, { mean: 15 }];
+
+/** Multipliers for the numbers of requests and faults. */
+const LOADS = [0.1, 0.3, 1];
+const FAULTS = [0.3, 1, 2];
+
+/** `answerMs` is chosen for the delays in the file. A variant has other delays, so it gets this multiple. */
+const PATIENCE = 10;
+
+/**
+ * The swarm varies the number of nodes, the delays, and the numbers of requests and faults. It keeps the kinds of
+ * faults, as these are what the protocol claims to tolerate. A bug often shows in only one such variant: a forgotten
+ * vote needs two candidates at once, and therefore slow messages and few nodes.
+ */
+export const protocolSwarm: Swarm<'protocol'> = {
+  draw,
+  admits: (experiment) => unmetNeed(experiment) === undefined,
+};
+
+function draw(base: ProtocolConfig, seed: number, random: Random): object {
+  const { sweep: _, protocol, network, faults, ...others } = { sweep: undefined, ...base };
+  const f = protocol.f === 0 ? 0 : 1 + random.integer(protocol.f);
+  const { liars, random: asked } = faults;
+  return {
+    ...others,
+    seed,
+    engine: 'sim',
+    protocol: {
+      ...protocol,
+      f,
+      ...(protocol.load && {
+        load: { ...protocol.load, rate: protocol.load.rate * pick(LOADS, random) },
+      }),
+      ...(protocol.answerMs && { answerMs: PATIENCE * protocol.answerMs }),
+    },
+    nodes: drawNodes(base, f),
+    network: { ...network, delayMs: random.chance(0.2) ? network.delayMs : pick(DELAYS, random) },
+    faults: {
+      ...faults,
+      ...(liars && { liars: { ...liars, nodes: fewer(liars.nodes, f) } }),
+      ...(asked && {
+        random: {
+          ...asked,
+          restarts: scaled(asked.restarts, random),
+          partitions: scaled(asked.partitions, random),
+          pauses: scaled(asked.pauses, random),
+          lastMs: pick([10, 100, asked.lastMs], random),
+        },
+      }),
+    },
+  };
+}
+
+/** Keeps the number of nodes per fault. A list of nodes or of inputs fits one number only. */
+function drawNodes(base: ProtocolConfig, f: number): ProtocolConfig['nodes'] {
+  const { nodes, protocol } = base;
+  if (f === protocol.f || !('count' in nodes) || Array.isArray(nodes.inputs)) return nodes;
+  const count = Math.ceil(((nodeCount(base) - 1) * f) / protocol.f) + 1;
+  return { ...nodes, count };
+}
+
+const fewer = (nodes: number | readonly string[], f: number): number | readonly string[] =>
+  typeof nodes === 'number' ? Math.min(nodes, f) : nodes.slice(0, f);
+
+const scaled = (count: number, random: Random): number =>
+  Math.min(100, Math.ceil(count * pick(FAULTS, random)));
