@@ -19,7 +19,7 @@ import { findingsOf, type Check } from '../../checkers/check.ts';
 const REPAIR_MS = 8000;
 
 /** The longest wait before nodes compare their values again, or repeat a request. */
-const AGAIN_MS = 4000;
+const RETRY_MS = 4000;
 
 /** An upper bound on the consecutive hops that a value, or a comparison of values, takes. */
 const HOPS = 10;
@@ -46,7 +46,7 @@ export function judgeBroadcast(history: BroadcastHistory): Judgement {
 }
 
 /** A value that the last read of a node lacks. */
-interface Lack {
+interface MissingValue {
   readonly node: NodeId;
   /** When the value was acknowledged. */
   readonly at: number;
@@ -57,10 +57,10 @@ interface Lack {
 
 function checkNothingLost(history: BroadcastHistory): Outcome {
   const { broadcasts, stable, lost, neverRead, stableLatencies } = broadcastMeasures(history);
-  const lacks = lacksOf(history);
-  const lacking = [...new Set(lacks.map(({ node }) => node))];
+  const missing = missingValues(history);
+  const lacking = [...new Set(missing.map(({ node }) => node))];
   // Without a later read at the same node, it is unknown whether the node has a value.
-  const unread = [
+  const anomalies = [
     ...(lost > 0
       ? [`${count(lost, 'value')} disappeared after clients had read ${lost === 1 ? 'it' : 'them'}`]
       : []),
@@ -68,13 +68,15 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
   ];
   return conclude({
     violations:
-      lacks.length === 0 ? [] : [...unread, `The last answers of ${names(lacking)} lack values`],
+      missing.length === 0
+        ? []
+        : [...anomalies, `The last answers of ${names(lacking)} lack values`],
     doubts: [
       ...(history.cut === undefined ? [] : [history.cut]),
-      ...unread,
+      ...anomalies,
       ...(stable === 0 ? ['No client read a value.'] : []),
     ],
-    excuse: excuseOf(history, lacks),
+    excuse: excuseOf(history, missing),
     confirmed:
       `All ${count(broadcasts, 'value')} reached every node, in the median after ` +
       `${duration(stableLatencies['0.5'] ?? 0)}, at the latest after ${duration(stableLatencies['1'] ?? 0)}.`,
@@ -82,7 +84,7 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
 }
 
 /** The reason why the missing values may not be lost; undefined if at least one is certainly lost. */
-function excuseOf(history: BroadcastHistory, lacks: readonly Lack[]): string | undefined {
+function excuseOf(history: BroadcastHistory, missing: readonly MissingValue[]): string | undefined {
   // Values that a node has acknowledged but not yet forwarded are lost when it crashes.
   if ([...history.nodes.values()].some(({ dead, restarts }) => dead || restarts > 0)) {
     return 'a node that crashes forgets what it has not passed on';
@@ -93,21 +95,21 @@ function excuseOf(history: BroadcastHistory, lacks: readonly Lack[]): string | u
     const { droppedByFault, lostToCrash, lostToSevered } = trafficOf(history).totals;
     if (droppedByFault + lostToCrash + lostToSevered > 0) return undefined;
     const longestMs = plan.ids.length * ((plan.delayMs ?? 0) + HOP_MS);
-    const [late] = lacks.map(({ at, readAt }) => cutShort(history, at + longestMs, readAt));
+    const [late] = missing.map(({ at, readAt }) => cutShort(history, at + longestMs, readAt));
     return late === undefined ? undefined : `${late}. Set a higher broadcast.recoveryMs`;
   }
-  const troubles = new Outages(history);
-  const { reunitedAt, unimpairedSince } = troubles;
-  if (troubles.parted(END)) return 'some nodes were cut off until the end';
+  const outages = new Outages(history);
+  const { reunitedAt, unimpairedSince } = outages;
+  if (outages.parted(END)) return 'some nodes were cut off until the end';
   const needed = neededMs({
     firstMs: REPAIR_MS + HOPS * (plan.delayMs ?? 0),
-    againMs: AGAIN_MS,
+    againMs: RETRY_MS,
     // A digest, a request for the missing values, and the reply.
     messages: 3,
     loss: plan.loss ?? 0,
-    things: history.operations * plan.ids.length,
+    things: history.operationCount * plan.ids.length,
   });
-  const excuses = lacks.map(({ at, readAt, forgotten }) =>
+  const excuses = missing.map(({ at, readAt, forgotten }) =>
     forgotten
       ? undefined
       : cutShort(history, Math.max(at, reunitedAt, unimpairedSince) + needed, readAt),
@@ -115,35 +117,35 @@ function excuseOf(history: BroadcastHistory, lacks: readonly Lack[]): string | u
   return excuses.includes(undefined) ? undefined : excuses[0];
 }
 
-function lacksOf(history: BroadcastHistory): readonly Lack[] {
+function missingValues(history: BroadcastHistory): readonly MissingValue[] {
   const nodes = [...history.nodes.values()];
-  const known = nodes.flatMap(({ operations }) =>
+  const acknowledged = nodes.flatMap(({ operations }) =>
     operations.flatMap(({ f, value, at }) => (f === 'broadcast' ? [{ value, at }] : [])),
   );
   return nodes.flatMap((node) => {
     const last = node.operations.findLast(({ f }) => f === 'read');
     if (node.dead || last === undefined) return [];
     const has = valuesIn(last.value);
-    const lacking = known.filter(({ value, at }) => at < last.at && !has.has(value));
+    const lacking = acknowledged.filter(({ value, at }) => at < last.at && !has.has(value));
     if (lacking.length === 0) return [];
-    const shown = shownBy(node);
+    const exposed = valuesExposedBy(node);
     return lacking.map(({ value, at }) => ({
       node: node.id,
       at,
       readAt: last.at,
-      forgotten: shown.has(value),
+      forgotten: exposed.has(value),
     }));
   });
 }
 
 /** The values that a node has acknowledged or returned to clients. */
-function shownBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
-  const shown = new Set<Json>();
+function valuesExposedBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
+  const exposed = new Set<Json>();
   for (const { f, value } of operations) {
-    if (f === 'broadcast') shown.add(value);
-    else for (const one of valuesIn(value)) shown.add(one);
+    if (f === 'broadcast') exposed.add(value);
+    else for (const item of valuesIn(value)) exposed.add(item);
   }
-  return shown;
+  return exposed;
 }
 
 function valuesIn(read: Json): ReadonlySet<Json> {

@@ -27,36 +27,36 @@ const READER = nodeId('c1');
  * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
  */
 export function exploreBroadcast(
-  { plan: given, seed }: RunSetup<BroadcastPlan>,
+  { plan: fullPlan, seed }: RunSetup<BroadcastPlan>,
   limits: ExploreLimits,
 ): Exploration {
-  if (given.variant !== 'flood') {
+  if (fullPlan.variant !== 'flood') {
     const message =
       'of broadcast, only broadcast.variant: flood can be explored, as the others repeat messages after some time; ' +
       'try --set broadcast.variant=flood';
     throw new LabError('ERR_EXPLORE', message);
   }
   // The planned reads are dropped: nodes are read after every event instead.
-  const operations = given.operations.filter(({ value }) => value !== null);
-  const plan = { ...given, operations };
+  const operations = fullPlan.operations.filter(({ value }) => value !== null);
+  const plan = { ...fullPlan, operations };
   return exploreStates<Envelope>({
     ...limits,
     ids: plan.ids,
-    make: (id) => new Explored(id, plan, Random.fromSeed(seed)),
+    make: (id) => new ExploredNode(id, plan, Random.fromSeed(seed)),
     crashes: 0,
     skipIdle: true,
     canonical: (fact) => fact,
     lasting: () => null,
-    check: violation,
+    check: findViolation,
     describe: ({ from, to, body }) => `${to} gets ${JSON.stringify(body.body)} from ${from}`,
   });
 }
 
 /** A node that is read after every event. Its values are all the state that the explorer distinguishes. */
-class Explored implements Explorable<Envelope> {
+class ExploredNode implements Explorable<Envelope> {
   readonly #process: LoadedNode;
   /** The events that arrived before `start`. */
-  readonly #early: string[] = [];
+  readonly #earlyEvents: string[] = [];
   #values: readonly Json[] | undefined;
 
   constructor(self: NodeId, plan: BroadcastPlan, random: Random) {
@@ -69,7 +69,7 @@ class Explored implements Explorable<Envelope> {
   ): readonly Effect<Envelope>[] {
     const effects = this.#process.step(event, now);
     if (event.kind !== 'start' && this.#values === undefined) {
-      this.#early.push(JSON.stringify(event));
+      this.#earlyEvents.push(JSON.stringify(event));
       return effects;
     }
     const body = envelope({ type: 'read', msg_id: 1 });
@@ -87,7 +87,7 @@ class Explored implements Explorable<Envelope> {
   }
 
   fingerprint(): Json {
-    return { values: this.#values ?? null, early: this.#values ? [] : this.#early };
+    return { values: this.#values ?? null, early: this.#values ? [] : this.#earlyEvents };
   }
 }
 
@@ -96,15 +96,16 @@ function valuesIn({ body: { messages } }: Envelope): readonly Json[] {
 }
 
 /** Checks that in a final state every node has every value that any node has. */
-function violation({ outlines, ended }: Reached): string | undefined {
+function findViolation({ outlines, ended }: Reached): string | undefined {
   if (!ended) return undefined;
   const known = [...outlines].map(([id, { facts }]) => {
     const last = facts.findLast(({ kind }) => kind === 'knows')?.['values'];
     return { id, values: Array.isArray(last) ? last.filter(isPayload) : [] };
   });
   for (const value of new Set(known.flatMap(({ values }) => values))) {
-    const lack = known.filter(({ values }) => !values.includes(value)).map(({ id }) => id);
-    if (lack.length > 0) return `nothing-lost: ${names(lack)} never got the value ${quote(value)}`;
+    const lacking = known.filter(({ values }) => !values.includes(value)).map(({ id }) => id);
+    if (lacking.length > 0)
+      return `nothing-lost: ${names(lacking)} never got the value ${quote(value)}`;
   }
   return undefined;
 }

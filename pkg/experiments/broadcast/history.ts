@@ -43,7 +43,7 @@ export class BroadcastHistory extends RunHistory<BroadcastNodeHistory> {
   }
 
   /** The number of answered operations, over all clients. */
-  get operations(): number {
+  get operationCount(): number {
     return [...this.nodes.values()].reduce((sum, { operations }) => sum + operations.length, 0);
   }
 
@@ -51,7 +51,7 @@ export class BroadcastHistory extends RunHistory<BroadcastNodeHistory> {
    * The operations in Jepsen's history format, for the checkers of the workbench. A node answers in the step in which
    * it receives the request, so each operation is invoked and completed at the same instant.
    */
-  get ops(): readonly Op[] {
+  get jepsenOps(): readonly Op[] {
     const answered = [...this.nodes.values()].flatMap(({ id, operations }, process) =>
       operations.map((operation) => ({ ...operation, node: id, process })),
     );
@@ -80,8 +80,8 @@ export interface BroadcastMeasures {
 }
 
 export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures {
-  const { operations } = history;
-  const set = checkSetFull(history.ops, { add: 'broadcast' });
+  const operations = history.operationCount;
+  const set = checkSetFull(history.jepsenOps, { add: 'broadcast' });
   const number = (key: string): number => (typeof set[key] === 'number' ? set[key] : 0);
   return {
     operations,

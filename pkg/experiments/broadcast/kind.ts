@@ -48,7 +48,8 @@ declare module '../experiment.ts' {
 
 /** Support for seed search, shrinking and sweeps. */
 const broadcastSearch: KindSearch<'broadcast'> = {
-  follow: ({ plan }) => new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, figuresOf),
+  follow: ({ plan }) =>
+    new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, metricsOfRun),
   figures: [
     { name: 'messagesPerOp' },
     { name: 'stableMs', mayLack: true },
@@ -100,22 +101,22 @@ function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext):
     variant,
     topology: namedTopology(topology, ids),
     operations: [
-      ...operations(config.broadcast, ids, random.fork('clients')),
+      ...drawOperations(config.broadcast, ids, random.fork('clients')),
       ...ids.map((node): ClientOperation => ({ node, atMs: millis(endMs), value: null })),
     ],
   };
 }
 
 /** Like the runner's generator: gaps between operations are uniform, and a coin flip decides which are reads. */
-function operations(
+function drawOperations(
   { rate, loadMs }: BroadcastConfig['broadcast'],
   ids: readonly NodeId[],
   random: Random,
 ): ClientOperation[] {
   const all: ClientOperation[] = [];
-  const spreadMs = 2000 / rate;
+  const gapMsMax = 2000 / rate;
   let values = 0;
-  for (let at = random.uniform(0, spreadMs); at < loadMs; at += random.uniform(0, spreadMs)) {
+  for (let at = random.uniform(0, gapMsMax); at < loadMs; at += random.uniform(0, gapMsMax)) {
     const node = ids[random.integer(ids.length)];
     const value = random.chance(0.5) ? values++ : null;
     if (node !== undefined) all.push({ node, atMs: millis(at), value });
@@ -123,7 +124,7 @@ function operations(
   return all;
 }
 
-function figuresOf(history: BroadcastHistory): Metrics {
+function metricsOfRun(history: BroadcastHistory): Metrics {
   const measures = broadcastMeasures(history);
   return {
     messagesPerOp: measures.messagesPerOp,

@@ -11,7 +11,7 @@ export class BroadcastMonitor implements RunMonitor {
   readonly faultyMax = Infinity;
   readonly #plan: BroadcastPlan;
   /** The number of unanswered operations, by node. */
-  readonly #left: Map<NodeId, number>;
+  readonly #unanswered: Map<NodeId, number>;
   readonly #unfinished: Set<NodeId>;
   readonly #faulty = new Set<NodeId>();
   readonly #crashing = new Set<NodeId>();
@@ -19,7 +19,7 @@ export class BroadcastMonitor implements RunMonitor {
   constructor(plan: BroadcastPlan) {
     this.#plan = plan;
     this.endsAt = plan.forMs;
-    this.#left = new Map(plan.ids.map((id) => [id, operationsOf(plan, id)] as const));
+    this.#unanswered = new Map(plan.ids.map((id) => [id, countOperations(plan, id)] as const));
     this.#unfinished = new Set(plan.ids);
   }
 
@@ -41,16 +41,16 @@ export class BroadcastMonitor implements RunMonitor {
   }
 
   observe({ node, kind }: TraceRecord): undefined {
-    if (kind === 'crash') this.#lost(node);
-    const left = this.#left.get(node);
+    if (kind === 'crash') this.#stopAwaiting(node);
+    const left = this.#unanswered.get(node);
     if (kind !== 'operation' || left === undefined) return;
-    this.#left.set(node, left - 1);
+    this.#unanswered.set(node, left - 1);
     if (left === 1) this.#unfinished.delete(node);
   }
 
   died(id: NodeId, forNow: boolean): Order | undefined {
     this.#faulty.add(id);
-    if (!forNow) this.#lost(id);
+    if (!forNow) this.#stopAwaiting(id);
     return undefined;
   }
 
@@ -60,13 +60,13 @@ export class BroadcastMonitor implements RunMonitor {
     return undefined;
   }
 
-  #lost(id: NodeId): void {
+  #stopAwaiting(id: NodeId): void {
     this.#crashing.add(id);
-    this.#left.delete(id);
+    this.#unanswered.delete(id);
     this.#unfinished.delete(id);
   }
 }
 
-function operationsOf({ operations }: BroadcastPlan, id: NodeId): number {
+function countOperations({ operations }: BroadcastPlan, id: NodeId): number {
   return operations.filter(({ node }) => node === id).length;
 }

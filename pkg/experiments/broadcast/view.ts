@@ -26,23 +26,23 @@ import {
 import type { KindView } from '../kind.ts';
 
 /** The approximate number of progress lines about answers. */
-const STEPS = 10;
+const PROGRESS_LINES = 10;
 
 /** More dots would blur together. */
 const ANSWERS_MAX = 2000;
 
 export const broadcastView: KindView<'broadcast'> = {
-  lines: broadcastSteps,
-  picture: broadcastSteps,
-  outcome: broadcastLines,
-  summary: broadcastSentence,
+  lines: broadcastProgress,
+  picture: broadcastProgress,
+  outcome: broadcastOutcome,
+  summary: broadcastSummary,
   figures: broadcastFigures,
 };
 
-export function broadcastSteps(config: BroadcastConfig, seed: number): StepLines {
+export function broadcastProgress(config: BroadcastConfig, seed: number): StepLines {
   const { variant, rate, loadMs } = config.broadcast;
   const nodes = count(nodePlaces(config).length, 'node');
-  const step = Math.max(1, Math.ceil((rate * loadMs) / 1000 / STEPS));
+  const step = Math.max(1, Math.ceil((rate * loadMs) / 1000 / PROGRESS_LINES));
   let answers = 0;
   return new StepLines({
     head: `${config.name}: ${nodes} broadcast values for clients that send ${count(rate, 'request')} per second (${variant}, seed ${seed})`,
@@ -57,7 +57,7 @@ export function broadcastSteps(config: BroadcastConfig, seed: number): StepLines
 }
 
 /** The outcome in one sentence. */
-function broadcastSentence({ measures, checks }: BroadcastResult): string {
+function broadcastSummary({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');
   if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
@@ -73,7 +73,7 @@ function broadcastSentence({ measures, checks }: BroadcastResult): string {
 }
 
 /** The summary lines: Maelstrom's statistics in words. */
-export function broadcastLines({ measures }: BroadcastResult, width: number): string[] {
+export function broadcastOutcome({ measures }: BroadcastResult, width: number): string[] {
   const { operations, broadcasts, messagesPerOp, lost, neverRead, stableLatencies } = measures;
   const quantiles = Object.entries(stableLatencies)
     .toSorted(([a], [b]) => Number(a) - Number(b))
@@ -106,7 +106,7 @@ function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]):
       })
     : undefined;
   return [
-    ...(history.operations === 0 ? [] : [lacksFigure(history, records)]),
+    ...(history.operationCount === 0 ? [] : [missingValuesFigure(history, records)]),
     ...(Object.keys(measures.stableLatencies).length === 0 ? [] : [latencyFigure(measures)]),
     ...(messages === undefined ? [] : [messages]),
   ];
@@ -120,16 +120,21 @@ function carriesValues(messages: unknown): boolean {
 }
 
 /** Plots how many of the values broadcast before each read were missing from its answer. */
-function lacksFigure(history: BroadcastHistory, records: readonly TraceRecord[]): LinesFigure {
+function missingValuesFigure(
+  history: BroadcastHistory,
+  records: readonly TraceRecord[],
+): LinesFigure {
   const nodes = [...history.nodes.values()];
-  const told = nodes
+  const broadcastTimes = nodes
     .flatMap(({ operations }) => operations.flatMap(({ f, at }) => (f === 'broadcast' ? [at] : [])))
     .toSorted((a, b) => a - b);
-  const lacks = new Map(nodes.map((node) => [node, lacksOf(node, told)]));
-  const answers = [...lacks.values()].flat().toSorted(([a], [b]) => a - b);
+  const missingByNode = new Map(nodes.map((node) => [node, missingPerRead(node, broadcastTimes)]));
+  const answers = [...missingByNode.values()].flat().toSorted(([a], [b]) => a - b);
   const shown = sampleOf(answers, ANSWERS_MAX);
-  const behind = nodes.filter((node) => !node.dead && (lacks.get(node)?.at(-1)?.[1] ?? 0) > 0);
-  const most = answers.reduce((worst, [, lack]) => Math.max(worst, lack), 0);
+  const behind = nodes.filter(
+    (node) => !node.dead && (missingByNode.get(node)?.at(-1)?.[1] ?? 0) > 0,
+  );
+  const most = answers.reduce((worst, [, missing]) => Math.max(worst, missing), 0);
   return {
     kind: 'lines',
     title:
@@ -138,7 +143,7 @@ function lacksFigure(history: BroadcastHistory, records: readonly TraceRecord[])
         : `The last answer of ${few(behind.map(({ id }) => id))} lacked values`,
     caption:
       'Each dot is the answer of a node to a client that asked for all values, and shows how many of the earlier values ' +
-      `it lacked. There were ${count(told.length, 'value')}.${leftOut(shown.length, answers.length, 'answers')}`,
+      `it lacked. There were ${count(broadcastTimes.length, 'value')}.${leftOut(shown.length, answers.length, 'answers')}`,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'missing values', counted: true, fromZero: true },
     series: [{ name: 'answers', role: 'correct', scattered: true, points: shown }],
@@ -155,14 +160,14 @@ function lacksFigure(history: BroadcastHistory, records: readonly TraceRecord[])
  * For each read at a node: its time, and how many values it lacked.
  * @param broadcastTimes When the values were acknowledged, in ascending order.
  */
-function lacksOf(
+function missingPerRead(
   { operations }: BroadcastNodeHistory,
-  told: readonly number[],
-): readonly (readonly [atMs: number, lack: number])[] {
+  broadcastTimes: readonly number[],
+): readonly (readonly [atMs: number, missing: number])[] {
   let known = 0;
   return operations.flatMap(({ f, value, at }) => {
     if (f !== 'read' || !Array.isArray(value)) return [];
-    while ((told[known] ?? Infinity) < at) known += 1;
+    while ((broadcastTimes[known] ?? Infinity) < at) known += 1;
     return [[rounded(at), Math.max(0, known - value.length)] as const];
   });
 }

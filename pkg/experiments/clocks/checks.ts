@@ -84,13 +84,13 @@ function checkClockAgreement(history: ClocksHistory): Outcome {
   const violations = skews.flatMap(({ ms, ahead, behind }, round) => {
     const limit = bounds[round]?.skewMs ?? Infinity;
     if (ms <= limit + SLACK_MS) return [];
-    const apart = `the clock of ${ahead} was ${msText(ms)} ahead of the clock of ${behind}`;
-    return [`In round ${round}, ${apart}; at most ${msText(limit)} are allowed`];
+    const skewText = `the clock of ${ahead} was ${msText(ms)} ahead of the clock of ${behind}`;
+    return [`In round ${round}, ${skewText}; at most ${msText(limit)} are allowed`];
   });
   const [last, limit] = [skews.at(-1), bounds[skews.length - 1]];
   return conclude({
     violations,
-    doubts: skews.length < plan.rounds ? [incomplete(history, skews.length)] : [],
+    doubts: skews.length < plan.rounds ? [incompleteText(history, skews.length)] : [],
     confirmed:
       `In the last of ${count(skews.length, 'round')}, the honest clocks were within ${msText(last?.ms ?? 0)} of each ` +
       `other; theory guarantees ${msText(limit?.skewMs ?? 0)}.`,
@@ -122,7 +122,7 @@ function checkClockValidity(history: ClocksHistory): Outcome {
   const judged = Math.max(0, spans.length - 1);
   return conclude({
     violations,
-    doubts: judged < plan.rounds ? [incomplete(history, judged)] : [],
+    doubts: judged < plan.rounds ? [incompleteText(history, judged)] : [],
     confirmed: `All ${count(judged, 'period')} took ${duration(plan.periodMs)}, with an error of at most ${msText(worst)}.`,
   });
 }
@@ -158,10 +158,12 @@ function checkClockIntegrity(history: ClocksHistory): Outcome {
   const { correct, unreadable, cut } = history;
   const violations = unreadable.map((record) => `Record ${record} of the trace cannot be read`);
   for (const node of correct) {
-    violations.push(...node.misplaced, ...wrongClock(history, node));
+    violations.push(...node.misplaced, ...clockViolations(history, node));
     if (node.gap !== undefined) violations.push(node.gap);
     for (const [round, adjustment] of node.adjustments.entries()) {
-      const wrong = wrongStep(history, node.id, adjustment) ?? wrongEstimate(history, node, round);
+      const wrong =
+        correctionViolation(history, node.id, adjustment) ??
+        estimateViolation(history, node, round);
       if (wrong !== undefined) violations.push(`In round ${round}, ${node.id} ${wrong}`);
     }
   }
@@ -173,10 +175,10 @@ function checkClockIntegrity(history: ClocksHistory): Outcome {
   });
 }
 
-function wrongClock({ plan }: ClocksHistory, node: ClockNodeHistory): readonly string[] {
-  const { id, marks, rounds } = node;
+function clockViolations({ plan }: ClocksHistory, node: ClockNodeHistory): readonly string[] {
+  const { id, readings, rounds } = node;
   let expected = plan.inputs[id] ?? 0;
-  for (const { at, local, value, by } of marks) {
+  for (const { at, local, value, by } of readings) {
     expected += by;
     if (Math.abs(value - local - expected) <= ROUNDING_MS) continue;
     const held = `${msText(value - local)} ahead of its hardware clock. By its corrections, it should be ${msText(expected)} ahead`;
@@ -191,7 +193,7 @@ function wrongClock({ plan }: ClocksHistory, node: ClockNodeHistory): readonly s
   });
 }
 
-function wrongStep(
+function correctionViolation(
   { plan, nodes }: ClocksHistory,
   self: NodeId,
   { by, heard }: Adjustment,
@@ -201,13 +203,13 @@ function wrongStep(
   if (size !== heard.length || size !== nodes.size || estimates.get(self) !== 0) {
     return `used ${size} estimates instead of one per node, with 0 for itself`;
   }
-  const due = faultTolerantMidpoint([...estimates.values()], plan.f);
-  return due === by
+  const expected = faultTolerantMidpoint([...estimates.values()], plan.f);
+  return expected === by
     ? undefined
-    : `corrected its clock by ${msText(by)}. From its estimates, the rule gives ${msText(due)}`;
+    : `corrected its clock by ${msText(by)}. From its estimates, the rule gives ${msText(expected)}`;
 }
 
-function wrongEstimate(
+function estimateViolation(
   { correct, bounds }: ClocksHistory,
   node: ClockNodeHistory,
   round: number,
@@ -242,9 +244,9 @@ function checkClockBudget(history: ClocksHistory): Outcome {
 function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
   const violations: string[] = [];
   let worst = 0;
-  for (const { id, marks } of nodes.values()) {
-    for (const [i, mark] of marks.entries()) {
-      const before = marks[i - 1] ?? mark;
+  for (const { id, readings } of nodes.values()) {
+    for (const [i, mark] of readings.entries()) {
+      const before = readings[i - 1] ?? mark;
       const passed = mark.at - before.at;
       const off = Math.abs(mark.local - before.local - passed);
       if (passed > 0) worst = Math.max(worst, (off - SLACK_MS) / passed);
@@ -266,15 +268,15 @@ function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
   const each = plan.rounds * (plan.ids.length - 1);
   const violations = correct.flatMap(({ id, counts: [own] }) => {
     if (own === undefined) return [];
-    const said = own.sent - own.duplicatedByFault;
-    return said === each ? [] : [`${id} sent ${count(said, 'message')} instead of ${each}`];
+    const sent = own.sent - own.duplicatedByFault;
+    return sent === each ? [] : [`${id} sent ${count(sent, 'message')} instead of ${each}`];
   });
-  const silent = correct.filter(({ counts }) => counts.length === 0).map(({ id }) => id);
+  const uncounted = correct.filter(({ counts }) => counts.length === 0).map(({ id }) => id);
   return conclude({
     violations,
     doubts: [
       ...(cut === undefined ? [] : [`Not all message counts are known: ${cut}`]),
-      ...silent.map((id) => `It is not known how many messages ${id} sent`),
+      ...uncounted.map((id) => `It is not known how many messages ${id} sent`),
     ],
     confirmed: `Each honest node sent ${count(each, 'message')}.`,
   });
@@ -284,7 +286,7 @@ function msText(ms: number): string {
   return `${Number(ms.toPrecision(4))} ms`;
 }
 
-function incomplete({ cut }: ClocksHistory, rounds: number): string {
+function incompleteText({ cut }: ClocksHistory, rounds: number): string {
   return `Only ${count(rounds, 'round')} can be judged: ${cut ?? 'some honest nodes did not finish the next one'}`;
 }
 

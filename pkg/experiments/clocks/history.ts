@@ -15,7 +15,7 @@ import { RunHistory } from '../../checkers/run-history.ts';
 export const SLACK_MS = 0.005;
 
 /** The two clocks of a node at the time of one fact, in ms. */
-interface ClockMark {
+interface ClockReading {
   readonly at: number;
   /** The reading of the hardware clock. */
   readonly local: number;
@@ -26,21 +26,21 @@ interface ClockMark {
 }
 
 /** A correction, with the estimates that it was computed from. */
-export interface Adjustment extends ClockMark {
+export interface Adjustment extends ClockReading {
   readonly heard: readonly (readonly [NodeId, number])[];
 }
 
 export class ClockNodeHistory extends ProcessHistory {
   /** One reading per fact, in order. */
-  readonly marks: ClockMark[] = [];
+  readonly readings: ClockReading[] = [];
   /** By round: the reading at the start of the round. */
-  readonly rounds: ClockMark[] = [];
+  readonly rounds: ClockReading[] = [];
   /** By round: the correction made in the round. */
   readonly adjustments: Adjustment[] = [];
 
   /** How far the logical clock is ahead of the hardware clock at the end, in ms; undefined if unknown. */
   get correction(): number | undefined {
-    const last = this.marks.at(-1);
+    const last = this.readings.at(-1);
     return last === undefined ? undefined : last.value - last.local;
   }
 
@@ -49,21 +49,21 @@ export class ClockNodeHistory extends ProcessHistory {
    * @param after Whether to include a correction made at exactly this time.
    */
   clockAt(at: number, after: boolean): number | undefined {
-    const next = this.#marksUpTo(at, after);
-    const [before, behind] = [this.marks[next - 1], this.marks[next]];
+    const next = this.#countReadingsUpTo(at, after);
+    const [before, following] = [this.readings[next - 1], this.readings[next]];
     if (before === undefined) return undefined;
     if (before.at === at) return before.value;
-    if (behind === undefined) return undefined;
-    const rate = (behind.local - before.local) / (behind.at - before.at);
+    if (following === undefined) return undefined;
+    const rate = (following.local - before.local) / (following.at - before.at);
     return before.value + (at - before.at) * rate;
   }
 
   /** Counts the readings before a time, and with `inclusive` those at that time too. O(log n). */
-  #marksUpTo(at: number, inclusive: boolean): number {
-    let [low, high] = [0, this.marks.length];
+  #countReadingsUpTo(at: number, inclusive: boolean): number {
+    let [low, high] = [0, this.readings.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      const time = this.marks[middle]?.at ?? Infinity;
+      const time = this.readings[middle]?.at ?? Infinity;
       if (time < at || (inclusive && time === at)) low = middle + 1;
       else high = middle;
     }
@@ -73,21 +73,21 @@ export class ClockNodeHistory extends ProcessHistory {
   protected override read(record: TraceRecord): boolean {
     const { kind, at } = record;
     if (kind !== 'clock' && kind !== 'round' && kind !== 'adjust') return true;
-    const [local, value] = [numberOf(record['local']), numberOf(record['value'])];
+    const [local, value] = [finiteNumberOf(record['local']), finiteNumberOf(record['value'])];
     if (local === undefined || value === undefined) return false;
-    const by = kind === 'adjust' ? numberOf(record['by']) : 0;
+    const by = kind === 'adjust' ? finiteNumberOf(record['by']) : 0;
     if (by === undefined) return false;
-    const mark = { at, local, value, by };
-    this.marks.push(mark);
-    if (kind === 'clock') return this.marks.length === 1;
+    const reading = { at, local, value, by };
+    this.readings.push(reading);
+    if (kind === 'clock') return this.readings.length === 1;
     const round = countOf(record['round']);
-    if (kind === 'round') return round === this.rounds.push(mark) - 1;
+    if (kind === 'round') return round === this.rounds.push(reading) - 1;
     const heard = heardOf(record['heard'])?.flatMap(([from, json]) => {
-      const estimate = numberOf(json);
+      const estimate = finiteNumberOf(json);
       return estimate === undefined ? [] : [[from, estimate] as const];
     });
     if (heard === undefined) return false;
-    return round === this.adjustments.push({ ...mark, heard }) - 1;
+    return round === this.adjustments.push({ ...reading, heard }) - 1;
   }
 }
 
@@ -116,7 +116,7 @@ export class ClocksHistory extends RunHistory<ClockNodeHistory> {
   }
 }
 
-function numberOf(field: unknown): number | undefined {
+function finiteNumberOf(field: unknown): number | undefined {
   return typeof field === 'number' && Number.isFinite(field) ? field : undefined;
 }
 
@@ -155,23 +155,27 @@ export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan
 export function roundSkews(history: ClocksHistory): readonly Skew[] {
   const { correct } = history;
   const starts = roundSpans(history).map(({ first }) => first);
-  const instants = correct.flatMap(({ marks }) => marks.map(({ at }) => at));
+  const instants = correct.flatMap(({ readings }) => readings.map(({ at }) => at));
   instants.sort((a, b) => a - b);
   const worst: Skew[] = [];
   for (const [round, until] of starts.slice(1).entries()) {
-    const skew = greatest(correct, between(instants, starts[round] ?? until, until));
+    const skew = largestSkew(correct, instantsBetween(instants, starts[round] ?? until, until));
     if (skew === undefined) break;
     worst.push(skew);
   }
   return worst;
 }
 
-function between(sorted: readonly number[], from: number, until: number): readonly number[] {
+function instantsBetween(
+  sorted: readonly number[],
+  from: number,
+  until: number,
+): readonly number[] {
   const start = sorted.indexOf(from);
   return sorted.slice(start, sorted.lastIndexOf(until) + 1);
 }
 
-function greatest(
+function largestSkew(
   nodes: readonly ClockNodeHistory[],
   instants: readonly number[],
 ): Skew | undefined {
@@ -186,15 +190,15 @@ function greatest(
 }
 
 function skewAt(nodes: readonly ClockNodeHistory[], at: number, after: boolean): Skew | undefined {
-  let ahead: { readonly id: NodeId; readonly shows: number } | undefined;
+  let ahead: { readonly id: NodeId; readonly time: number } | undefined;
   let behind = ahead;
   for (const node of nodes) {
-    const shows = node.clockAt(at, after);
-    if (shows === undefined) return undefined;
+    const time = node.clockAt(at, after);
+    if (time === undefined) return undefined;
     const { id } = node;
-    if (ahead === undefined || shows > ahead.shows) ahead = { id, shows };
-    if (behind === undefined || shows < behind.shows) behind = { id, shows };
+    if (ahead === undefined || time > ahead.time) ahead = { id, time };
+    if (behind === undefined || time < behind.time) behind = { id, time };
   }
   if (ahead === undefined || behind === undefined) return undefined;
-  return { ms: ahead.shows - behind.shows, at, ahead: ahead.id, behind: behind.id };
+  return { ms: ahead.time - behind.time, at, ahead: ahead.id, behind: behind.id };
 }

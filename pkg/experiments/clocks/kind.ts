@@ -40,7 +40,7 @@ declare module '../experiment.ts' {
 
 /** Support for seed search, shrinking and sweeps. */
 const clocksSearch: KindSearch<'clocks'> = {
-  follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, figuresOf),
+  follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, metricsOfRun),
   figures: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
   table: {
     columns: [
@@ -53,7 +53,7 @@ const clocksSearch: KindSearch<'clocks'> = {
     ],
     goal: 'finished a round',
   },
-  shrinking: () => ({ reductions: reductionsWith([steadyClocks, simplerOffsets, fewerRounds]) }),
+  shrinking: () => ({ reductions: reductionsWith([withoutDrift, simplerOffsets, fewerRounds]) }),
   essentials: ['clocks.f'],
 };
 
@@ -125,7 +125,7 @@ function drawOffsets(
   );
 }
 
-function figuresOf(history: ClocksHistory): Metrics {
+function metricsOfRun(history: ClocksHistory): Metrics {
   return {
     skewMs: roundSkews(history).at(-1)?.ms ?? null,
     steadyMs: steadyBound(history.plan).skewMs,
@@ -133,7 +133,7 @@ function figuresOf(history: ClocksHistory): Metrics {
   };
 }
 
-function* steadyClocks(config: ClocksConfig): Generator<ClocksConfig, void> {
+function* withoutDrift(config: ClocksConfig): Generator<ClocksConfig, void> {
   const { network } = config;
   if (network.clockDrift > 0) yield { ...config, network: { ...network, clockDrift: 0 } };
 }

@@ -10,16 +10,16 @@ const SPARE_CYCLES = 3;
 const SPARE_MS = 2000;
 
 /** About thirty years: in effect, no limit on virtual time. */
-const VIRTUAL_MS = 1e12;
+const VIRTUAL_MS_MAX = 1e12;
 
-type Gossip = NonNullable<GossipExperiment['gossip']>;
-type Messages = Gossip['messages'];
+type GossipSection = NonNullable<GossipExperiment['gossip']>;
+type Messages = GossipSection['messages'];
 
 /**
  * When a rumor starts.
  * @param index Rumors are counted from 0.
  */
-export function beginsAt(index: number, { perSecond }: Pick<Messages, 'perSecond'>): number {
+export function rumorStartMs(index: number, { perSecond }: Pick<Messages, 'perSecond'>): number {
   return (1000 * index) / perSecond;
 }
 
@@ -33,21 +33,21 @@ export function isOpenEnded({
   averaging,
 }: Pick<GossipExperiment, 'forMs' | 'gossip' | 'averaging'>): boolean {
   if (forMs !== undefined) return false;
-  const isSpread = gossip !== undefined && gossip.settleMs === undefined;
-  return isSpread || averaging?.topology !== undefined;
+  const spreadsUntilQuiet = gossip !== undefined && gossip.settleMs === undefined;
+  return spreadsUntilQuiet || averaging?.topology !== undefined;
 }
 
 /** The latest end of the run: `forMs`, or else enough time for rumors, membership and averaging to finish. */
 export function durationMs(experiment: GossipExperiment): number {
   const { forMs, gossip, membership, averaging, engine, master } = experiment;
   if (forMs !== undefined) return forMs;
-  if (isOpenEnded(experiment)) return engine === 'sim' ? VIRTUAL_MS : master.runMs - 1;
+  if (isOpenEnded(experiment)) return engine === 'sim' ? VIRTUAL_MS_MAX : master.runMs - 1;
   const healed = healedAt(experiment);
   return Math.max(
     gossip === undefined
       ? 0
-      : Math.max(beginsAt(gossip.messages.count - 1, gossip.messages), healed) +
-          Math.max(gossip.settleMs ?? 0, fallsSilent(experiment) ? talkMs(gossip) : 0),
+      : Math.max(rumorStartMs(gossip.messages.count - 1, gossip.messages), healed) +
+          Math.max(gossip.settleMs ?? 0, hasStopRule(experiment) ? spreadingMsMax(gossip) : 0),
     membership === undefined ? 0 : healed + WATCH_MS,
     averaging === undefined ? 0 : (averaging.cycles + SPARE_CYCLES) * averaging.cycleMs + SPARE_MS,
   );
@@ -57,13 +57,13 @@ export function durationMs(experiment: GossipExperiment): number {
  * Whether nodes stop spreading a rumor by a stop rule. They keep sending after all nodes have heard it, so its cost is
  * known only once they have all stopped.
  */
-export function fallsSilent({ gossip }: Pick<GossipExperiment, 'gossip'>): boolean {
+export function hasStopRule({ gossip }: Pick<GossipExperiment, 'gossip'>): boolean {
   if (gossip === undefined || gossip.stop === 'never') return false;
   return isRoundBased(gossip.mode);
 }
 
 /** The time after which no node spreads a rumor any more. The last node to hear it gets as many rounds as the first. */
-function talkMs({ roundMs, roundsMax }: Gossip): number {
+function spreadingMsMax({ roundMs, roundsMax }: GossipSection): number {
   return 2 * roundMs * (roundsMax + 1);
 }
 

@@ -29,10 +29,10 @@ import { spreadsOf } from './checks/spread.ts';
  * @throws {LabError} `ERR_EXPLORE` if the experiment is a crowd or needs a clock.
  */
 export function exploreGossip(
-  { plan: given, seed }: RunSetup<GossipPlan>,
+  { plan: fullPlan, seed }: RunSetup<GossipPlan>,
   limits: ExploreLimits,
 ): Exploration {
-  const { rumors, membership, averaging, ids, crowd } = given;
+  const { rumors, membership, averaging, ids, crowd } = fullPlan;
   if (crowd !== undefined) {
     const message = `${crowd.nodes} nodes have too many orders of messages; try --set nodes.count=3`;
     throw new LabError('ERR_EXPLORE', message);
@@ -44,28 +44,28 @@ export function exploreGossip(
     throw new LabError('ERR_EXPLORE', message);
   }
   // The payloads are never read.
-  const plan = { ...given, rumors: { ...rumors, bytes: 0 } };
-  const tellsAll = fanOutOf(rumors.fanOut, ids.length) >= ids.length - 1;
+  const plan = { ...fullPlan, rumors: { ...rumors, bytes: 0 } };
+  const sendsToAll = fanOutOf(rumors.fanOut, ids.length) >= ids.length - 1;
   return exploreStates<GossipNodeMessage>({
     ...limits,
     ids,
-    make: (id) => new Explored(id, plan, Random.fromSeed(seed)),
+    make: (id) => new ExploredNode(id, plan, Random.fromSeed(seed)),
     crashes: plan.crashes.length,
     skipIdle: true,
     canonical: (fact) => fact,
     lasting: ({ kind, id }) => ({ kind, id: id ?? null }),
-    check: (reached) => violation(plan, reached, tellsAll),
+    check: (reached) => findViolation(plan, reached, sendsToAll),
     describe: ({ from, to, body: { kind, body } }) =>
       `${to} gets ${kind} ${'id' in body ? body.id : ''} from ${from}`,
   });
 }
 
 /** A node whose relevant state, the rumors that it has, is tracked from the facts that it emits. */
-class Explored implements Explorable<GossipNodeMessage> {
+class ExploredNode implements Explorable<GossipNodeMessage> {
   readonly #process: Process<GossipNodeMessage>;
   readonly #knows = new Set<string>();
   /** The events that arrived before `start`. */
-  readonly #early: string[] = [];
+  readonly #earlyEvents: string[] = [];
   #started = false;
 
   constructor(self: NodeId, plan: GossipPlan, random: Random) {
@@ -75,7 +75,7 @@ class Explored implements Explorable<GossipNodeMessage> {
 
   step(event: Event<GossipNodeMessage>, now: Parameters<GossipProcess['step']>[1]) {
     if (event.kind === 'start') this.#started = true;
-    else if (!this.#started) this.#early.push(JSON.stringify(event));
+    else if (!this.#started) this.#earlyEvents.push(JSON.stringify(event));
     const effects = this.#process.step(event, now);
     for (const effect of effects) if (effect.kind === 'emit') this.#learn(effect.fact);
     return effects;
@@ -88,7 +88,7 @@ class Explored implements Explorable<GossipNodeMessage> {
   fingerprint(): Json {
     return {
       started: this.#started,
-      early: this.#started ? [] : this.#early,
+      early: this.#started ? [] : this.#earlyEvents,
       knows: [...this.#knows].toSorted(),
     };
   }
@@ -102,15 +102,19 @@ class Explored implements Explorable<GossipNodeMessage> {
  * Checks `exactly-once` in every state. If each node sends to all others, also checks that in a final state all living
  * nodes have every rumor that any of them has.
  */
-function violation(plan: GossipPlan, reached: Reached, tellsAll: boolean): string | undefined {
+function findViolation(
+  plan: GossipPlan,
+  reached: Reached,
+  sendsToAll: boolean,
+): string | undefined {
   const history = GossipHistory.of(plan, recordsOf(reached));
   const { verdict, detail } = checkExactlyOnce(history);
   if (verdict === 'fail') return `exactly-once: ${detail}`;
-  if (!reached.ended || !tellsAll) return undefined;
-  const lives = (id: NodeId): boolean => reached.outlines.get(id)?.afterSends === undefined;
+  if (!reached.ended || !sendsToAll) return undefined;
+  const isAlive = (id: NodeId): boolean => reached.outlines.get(id)?.afterSends === undefined;
   const lost = spreadsOf(history).find(
     ({ origin, delivered, missed }) =>
-      missed.length > 0 && [origin, ...delivered.keys()].some(lives),
+      missed.length > 0 && [origin, ...delivered.keys()].some(isAlive),
   );
   return lost === undefined ? undefined : `coverage: ${names(lost.missed)} never heard ${lost.id}`;
 }

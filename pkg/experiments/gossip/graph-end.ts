@@ -14,28 +14,28 @@ import { RumorGraph } from '../../gossip/rumor-graph.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
 /** The state of a node that knows a rumor. */
-type State = 'tells' | 'stopped';
+type SpreaderState = 'tells' | 'stopped';
 
 interface SpreadingRumor {
-  readonly knowing: Map<number, State>;
+  readonly knowing: Map<number, SpreaderState>;
   front: Front;
 }
 
 /** The stall timeout, in mean waiting times for news from a given neighbour. A longer wait has probability e^-40. */
-const PATIENCE = 40;
+const STALL_FACTOR = 40;
 
 /** Time for the last messages and reports on a busy machine. */
 const SPARE_MS = 2000;
 
-/** Follows the front of each rumor, and moves the end of the run as long as rumors can spread. */
-export class RumorsEnd {
+/** Follows the front of each rumor, and postpones the end of the run while rumors can spread. */
+export class RumorTermination {
   readonly #cuts: EdgeCuts;
-  readonly #places: ReadonlyMap<NodeId, number>;
+  readonly #indices: ReadonlyMap<NodeId, number>;
   readonly #dead = new Set<number>();
   readonly #rumors = new Map<unknown, SpreadingRumor>();
   readonly #audienceOf: (node: number) => readonly number[] | undefined;
   /** After this long without news, in ms, spreading counts as over: nodes may be paused or partitioned for good. */
-  readonly #patienceMs: number;
+  readonly #stallMs: number;
   /** How long a message may still be in flight after its sender has stopped or died. */
   readonly #graceMs: number;
   /** When the last news came, or the last rumor or fault is planned. */
@@ -48,7 +48,7 @@ export class RumorsEnd {
     { ids, loss, cuts, healedMs = millis(0), delayMs = millis(0) }: GossipPlan,
   ) {
     const graph = graphOf(plan.topology, ids.length);
-    this.#places = new Map(ids.map((id, i) => [id, i]));
+    this.#indices = new Map(ids.map((id, i) => [id, i]));
     this.#cuts = new EdgeCuts(ids, cuts);
     // The run lasts until all faults have begun.
     this.#cuts.advance(healedMs);
@@ -60,21 +60,22 @@ export class RumorsEnd {
       isDead,
       cuts: this.#cuts,
     }).audienceOf;
-    const most = graph?.reduce((max, near) => Math.max(max, near.length), 1) ?? ids.length;
+    const degreeMax =
+      graph?.reduce((max, neighbours) => Math.max(max, neighbours.length), 1) ?? ids.length;
     this.#graceMs = plan.roundMs + 2 * delayMs + SPARE_MS;
-    this.#patienceMs = plan.roundMs * PATIENCE * (1 + most / (1 - loss) ** 2);
+    this.#stallMs = plan.roundMs * STALL_FACTOR * (1 + degreeMax / (1 - loss) ** 2);
     this.#newsAt = Math.max(healedMs, plan.publications.at(-1)?.atMs ?? 0);
   }
 
   get endsAt(): number {
     this.#isOver ??= [...this.#rumors.values()].every(({ front }) => front.isOver);
-    return this.#newsAt + this.#graceMs + (this.#isOver ? 0 : this.#patienceMs);
+    return this.#newsAt + this.#graceMs + (this.#isOver ? 0 : this.#stallMs);
   }
 
   observe({ kind, node: id, id: rumor, at }: TraceRecord): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined || !['publish', 'deliver', 'stopped'].includes(kind)) return;
-    const { knowing, front } = this.#rumors.get(rumor) ?? this.#begin(rumor);
+    const { knowing, front } = this.#rumors.get(rumor) ?? this.#addRumor(rumor);
     if (kind !== 'stopped' || this.#isOver !== true) this.#newsAt = Math.max(this.#newsAt, at);
     knowing.set(node, kind === 'stopped' ? 'stopped' : 'tells');
     front.add([node]);
@@ -82,14 +83,14 @@ export class RumorsEnd {
   }
 
   died(id: NodeId): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node !== undefined) this.#dead.add(node);
     this.#isOver = undefined;
   }
 
   /** A restarted node has forgotten all rumors. */
   back(id: NodeId): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined) return;
     this.#dead.delete(node);
     this.#isOver = undefined;
@@ -100,28 +101,28 @@ export class RumorsEnd {
     }
   }
 
-  #begin(id: unknown): SpreadingRumor {
-    const knowing = new Map<number, State>();
+  #addRumor(id: unknown): SpreadingRumor {
+    const knowing = new Map<number, SpreaderState>();
     const rumor = { knowing, front: this.#frontOf(knowing) };
     this.#rumors.set(id, rumor);
     return rumor;
   }
 
-  #frontOf(knowing: ReadonlyMap<number, State>): Front {
+  #frontOf(knowing: ReadonlyMap<number, SpreaderState>): Front {
     const lacks = (node: number): boolean => !knowing.has(node) && !this.#dead.has(node);
     return new Front({
       audienceOf: this.#audienceOf,
       tells: (node) => knowing.get(node) === 'tells' && !this.#dead.has(node),
       lacks,
-      isLacked: () => [...this.#places.values()].some(lacks),
+      isLacked: () => [...this.#indices.values()].some(lacks),
     });
   }
 }
 
 /** Follows the estimates that nodes report, and commands all nodes to conclude when averaging is over. */
-export class AveragingEnd {
+export class AveragingTermination {
   readonly #watch: AveragingWatch;
-  readonly #places: ReadonlyMap<NodeId, number>;
+  readonly #indices: ReadonlyMap<NodeId, number>;
   readonly #inputs: readonly Holding[];
   readonly #nodes: Holding[];
   readonly #dead = new Set<number>();
@@ -139,7 +140,7 @@ export class AveragingEnd {
     this.endsAt = this.#deadline(healedMs);
     const edges = new EdgeCuts(ids, cuts);
     edges.advance(healedMs);
-    this.#places = new Map(ids.map((id, i) => [id, i]));
+    this.#indices = new Map(ids.map((id, i) => [id, i]));
     this.#inputs = ids.map((id) => {
       const input = plan.inputs[id] ?? 0;
       return { value: input, mass: input, weight: 1 };
@@ -159,7 +160,7 @@ export class AveragingEnd {
 
   /** @param forNow The node will restart from its input, however close to the mean it was. */
   died(id: NodeId, forNow: boolean): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined) return;
     const input = this.#inputs[node];
     if (forNow && input !== undefined) this.#nodes[node] = input;
@@ -167,7 +168,7 @@ export class AveragingEnd {
   }
 
   observe(fact: TraceRecord): Order | undefined {
-    const node = this.#places.get(fact.node);
+    const node = this.#indices.get(fact.node);
     const cycle = Number(fact['cycle']);
     if (node === undefined || this.#concluded) return undefined;
     if (fact.kind === 'decided') this.#watch.decided(node, cycle);

@@ -5,7 +5,7 @@ import { inputRules, nodeRules } from '../config/rules/nodes.ts';
 import type { Kind } from '../kind.ts';
 import { GOSSIP_CHECKS } from './checks/registry.ts';
 import { exploreGossip } from './explore.ts';
-import { withAbsoluteModePath, modeFilesOf, withCode } from './own-mode.ts';
+import { withAbsoluteModePath, modeFilesOf, withModeCode } from './own-mode.ts';
 import { gossipPlan } from './plan.ts';
 import { reportGossip, type GossipResult } from './result.ts';
 import { gossipRules } from './rules.ts';
@@ -39,7 +39,7 @@ export const gossip: Kind<'gossip'> = {
   checks: GOSSIP_CHECKS,
   atPlace: withAbsoluteModePath,
   filesOf: modeFilesOf,
-  withCode,
+  withCode: withModeCode,
   plan: (config, context) => ({ plan: gossipPlan(config, context) }),
   inputsOf: ({ averaging }) => averaging?.inputs,
   monitor: (plan) => new GossipMonitor(plan),

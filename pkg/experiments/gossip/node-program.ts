@@ -9,7 +9,7 @@ import { deliveryStatus } from '../node-status.ts';
 import type { RunSetup } from '../plan.ts';
 
 export async function gossipProgram({ plan }: RunSetup<GossipPlan>): Promise<NodeProgram> {
-  const own = typeof plan.rumors?.mode === 'object' ? await ownProgram() : undefined;
+  const userMode = typeof plan.rumors?.mode === 'object' ? await loadUserModeSupport() : undefined;
   return {
     parse: (body) => {
       const message = parseGossipNodeMessage(body, plan.rumors?.mode);
@@ -22,20 +22,20 @@ export async function gossipProgram({ plan }: RunSetup<GossipPlan>): Promise<Nod
         plan,
         random: context.random.fork(`node:${self}`),
         restarted: context.memory !== undefined,
-        makeOwnMode: own?.make(context),
+        makeOwnMode: userMode?.make(context),
       }),
     status: () => deliveryStatus(),
-    ...(own === undefined ? {} : { guarded: own.guarded }),
+    ...(userMode === undefined ? {} : { guarded: userMode.guarded }),
   };
 }
 
-interface OwnProgram extends Required<Pick<NodeProgram, 'guarded'>> {
+interface UserModeSupport extends Required<Pick<NodeProgram, 'guarded'>> {
   readonly make: (context: ProcessContext) => MakeOwnMode;
 }
 
 /** Loads the support for a user's mode on demand, so that nodes with a built-in mode start faster. */
-async function ownProgram(): Promise<OwnProgram> {
-  const { OwnSpreading } = await import('./own-spreading.ts');
+async function loadUserModeSupport(): Promise<UserModeSupport> {
+  const { UserModeProcess } = await import('./own-spreading.ts');
   const { guarded } = await import('../../protocol/loop-guard.ts');
   return {
     guarded,
@@ -43,7 +43,7 @@ async function ownProgram(): Promise<OwnProgram> {
       ({ memory, isReal }) =>
       (mode, options) => {
         const saved = memory === undefined ? undefined : (memory.saved ?? null);
-        return new OwnSpreading({ ...options, mode, saved, isReal });
+        return new UserModeProcess({ ...options, mode, saved, isReal });
       },
   };
 }

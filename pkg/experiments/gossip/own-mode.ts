@@ -20,7 +20,7 @@ const BUNDLE_FILE = 'mode.js';
 type Mode = NonNullable<GossipConfig['gossip']>['mode'];
 
 /** `GossipMode` in `pkg/protocol/index.ts`. */
-const SHAPE: ExportShape = {
+const MODE_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'learned', 'again', 'message', 'timer'],
   others: [],
   needed: ['learned'],
@@ -32,19 +32,19 @@ const SHAPE: ExportShape = {
  * Bundles the user's file and checks its exports.
  * @throws {LabError} `ERR_PROTOCOL` if the file does not export a gossip mode.
  */
-export function ownMode({ file, settings }: Exclude<Mode, string>): OwnMode {
+export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
   const code = bundle(file, 'gossip.mode.file');
-  exportsOf(code, file, SHAPE);
+  exportsOf(code, file, MODE_SHAPE);
   return { code, settings: plain(settings, 'gossip.mode.settings') };
 }
 
 /** The bundled code of a user's mode; undefined for a built-in mode. */
-export function codeOf({ rumors }: GossipPlan): string | undefined {
+export function userModeCode({ rumors }: GossipPlan): string | undefined {
   const mode = rumors?.mode;
   return typeof mode === 'object' ? mode.code : undefined;
 }
 
-export function withCode(plan: GossipPlan, change: (code: string) => string): GossipPlan {
+export function withModeCode(plan: GossipPlan, change: (code: string) => string): GossipPlan {
   const { rumors } = plan;
   if (typeof rumors?.mode !== 'object') return plan;
   const mode = { ...rumors.mode, code: change(rumors.mode.code) };
@@ -52,7 +52,7 @@ export function withCode(plan: GossipPlan, change: (code: string) => string): Go
 }
 
 /** `no-errors`: no handler of the user's mode threw or hung. */
-export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {
+export function checkUserMode({ nodes, cut }: GossipHistory): Outcome {
   const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
     id,
     threw,
@@ -62,18 +62,18 @@ export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {
 }
 
 export const withAbsoluteModePath: NonNullable<Kind<'gossip'>['atPlace']> = (config, folder) =>
-  withFile(config, (file) => resolve(folder, file));
+  withModeFile(config, (file) => resolve(folder, file));
 
 export const modeFilesOf: NonNullable<Kind<'gossip'>['filesOf']> = (plan) => {
-  const code = codeOf(plan);
+  const code = userModeCode(plan);
   if (code === undefined) return undefined;
   return {
     files: { [BUNDLE_FILE]: code },
-    inFolder: (config) => withFile(config, () => `./${BUNDLE_FILE}`),
+    inFolder: (config) => withModeFile(config, () => `./${BUNDLE_FILE}`),
   };
 };
 
-function withFile(config: GossipConfig, change: (file: string) => string): GossipConfig {
+function withModeFile(config: GossipConfig, change: (file: string) => string): GossipConfig {
   const { gossip } = config;
   if (gossip === undefined || typeof gossip.mode === 'string') return config;
   const mode = { ...gossip.mode, file: change(gossip.mode.file) };

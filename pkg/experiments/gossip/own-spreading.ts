@@ -18,7 +18,7 @@ import { HandlerProcess, type HandlerOptions } from '../../protocol/handler-proc
 import type { UserMessage } from '../../protocol/plan.ts';
 import type { Send } from '../../protocol/node-api.ts';
 
-interface OwnSpreadingOptions extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
+interface UserModeOptions extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
   readonly mode: OwnMode;
 }
 
@@ -33,7 +33,7 @@ const LEARNED = 'learned';
 const AGAIN = 'again';
 
 /** Represents a rumor among the messages that the handlers send. */
-class Telling implements UserMessage {
+class OutgoingRumor implements UserMessage {
   readonly kind = 'rumor';
   readonly body = null;
   readonly message: RumorMessage;
@@ -43,8 +43,8 @@ class Telling implements UserMessage {
   }
 }
 
-export class OwnSpreading implements Gossip<Message> {
-  readonly #options: OwnSpreadingOptions;
+export class UserModeProcess implements Gossip<Message> {
+  readonly #options: UserModeOptions;
   readonly #handlers: HandlerProcess;
   readonly #memory = new RumorMemory();
   readonly #rumors = new Map<RumorId, Rumor>();
@@ -52,7 +52,7 @@ export class OwnSpreading implements Gossip<Message> {
   #participants: readonly NodeId[];
   #published = 0;
 
-  constructor(options: OwnSpreadingOptions) {
+  constructor(options: UserModeOptions) {
     const { self, mode, peers, random, saved, isReal } = options;
     this.#options = options;
     this.#participants = peers;
@@ -62,7 +62,7 @@ export class OwnSpreading implements Gossip<Message> {
       random,
       saved,
       isReal,
-      extend: (send) => this.#functions(send),
+      extend: (send) => this.#nodeApi(send),
     });
   }
 
@@ -70,16 +70,16 @@ export class OwnSpreading implements Gossip<Message> {
     switch (event.kind) {
       case 'start':
       case 'timer':
-        return this.#run(event, now);
+        return this.#stepHandlers(event, now);
       case 'message': {
         const { from, body } = event;
         return 'payload' in body
-          ? this.#hear(from, body, now)
-          : this.#run({ kind: 'message', from, body }, now);
+          ? this.#receiveRumor(from, body, now)
+          : this.#stepHandlers({ kind: 'message', from, body }, now);
       }
       case 'command':
         if (event.name === PUBLISH) return this.#publish(publishedPayload(event.args), now);
-        if (event.name === PEERS) this.#meet(namedPeers(event.args));
+        if (event.name === PEERS) this.#setParticipants(namedPeers(event.args));
         return [];
     }
   }
@@ -96,26 +96,26 @@ export class OwnSpreading implements Gossip<Message> {
     this.#published += 1;
     const id = rumorId({ origin: this.#options.origin, counter: this.#published });
     this.#memory.add(id, payload, now);
-    this.#keep({ id, hops: 0, payload });
-    const effects = this.#call(LEARNED, [id], now);
-    const told = effects.flatMap((effect) =>
+    this.#remember({ id, hops: 0, payload });
+    const effects = this.#callHandler(LEARNED, [id], now);
+    const recipients = effects.flatMap((effect) =>
       effect.kind === 'send' && 'payload' in effect.body && effect.body.id === id
         ? [effect.to]
         : [],
     );
     const bytes = payloadBytes(payload);
-    const fact = { kind: 'publish', id, bytes, told: [...new Set(told)] };
+    const fact = { kind: 'publish', id, bytes, told: [...new Set(recipients)] };
     return [{ kind: 'emit', fact }, ...effects];
   }
 
-  #hear(from: NodeId, { id, hops, payload }: Rumor, now: Millis): Effects {
-    if (!this.#memory.add(id, payload, now)) return this.#call(AGAIN, [id, from], now);
-    this.#keep({ id, hops, payload });
+  #receiveRumor(from: NodeId, { id, hops, payload }: Rumor, now: Millis): Effects {
+    if (!this.#memory.add(id, payload, now)) return this.#callHandler(AGAIN, [id, from], now);
+    this.#remember({ id, hops, payload });
     const fact = { kind: 'deliver', id, from, hops };
-    return [{ kind: 'emit', fact }, ...this.#call(LEARNED, [id, from], now)];
+    return [{ kind: 'emit', fact }, ...this.#callHandler(LEARNED, [id, from], now)];
   }
 
-  #keep(rumor: Rumor): void {
+  #remember(rumor: Rumor): void {
     this.#rumors.set(rumor.id, rumor);
     for (const oldest of this.#rumors.keys()) {
       if (this.#rumors.size <= RUMORS_MAX) return;
@@ -123,16 +123,16 @@ export class OwnSpreading implements Gossip<Message> {
     }
   }
 
-  #meet(participants: readonly NodeId[]): void {
+  #setParticipants(participants: readonly NodeId[]): void {
     this.#participants = participants;
     this.#handlers.meet(participants.filter((id) => id !== this.#options.self));
   }
 
-  #call(name: string, args: readonly Json[], now: Millis): Effects {
-    return this.#run({ kind: 'command', name, args }, now);
+  #callHandler(name: string, args: readonly Json[], now: Millis): Effects {
+    return this.#stepHandlers({ kind: 'command', name, args }, now);
   }
 
-  #run(event: Event<UserMessage>, now: Millis): Effects {
+  #stepHandlers(event: Event<UserMessage>, now: Millis): Effects {
     return this.#handlers
       .step(event, now)
       .map((effect) =>
@@ -141,7 +141,7 @@ export class OwnSpreading implements Gossip<Message> {
   }
 
   /** The members that a gossip mode finds on `node` besides the usual ones: `GossipNode` in `pkg/protocol/index.ts`. */
-  #functions(send: Send): object {
+  #nodeApi(send: Send): object {
     const { self, random, fanOut } = this.#options;
     const participants = (): readonly NodeId[] => this.#participants;
     return {
@@ -154,11 +154,12 @@ export class OwnSpreading implements Gossip<Message> {
         }
         return samplePeers(random, { peers: participants(), self, count });
       },
-      tell: (to: unknown, id: unknown) => send('tell', to, new Telling(this.#known(id))),
+      tell: (to: unknown, id: unknown) =>
+        send('tell', to, new OutgoingRumor(this.#requireRumor(id))),
     };
   }
 
-  #known(id: unknown): Rumor {
+  #requireRumor(id: unknown): Rumor {
     const rumor = typeof id === 'string' ? this.#rumors.get(id) : undefined;
     if (rumor !== undefined) return rumor;
     const latest = this.#rumors.size < RUMORS_MAX ? '' : ` among the latest ${RUMORS_MAX}`;
@@ -173,7 +174,7 @@ export class OwnSpreading implements Gossip<Message> {
  * kind with a dot as a message of another protocol.
  */
 function messageOf(message: UserMessage): Message {
-  if (message instanceof Telling) return message.message;
-  const isTaken = message.kind === 'rumor' || message.kind.includes('.');
-  return isTaken ? { ...message, kind: 'message' } : message;
+  if (message instanceof OutgoingRumor) return message.message;
+  const isReserved = message.kind === 'rumor' || message.kind.includes('.');
+  return isReserved ? { ...message, kind: 'message' } : message;
 }

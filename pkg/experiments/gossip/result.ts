@@ -1,7 +1,7 @@
 /** Builds the result of a gossip run from its trace. */
 import { GossipHistory, type GossipNodeHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
-import { measuresOf, type GossipMeasures } from './checks/measures.ts';
+import { gossipMeasures, type GossipMeasures } from './checks/measures.ts';
 import { spreadsOf } from './checks/spread.ts';
 import { CrowdHistory } from './crowd/history.ts';
 import { reportCrowd, type CrowdResult } from './crowd/report.ts';
@@ -67,7 +67,7 @@ export function reportGossip(
         lastMs: delivered.size === 0 ? null : Math.max(...[...delivered.values()].map((d) => d.at)),
         completeMs: completeAt ?? null,
       })),
-    measures: measuresOf(history),
+    measures: gossipMeasures(history),
     traffic: trafficOf(history).totals,
     faults: [...nodes.flatMap(deathOf), ...scheduledFaults(history)],
   };

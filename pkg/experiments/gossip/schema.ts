@@ -121,7 +121,7 @@ const stop = z
       '`never`: after `roundsMax` rounds.',
   });
 
-const ownMode = z.strictObject({
+const userMode = z.strictObject({
   file: z
     .string()
     .min(1)
@@ -139,7 +139,7 @@ const ownMode = z.strictObject({
 const gossipSchema = z
   .strictObject({
     mode: z
-      .union([z.enum(GOSSIP_MODES), ownMode])
+      .union([z.enum(GOSSIP_MODES), userMode])
       .default('reliable')
       .meta({
         title: `one of ${GOSSIP_MODES.join(', ')}, or {file: ./mine.mjs}`,

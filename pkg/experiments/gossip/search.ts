@@ -6,7 +6,7 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { GossipHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
-import { measuresOf, type GossipMeasures } from './checks/measures.ts';
+import { gossipMeasures, type GossipMeasures } from './checks/measures.ts';
 import { judgeCrowd } from './crowd/checks.ts';
 import { CrowdHistory } from './crowd/history.ts';
 import { crowdMeasures } from './crowd/report.ts';
@@ -16,10 +16,10 @@ export const gossipSearch: KindSearch<'gossip'> = {
   follow: ({ plan }) =>
     plan.crowd === undefined
       ? new HistoryFollower(new GossipHistory(plan), judgeGossip, (history) =>
-          figuresOf(measuresOf(history), trafficOf(history).totals.sent),
+          metricsOfRun(gossipMeasures(history), trafficOf(history).totals.sent),
         )
       : new HistoryFollower(new CrowdHistory(plan, plan.crowd), judgeCrowd, (history) =>
-          figuresOf(crowdMeasures(history), history.traffic?.sent ?? 0),
+          metricsOfRun(crowdMeasures(history), history.traffic?.sent ?? 0),
         ),
   figures: [
     { name: 'coverage', optional: true },
@@ -59,7 +59,7 @@ export const gossipSearch: KindSearch<'gossip'> = {
   essentials: ['gossip.mode'],
 };
 
-function figuresOf({ rumors, membership, averaging }: GossipMeasures, sent: number): Metrics {
+function metricsOfRun({ rumors, membership, averaging }: GossipMeasures, sent: number): Metrics {
   const rounds = rumors?.graph?.rounds;
   const graph = averaging?.graph;
   const detections = Object.values(membership?.detectionMs ?? {}).map(({ max }) => max);

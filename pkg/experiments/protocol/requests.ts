@@ -21,27 +21,27 @@ export function planRequests({ requests, load }: Section, clients: Clients): Pla
     ...request,
     args: plain(args, `protocol.requests[${i}].args`),
   }));
-  const drawn = load === undefined ? [] : draw(load, clients);
+  const drawn = load === undefined ? [] : drawRequests(load, clients);
   return [...given, ...drawn].map((request, id) => ({ id, ...request }));
 }
 
 /** Draws a fixed number of independent, uniform arrival times, so the gaps are about exponential. */
-function draw(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
+function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
   const requests: Omit<PlannedRequest, 'id'>[] = [];
-  const askers = askersOf(load, ids);
+  const senders = sendersOf(load, ids);
   const total = Math.max(1, Math.round((load.rate * load.forMs) / 1000));
   const times = Array.from({ length: total }, () => load.fromMs + random.float() * load.forMs);
   for (const [i, atMs] of times.toSorted((a, b) => a - b).entries()) {
     const name = drawName(load, random);
     const key = `k${1 + random.integer(load.keys)}`;
-    const args = argsOf(name, key, i + 1, random);
-    requests.push({ atMs: Math.round(atMs * 1000) / 1000, ...pick(askers, random), name, args });
+    const args = drawArgs(name, key, i + 1, random);
+    requests.push({ atMs: Math.round(atMs * 1000) / 1000, ...pick(senders, random), name, args });
   }
   return requests;
 }
 
 /** The possible senders of a request. Clients that wait for answers keep one node each; others are anonymous. */
-function askersOf(
+function sendersOf(
   { clients }: Load,
   ids: readonly NodeId[],
 ): readonly Pick<PlannedRequest, 'node' | 'client'>[] {
@@ -62,7 +62,7 @@ function drawName({ operations }: Load, random: Random): string {
   return shares.at(-1)?.[0] ?? 'read';
 }
 
-function argsOf(name: string, key: string, value: number, random: Random): Json {
+function drawArgs(name: string, key: string, value: number, random: Random): Json {
   if (name === 'read') return { key };
   if (name === 'cas') return { key, from: random.integer(value), to: value };
   return { key, value };

@@ -8,11 +8,11 @@ import { nodeCount } from '../config/roster.ts';
 const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 }, { mean: 15 }];
 
 /** Multipliers for the numbers of requests and faults. */
-const LOADS = [0.1, 0.3, 1];
-const FAULTS = [0.3, 1, 2];
+const LOAD_FACTORS = [0.1, 0.3, 1];
+const FAULT_FACTORS = [0.3, 1, 2];
 
 /** `answerMs` is chosen for the delays in the file. A variant has other delays, so it gets this multiple. */
-const PATIENCE = 10;
+const DEADLINE_FACTOR = 10;
 
 /**
  * The swarm varies the number of nodes, the delays, and the numbers of requests and faults. It keeps the kinds of
@@ -20,14 +20,14 @@ const PATIENCE = 10;
  * vote needs two candidates at once, and therefore slow messages and few nodes.
  */
 export const protocolSwarm: Swarm<'protocol'> = {
-  draw,
+  draw: drawVariant,
   admits: (experiment) => unmetNeed(experiment) === undefined,
 };
 
-function draw(base: ProtocolConfig, seed: number, random: Random): object {
+function drawVariant(base: ProtocolConfig, seed: number, random: Random): object {
   const { sweep: _, protocol, network, faults, ...others } = { sweep: undefined, ...base };
   const f = protocol.f === 0 ? 0 : 1 + random.integer(protocol.f);
-  const { liars, random: asked } = faults;
+  const { liars, random: randomFaults } = faults;
   return {
     ...others,
     seed,
@@ -36,22 +36,22 @@ function draw(base: ProtocolConfig, seed: number, random: Random): object {
       ...protocol,
       f,
       ...(protocol.load && {
-        load: { ...protocol.load, rate: protocol.load.rate * pick(LOADS, random) },
+        load: { ...protocol.load, rate: protocol.load.rate * pick(LOAD_FACTORS, random) },
       }),
-      ...(protocol.answerMs && { answerMs: PATIENCE * protocol.answerMs }),
+      ...(protocol.answerMs && { answerMs: DEADLINE_FACTOR * protocol.answerMs }),
     },
     nodes: drawNodes(base, f),
     network: { ...network, delayMs: random.chance(0.2) ? network.delayMs : pick(DELAYS, random) },
     faults: {
       ...faults,
-      ...(liars && { liars: { ...liars, nodes: fewer(liars.nodes, f) } }),
-      ...(asked && {
+      ...(liars && { liars: { ...liars, nodes: limitLiars(liars.nodes, f) } }),
+      ...(randomFaults && {
         random: {
-          ...asked,
-          restarts: scaled(asked.restarts, random),
-          partitions: scaled(asked.partitions, random),
-          pauses: scaled(asked.pauses, random),
-          lastMs: pick([10, 100, asked.lastMs], random),
+          ...randomFaults,
+          restarts: scaleFaults(randomFaults.restarts, random),
+          partitions: scaleFaults(randomFaults.partitions, random),
+          pauses: scaleFaults(randomFaults.pauses, random),
+          lastMs: pick([10, 100, randomFaults.lastMs], random),
         },
       }),
     },
@@ -66,8 +66,8 @@ function drawNodes(base: ProtocolConfig, f: number): ProtocolConfig['nodes'] {
   return { ...nodes, count };
 }
 
-const fewer = (nodes: number | readonly string[], f: number): number | readonly string[] =>
+const limitLiars = (nodes: number | readonly string[], f: number): number | readonly string[] =>
   typeof nodes === 'number' ? Math.min(nodes, f) : nodes.slice(0, f);
 
-const scaled = (count: number, random: Random): number =>
-  Math.min(100, Math.ceil(count * pick(FAULTS, random)));
+const scaleFaults = (count: number, random: Random): number =>
+  Math.min(100, Math.ceil(count * pick(FAULT_FACTORS, random)));

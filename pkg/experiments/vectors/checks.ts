@@ -84,7 +84,7 @@ export function judgeVectors(history: VectorsHistory): Judgement {
  */
 function checkVectorValidity(history: VectorsHistory): Outcome {
   const { plan, honest, inputs } = history;
-  const roomy = withStray(history);
+  const widened = widenedInputs(history);
   const violations: string[] = [];
   let judged = 0;
   for (const { id, rounds, decisions } of honest) {
@@ -94,28 +94,30 @@ function checkVectorValidity(history: VectorsHistory): Outcome {
     for (const { value, what } of [...decided, ...held]) {
       judged += 1;
       const outside =
-        plan.validity === 'hull' ? outsideHull(inputs, roomy, value) : outsideBox(inputs, value);
+        plan.validity === 'hull'
+          ? hullViolation(inputs, widened, value)
+          : boxViolation(inputs, value);
       if (outside !== undefined) violations.push(`${id} ${what} ${pointText(value)}, ${outside}`);
     }
   }
-  const strays = plan.validity === 'box' ? decidedOutsideHull(history) : [];
-  const stray =
-    strays.length === 0
+  const outsiders = plan.validity === 'box' ? decidedOutsideHull(history) : [];
+  const outsidersText =
+    outsiders.length === 0
       ? ''
-      : ` ${names(strays)} decided outside their convex hull, which is allowed.`;
+      : ` ${names(outsiders)} decided outside their convex hull, which is allowed.`;
   return conclude({
     violations,
     doubts: history.cut === undefined ? [] : [`Not all points are known: ${history.cut}`],
-    confirmed: `All ${count(judged, 'point')} stayed in the ${plan.validity === 'box' ? 'smallest box around' : 'convex hull of'} the honest inputs${gridText(plan)}.${stray}`,
+    confirmed: `All ${count(judged, 'point')} stayed in the ${plan.validity === 'box' ? 'smallest box around' : 'convex hull of'} the honest inputs${gridText(plan)}.${outsidersText}`,
   });
 }
 
 /** The nodes whose decisions lie outside the convex hull of the inputs. */
 export function decidedOutsideHull(history: VectorsHistory): VectorsHistory['plan']['ids'] {
   const { inputs, decisions } = history;
-  const roomy = withStray(history);
+  const widened = widenedInputs(history);
   return decisions
-    .filter(({ value }) => outsideHull(inputs, roomy, value) !== undefined)
+    .filter(({ value }) => hullViolation(inputs, widened, value) !== undefined)
     .map(({ id }) => id);
 }
 
@@ -126,7 +128,7 @@ function gridText(plan: VectorsPlan): string {
 }
 
 /** The points whose hull is the valid region: the inputs, or on a grid the corners of a small box around each. */
-function withStray({ inputs, plan }: VectorsHistory): readonly Point[] {
+function widenedInputs({ inputs, plan }: VectorsHistory): readonly Point[] {
   const stray = strayOf(plan);
   if (compare(stray, ZERO) === 0) return inputs;
   return inputs.flatMap((input) =>
@@ -145,13 +147,13 @@ function withStray({ inputs, plan }: VectorsHistory): readonly Point[] {
  * Describes a half-space that separates the point from the hull; undefined if the point is inside.
  * @param widened The inputs with the tolerance of the grid. Their hull is slower to test, so it is tested second.
  */
-function outsideHull(
+function hullViolation(
   inputs: readonly Point[],
-  roomy: readonly Point[],
+  widened: readonly Point[],
   value: Point,
 ): string | undefined {
-  if (roomy !== inputs && hullProof(inputs, value).inside) return undefined;
-  const proof = hullProof(roomy, value);
+  if (widened !== inputs && hullProof(inputs, value).inside) return undefined;
+  const proof = hullProof(widened, value);
   if (proof.inside) return undefined;
   const { direction, offset } = proof;
   return (
@@ -160,7 +162,7 @@ function outsideHull(
   );
 }
 
-function outsideBox(inputs: readonly Point[], value: Point): string | undefined {
+function boxViolation(inputs: readonly Point[], value: Point): string | undefined {
   const box = boxOf(inputs);
   const axis = value.findIndex((coordinate, i) => {
     const [low, high] = [box?.low[i] ?? ZERO, box?.high[i] ?? ZERO];
@@ -229,16 +231,16 @@ function checkVectorIntegrity(history: VectorsHistory): Outcome {
     if (node.gap !== undefined) violations.push(node.gap);
     const input = parsePoint(plan.inputs[node.id], dimensionOf(plan));
     const [start] = node.rounds;
-    if (start !== undefined && !same(start.value, input)) {
+    if (start !== undefined && !isSamePoint(start.value, input)) {
       violations.push(`${node.id} started with ${pointText(start.value)}, which is not its input`);
     }
     for (let round = 1; round < node.rounds.length; round++) {
       judged += 1;
-      const wrong = wrongStep(history, node, round);
+      const wrong = stepViolation(history, node, round);
       if (wrong !== undefined) violations.push(`In round ${round}, ${node.id} ${wrong}`);
     }
     for (const { round, value } of node.decisions) {
-      if (same(value, node.rounds[round]?.value)) continue;
+      if (isSamePoint(value, node.rounds[round]?.value)) continue;
       violations.push(`${node.id} decided ${pointText(value)}, which was not its point`);
     }
   }
@@ -249,7 +251,7 @@ function checkVectorIntegrity(history: VectorsHistory): Outcome {
   });
 }
 
-function wrongStep(
+function stepViolation(
   { nodes, plan }: VectorsHistory,
   node: VectorNodeHistory,
   round: number,
@@ -264,14 +266,14 @@ function wrongStep(
   // A liar may have sent this node any point.
   const forged = heard.find(
     ([from, point]) =>
-      !plan.liars.includes(from) && !same(point, nodes.get(from)?.rounds[round - 1]?.value),
+      !plan.liars.includes(from) && !isSamePoint(point, nodes.get(from)?.rounds[round - 1]?.value),
   );
   if (forged !== undefined) {
     return `used ${pointText(forged[1])} as the point of ${forged[0]}, which never had it`;
   }
   const points = heard.map(([, point]) => point);
   const next = nextPoint(plan, points);
-  return same(next, value)
+  return isSamePoint(next, value)
     ? undefined
     : `continued with ${pointText(value)}, which is not what ${plan.rule} gives`;
 }
@@ -280,9 +282,9 @@ function wrongStep(
 function checkVectorBudget(history: VectorsHistory): Outcome {
   const { plan, excuse } = history;
   const tally = `${failuresText(history, plan.liars)}; ${toleratedText(plan.f, plan.outsideModel === undefined)}.`;
-  const asked = plan.outsideModel !== undefined;
+  const isOutsideModel = plan.outsideModel !== undefined;
   return conclude({
-    violations: history.faulty > plan.f && !asked ? [tally] : [],
+    violations: history.faulty > plan.f && !isOutsideModel ? [tally] : [],
     doubts: history.cut === undefined ? [] : [`Not all crashes may be known: ${history.cut}`],
     excuse,
     confirmed: tally,
@@ -299,22 +301,22 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
   const factor = vectorFactorSquared(plan.rule, plan.f);
   const violations: string[] = [];
   let worst = 0;
-  for (let round = 1; round < history.length; round++) {
-    const before = sizeSquared(history.heldIn(round - 1));
-    const after = sizeSquared(history.heldIn(round));
+  for (let round = 1; round < history.roundCount; round++) {
+    const before = sizeSquared(history.pointsIn(round - 1));
+    const after = sizeSquared(history.pointsIn(round));
     if (compare(before, near) <= 0 && compare(after, near) <= 0) continue;
     const ratio = before.n === 0n ? 0 : Math.sqrt(toNumber(after) / toNumber(before));
     worst = Math.max(worst, ratio);
     if (compare(after, max(near, mul(factor, before))) <= 0) continue;
     violations.push(
-      `Round ${round - 1} left ${percent(ratio)} of the largest distance. Theory guarantees at most ${limit(factor)}`,
+      `Round ${round - 1} left ${percent(ratio)} of the largest distance. Theory guarantees at most ${factorText(factor)}`,
     );
   }
   return conclude({
     violations,
     doubts: history.cut === undefined ? [] : [`Not all rounds are known: ${history.cut}`],
     excuse: history.excuse,
-    confirmed: `The slowest round left ${percent(worst)} of the largest distance; theory guarantees ${limit(factor)} or less.`,
+    confirmed: `The slowest round left ${percent(worst)} of the largest distance; theory guarantees ${factorText(factor)} or less.`,
   });
 }
 
@@ -324,10 +326,10 @@ function pointText(point: Point): string {
   return exact.length <= 60 ? exact : `(${point.map(show).join(', ')})`;
 }
 
-function limit(factorSquared: ReturnType<typeof vectorFactorSquared>): string {
+function factorText(factorSquared: ReturnType<typeof vectorFactorSquared>): string {
   return percent(Math.sqrt(toNumber(factorSquared)));
 }
 
-function same(a: Point, b: Point | undefined): boolean {
+function isSamePoint(a: Point, b: Point | undefined): boolean {
   return b !== undefined && comparePoints(a, b) === 0;
 }

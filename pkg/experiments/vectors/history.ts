@@ -87,14 +87,14 @@ export class VectorsHistory extends RunHistory<VectorNodeHistory> {
   }
 
   /** The points of all honest nodes that reached the round. */
-  heldIn(round: number): readonly Point[] {
+  pointsIn(round: number): readonly Point[] {
     return this.honest
       .map(({ rounds }) => rounds[round]?.value)
       .filter((value) => value !== undefined);
   }
 
   /** The number of rounds that any honest node reached, round 0 included. */
-  get length(): number {
+  get roundCount(): number {
     return Math.max(0, ...this.honest.map(({ rounds }) => rounds.length));
   }
 

@@ -1,48 +1,51 @@
 /** The convex hull or bounding box of points in the plane, as an area that a figure can draw. */
 
-export type Spot = readonly [x: number, y: number];
+export type PlanePoint = readonly [x: number, y: number];
 
 type AreaPoint = readonly [x: number, low: number, high: number];
 
 /** The lower and upper boundary of the hull or box at the x of each corner, from left to right. */
-export function hullArea(spots: readonly Spot[], shape: 'hull' | 'box'): readonly AreaPoint[] {
-  const sorted = spots.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]);
+export function hullArea(
+  points: readonly PlanePoint[],
+  shape: 'hull' | 'box',
+): readonly AreaPoint[] {
+  const sorted = points.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]);
   const [first, last] = [sorted[0], sorted.at(-1)];
   if (first === undefined || last === undefined) return [];
   if (shape === 'box') {
-    const ys = spots.map(([, y]) => y);
+    const ys = points.map(([, y]) => y);
     return [first, last].map(([x]) => [x, Math.min(...ys), Math.max(...ys)]);
   }
-  const lower = chain(sorted, 1);
-  const upper = chain(sorted, -1);
+  const lower = monotoneChain(sorted, 1);
+  const upper = monotoneChain(sorted, -1);
   const xs = [...new Set([...lower, ...upper].map(([x]) => x))].toSorted((a, b) => a - b);
   return xs.map((x) => [x, heightAt(lower, x, Math.min), heightAt(upper, x, Math.max)]);
 }
 
 /** Andrew's monotone chain: the lower hull from left to right, or with `side` -1 the upper hull. */
-function chain(sorted: readonly Spot[], side: 1 | -1): readonly Spot[] {
-  const hull: Spot[] = [];
-  for (const spot of sorted) {
+function monotoneChain(sorted: readonly PlanePoint[], side: 1 | -1): readonly PlanePoint[] {
+  const hull: PlanePoint[] = [];
+  for (const point of sorted) {
     for (;;) {
       const [a, b] = [hull.at(-2), hull.at(-1)];
       if (a === undefined || b === undefined) break;
-      const turn = (b[0] - a[0]) * (spot[1] - a[1]) - (b[1] - a[1]) * (spot[0] - a[0]);
+      const turn = (b[0] - a[0]) * (point[1] - a[1]) - (b[1] - a[1]) * (point[0] - a[0]);
       if (turn * side > 0) break;
       hull.pop();
     }
-    hull.push(spot);
+    hull.push(point);
   }
   return hull;
 }
 
 function heightAt(
-  line: readonly Spot[],
+  line: readonly PlanePoint[],
   x: number,
   choose: (...heights: readonly number[]) => number,
 ): number {
-  const corners = line.filter((spot) => spot[0] === x).map(([, y]) => y);
+  const corners = line.filter((point) => point[0] === x).map(([, y]) => y);
   if (corners.length > 0) return choose(...corners);
-  const next = line.findIndex((spot) => spot[0] > x);
+  const next = line.findIndex((point) => point[0] > x);
   const [a, b] = [line[next - 1], line[next]];
   if (a === undefined || b === undefined) return line[0]?.[1] ?? 0;
   return a[1] + ((b[1] - a[1]) * (x - a[0])) / (b[0] - a[0]);

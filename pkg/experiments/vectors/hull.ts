@@ -35,8 +35,8 @@ export function hullProof(points: readonly Point[], x: Point): HullProof {
  * one artificial variable per row, and the right-hand side. The objective is the sum of the artificials.
  */
 class Tableau {
-  readonly #count: number;
-  readonly #size: number;
+  readonly #pointCount: number;
+  readonly #rowCount: number;
   readonly #rows: bigint[][];
   readonly #objective: bigint[];
   /** The basic variable of each row. */
@@ -55,14 +55,14 @@ class Tableau {
       all.map(() => 1n),
     ];
     this.#unit = unit;
-    this.#count = points.length;
-    this.#size = equations.length;
+    this.#pointCount = points.length;
+    this.#rowCount = equations.length;
     this.#signs = equations.map((row) => ((row.at(-1) ?? 0n) < 0n ? -1n : 1n));
     this.#basis = equations.map((_, i) => points.length + i);
     this.#rows = equations.map((row, i) => {
-      const turned = row.map((entry) => entry * (this.#signs[i] ?? 1n));
+      const normalized = row.map((entry) => entry * (this.#signs[i] ?? 1n));
       const artificial = equations.map((_, k) => (k === i ? 1n : 0n));
-      return [...turned.slice(0, -1), ...artificial, ...turned.slice(-1)];
+      return [...normalized.slice(0, -1), ...artificial, ...normalized.slice(-1)];
     });
     this.#objective = this.#columns().map((column) =>
       this.#isArtificial(column) ? 0n : this.#rows.reduce((sum, row) => sum + at(row, column), 0n),
@@ -71,12 +71,12 @@ class Tableau {
 
   /** Performs one pivot. Returns false if no pivot can reduce the sum of the artificial variables. */
   improve(): boolean {
-    const entering = this.#objective.findIndex((gain, j) => j < this.#count && gain > 0n);
+    const entering = this.#objective.findIndex((gain, j) => j < this.#pointCount && gain > 0n);
     if (entering < 0) return false;
     let leaving = -1;
     for (const [i, row] of this.#rows.entries()) {
       if (at(row, entering) <= 0n) continue;
-      if (leaving < 0 || this.#isBefore(i, leaving, entering)) leaving = i;
+      if (leaving < 0 || this.#leavesBefore(i, leaving, entering)) leaving = i;
     }
     // The objective is bounded below by 0, so some row bounds the entering variable.
     this.#pivot(leaving, entering);
@@ -84,15 +84,15 @@ class Tableau {
   }
 
   proof(): HullProof {
-    if (at(this.#objective, this.#right) === 0n) {
-      const weights = Array.from({ length: this.#count }, (_, j) => {
+    if (at(this.#objective, this.#rhsColumn) === 0n) {
+      const weights = Array.from({ length: this.#pointCount }, (_, j) => {
         const row = this.#rows[this.#basis.indexOf(j)];
-        return row === undefined ? fraction(0n) : fraction(at(row, this.#right), this.#scale);
+        return row === undefined ? fraction(0n) : fraction(at(row, this.#rhsColumn), this.#scale);
       });
       return { inside: true, weights };
     }
     const dual = this.#signs.map(
-      (sign, i) => sign * (at(this.#objective, this.#count + i) + this.#scale),
+      (sign, i) => sign * (at(this.#objective, this.#pointCount + i) + this.#scale),
     );
     // The coordinate equations were scaled by `unit`; the last equation, for the sum of the weights, was not.
     const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
@@ -101,23 +101,23 @@ class Tableau {
     return { inside: false, direction: direction.toReversed(), offset };
   }
 
-  get #right(): number {
-    return this.#count + this.#size;
+  get #rhsColumn(): number {
+    return this.#pointCount + this.#rowCount;
   }
 
   #columns(): number[] {
-    return Array.from({ length: this.#right + 1 }, (_, j) => j);
+    return Array.from({ length: this.#rhsColumn + 1 }, (_, j) => j);
   }
 
   #isArtificial(column: number): boolean {
-    return column >= this.#count && column < this.#right;
+    return column >= this.#pointCount && column < this.#rhsColumn;
   }
 
   /** The ratio test: whether row i bounds the entering variable more tightly than row k. Bland's rule breaks ties. */
-  #isBefore(i: number, k: number, entering: number): boolean {
+  #leavesBefore(i: number, k: number, entering: number): boolean {
     const [one = [], other = []] = [this.#rows[i], this.#rows[k]];
-    const left = at(one, this.#right) * at(other, entering);
-    const right = at(other, this.#right) * at(one, entering);
+    const left = at(one, this.#rhsColumn) * at(other, entering);
+    const right = at(other, this.#rhsColumn) * at(one, entering);
     return left < right || (left === right && at(this.#basis, i) < at(this.#basis, k));
   }
 

@@ -44,7 +44,7 @@ declare module '../experiment.ts' {
 
 /** Support for seed search, shrinking and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
-  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, figuresOf),
+  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, metricsOfRun),
   figures: [
     { name: 'rounds', mayLack: true },
     { name: 'diameter', mayLack: true },
@@ -139,10 +139,10 @@ function drawPoints(
   );
 }
 
-function figuresOf(history: VectorsHistory): Metrics {
+function metricsOfRun(history: VectorsHistory): Metrics {
   const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
-  const diameters = Array.from({ length: history.length }, (_, round) =>
-    diameterSquared(history.heldIn(round)),
+  const diameters = Array.from({ length: history.roundCount }, (_, round) =>
+    diameterSquared(history.pointsIn(round)),
   );
   const rounds = diameters.findIndex((square) => compare(square, mul(epsilon, epsilon)) <= 0);
   const last = diameters.at(-1);
@@ -178,10 +178,10 @@ function isSame(a: PointJson, b: PointJson): boolean {
 /** A larger epsilon needs fewer rounds. */
 function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
   const { vectors } = config;
-  const now = rational.parse(vectors.epsilon);
+  const current = rational.parse(vectors.epsilon);
   for (const epsilon of [0.5, 0.1, 0.01]) {
     const larger = rational.parse(epsilon);
-    if (now === undefined || larger === undefined || compare(larger, now) <= 0) return;
+    if (current === undefined || larger === undefined || compare(larger, current) <= 0) return;
     yield { ...config, vectors: { ...vectors, epsilon } };
   }
 }

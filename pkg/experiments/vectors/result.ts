@@ -60,12 +60,12 @@ function nodeResult(
   { id, dead, decisions: [decided] }: VectorNodeHistory,
   { inputs, liars }: VectorsPlan,
 ): VectorNodeResult {
-  const lies = liars.includes(id);
+  const isLiar = liars.includes(id);
   return {
     id,
     input: inputs[id] ?? [],
-    fate: lies ? 'byzantine' : dead ? 'crashed' : 'correct',
-    decision: decided === undefined || lies ? null : pointJson(decided.value),
+    fate: isLiar ? 'byzantine' : dead ? 'crashed' : 'correct',
+    decision: decided === undefined || isLiar ? null : pointJson(decided.value),
   };
 }
 
@@ -73,9 +73,9 @@ export function roundResults(history: VectorsHistory): VectorRoundResult[] {
   const { rule, f } = history.plan;
   const size = Math.sqrt(toNumber(VECTOR_RULES[rule].sizeSquared(history.inputs)));
   const factor = Math.sqrt(toNumber(vectorFactorSquared(rule, f)));
-  return Array.from({ length: history.length }, (_, round) => ({
+  return Array.from({ length: history.roundCount }, (_, round) => ({
     round,
-    diameter: Math.sqrt(toNumber(diameterSquared(history.heldIn(round)))),
+    diameter: Math.sqrt(toNumber(diameterSquared(history.pointsIn(round)))),
     bound: size * factor ** round,
   }));
 }

@@ -13,14 +13,14 @@ import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';
 import type { AveragingReport } from './averaging.ts';
 
 /** How far averaging on a graph converged. */
-export interface Settled extends Decisions {
+export interface GraphConvergence extends Decisions {
   /** The number of parts, with no path between them, that the living nodes form. */
   readonly parts: number;
   /** After how many cycles all estimates were within the tolerance; null: never. */
   readonly nearAfter: number | null;
 }
 
-export interface GraphAveraging extends Settled {
+export interface GraphAveraging extends GraphConvergence {
   /** The cycles that the entries of `variance` belong to. Not all are recorded, as there may be a million. */
   readonly cycles: readonly number[];
   /** With `averaging.stop`: living nodes that never decided. */
@@ -37,7 +37,7 @@ const COMPARED_CYCLES = 10;
  * The factor by which the imbalance may exceed its expectation. By Markov's inequality, it is 10^4 times too large in
  * at most one of 10^4 runs. Another factor of 10 allows for the order in which nodes take their turns.
  */
-const IMPLAUSIBLE = 1e5;
+const IMPLAUSIBLE_FACTOR = 1e5;
 
 /**
  * The share of the imbalance that theory expects to remain after each cycle, from 0 on. The list ends where the
@@ -45,7 +45,7 @@ const IMPLAUSIBLE = 1e5;
  */
 export function expectedImbalance(
   plan: GossipPlan,
-  { first }: Settled,
+  { first }: GraphConvergence,
   cycles: number,
 ): readonly number[] {
   const { averaging, ids, crowd, disturbed, loss, delayMs = 0 } = plan;
@@ -70,51 +70,52 @@ interface GraphAverageRun extends Pick<Evidence, 'doubts' | 'excuse'> {
 }
 
 export function checkGraphAverage(run: GraphAverageRun): Outcome {
-  const { isNear, said } = run.graph.undecided === undefined ? estimates(run) : decisions(run);
-  const pace = paceOf(run);
+  const { isNear, text } =
+    run.graph.undecided === undefined ? judgeEstimates(run) : judgeDecisions(run);
+  const pace = judgePace(run);
   return conclude({
     violations:
-      pace?.isTooSlow === true ? [`${pace.said} Chance does not explain the difference`] : [],
-    doubts: isNear ? run.doubts : [...run.doubts, said],
+      pace?.isTooSlow === true ? [`${pace.text} Chance does not explain the difference`] : [],
+    doubts: isNear ? run.doubts : [...run.doubts, text],
     excuse: run.excuse,
-    confirmed: said,
-    more: pace?.said,
+    confirmed: text,
+    more: pace?.text,
   });
 }
 
-function paceOf({
+function judgePace({
   plan,
   report,
   graph,
   allowed,
-}: GraphAverageRun): { readonly isTooSlow: boolean; readonly said: string } | undefined {
+}: GraphAverageRun): { readonly isTooSlow: boolean; readonly text: string } | undefined {
   const { cycles, nearAfter } = graph;
   const wanted = nearAfter === null && graph.undecided === undefined ? Infinity : COMPARED_CYCLES;
   const shares = expectedImbalance(plan, graph, Math.min(wanted, cycles.at(-1) ?? 0));
-  const place = cycles.findLastIndex((cycle) => cycle < shares.length);
-  if (place < 1) return undefined;
+  const index = cycles.findLastIndex((cycle) => cycle < shares.length);
+  if (index < 1) return undefined;
   const squares = report.imbalance ?? report.variance;
-  const [cycle = 0, left = 0, first = 0] = [cycles[place], squares[place], squares[0]];
+  const [cycle = 0, left = 0, first = 0] = [cycles[index], squares[index], squares[0]];
   const expected = first * (shares[cycle] ?? 1);
   return {
-    isTooSlow: left > IMPLAUSIBLE * expected && left > allowed ** 2,
-    said: `After ${count(cycle, 'cycle')}, the imbalance had gone from ${short(first, 3)} to ${short(left, 3)}; theory expects ${short(expected, 3)} on this graph.`,
+    isTooSlow: left > IMPLAUSIBLE_FACTOR * expected && left > allowed ** 2,
+    text: `After ${count(cycle, 'cycle')}, the imbalance had gone from ${short(first, 3)} to ${short(left, 3)}; theory expects ${short(expected, 3)} on this graph.`,
   };
 }
 
-interface Nearness {
+interface Accuracy {
   readonly isNear: boolean;
-  readonly said: string;
+  readonly text: string;
 }
 
-function estimates({ plan, report, graph, allowed }: GraphAverageRun): Nearness {
+function judgeEstimates({ plan, report, graph, allowed }: GraphAverageRun): Accuracy {
   const { settled, distance } = report;
   const last = graph.cycles.at(-1) ?? 0;
   if (distance <= allowed) {
     const cycles = count(graph.nearAfter ?? last, 'cycle');
     return {
       isNear: true,
-      said: `After ${cycles}, all estimates were within ${short(allowed, 3)} of ${short(settled)}.`,
+      text: `After ${cycles}, all estimates were within ${short(allowed, 3)} of ${short(settled)}.`,
     };
   }
   const far = `After ${count(last, 'cycle')}, one node was still ${short(distance, 3)} away from ${short(settled)}; ${short(allowed, 3)} is allowed.`;
@@ -122,18 +123,18 @@ function estimates({ plan, report, graph, allowed }: GraphAverageRun): Nearness 
     last >= (plan.averaging?.cycles ?? 0)
       ? 'Set a higher averaging.cycles.'
       : 'The estimates had stopped moving.';
-  return { isNear: false, said: `${far} ${partsText(graph) ?? stalled}` };
+  return { isNear: false, text: `${far} ${partsText(graph) ?? stalled}` };
 }
 
-function partsText({ parts }: Settled): string | undefined {
+function partsText({ parts }: GraphConvergence): string | undefined {
   if (parts <= 1) return undefined;
   return `The graph has ${whole(parts)} parts with no path between them, and each has a mean of its own.`;
 }
 
 /** Judges the decisions of nodes that stop when their estimates hardly move. Theory guarantees nothing for them. */
-function decisions({ report, graph, allowed }: GraphAverageRun): Nearness {
+function judgeDecisions({ report, graph, allowed }: GraphAverageRun): Accuracy {
   const { decided, largest, median, undecided = 0 } = graph;
-  if (largest === null) return { isNear: false, said: 'No node decided.' };
+  if (largest === null) return { isNear: false, text: 'No node decided.' };
   const isNear = largest <= allowed;
   const sentences = [
     `${count(decided, 'node')} decided, up to ${atMost(largest)} away from ${short(report.settled)} (median: ${short(median ?? 0, 2)}); ${short(allowed, 3)} is allowed.`,
@@ -145,5 +146,5 @@ function decisions({ report, graph, allowed }: GraphAverageRun): Nearness {
             'Quiet cycles promise nothing: an estimate that hardly moves may still be wrong.',
         ]),
   ];
-  return { isNear, said: sentences.join(' ') };
+  return { isNear, text: sentences.join(' ') };
 }

@@ -42,17 +42,21 @@ export interface GraphSpread {
   /** The run ended at its planned time, not because spreading had stopped. */
   readonly isTimedOut: boolean;
   /** Faults that `cutOff` does not account for kept nodes apart until the end. */
-  readonly isParted?: boolean;
+  readonly isPartitioned?: boolean;
   readonly cut: string | undefined;
   readonly excuse?: string | undefined;
 }
 
 export function checkGraphCoverage(run: GraphSpread): Outcome {
   const { rumors, cut, living, excuse } = run;
-  const said = reachText(run);
-  const odd = rumors.filter(({ compared }) => chanceOfAll(compared) < UNLIKELY / rumors.length);
+  const text = reachText(run);
+  const implausible = rumors.filter(
+    ({ compared }) => chanceOfAll(compared) < UNLIKELY / rumors.length,
+  );
   return conclude({
-    violations: odd.map(({ id }) => `${said} Chance does not explain how rumor ${id} spread`),
+    violations: implausible.map(
+      ({ id }) => `${text} Chance does not explain how rumor ${id} spread`,
+    ),
     doubts: [
       ...(cut === undefined ? [] : [cut]),
       ...(rumors.length === 0 ? ['No rumor was started.'] : []),
@@ -60,13 +64,13 @@ export function checkGraphCoverage(run: GraphSpread): Outcome {
     ],
     excuse,
     confirmed: rumors.some(({ compared }) => compared.length > 0)
-      ? `${said} The pace was what theory expects on this graph.`
-      : `${said} Theory guarantees nothing here.`,
+      ? `${text} The pace was what theory expects on this graph.`
+      : `${text} Theory guarantees nothing here.`,
   });
 }
 
 /** Describes how many nodes heard the rumors, and why the others did not. */
-function reachText({ rumors, living, isTimedOut, isParted }: GraphSpread): string {
+function reachText({ rumors, living, isTimedOut, isPartitioned }: GraphSpread): string {
   const { missed, cutOff } = totalReach(rumors);
   const isOne = rumors.length === 1;
   if (missed === 0) {
@@ -75,11 +79,11 @@ function reachText({ rumors, living, isTimedOut, isParted }: GraphSpread): strin
   const some = (nodes: number): string =>
     isOne ? whole(nodes) : percent(nodes / living / rumors.length);
   const ended = isTimedOut ? 'before time ran out' : 'before the neighbours fell silent';
-  const late = isParted === true ? 'while faults kept nodes apart' : ended;
-  const why = [
+  const late = isPartitioned === true ? 'while faults kept nodes apart' : ended;
+  const reasons = [
     ...(cutOff > 0 ? [`no path led to ${some(cutOff)}`] : []),
     ...(missed > cutOff ? [`${some(missed - cutOff)} did not hear it ${late}`] : []),
   ];
   const reached = `${some(living * rumors.length - missed)} of ${count(living, 'living node')}`;
-  return `${isOne ? 'The' : 'On average, a'} rumor reached ${reached}; ${why.join(', and ')}.`;
+  return `${isOne ? 'The' : 'On average, a'} rumor reached ${reached}; ${reasons.join(', and ')}.`;
 }

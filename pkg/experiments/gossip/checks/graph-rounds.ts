@@ -8,21 +8,21 @@ import type { Round } from '../../../gossip/theory/hearers.ts';
 import { isRoundBased } from '../schema.ts';
 import type { GraphRumor, GraphSpread } from './graph-coverage.ts';
 import type { GossipHistory } from './history.ts';
-import { spreadsOf, type Spread } from './spread.ts';
+import { spreadsOf, type RumorSpread } from './spread.ts';
 import { END, Outages } from '../../outages.ts';
 
 /** Timers fire a little early: by at most this share of a round. */
-const EARLY = 0.05;
+const EARLY_SHARE = 0.05;
 
 export function graphSpreadOf(history: GossipHistory, plan: RumorsPlan): GraphSpread {
   const replay = new RoundReplay(history, plan);
-  const isCutForGood = (history.plan.cuts ?? []).some(({ untilMs }) => untilMs === undefined);
+  const hasPermanentCut = (history.plan.cuts ?? []).some(({ untilMs }) => untilMs === undefined);
   return {
     rumors: spreadsOf(history).map((spread) => replay.rumorOf(spread)),
     living: history.nodes.size - history.dead.length,
     isTimedOut: history.endsAt < Infinity && plan.mode !== 'spec',
-    isParted:
-      new Outages(history).parted(END) || (isCutForGood && plan.topology?.kind === 'complete'),
+    isPartitioned:
+      new Outages(history).parted(END) || (hasPermanentCut && plan.topology?.kind === 'complete'),
     cut: history.cut,
     excuse: history.clockErrors.size > 0 ? 'processes on a busy machine skip rounds' : undefined,
   };
@@ -35,7 +35,7 @@ class RoundReplay {
   readonly #cuts: EdgeCuts;
   readonly #graph: RumorGraph;
   /** When nodes died, and cuts began or ended. */
-  readonly #changes: readonly number[];
+  readonly #faultTimes: readonly number[];
   #now = 0;
 
   constructor(history: GossipHistory, plan: RumorsPlan) {
@@ -47,10 +47,10 @@ class RoundReplay {
     this.#plan = plan;
     this.#cuts = new EdgeCuts(ids, cuts);
     this.#graph = new RumorGraph({ plan, nodes: ids.length, loss, isDead, cuts: this.#cuts });
-    this.#changes = [...absences.map(({ from }) => from), ...history.turns.map(({ at }) => at)];
+    this.#faultTimes = [...absences.map(({ from }) => from), ...history.turns.map(({ at }) => at)];
   }
 
-  rumorOf(spread: Spread): GraphRumor {
+  rumorOf(spread: RumorSpread): GraphRumor {
     const { id, origin, at, delivered } = spread;
     const nodes = [...this.#history.nodes.values()];
     const began = Math.floor(at / this.#plan.roundMs);
@@ -61,7 +61,9 @@ class RoundReplay {
     const last = Math.max(...heard.filter(Number.isFinite));
     const hasRounds = isRoundBased(this.#plan.mode);
     const compared =
-      hasRounds && this.#isInStep(spread) ? this.#compare({ heard, stopped, began, last }) : [];
+      hasRounds && this.#fitsTheory(spread)
+        ? this.#compareRounds({ heard, stopped, began, last })
+        : [];
     this.#advance(Number.MAX_VALUE);
     const living = [...nodes.keys()].filter((node) => !this.#graph.isDead(node));
     const knowing = living.filter((node) => heard[node] !== Infinity);
@@ -80,7 +82,7 @@ class RoundReplay {
   }
 
   /** Whether theory applies: it covers only crashes and cuts, and assumes that messages arrive in their own round. */
-  #isInStep({ delivered }: Spread): boolean {
+  #fitsTheory({ delivered }: RumorSpread): boolean {
     const { turns, plan } = this.#history;
     const { roundMs } = this.#plan;
     return (
@@ -90,14 +92,14 @@ class RoundReplay {
     );
   }
 
-  #compare({ heard, stopped, began, last }: RumorRounds): readonly Round[] {
+  #compareRounds({ heard, stopped, began, last }: RumorRounds): readonly Round[] {
     const { hearers, isDead, isCut } = this.#graph;
     if (hearers === undefined) return [];
     const { roundMs, stop } = this.#plan;
     // Without feedback, a node stops just after sending the rumor; with feedback, it stops instead of sending.
     const extra = 'feedback' in stop && !stop.feedback ? 1 : 0;
     // In these rounds, it is unknown whether the fault or the message came first.
-    const unclear = new Set(this.#changes.map((at) => this.#roundAt(at)));
+    const unclear = new Set(this.#faultTimes.map((at) => this.#roundAt(at)));
     // The rounds after the last delivery count too, so that a stalled rumor is detected.
     const end = Math.max(last, this.#roundAt(this.#history.runMs) - 1);
     const nodes = [...heard.keys()];
@@ -123,7 +125,7 @@ class RoundReplay {
   }
 
   #roundAt(at = Infinity): number {
-    return Math.floor(at / this.#plan.roundMs + EARLY);
+    return Math.floor(at / this.#plan.roundMs + EARLY_SHARE);
   }
 }
 

@@ -6,7 +6,7 @@ import type { GossipHistory } from './history.ts';
 import type { Outages } from '../../outages.ts';
 
 /** Without losses and faults, spreading ends within this time plus a few hops. */
-const CALM_MS = 4000;
+const SPREAD_MS = 4000;
 
 /** The time that nodes may take to exchange missing rumors after they return. */
 const REPAIR_MS = 8000;
@@ -17,15 +17,15 @@ const RELEARN_MS = 30_000;
 /** An upper bound on the consecutive hops that a rumor and its acknowledgement take. */
 const HOPS = 10;
 
-export class RumorTime {
+export class RumorDeadline {
   readonly #history: GossipHistory;
   readonly #repairedAt: number;
   /** The extra time allowed for losses and delays. */
   readonly #slackMs: number;
 
-  constructor(history: GossipHistory, troubles: Outages) {
+  constructor(history: GossipHistory, outages: Outages) {
     this.#history = history;
-    const { reunitedAt, unimpairedSince } = troubles;
+    const { reunitedAt, unimpairedSince } = outages;
     this.#repairedAt = Math.max(
       reunitedAt === 0 ? 0 : reunitedAt + REPAIR_MS,
       unimpairedSince === 0 ? 0 : unimpairedSince + RELEARN_MS,
@@ -42,13 +42,13 @@ export class RumorTime {
   }
 
   /** The reason why a rumor that started at this time may still be incomplete; undefined if it had enough time. */
-  lacking(at: number): string | undefined {
-    const due = Math.max(at + CALM_MS, this.#repairedAt) + this.#slackMs;
-    const short = cutShort(this.#history, due);
-    if (short !== undefined) {
+  excuseFor(at: number): string | undefined {
+    const due = Math.max(at + SPREAD_MS, this.#repairedAt) + this.#slackMs;
+    const cutReason = cutShort(this.#history, due);
+    if (cutReason !== undefined) {
       return due < Infinity && this.#history.cut === undefined
-        ? `${short}. Set gossip.settleMs: ${this.#settleMs(due)}`
-        : short;
+        ? `${cutReason}. Set gossip.settleMs: ${this.#settleMs(due)}`
+        : cutReason;
     }
     if (this.#history.endsAt === Infinity) return undefined;
     const { horizonMs } = RELIABLE_DEFAULTS;

@@ -5,7 +5,7 @@ import type { DeliverFact, GossipHistory } from './history.ts';
 import { END, Outages } from '../../outages.ts';
 
 /** How one rumor spread. */
-export interface Spread {
+export interface RumorSpread {
   readonly id: RumorId;
   readonly origin: NodeId;
   readonly at: number;
@@ -16,7 +16,7 @@ export interface Spread {
   /** The nodes that lived to the end without hearing the rumor, reachable or not. */
   readonly ignorant: readonly NodeId[];
   /** The origin died, or was paused until the end, perhaps before any node heard the rumor. */
-  readonly originFell: boolean;
+  readonly originFailed: boolean;
   /** When the origin knew that all living nodes had the rumor; undefined: never. */
   readonly completeAt: number | undefined;
   /** The nodes that the origin considered gone and did not wait for. */
@@ -24,10 +24,10 @@ export interface Spread {
 }
 
 /** The spread of every rumor, in the order in which they started. O(rumors x nodes). */
-export function spreadsOf(history: GossipHistory): readonly Spread[] {
-  const troubles = new Outages(history);
-  const delivered = deliveries(history);
-  return history.rumors.map(({ id, origin, at }): Spread => {
+export function spreadsOf(history: GossipHistory): readonly RumorSpread[] {
+  const outages = new Outages(history);
+  const delivered = firstDeliveries(history);
+  return history.rumors.map(({ id, origin, at }): RumorSpread => {
     const reached = delivered.get(id) ?? new Map<NodeId, DeliverFact>();
     // A restarted origin may hear the rumor that its predecessor started.
     reached.delete(origin);
@@ -35,22 +35,22 @@ export function spreadsOf(history: GossipHistory): readonly Spread[] {
     const ignorant = [...history.nodes.values()]
       .map((node) => node.id)
       .filter((node) => node !== origin && !reached.has(node))
-      .filter((node) => history.bornAt(node) <= at && !troubles.absent(node, END));
+      .filter((node) => history.bornAt(node) <= at && !outages.absent(node, END));
     return {
       id,
       origin,
       at,
       delivered: reached,
-      missed: ignorant.filter((node) => !troubles.apart(origin, node, END)),
+      missed: ignorant.filter((node) => !outages.apart(origin, node, END)),
       ignorant,
-      originFell: troubles.died(origin, { from: at, to: Infinity }) || troubles.absent(origin, END),
+      originFailed: outages.died(origin, { from: at, to: Infinity }) || outages.absent(origin, END),
       completeAt: complete?.at,
       completeWithout: complete?.without ?? new Set(),
     };
   });
 }
 
-function deliveries({ nodes }: GossipHistory): Map<RumorId, Map<NodeId, DeliverFact>> {
+function firstDeliveries({ nodes }: GossipHistory): Map<RumorId, Map<NodeId, DeliverFact>> {
   const byRumor = new Map<RumorId, Map<NodeId, DeliverFact>>();
   for (const { id: node, delivered } of nodes.values()) {
     for (const fact of delivered) {

@@ -9,7 +9,7 @@ export interface ViewChange extends MemberFact {
 }
 
 /** The view changes of all nodes, in order of time. */
-export function changesOf({ nodes }: GossipHistory): readonly ViewChange[] {
+export function viewChanges({ nodes }: GossipHistory): readonly ViewChange[] {
   return [...nodes.values()]
     .flatMap(({ id: observer, members }) => members.map((fact) => ({ ...fact, observer })))
     .toSorted((a, b) => a.at - b.at);
@@ -25,7 +25,7 @@ export function lastSeen(
 }
 
 /** The number of different membership views among the participating nodes, from a given time on. */
-interface Opinions {
+interface ViewCount {
   readonly atMs: number;
   readonly distinct: number;
 }
@@ -34,7 +34,7 @@ export interface ViewsReport {
   /** The number of distinct sets of living members that nodes held, once they had learned of all members. */
   readonly ever: number;
   /** The number of distinct views over time, limited to its first `CHANGES_MAX` changes. */
-  readonly overTime: readonly Opinions[];
+  readonly overTime: readonly ViewCount[];
 }
 
 const CHANGES_MAX = 500;
@@ -43,13 +43,13 @@ const CHANGES_MAX = 500;
  * Measures how well the nodes agreed on who is alive. If all nodes see the same changes in the same order, each change
  * adds one view. More views show that the nodes disagreed in between (Rapid, ATC 2018, section 7).
  */
-export function viewsOf(history: GossipHistory): ViewsReport {
-  const troubles = new Outages(history);
+export function measureViews(history: GossipHistory): ViewsReport {
+  const outages = new Outages(history);
   const ever = new Set<string>();
-  const overTime: Opinions[] = [];
+  const overTime: ViewCount[] = [];
   const alive = new Map<NodeId, Set<NodeId>>();
   const current = new Map<NodeId, string>();
-  for (const change of changesOf(history)) {
+  for (const change of viewChanges(history)) {
     const { observer, id, at } = change;
     const view = alive.get(observer) ?? new Set<NodeId>([observer]);
     alive.set(observer, view);
@@ -61,7 +61,7 @@ export function viewsOf(history: GossipHistory): ViewsReport {
     ever.add(text);
     current.set(observer, text);
     const now = { from: at, to: at };
-    const present = [...current].filter(([node]) => !troubles.absent(node, now));
+    const present = [...current].filter(([node]) => !outages.absent(node, now));
     const distinct = new Set(present.map(([, seen]) => seen)).size;
     if (distinct !== overTime.at(-1)?.distinct && overTime.length < CHANGES_MAX) {
       overTime.push({ atMs: at, distinct });

@@ -7,7 +7,7 @@ import type { Figure, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline.ts';
 import { short } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, leftOut, sampleOf } from '../../view/sample.ts';
-import { crowdAverages, spreadingOf } from './measures.ts';
+import { crowdAverages, spreadingModelOf } from './measures.ts';
 import type { CrowdHistory } from './history.ts';
 import { imbalanceFigure } from '../view/averaging-figures.ts';
 
@@ -24,7 +24,7 @@ function growthFigure(history: CrowdHistory): LinesFigure {
   const { living, plan } = history;
   const rumors = [...history.rumors.values()];
   const shown = sampleOf(rumors, CURVES_MAX);
-  const spreading = spreadingOf(history);
+  const spreading = spreadingModelOf(history);
   const growth = spreading === undefined ? [] : expectedGrowth(spreading, living);
   const step = plan.rumors?.mode === 'spec' ? 'hop' : 'round';
   const longest = Math.max(...rumors.map(({ steps, lastStep }) => lastStep ?? steps.length - 1));

@@ -24,7 +24,7 @@ export function crowdReach({ rumors, living }: CrowdHistory): { coverage: number
 /** What theory expects for the nodes that are alive at the end; undefined if no model applies. */
 export function crowdTheory(history: CrowdHistory): RumorTheory | undefined {
   const { living, rumors } = history;
-  const spreading = spreadingOf(history);
+  const spreading = spreadingModelOf(history);
   if (spreading === undefined || living === 0) return undefined;
   if (spreading.mode !== 'spec') {
     const rounds = [...rumors.values()].flatMap(({ steps, missed }) =>
@@ -43,7 +43,7 @@ export function crowdTheory(history: CrowdHistory): RumorTheory | undefined {
 }
 
 /** The model that describes the rumors of this run; undefined if there is none, as on a graph or with a stop rule. */
-export function spreadingOf({ plan, crowd }: CrowdHistory): SpreadingModel | undefined {
+export function spreadingModelOf({ plan, crowd }: CrowdHistory): SpreadingModel | undefined {
   const { rumors, loss } = plan;
   if (rumors === undefined || rumors.topology !== undefined || crowd.nodes < 2) return undefined;
   const { mode, fanOut, stop } = rumors;
@@ -76,7 +76,7 @@ export function graphRumors({ rumors, plan }: CrowdHistory): readonly GraphRumor
 export function crowdAverages({
   held,
   cycles,
-  settled: settledAfter,
+  convergence,
   plan,
   living,
 }: CrowdHistory): AveragingReport | undefined {
@@ -90,14 +90,14 @@ export function crowdAverages({
     distance: Math.max(...held.quantiles.map(([, value]) => Math.abs(value - settled))),
     range: first.most - first.least,
     variance: cycles.map(({ variance }) => variance),
-    ...(settledAfter === undefined
+    ...(convergence === undefined
       ? {}
       : {
           imbalance: cycles.map(({ imbalance = 0 }) => imbalance),
           graph: {
-            ...settledAfter,
+            ...convergence,
             cycles: cycles.map(({ cycle }) => cycle),
-            ...(plan.averaging?.stop !== undefined && { undecided: living - settledAfter.decided }),
+            ...(plan.averaging?.stop !== undefined && { undecided: living - convergence.decided }),
           },
         }),
   };

@@ -111,10 +111,10 @@ function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
 function titleOf({ mean, settled, bias, distance, variance, graph }: AveragingReport): string {
   if (graph?.nearAfter === null)
     return `The nodes end up to ${short(distance + Math.abs(bias), 2)} away from the mean`;
-  const apart = apartOf(distance, Math.sqrt(variance[0] ?? 0));
-  const told = (value: number): string => short(value, digitsFor(value, apart, 4));
+  const resolution = apartOf(distance, Math.sqrt(variance[0] ?? 0));
+  const format = (value: number): string => short(value, digitsFor(value, resolution, 4));
   if (Math.abs(bias) <= distance)
-    return `All nodes come close to the mean of the inputs, ${told(mean)}`;
+    return `All nodes come close to the mean of the inputs, ${format(mean)}`;
   const side = bias > 0 ? 'above' : 'below';
-  return `The nodes settle on ${told(settled)}, which is ${short(Math.abs(bias), 2)} ${side} the mean of the inputs`;
+  return `The nodes settle on ${format(settled)}, which is ${short(Math.abs(bias), 2)} ${side} the mean of the inputs`;
 }

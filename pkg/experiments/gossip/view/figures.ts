@@ -24,17 +24,17 @@ export function gossipFigures(
     ...(plan.rumors === undefined ? [] : rumorFigures(history)),
     ...(plan.membership === undefined ? [] : membershipFigures(history, records)),
     ...(plan.averaging === undefined ? [] : averagingFigures(history)),
-    ...messagesOf(plan, records),
+    ...messageFigures(plan, records),
   ];
 }
 
 /** Messages are shown only if the trace has them; the trees already show each rumor's path. */
-function messagesOf({ ids }: GossipPlan, records: readonly TraceRecord[]): readonly Figure[] {
+function messageFigures({ ids }: GossipPlan, records: readonly TraceRecord[]): readonly Figure[] {
   if (!records.some(({ kind }) => kind === 'send' || kind === 'drop')) return [];
   const figure = messagesFigure(records, {
     ids,
     events: eventsOf(ids, records),
-    matters: firstToTell(records),
+    matters: usefulMessageFilter(records),
     fields: ['id'],
     meaning: 'a message that brought a new rumor',
   });
@@ -63,7 +63,7 @@ function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): read
 }
 
 /** Returns a predicate for the messages that first delivered a rumor, or that carry mass. */
-function firstToTell(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
+function usefulMessageFilter(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
   const first = new Set<string>();
   for (const { kind, from, node, id } of records) {
     if (kind === 'deliver') first.add(`${quote(from)}>${node} ${quote(id)}`);

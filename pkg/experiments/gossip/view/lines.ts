@@ -10,7 +10,7 @@ import { GossipProgress } from './progress.ts';
 import { isWritten } from '../../../core/sparse-steps.ts';
 
 /** The approximate number of progress lines about rumors that reached every node. */
-const STEPS = 10;
+const PROGRESS_LINES = 10;
 
 export class GossipLines {
   readonly #progress: GossipProgress;
@@ -18,7 +18,7 @@ export class GossipLines {
   readonly #rumors: number;
   readonly #step: number;
   readonly #isOnGraph: boolean;
-  #events = 0;
+  #eventsShown = 0;
   #everywhere = 0;
   #cycle = 0;
 
@@ -27,7 +27,7 @@ export class GossipLines {
     this.#head = `${gossipHeadline(config, seed)}\n`;
     this.#isOnGraph = (config.gossip ?? config.averaging)?.topology !== undefined;
     this.#rumors = config.gossip?.messages.count ?? 0;
-    this.#step = Math.max(1, Math.ceil(this.#rumors / STEPS));
+    this.#step = Math.max(1, Math.ceil(this.#rumors / PROGRESS_LINES));
   }
 
   head(): string {
@@ -39,10 +39,10 @@ export class GossipLines {
     this.#progress.observe(event);
     if (event.kind !== 'record') return phaseLines(event);
     return [
-      ...this.#newEvents(),
-      ...(this.#isShown(Number(event.record['step'])) ? stepLines(event.record) : []),
-      ...this.#spread(),
-      ...this.#averaged(),
+      ...this.#eventLines(),
+      ...(this.#isShown(Number(event.record['step'])) ? crowdStepLines(event.record) : []),
+      ...this.#rumorLines(),
+      ...this.#cycleLines(),
     ];
   }
 
@@ -51,14 +51,14 @@ export class GossipLines {
     return !this.#isOnGraph || isWritten(step, 1);
   }
 
-  #newEvents(): string[] {
+  #eventLines(): string[] {
     const { events } = this.#progress;
-    const fresh = events.slice(this.#events);
-    this.#events = events.length;
+    const fresh = events.slice(this.#eventsShown);
+    this.#eventsShown = events.length;
     return fresh;
   }
 
-  #spread(): string[] {
+  #rumorLines(): string[] {
     const { everywhere } = this.#progress;
     if (everywhere < this.#everywhere + this.#step) return [];
     this.#everywhere = everywhere;
@@ -67,7 +67,7 @@ export class GossipLines {
     ];
   }
 
-  #averaged(): string[] {
+  #cycleLines(): string[] {
     const { cycle, range } = this.#progress;
     if (cycle <= this.#cycle || range === undefined || !this.#isShown(cycle)) return [];
     this.#cycle = cycle;
@@ -76,7 +76,7 @@ export class GossipLines {
 }
 
 /** Progress lines for a crowd, where a step may take seconds. */
-function stepLines({ kind, id, step, heard, lacking }: TraceRecord): string[] {
+function crowdStepLines({ kind, id, step, heard, lacking }: TraceRecord): string[] {
   if (kind !== 'spread' || step === 0 || heard === 0) return [];
   const [heardBy, left] = [count(Number(heard), 'node'), Number(lacking) - Number(heard)];
   return [

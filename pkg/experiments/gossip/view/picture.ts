@@ -10,7 +10,7 @@ import { cut, number, wrap } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 
-const COLUMNS_UNKNOWN = 80;
+const DEFAULT_COLUMNS = 80;
 const BAR_MAX = 40;
 const EVENTS_MAX = 8;
 /** Above this many nodes, only those that some node suspects or considers dead are shown. */
@@ -33,23 +33,24 @@ export class GossipPicture {
 
   draw(columns: number | undefined): string {
     // The last column stays free: some terminals wrap as soon as it is written.
-    const width = (columns || COLUMNS_UNKNOWN) - 1;
+    const width = (columns || DEFAULT_COLUMNS) - 1;
     return [
       ...wrap(this.#head, width),
-      ...this.#rumors(width).map((line) => cut(line, width)),
-      ...this.#members(width),
-      ...this.#averages().map((line) => cut(line, width)),
+      ...this.#rumorLines(width).map((line) => cut(line, width)),
+      ...this.#memberLines(width),
+      ...this.#averageLines().map((line) => cut(line, width)),
       ...this.#progress.events.slice(-EVENTS_MAX).map((text) => cut(`  ${text}`, width)),
       colours.dim(cut(`  ${this.#status()}`, width)),
     ].join('\n');
   }
 
-  #rumors(width: number): string[] {
+  #rumorLines(width: number): string[] {
     if (this.#config.gossip === undefined) return [];
     const { count } = this.#config.gossip.messages;
     const { published, deliveries, everywhere, of } = this.#progress;
-    const room = Math.max(0, Math.min(BAR_MAX, width - 45));
-    const bar = (share: number): string => '█'.repeat(Math.round(share * room)).padEnd(room, '·');
+    const barWidth = Math.max(0, Math.min(BAR_MAX, width - 45));
+    const bar = (share: number): string =>
+      '█'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '·');
     const heard = published === 0 ? 0 : deliveries / (published * Math.max(1, of - 1));
     return [
       `  started    ${bar(published / count)} ${published} of ${count} rumors`,
@@ -57,21 +58,21 @@ export class GossipPicture {
     ];
   }
 
-  #members(width: number): string[] {
+  #memberLines(width: number): string[] {
     if (this.#config.membership === undefined) return [];
     const { ids } = this.#progress;
     return ids.flatMap((id) => {
-      const line = this.#member(id, { always: ids.length <= NODES_MAX, width });
+      const line = this.#memberLine(id, { always: ids.length <= NODES_MAX, width });
       return line === undefined ? [] : [line];
     });
   }
 
   /** Truncates before colouring, as colour codes take no width. */
-  #member(
+  #memberLine(
     id: NodeId,
     { always, width }: { readonly always: boolean; readonly width: number },
   ): string | undefined {
-    const seen = this.#progress.seen(id);
+    const seen = this.#progress.tallyOf(id);
     if (seen === undefined) return undefined;
     const { alive, suspect, dead } = seen;
     if (!always && suspect + dead === 0) return undefined;
@@ -83,7 +84,7 @@ export class GossipPicture {
     return suspect > 0 ? colours.yellow(text) : text;
   }
 
-  #averages(): string[] {
+  #averageLines(): string[] {
     const { cycle, range } = this.#progress;
     if (this.#config.averaging === undefined || range === undefined) return [];
     const { cycles } = this.#config.averaging;

@@ -10,7 +10,7 @@ import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
 
 /** How many other nodes consider a node alive, suspect or dead. */
-interface NodeProgress {
+interface MemberTally {
   alive: number;
   suspect: number;
   dead: number;
@@ -35,7 +35,7 @@ export class GossipProgress extends RunProgress {
   /** Member states, by observer and then by member. */
   readonly #views = new Map<NodeId, Map<NodeId, string>>();
   /** The nodes that all other nodes consider dead. */
-  readonly #buried = new Set<NodeId>();
+  readonly #declaredDead = new Set<NodeId>();
 
   constructor(config: GossipConfig) {
     super();
@@ -51,45 +51,46 @@ export class GossipProgress extends RunProgress {
   }
 
   /** How the other living nodes see a node; undefined without membership. */
-  seen(id: NodeId): NodeProgress | undefined {
+  tallyOf(id: NodeId): MemberTally | undefined {
     if (this.#views.size === 0) return undefined;
-    const seen = { alive: 0, suspect: 0, dead: 0 };
+    const tally = { alive: 0, suspect: 0, dead: 0 };
     for (const [observer, view] of this.#views) {
       const state = view.get(id);
       if (observer === id || state === undefined || this.dead.has(observer)) continue;
-      if (state === 'alive' || state === 'suspect') seen[state] += 1;
-      else seen.dead += 1;
+      if (state === 'alive' || state === 'suspect') tally[state] += 1;
+      else tally.dead += 1;
     }
-    return seen;
+    return tally;
   }
 
   protected override record(record: TraceRecord): void {
     const { kind, node } = record;
     const id = record['id'];
     if (kind === 'publish') this.published += 1;
-    if (kind === 'deliver') this.#delivered(word(id));
-    if (kind === 'average') this.#averaged(node, record);
-    if (kind === 'spread') this.#spread(record);
+    if (kind === 'deliver') this.#onDeliver(stringOf(id));
+    if (kind === 'average') this.#onAverage(node, record);
+    if (kind === 'spread') this.#onCrowdStep(record);
     if (kind === 'averages') {
       this.cycle = Number(record['cycle']);
       this.#range = Number(record['most']) - Number(record['least']);
     }
-    if (kind === 'killed') this.#tell(record, `${count(Number(record['nodes']), 'node')} crashed`);
-    if (kind === 'member' && isNodeId(id)) this.#saw(node, id, word(record['state']));
+    if (kind === 'killed')
+      this.#addEvent(record, `${count(Number(record['nodes']), 'node')} crashed`);
+    if (kind === 'member' && isNodeId(id)) this.#onMember(node, id, stringOf(record['state']));
     if (kind === 'crash') {
-      this.#tell(
+      this.#addEvent(
         record,
         `${node} crashed after sending ${count(Number(record['afterSends']), 'message')}`,
       );
     }
-    if (kind === 'gone' && record['planned'] !== true) this.#tell(record, deathText(record));
-    if (kind === 'back') this.#tell(record, `${word(id)} was restarted`);
-    if (kind === 'fault') this.#fault(record);
-    const said = handlerText(record);
-    if (said !== undefined) this.events.push(said);
+    if (kind === 'gone' && record['planned'] !== true) this.#addEvent(record, deathText(record));
+    if (kind === 'back') this.#addEvent(record, `${stringOf(id)} was restarted`);
+    if (kind === 'fault') this.#onFault(record);
+    const text = handlerText(record);
+    if (text !== undefined) this.events.push(text);
   }
 
-  #delivered(id: string): void {
+  #onDeliver(id: string): void {
     this.deliveries += 1;
     const heard = (this.#heard.get(id) ?? 0) + 1;
     this.#heard.set(id, heard);
@@ -97,42 +98,42 @@ export class GossipProgress extends RunProgress {
   }
 
   /** Counts a step of a rumor in a crowd. Step 0 is the origin, which is not a delivery. */
-  #spread({ step, heard, lacking }: TraceRecord): void {
+  #onCrowdStep({ step, heard, lacking }: TraceRecord): void {
     if (step === 0) this.published += 1;
     else this.deliveries += Number(heard);
     if (heard === lacking && heard !== 0) this.everywhere += 1;
   }
 
-  #averaged(node: NodeId, record: TraceRecord): void {
+  #onAverage(node: NodeId, record: TraceRecord): void {
     this.cycle = Math.max(this.cycle, Number(record['cycle']));
     this.#values.set(node, Number(record['value']));
   }
 
-  #saw(observer: NodeId, id: NodeId, state: string): void {
+  #onMember(observer: NodeId, id: NodeId, state: string): void {
     const view = this.#views.get(observer) ?? new Map<NodeId, string>();
     view.set(id, state);
     this.#views.set(observer, view);
-    const seen = this.seen(id);
-    if (seen === undefined) return;
-    const buried = seen.dead > 0 && seen.alive + seen.suspect === 0;
-    if (buried && !this.#buried.has(id)) {
-      this.#buried.add(id);
+    const tally = this.tallyOf(id);
+    if (tally === undefined) return;
+    const isDeclaredDead = tally.dead > 0 && tally.alive + tally.suspect === 0;
+    if (isDeclaredDead && !this.#declaredDead.has(id)) {
+      this.#declaredDead.add(id);
       this.events.push(`all other nodes have declared ${id} dead`);
-    } else if (seen.dead === 0 && this.#buried.delete(id)) {
+    } else if (tally.dead === 0 && this.#declaredDead.delete(id)) {
       this.events.push(`no other node considers ${id} dead any more`);
     }
   }
 
-  #fault(record: TraceRecord): void {
+  #onFault(record: TraceRecord): void {
     const text = faultText(record, this.dead);
     if (text !== undefined) this.events.push(text);
   }
 
-  #tell(record: TraceRecord, text: string): void {
+  #addEvent(record: TraceRecord, text: string): void {
     this.events.push(timed(record, text));
   }
 }
 
-function word(json: Json | undefined): string {
+function stringOf(json: Json | undefined): string {
   return typeof json === 'string' ? json : '';
 }

@@ -5,7 +5,7 @@ import { within } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, leftOut, sampleOf } from '../../view/sample.ts';
 import { placesOf, rounded } from '../../view/timeline.ts';
 import type { GossipHistory } from '../checks/history.ts';
-import { spreadsOf, type Spread } from '../checks/spread.ts';
+import { spreadsOf, type RumorSpread } from '../checks/spread.ts';
 
 /** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
 const POINTS_MAX = 50_000;
@@ -14,54 +14,57 @@ const POINTS_MAX = 50_000;
 const STEPS_MAX = 200;
 
 /** A rumor with its deliveries in order of time, in ms since it started. */
-interface Wave {
-  readonly spread: Spread;
+interface RumorTimeline {
+  readonly spread: RumorSpread;
   readonly heard: readonly (readonly [node: string, from: string, afterMs: number])[];
 }
 
 export function rumorFigures(history: GossipHistory): readonly Figure[] {
-  const waves = spreadsOf(history).map(waveOf);
+  const timelines = spreadsOf(history).map(timelineOf);
   // The rumor that missed the most nodes; among equals, the slowest.
-  const [slowest] = waves.toSorted(
+  const [slowest] = timelines.toSorted(
     (a, b) => b.spread.missed.length - a.spread.missed.length || lastMs(b) - lastMs(a),
   );
   if (slowest === undefined) return [];
   const { ids } = history.plan;
   const perPage = Math.max(1, Math.floor(POINTS_MAX / ids.length));
-  const some = (max: number): readonly Wave[] => {
-    const sample = sampleOf(waves, Math.max(2, Math.min(max, perPage)));
+  const sampleWithSlowest = (max: number): readonly RumorTimeline[] => {
+    const sample = sampleOf(timelines, Math.max(2, Math.min(max, perPage)));
     return sample.includes(slowest) ? sample : [slowest, ...sample.slice(1)];
   };
   return [
-    knowersFigure(history, { waves, shown: some(CURVES_MAX), slowest }),
-    treesFigure(history, { waves, shown: some(Infinity), slowest }),
+    informedFigure(history, { timelines, shown: sampleWithSlowest(CURVES_MAX), slowest }),
+    treesFigure(history, { timelines, shown: sampleWithSlowest(Infinity), slowest }),
   ];
 }
 
-function waveOf(spread: Spread): Wave {
+function timelineOf(spread: RumorSpread): RumorTimeline {
   const heard = [...spread.delivered].map(
     ([node, { from, at }]) => [node, from, rounded(Math.max(0, at - spread.at))] as const,
   );
   return { spread, heard: heard.toSorted((a, b) => a[2] - b[2]) };
 }
 
-function lastMs({ heard }: Wave): number {
+function lastMs({ heard }: RumorTimeline): number {
   return heard.at(-1)?.[2] ?? 0;
 }
 
-interface Waves {
-  readonly waves: readonly Wave[];
-  readonly shown: readonly Wave[];
-  readonly slowest: Wave;
+interface Timelines {
+  readonly timelines: readonly RumorTimeline[];
+  readonly shown: readonly RumorTimeline[];
+  readonly slowest: RumorTimeline;
 }
 
-function knowersFigure({ plan }: GossipHistory, { waves, shown, slowest }: Waves): LinesFigure {
-  const end = waves.reduce((latest, wave) => Math.max(latest, lastMs(wave)), 0);
-  const seriesOf = (wave: Wave, role: Series['role']): Series => {
-    const steps = wave.heard.map(([, , afterMs], i) => [afterMs, i + 2] as const);
+function informedFigure(
+  { plan }: GossipHistory,
+  { timelines, shown, slowest }: Timelines,
+): LinesFigure {
+  const end = timelines.reduce((latest, timeline) => Math.max(latest, lastMs(timeline)), 0);
+  const seriesOf = (timeline: RumorTimeline, role: Series['role']): Series => {
+    const steps = timeline.heard.map(([, , afterMs], i) => [afterMs, i + 2] as const);
     const last = [end, steps.length + 1] as const;
     return {
-      name: wave.spread.id,
+      name: timeline.spread.id,
       role,
       stepped: true,
       points: [[0, 1], ...sampleOf(steps, STEPS_MAX), last],
@@ -69,32 +72,37 @@ function knowersFigure({ plan }: GossipHistory, { waves, shown, slowest }: Waves
   };
   return {
     kind: 'lines',
-    title: titleOf(waves),
+    title: titleOf(timelines),
     caption:
       'How many nodes know a rumor, by the time since it started. Each line is a rumor; the bold one ' +
       `${slowest.spread.missed.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
-      leftOut(shown.length, waves.length, 'rumors'),
+      leftOut(shown.length, timelines.length, 'rumors'),
     x: { name: 'time since the rumor started', unit: 'ms' },
     y: { name: 'nodes that know it', counted: true },
     series: [
-      ...shown.filter((wave) => wave !== slowest).map((wave) => seriesOf(wave, 'faint')),
+      ...shown
+        .filter((timeline) => timeline !== slowest)
+        .map((timeline) => seriesOf(timeline, 'faint')),
       seriesOf(slowest, 'chosen'),
     ],
     levels: [{ name: 'all nodes', y: plan.ids.length, role: 'goal' }],
   };
 }
 
-function titleOf(waves: readonly Wave[]): string {
-  const missing = waves.filter(({ spread }) => spread.missed.length > 0).length;
-  if (missing > 0) return `${missing} of ${waves.length} rumors did not reach all nodes`;
-  const times = waves.map(lastMs).toSorted((a, b) => a - b);
+function titleOf(timelines: readonly RumorTimeline[]): string {
+  const missing = timelines.filter(({ spread }) => spread.missed.length > 0).length;
+  if (missing > 0) return `${missing} of ${timelines.length} rumors did not reach all nodes`;
+  const times = timelines.map(lastMs).toSorted((a, b) => a - b);
   const slowest = within(times.at(-1) ?? 0);
-  if (waves.length === 1) return `The rumor reached all nodes within ${slowest}`;
+  if (timelines.length === 1) return `The rumor reached all nodes within ${slowest}`;
   const half = within(times[Math.ceil(times.length / 2) - 1] ?? 0);
   return `Half of the rumors reached all nodes within ${half}, the slowest within ${slowest}`;
 }
 
-function treesFigure({ plan }: GossipHistory, { waves, shown, slowest }: Waves): TreesFigure {
+function treesFigure(
+  { plan }: GossipHistory,
+  { timelines, shown, slowest }: Timelines,
+): TreesFigure {
   const places = placesOf(plan.ids);
   const placeOf = new Map<string, number>(places);
   return {
@@ -102,7 +110,7 @@ function treesFigure({ plan }: GossipHistory, { waves, shown, slowest }: Waves):
     title: `Rumor ${slowest.spread.id} needed at most ${count(depthOf(slowest), 'hop')}`,
     caption:
       'A line leads from a node to the nodes that heard the rumor from it first.' +
-      leftOut(shown.length, waves.length, 'rumors'),
+      leftOut(shown.length, timelines.length, 'rumors'),
     nodes: plan.ids,
     chosen: shown.indexOf(slowest),
     trees: shown.map(({ spread, heard }) => ({
@@ -117,6 +125,6 @@ function treesFigure({ plan }: GossipHistory, { waves, shown, slowest }: Waves):
   };
 }
 
-function depthOf({ spread }: Wave): number {
+function depthOf({ spread }: RumorTimeline): number {
   return [...spread.delivered.values()].reduce((most, { hops }) => Math.max(most, hops), 0);
 }

@@ -8,7 +8,12 @@ import { isNodeId } from '../../../core/ids.ts';
 import { few } from '../../view/fault-text.ts';
 import { atMost, shortestBetween, duration } from '../../../checkers/rounding.ts';
 import type { AveragingReport } from '../checks/averaging.ts';
-import type { MembershipMeasures, RumorMeasures, RumorTheory, Times } from '../checks/measures.ts';
+import type {
+  MembershipMeasures,
+  RumorMeasures,
+  RumorTheory,
+  DurationQuantiles,
+} from '../checks/measures.ts';
 import type { GossipResult } from '../result.ts';
 import type { GraphReach } from '../checks/graph-coverage.ts';
 import { apartOf, digitsFor } from '../../../core/digits.ts';
@@ -17,13 +22,13 @@ import { hanging, number } from '../../view/text.ts';
 export const gossipView: KindView<'gossip'> = {
   lines: (config, seed) => new GossipLines(config, seed),
   picture: (config, seed) => new GossipPicture(config, seed),
-  outcome: gossipLines,
-  summary: gossipSentence,
+  outcome: gossipOutcome,
+  summary: gossipSummary,
   figures: gossipFigures,
 };
 
 /** The outcome in one sentence, with a clause each for rumors, membership and averaging. */
-function gossipSentence(result: GossipResult): string {
+function gossipSummary(result: GossipResult): string {
   const { rumors, membership, averaging } = result.measures;
   const clauses = [
     ...(rumors === undefined
@@ -47,10 +52,10 @@ function rumorClause({ nodes, crowd }: GossipResult, measures: RumorMeasures): s
   if (rumors === 0) return 'no rumor was started';
   const each = rumors === 1 ? 'the rumor' : `all ${rumors} rumors`;
   if (all === 1) {
-    const everybody =
+    const reachedAll =
       (crowd?.crashed ?? 0) === 0 &&
       nodes.every(({ published, delivered }) => published + delivered >= rumors);
-    return everybody
+    return reachedAll
       ? `${each} reached all ${count(crowd?.nodes ?? nodes.length, 'node')}`
       : `${each} reached every node that was alive and connected`;
   }
@@ -77,7 +82,7 @@ function graphClause(
 
 function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasures): string {
   const { detectionMs, falseRemovals } = measures;
-  const isSound = (name: string): boolean =>
+  const passed = (name: string): boolean =>
     checks.find((check) => check.name === name)?.verdict === 'pass';
   const all = count(nodes.length, 'node');
   const gone = Object.keys(detectionMs).filter(isNodeId);
@@ -86,7 +91,7 @@ function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasu
     falseRemovals === 0
       ? []
       : [`${count(falseRemovals, 'time')}, a node was declared dead although it could be reached`];
-  if (!isSound('detection')) {
+  if (!passed('detection')) {
     const doubt =
       gone.length === 0
         ? 'not every node is known to have noticed in time which nodes had stopped'
@@ -98,7 +103,7 @@ function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasu
     return [noticed, ...wrong].join('; ');
   }
   const [alarm = `${all} watched each other`] = wrong;
-  return isSound('stability') ? 'no node was wrongly declared dead' : alarm;
+  return passed('stability') ? 'no node was wrongly declared dead' : alarm;
 }
 
 function averageClause(
@@ -111,26 +116,26 @@ function averageClause(
       : crowd.nodes - crowd.crashed;
   const error = distance + Math.abs(bias);
   if (!Number.isFinite(error)) return 'the nodes computed no mean';
-  const of = crowd?.nodes ?? nodes.length;
+  const total = crowd?.nodes ?? nodes.length;
   if (graph?.undecided !== undefined) {
     const { decided, largest, undecided } = graph;
     if (largest === null) return 'no node decided';
     const rest = undecided === 0 ? '' : `; ${whole(undecided)} never did`;
-    return `${whole(decided)} of ${count(of, 'node')} decided, up to ${atMost(largest + Math.abs(bias))} away from the mean${rest}`;
+    return `${whole(decided)} of ${count(total, 'node')} decided, up to ${atMost(largest + Math.abs(bias))} away from the mean${rest}`;
   }
   if (graph?.nearAfter === null) return `the nodes ended up to ${atMost(error)} away from the mean`;
   const time = graph === undefined ? '' : `, in ${count(graph.nearAfter, 'cycle')}`;
-  const who = ended === of ? `all ${of}` : `${ended} of ${of}`;
+  const who = ended === total ? `all ${total}` : `${ended} of ${total}`;
   const near = error === 0 ? '' : `, with an error of at most ${atMost(error)}`;
   const value = shortestBetween(mean - error, mean + error, Math.sqrt(variance[0] ?? 0));
   return `${who} nodes computed the mean of the inputs, ${value}${near}${time}`;
 }
 
 /** The summary lines: the measurements, next to what theory expects. */
-function gossipLines({ measures, config }: GossipResult, width: number): string[] {
+function gossipOutcome({ measures, config }: GossipResult, width: number): string[] {
   const { rumors, membership, averaging } = measures;
   return [
-    ...(rumors === undefined ? [] : rumorLines(rumors, hasOwnMode(config))),
+    ...(rumors === undefined ? [] : rumorLines(rumors, hasUserMode(config))),
     ...(membership === undefined ? [] : memberLines(membership)),
     ...(averaging === undefined ? [] : averageLines(averaging)),
   ].flatMap(([title, text]) => hanging(`  ${title.padEnd(10)}`, text, width));
@@ -139,17 +144,17 @@ function gossipLines({ measures, config }: GossipResult, width: number): string[
 type Line = readonly [title: string, text: string];
 
 /** A user's mode may ignore the fan-out. */
-function hasOwnMode(config: GossipResult['config']): boolean {
+function hasUserMode(config: GossipResult['config']): boolean {
   return config.experiment === 'gossip' && typeof config.gossip?.mode === 'object';
 }
 
-function rumorLines(measures: RumorMeasures, isOwn: boolean): Line[] {
+function rumorLines(measures: RumorMeasures, isUserMode: boolean): Line[] {
   const { rumors, fanOut, coverage, all, theory, lastHop, lastDeliveryMs, completeMs } = measures;
   const { payloadsPerDelivery: payloads, controlPerDelivery: control } = measures;
   return [
     [
       'rumors',
-      `${isOwn ? '' : `Each node told ${count(fanOut, 'other', 'others')} at a time. `}On average, a rumor reached ` +
+      `${isUserMode ? '' : `Each node told ${count(fanOut, 'other', 'others')} at a time. `}On average, a rumor reached ` +
         `${percent(coverage)} of the nodes; ${percent(all)} of the ${count(rumors, 'rumor')} reached all.`,
     ],
     ...theoryLines(theory),
@@ -220,13 +225,13 @@ function averageLines({ mean, settled, bias, distance, variance, graph }: Averag
   const first = variance[0] ?? 0;
   const last = variance.at(-1) ?? 0;
   const cycles = Math.max(1, graph?.cycles.at(-1) ?? variance.length - 1);
-  const apart = apartOf(distance, Math.sqrt(first));
-  const told = (value: number): string => number(value, digitsFor(value, apart, 7));
+  const resolution = apartOf(distance, Math.sqrt(first));
+  const format = (value: number): string => number(value, digitsFor(value, resolution, 7));
   const factor = first > 0 && last > 0 ? (last / first) ** (1 / cycles) : 0;
   return [
     [
       'mean',
-      `The mean of the inputs is ${told(mean)}. The nodes settled on ${told(settled)}${Math.abs(bias) <= distance ? '' : `, which is ${number(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
+      `The mean of the inputs is ${format(mean)}. The nodes settled on ${format(settled)}${Math.abs(bias) <= distance ? '' : `, which is ${number(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
     ],
     [
       'nearness',
@@ -248,7 +253,7 @@ function viewsText({ ever, overTime }: MembershipMeasures['views']): string {
   return `At most ${count(most, 'different opinion')} of who is alive existed at the same time, and ${ever} in all.`;
 }
 
-function timesText({ p50, p99, max }: Times): string {
+function timesText({ p50, p99, max }: DurationQuantiles): string {
   return `after ${duration(p50)} (median), ${duration(p99)} (99 %) and ${duration(max)} (slowest)`;
 }
 

@@ -13,33 +13,33 @@ import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
 
 /** A request that a node has received, with the time of its invocation (`from`) and its answer, if any. */
-interface Asked extends PlannedRequest {
+interface InvokedRequest extends PlannedRequest {
   readonly from: number;
   readonly answer: { readonly at: number; readonly value: Json } | undefined;
 }
 
 export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
-  const byKey = new Map<string, Asked[]>();
-  for (const asked of askedIn(history)) {
-    const key = JSON.stringify(field(asked.args, 'key'));
-    byKey.set(key, [...(byKey.get(key) ?? []), asked]);
+  const byKey = new Map<string, InvokedRequest[]>();
+  for (const request of invokedRequests(history)) {
+    const key = JSON.stringify(field(request.args, 'key'));
+    byKey.set(key, [...(byKey.get(key) ?? []), request]);
   }
   const violations: string[] = [];
   const doubts: string[] = [];
-  for (const [key, asked] of byKey) {
+  for (const [key, requests] of byKey) {
     const values = new Numbering();
     const initial = values.numberOf(null);
-    const verdict = searchRegister(callsOf(asked, values), initial);
+    const verdict = searchRegister(callsOf(requests, values), initial);
     if (verdict.kind === 'gave-up')
       doubts.push(
         `Not decided: there are too many possible orders for ${key}. Send fewer requests at the same time.`,
       );
-    if (verdict.kind === 'impossible') violations.push(explain(key, asked[verdict.call]));
+    if (verdict.kind === 'impossible') violations.push(violationText(key, requests[verdict.call]));
   }
   const total = [...byKey.values()].reduce((sum, { length }) => sum + length, 0);
   if (total === 0) {
     const { length } = history.plan.requests.filter(({ id, node }) =>
-      history.nodes.get(node)?.asked.has(id),
+      history.nodes.get(node)?.requestedAt.has(id),
     );
     doubts.push(
       length === 0
@@ -58,11 +58,11 @@ export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
  * The requests in order of invocation, without unanswered reads and without updates that were answered with false. Each
  * interval is widened by the node's clock error, as the clocks of two processes may differ.
  */
-function askedIn(history: ProtocolHistory): readonly Asked[] {
+function invokedRequests(history: ProtocolHistory): readonly InvokedRequest[] {
   return history.plan.requests
-    .flatMap((request): Asked[] => {
+    .flatMap((request): InvokedRequest[] => {
       const node = history.nodes.get(request.node);
-      const at = node?.asked.get(request.id);
+      const at = node?.requestedAt.get(request.id);
       if (node === undefined || at === undefined) return [];
       const error = history.clockErrors.get(node.id) ?? 0;
       const answer = node.answers.get(request.id);
@@ -74,8 +74,8 @@ function askedIn(history: ProtocolHistory): readonly Asked[] {
 }
 
 /** The order of a simultaneous answer and request is unknown, so the request comes first. */
-function callsOf(asked: readonly Asked[], values: Numbering): readonly RegisterCall[] {
-  const moments = asked
+function callsOf(requests: readonly InvokedRequest[], values: Numbering): readonly RegisterCall[] {
+  const moments = requests
     .flatMap(({ from, answer }, i) => [
       { at: from, turn: 0, i },
       ...(answer === undefined ? [] : [{ at: answer.at, turn: 1, i }]),
@@ -83,7 +83,7 @@ function callsOf(asked: readonly Asked[], values: Numbering): readonly RegisterC
     .toSorted((a, b) => a.at - b.at || a.turn - b.turn);
   const positions = new Map(moments.map(({ i, turn }, position) => [`${i} ${turn}`, position]));
   const numberOf = (value: Json): number => values.numberOf(value);
-  return asked.map(({ name, args, answer }, i) => {
+  return requests.map(({ name, args, answer }, i) => {
     const when = { invoked: positions.get(`${i} 0`) ?? 0, returned: positions.get(`${i} 1`) };
     if (name === 'read') return { ...when, from: numberOf(answer?.value ?? null), to: undefined };
     if (name === 'write') return { ...when, from: undefined, to: numberOf(field(args, 'value')) };
@@ -91,15 +91,15 @@ function callsOf(asked: readonly Asked[], values: Numbering): readonly RegisterC
   });
 }
 
-function explain(key: string, request: Asked | undefined): string {
+function violationText(key: string, request: InvokedRequest | undefined): string {
   if (request === undefined) return `No order of the requests for ${key} explains their answers`;
   const { id, name, node, answer, from } = request;
-  const asked = `After ${duration(from)}, a client sent request ${id} to ${node} (${name} ${key})`;
-  const told =
+  const requestText = `After ${duration(from)}, a client sent request ${id} to ${node} (${name} ${key})`;
+  const answerText =
     answer === undefined
       ? ''
       : `. The answer after ${duration(answer.at)} was ${JSON.stringify(answer.value)}`;
-  return `${asked}${told}. No order of the requests for ${key} allows this`;
+  return `${requestText}${answerText}. No order of the requests for ${key} allows this`;
 }
 
 function field(args: Json, name: string): Json {

@@ -21,16 +21,16 @@ export function checkTermination(history: ProtocolHistory): Outcome {
   if (plan.until === 'decided') {
     const late = living.filter(({ decisions }) => decisions.length === 0).map(({ id }) => id);
     const decided = honest.filter(({ decisions }) => decisions.length > 0).length;
-    const open = late.length === 0 ? [] : [`${names(late)} did not decide`];
-    return ending(
+    const unfinished = late.length === 0 ? [] : [`${names(late)} did not decide`];
+    return terminationOutcome(
       history,
-      open,
+      unfinished,
       decided === living.length && decided > 1
         ? `All ${decided} surviving nodes decided.`
         : `${count(decided, 'node')} decided.`,
     );
   }
-  const open = living.flatMap(({ id, answers }) =>
+  const unfinished = living.flatMap(({ id, answers }) =>
     plan.requests
       .filter((request) => request.node === id && !answers.has(request.id))
       .filter((request) => !isLost(history, request))
@@ -43,9 +43,9 @@ export function checkTermination(history: ProtocolHistory): Outcome {
     };
   }
   const answered = honest.reduce((sum, { answers }) => sum + answers.size, 0);
-  return ending(
+  return terminationOutcome(
     history,
-    open,
+    unfinished,
     answered === 1 ? 'The request was answered.' : `All ${answered} requests were answered.`,
   );
 }
@@ -53,46 +53,46 @@ export function checkTermination(history: ProtocolHistory): Outcome {
 /** Bounded liveness: every request is answered within `answerMs` of its arrival or of the last fault. */
 function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
   const { honest, plan, turns, endedAt, cut } = history;
-  const calmAt = Math.max(0, ...turns.map(({ at }) => at));
+  const lastFaultAt = Math.max(0, ...turns.map(({ at }) => at));
   const waits: number[] = [];
   const late: string[] = [];
   let lost = 0;
-  for (const { id, dead, asked, answers } of honest) {
+  for (const { id, dead, requestedAt, answers } of honest) {
     if (dead) continue;
     for (const request of plan.requests) {
-      const from = asked.get(request.id);
+      const from = requestedAt.get(request.id);
       if (request.node !== id || from === undefined) continue;
       const answeredAt = answers.get(request.id)?.at;
       if (answeredAt === undefined && isLost(history, request)) {
         lost += 1;
         continue;
       }
-      const waited = (answeredAt ?? endedAt) - Math.max(from, calmAt);
+      const waited = (answeredAt ?? endedAt) - Math.max(from, lastFaultAt);
       if (answeredAt !== undefined) waits.push(Math.max(0, waited));
       if (waited <= answerMs) continue;
-      const since = calmAt > from ? ' after the last fault had ended' : '';
+      const since = lastFaultAt > from ? ' after the last fault had ended' : '';
       late.push(
         `${id} did not answer request ${request.id} (${request.name}) within ${duration(answerMs)}${since}`,
       );
     }
   }
-  const without =
+  const lostText =
     lost === 0
       ? ''
       : ` ${count(lost, 'request')} ${lost === 1 ? 'was' : 'were'} lost when nodes crashed.`;
-  return ending(
+  return terminationOutcome(
     history,
     late,
-    `${count(waits.length, 'request')} ${waits.length === 1 ? 'was' : 'were'} answered, the slowest after ${duration(Math.max(0, ...waits))}.${without}`,
+    `${count(waits.length, 'request')} ${waits.length === 1 ? 'was' : 'were'} answered, the slowest after ${duration(Math.max(0, ...waits))}.${lostText}`,
     cut,
   );
 }
 
 /** Whether a restart lost the request: its node died before answering, or was down when the client sent it. */
 function isLost(history: ProtocolHistory, { id, node, atMs }: PlannedRequest): boolean {
-  const { asked, resumed = [] } = history.nodes.get(node) ?? {};
-  const at = asked?.get(id) ?? atMs;
-  return resumed.some((since) => at < since);
+  const { requestedAt, resumedAt = [] } = history.nodes.get(node) ?? {};
+  const at = requestedAt?.get(id) ?? atMs;
+  return resumedAt.some((since) => at < since);
 }
 
 /**
@@ -100,9 +100,9 @@ function isLost(history: ProtocolHistory, { id, node, atMs }: PlannedRequest): b
  * more could happen, or far later than anything takes. The excuses are an error in the user's code, a fault that never
  * healed, more than f faulty nodes, and over TCP a slow machine.
  */
-function ending(
+function terminationOutcome(
   history: ProtocolHistory,
-  open: readonly string[],
+  unfinished: readonly string[],
   confirmed: string,
   doubt?: string,
 ): Outcome {
@@ -120,9 +120,9 @@ function ending(
       : ['over TCP, a slow machine can cause it. To find out, add --engine sim']),
   ];
   const [excuse] = excuses;
-  const why = cut === undefined ? '' : `: ${cut}`;
+  const cutText = cut === undefined ? '' : `: ${cut}`;
   return conclude({
-    violations: open.map((text) => `${text}${why}`),
+    violations: unfinished.map((text) => `${text}${cutText}`),
     doubts: doubt === undefined ? [] : [doubt],
     excuse,
     confirmed,

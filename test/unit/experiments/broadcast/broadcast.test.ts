@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { broadcastSteps, broadcastLines } from '../../../../pkg/experiments/broadcast/view.ts';
+import { broadcastProgress, broadcastOutcome } from '../../../../pkg/experiments/broadcast/view.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { BroadcastMonitor } from '../../../../pkg/experiments/broadcast/run-monitor.ts';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
@@ -35,7 +35,7 @@ describe('an experiment of broadcast', () => {
     });
   }
 
-  it('takes one hop and the wait for others, and a message for each that hears a value', async () => {
+  it('takes one hop plus the batching delay, and one message per receiver', async () => {
     const { result } = await simulateBroadcast(SMALL);
     const { stableLatencies, messagesPerOp, operations, broadcasts } = result.measures;
     expect(stableLatencies['1']).to.be.within(80, 110);
@@ -55,7 +55,7 @@ describe('an experiment of broadcast', () => {
     expectTold(result.checks[0]?.detail ?? '', result.measures.lost);
   });
 
-  it('is not failed for what a node forgets that is killed', async () => {
+  it('does not fail for values that a killed node forgets', async () => {
     const { result } = await simulateBroadcast({
       ...SMALL,
       broadcast: { ...SMALL.broadcast, variant: 'batched' },
@@ -64,7 +64,7 @@ describe('an experiment of broadcast', () => {
     expect(result.verdict).to.not.equal('fail');
   });
 
-  it('is the same again with the same seed, and another with another', async () => {
+  it('repeats with the same seed, and differs with another', async () => {
     const [a, b, c] = [
       await simulateBroadcast(SMALL, 7),
       await simulateBroadcast(SMALL, 7),
@@ -78,11 +78,11 @@ describe('an experiment of broadcast', () => {
 describe('the plan of broadcast', () => {
   const { setup } = planRun(broadcastConfig(SMALL), 1);
 
-  it('survives the way to a node', () => {
+  it('survives a round trip through JSON', () => {
     expect(JSON.parse(JSON.stringify(setup))).to.deep.equal(setup);
   });
 
-  it('asks every node once more in the end, and values differ', () => {
+  it('ends with a read of every node, and broadcasts distinct values', () => {
     const { operations } = setup.plan.experiment === 'broadcast' ? setup.plan : { operations: [] };
     expect(operations.slice(-5).map(({ node, value }) => [node, value])).to.deep.equal(
       ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => [id, null]),
@@ -140,7 +140,7 @@ describe('the file of broadcast', () => {
     ['broadcast: {variant: directt}', 'broadcast.variant', didYouMean('direct')],
   ];
   for (const [more, path, ...told] of cases) {
-    it(`is refused, and told how to mend it: ${more.replace('\n', ', ')}`, () => {
+    it(`is refused with a remedy: ${more.replace('\n', ', ')}`, () => {
       const issues = issuesOf(`experiment: broadcast\nnodes: {count: 3}\n${more}\n`);
       expect(issues.map((issue) => issue.path)).to.deep.equal([path]);
       expectTold(issues[0]?.message ?? '', ...told);
@@ -148,10 +148,10 @@ describe('the file of broadcast', () => {
   }
 });
 
-describe('what people see of broadcast', () => {
-  it('is what is run, how far it is, and the figures', async () => {
+describe('the view of broadcast', () => {
+  it('shows the setup, the progress and the statistics', async () => {
     const config = broadcastConfig(SMALL);
-    const lines = broadcastSteps(config, 1);
+    const lines = broadcastProgress(config, 1);
     expectTold(lines.head(), 'test', 5, 'broadcast', 'direct', 40, 1);
     expectLines(lines.observe({ kind: 'running' }), PROGRESS.running);
     const { result, records } = await simulateBroadcast(SMALL);
@@ -165,7 +165,7 @@ describe('what people see of broadcast', () => {
         .split('\n')
         .every((line) => line.length < 40),
     ).to.equal(true);
-    const figures = broadcastLines(result, Infinity).join('\n');
+    const figures = broadcastOutcome(result, Infinity).join('\n');
     const { operations, broadcasts, messagesPerOp, stableLatencies } = result.measures;
     expectTold(figures, operations, broadcasts, messagesPerOp, 0.5, stableLatencies['0.5'] ?? NaN);
   });

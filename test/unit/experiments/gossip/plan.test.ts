@@ -63,7 +63,7 @@ describe('planRun, of gossip', () => {
     ['{missing: 0.01}', { kind: 'miss', missing: 0.01 }],
   ] as const;
   for (const [text, want] of FAN_OUTS) {
-    it(`takes the fan-out ${text} for what it says`, () => {
+    it(`plans the fan-out ${text}`, () => {
       expect(planned(`gossip.fanOut=${text}`).rumors?.fanOut).to.deep.equal(want);
     });
   }
@@ -74,12 +74,12 @@ describe('planRun, of gossip', () => {
     ['{coin: 3, feedback: false}', { kind: 'coin', k: 3, feedback: false }],
   ] as const;
   for (const [text, want] of STOPS) {
-    it(`takes the stop ${text} for what it says`, () => {
+    it(`plans the stop rule ${text}`, () => {
       expect(planned(`gossip.stop=${text}`).rumors?.stop).to.deep.equal(want);
     });
   }
 
-  it('lets the nodes that are named take turns, at even distances', () => {
+  it('lets the listed origins take turns, at equal intervals', () => {
     const { rumors } = planned(
       'gossip.messages={count: 5, perSecond: 8, bytes: 9, from: [n4, n2]}',
     );
@@ -89,7 +89,7 @@ describe('planRun, of gossip', () => {
     );
   });
 
-  it('hands on of membership what the file says, and what is demanded', () => {
+  it('passes on the membership settings, with a default for detectMs', () => {
     expect(planned('membership={}').membership).to.deep.equal({ detectMs: 3000 });
     const settings = '{probeMs: 500, timeoutMs: 200, suspicionMs: 900, detectMs: 4000}';
     expect(planned(`membership=${settings}`).membership).to.deep.equal({
@@ -100,7 +100,7 @@ describe('planRun, of gossip', () => {
     });
   });
 
-  it('draws what is averaged within its bounds, from the seed, the same for a node among more', () => {
+  it('draws inputs from the seed, within bounds, and independently of the number of nodes', () => {
     const inputs = run([], AVERAGING).setup.plan.averaging?.inputs ?? {};
     expect(Object.keys(inputs)).to.deep.equal(['n1', 'n2', 'n3']);
     for (const input of Object.values(inputs)) expect(input).to.be.within(2, 3);
@@ -111,7 +111,7 @@ describe('planRun, of gossip', () => {
     );
   });
 
-  it('averages nothing unless that is asked for, and has no rumors that are not', () => {
+  it('plans averaging and rumors only if the file has their sections', () => {
     const plan = run(['nodes.inputs=[1, 2, 3, 4]'], {}).setup.plan;
     expect(plan).to.not.have.property('averaging');
     expect(run([], AVERAGING).setup.plan).to.not.have.property('rumors');
@@ -123,13 +123,13 @@ describe('planRun, of gossip', () => {
     });
   });
 
-  it('may end early only when nothing is watched for a time', () => {
+  it('may end early only without forMs and membership', () => {
     expect(planned().endsEarly).to.equal(true);
     expect(planned('forMs=100').endsEarly).to.equal(false);
     expect(planned('membership={}').endsEarly).to.equal(false);
   });
 
-  it('says what disturbs the run, so that theory does not judge it', () => {
+  it('marks a run with faults as disturbed, so that theory does not judge it', () => {
     const crash = 'faults.plan=[{node: n2, afterSends: 3}]';
     expect(planned(crash)).to.deep.include({
       disturbed: true,

@@ -21,11 +21,11 @@ function result(trace: Trace, text = SMALL_GOSSIP, ...sets: string[]): GossipRes
   return json;
 }
 
-const NOBODY = { sent: 0, received: 0, droppedByFault: 0, duplicatedByFault: 0, bytes: 0 };
+const NO_TRAFFIC = { sent: 0, received: 0, droppedByFault: 0, duplicatedByFault: 0, bytes: 0 };
 
-/** What a node counted: so many messages of each kind. To whom does not matter here. */
+/** The message counts of a node, by kind. The recipients do not matter here. */
 const counted = (byKind: Record<string, number>): JsonObject => ({
-  ...NOBODY,
+  ...NO_TRAFFIC,
   sent: Object.values(byKind).reduce((sum, number) => sum + number, 0),
   byKind,
   peers: {},
@@ -56,7 +56,7 @@ const spreadOut = (): Trace =>
     .add('n2', 'complete', { id: 'n2:1' }, 80);
 
 describe('buildResult, of gossip', () => {
-  it('says of an ordinary run what was run, how it went, and what was measured', () => {
+  it('reports the setup, verdict and measures of an ordinary run', () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 6, ihave: 2 }))
       .add('n2', 'counts', counted({ rumor: 4, 'membership.ping': 9 }))
@@ -134,7 +134,7 @@ describe('buildResult, of gossip', () => {
     });
   });
 
-  it('says null of what was sent for each delivery when a killed node took its counts along', () => {
+  it('has no messages per delivery when the counts of a killed node are lost', () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 1, ihave: 2 }))
       .add('master', 'gone', { id: 'n2', planned: true, cause: 'SIGKILL' });
@@ -142,12 +142,12 @@ describe('buildResult, of gossip', () => {
     expect(rumors).to.include({ payloadsPerDelivery: null, controlPerDelivery: null });
   });
 
-  it('says null of a rumor that nobody heard', () => {
+  it('has no last delivery for a rumor that no node heard', () => {
     const [rumor] = result(new Trace().add('n1', 'publish', { id: 'n1:1' }, 10)).rumors;
     expect(rumor).to.deep.include({ delivered: 0, missed: ['n2', 'n3', 'n4'], lastMs: null });
   });
 
-  it('tells the faults: crashes by plan, deaths that nobody planned, and what the schedule did', () => {
+  it('lists planned crashes, unplanned deaths and scheduled faults', () => {
     const action = { kind: 'pause' };
     const trace = new Trace()
       .add('n1', 'crash', { afterSends: 3 }, 5)
@@ -170,7 +170,7 @@ describe('buildResult, of gossip', () => {
     ]);
   });
 
-  it('shows of each node where it began to average and where it ended', () => {
+  it('lists the input and the final estimate of each node', () => {
     const text = 'experiment: gossip\nnodes: {count: 2, inputs: [1, 5]}\naveraging: {cycles: 1}\n';
     const trace = new Trace()
       .add('n1', 'average', held(1, 0))
@@ -188,7 +188,7 @@ describe('buildResult, of gossip', () => {
     });
   });
 
-  it('measures how membership noticed, and where it was wrong', () => {
+  it('measures detection times and false alarms', () => {
     const text = 'experiment: gossip\nnodes: {count: 3}\nmembership: {}\n';
     const trace = new Trace();
     for (const node of ['n1', 'n2', 'n3']) {

@@ -25,7 +25,7 @@ describe('crashes that are drawn for a protocol', () => {
     }
   });
 
-  it('are fewer by those of the schedule', () => {
+  it('leave room for the crashes of the schedule', () => {
     for (const { setup, schedule } of plansOf('{ fault: crash, nodes: one, atMs: 50 }')) {
       const crashed = setup.plan.crashes.map(({ node }) => node);
       expect(crashed).to.have.length(1);

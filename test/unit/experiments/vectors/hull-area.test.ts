@@ -22,7 +22,7 @@ describe('hullArea', () => {
     ]);
   });
 
-  it('is a line for points on one, and nothing for none', () => {
+  it('is a line for collinear points, and empty for no points', () => {
     const upright = [
       [1, 0],
       [1, 3],

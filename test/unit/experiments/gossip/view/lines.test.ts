@@ -50,7 +50,7 @@ describe('the headline of gossip', () => {
 });
 
 describe('GossipLines', () => {
-  it('tell each step of a run once', () => {
+  it('report each step of a run once', () => {
     const told = lines('gossip: {messages: {count: 1}}\nmembership: {}', [
       ...startUp(2),
       ...spread(1, 1),
@@ -73,12 +73,12 @@ describe('GossipLines', () => {
     );
   });
 
-  it('tell of many rumors in about ten steps', () => {
+  it('report many rumors in about ten lines', () => {
     const told = lines('gossip: {messages: {count: 95}}', spread(1, 95));
     expectLines(told, ...[10, 20, 30, 40, 50, 60, 70, 80, 90].map((count) => [count]));
   });
 
-  it('tell how near the averages are, once a cycle', () => {
+  it('report the spread of the estimates once per cycle', () => {
     const told = lines('averaging: {}', [
       ...average('n1', 0, 1),
       ...average('n2', 0, 5),

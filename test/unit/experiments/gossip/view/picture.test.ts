@@ -72,7 +72,7 @@ describe('GossipPicture', () => {
     expectLines(shown.slice(4), ['n3', 'dead'], ['all is said']);
   });
 
-  it('shows of many nodes only those that somebody does not take for alive', () => {
+  it('shows only suspected and dead nodes when there are many', () => {
     const ids = Array.from({ length: 13 }, (_, i) => `n${i + 1}`);
     const events = [
       ...ids.flatMap((id) => saw('alive', id, ...ids.filter((other) => other !== id))),
@@ -82,7 +82,7 @@ describe('GossipPicture', () => {
     expect(nodesIn(shown)).to.deep.equal(['n7 11 1 0']);
   });
 
-  it('shows how near the averages are', () => {
+  it('shows the spread of the estimates', () => {
     const events = [
       ...record('n1', 'average', { cycle: 2, value: 0.25 }),
       ...record('n2', 'average', { cycle: 2, value: 0.5 }),
@@ -93,7 +93,7 @@ describe('GossipPicture', () => {
     expectTold(shown.at(-2) ?? '', 2, 9, 0.25);
   });
 
-  it('keeps the last eight of the things that happened', () => {
+  it('keeps the last eight events', () => {
     const events = Array.from({ length: 10 }, (_, i) =>
       record(`n${i + 1}`, 'crash', { afterSends: i }),
     ).flat();

@@ -6,7 +6,7 @@ import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';
 
-/** What is known after these events; of four nodes. */
+/** The progress of a run with four nodes after these events. */
 function known(...events: readonly RunEvent[]): GossipProgress {
   const progress = new GossipProgress(gossipConfig({ file: 'x.yaml', text: SMALL_GOSSIP }));
   for (const event of events) progress.observe(event);
@@ -16,7 +16,7 @@ function known(...events: readonly RunEvent[]): GossipProgress {
 const heard = (id: string, ...nodes: readonly string[]): RunEvent[] =>
   nodes.flatMap((node) => record(node, 'deliver', { id, from: 'n1', hops: 1 }));
 
-/** Observers take a node for something. */
+/** Each observer reports this state of a member. */
 const saw = (state: string, id: string, ...observers: readonly string[]): RunEvent[] =>
   observers.flatMap((node) => record(node, 'member', { id, state, incarnation: 0 }));
 
@@ -50,22 +50,22 @@ describe('GossipProgress', () => {
     expect(known(...values)).to.deep.include({ cycle: 1, range: 3 });
   });
 
-  it('counts how the others see a node: the dead have no say, and nobody speaks of itself', () => {
-    expect(known().seen(N4)).to.equal(undefined);
-    const seen = known(
+  it('counts the views of a node, without dead observers and its own', () => {
+    expect(known().tallyOf(N4)).to.equal(undefined);
+    const progress = known(
       ...saw('alive', 'n4', 'n1', 'n2', 'n3'),
       ...saw('dead', 'n4', 'n4'),
       ...saw('suspect', 'n4', 'n2'),
       ...saw('left', 'n4', 'n3'),
     );
-    expect(seen.seen(N4)).to.deep.equal({ alive: 1, suspect: 1, dead: 1 });
-    seen.observe(record('master', 'gone', { id: 'n1', planned: true, cause: 'x' })[0]!);
-    expect(seen.seen(N4)).to.deep.equal({ alive: 0, suspect: 1, dead: 1 });
-    seen.observe(record('master', 'back', { id: 'n1' })[0]!);
-    expect(seen.seen(N4)).to.deep.equal({ alive: 1, suspect: 1, dead: 1 });
+    expect(progress.tallyOf(N4)).to.deep.equal({ alive: 1, suspect: 1, dead: 1 });
+    progress.observe(record('master', 'gone', { id: 'n1', planned: true, cause: 'x' })[0]!);
+    expect(progress.tallyOf(N4)).to.deep.equal({ alive: 0, suspect: 1, dead: 1 });
+    progress.observe(record('master', 'back', { id: 'n1' })[0]!);
+    expect(progress.tallyOf(N4)).to.deep.equal({ alive: 1, suspect: 1, dead: 1 });
   });
 
-  it('tells once that all others take a node for dead, and once that nobody does any more', () => {
+  it('reports once that all others declared a node dead, and once that none does any more', () => {
     const { events } = known(
       ...saw('alive', 'n4', 'n1', 'n2', 'n3'),
       ...saw('dead', 'n4', 'n1', 'n2'),
@@ -77,7 +77,7 @@ describe('GossipProgress', () => {
     expect(events[0]).to.not.equal(events[1]);
   });
 
-  it('tells deaths, returns, and what the schedule did', () => {
+  it('reports deaths, restarts and scheduled faults', () => {
     const partition = { action: { kind: 'partition' }, nodes: ['n1', 'n2'] };
     // Seven of them live.
     const ids = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
@@ -96,7 +96,7 @@ describe('GossipProgress', () => {
     expect(events[3], 'the end of the partition').to.not.equal(events[4]);
   });
 
-  it('does not tell of a dead node that it is connected again', () => {
+  it('does not report a dead node as reconnected', () => {
     const partition = { action: { kind: 'partition' }, nodes: ['n3'] };
     const { events } = known(
       ...record('master', 'fault', { turn: 'begin', ...partition }),

@@ -73,7 +73,7 @@ const RUMORS: RumorMeasures = {
 const beside = (theory: RumorTheory): string => lines({ rumors: { ...RUMORS, theory } })[1] ?? '';
 
 describe('the summary of gossip', () => {
-  it('stands where that of agreement shows its nodes', () => {
+  it('follows the verdict and the checks', () => {
     const options = { colour: false, columns: undefined, details: true };
     const measures = { rumors: RUMORS };
     const [verdict = '', checks = '', figures = ''] = summary(
@@ -86,7 +86,7 @@ describe('the summary of gossip', () => {
     expect(figures.split('\n')).to.deep.equal(lines(measures));
   });
 
-  it('tells of rumors how far, how cheaply and how fast they came', () => {
+  it('reports the coverage, cost and latency of rumors', () => {
     expectLines(
       lines({ rumors: RUMORS }),
       [2, 3, 0.98765, 0.5],
@@ -96,7 +96,7 @@ describe('the summary of gossip', () => {
     );
   });
 
-  it('tells nothing of what there is nothing to tell', () => {
+  it('leaves out what was not measured', () => {
     const nothing = {
       payloadsPerDelivery: null,
       controlPerDelivery: null,
@@ -120,7 +120,7 @@ describe('the summary of gossip', () => {
     expect(alone).to.not.match(/null|NaN|undefined/);
   });
 
-  it('tells of membership who noticed what, who was wrong, and how many views there were', () => {
+  it('reports detection times, false alarms and the number of views', () => {
     const views = {
       ever: 3,
       overTime: [
@@ -133,7 +133,7 @@ describe('the summary of gossip', () => {
     expectLines(lines({ membership }), ['n3', 1200, 1500], [1, 0], [3, 2]);
   });
 
-  it('tells of averaging where all agree, how near, and how fast it went', () => {
+  it('reports the value, accuracy and pace of averaging', () => {
     const averaging = {
       mean: 3,
       settled: 3.25,
