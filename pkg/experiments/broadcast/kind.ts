@@ -31,49 +31,25 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { BroadcastHistory, broadcastMeasures } from './history.ts';
 
-/** How long after the last reads the run ends in any case. */
+/** The run ends at the latest this long after the final reads. */
 const SPARE_MS = 2000;
 
-function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext): BroadcastPlan {
-  const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
-  const { variant, topology, loadMs, recoveryMs } = config.broadcast;
-  const endMs = loadMs + recoveryMs;
-  return {
-    experiment: 'broadcast',
-    ids,
-    crashes: config.faults.plan ?? [],
-    forMs: millis(endMs + SPARE_MS),
-    ...longestDelay(config.network.delayMs),
-    ...(config.network.loss === 0 ? {} : { loss: config.network.loss }),
-    variant,
-    topology: namedTopology(topology, ids),
-    operations: [
-      ...operations(config.broadcast, ids, random.fork('clients')),
-      ...ids.map((node): ClientOperation => ({ node, atMs: millis(endMs), value: null })),
-    ],
-  };
-}
-
-/** Like the runner's generator: gaps between operations are uniform, and a coin flip decides which are reads. */
-function operations(
-  { rate, loadMs }: BroadcastConfig['broadcast'],
-  ids: readonly NodeId[],
-  random: Random,
-): ClientOperation[] {
-  const all: ClientOperation[] = [];
-  const spreadMs = 2000 / rate;
-  let values = 0;
-  for (let at = random.uniform(0, spreadMs); at < loadMs; at += random.uniform(0, spreadMs)) {
-    const node = ids[random.integer(ids.length)];
-    const value = random.chance(0.5) ? values++ : null;
-    if (node !== undefined) all.push({ node, atMs: millis(at), value });
+declare module '../experiment.ts' {
+  interface KindTypes {
+    broadcast: {
+      schema: typeof broadcastExperimentSchema;
+      experiment: BroadcastExperiment;
+      plan: BroadcastPlan;
+      message: Envelope;
+      result: BroadcastResult;
+    };
   }
-  return all;
 }
 
-/** What the search for failing seeds, shrinking and sweeps have to know of broadcast. */
+/** Support for seed search, shrinking and sweeps. */
 const broadcastSearch: KindSearch<'broadcast'> = {
-  follow: ({ plan }) => new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, figuresOf),
+  follow: ({ plan }) =>
+    new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, metricsOfRun),
   figures: [
     { name: 'messagesPerOp' },
     { name: 'stableMs', mayLack: true },
@@ -94,41 +70,6 @@ const broadcastSearch: KindSearch<'broadcast'> = {
   essentials: ['broadcast.variant'],
 };
 
-function figuresOf(history: BroadcastHistory): Metrics {
-  const measures = broadcastMeasures(history);
-  return {
-    messagesPerOp: measures.messagesPerOp,
-    stableMs: measures.stableLatencies['0.5'] ?? null,
-    lost: measures.lost,
-    sent: trafficOf(history).totals.sent,
-  };
-}
-
-/** Clients that ask for a shorter time, or less often. */
-function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
-  const { broadcast } = config;
-  for (const loadMs of [100, 1000, Math.floor(broadcast.loadMs / 2)]) {
-    if (loadMs < 1 || loadMs >= broadcast.loadMs) continue;
-    yield { ...config, broadcast: { ...broadcast, loadMs } };
-  }
-  for (const rate of [1, 10, Math.floor(broadcast.rate / 2)]) {
-    if (rate < 1 || rate >= broadcast.rate) continue;
-    yield { ...config, broadcast: { ...broadcast, rate } };
-  }
-}
-
-declare module '../experiment.ts' {
-  interface KindTypes {
-    broadcast: {
-      schema: typeof broadcastExperimentSchema;
-      experiment: BroadcastExperiment;
-      plan: BroadcastPlan;
-      message: Envelope;
-      result: BroadcastResult;
-    };
-  }
-}
-
 export const broadcast: Kind<'broadcast'> = {
   order: 3,
   schema: broadcastExperimentSchema,
@@ -145,3 +86,63 @@ export const broadcast: Kind<'broadcast'> = {
   explore: exploreBroadcast,
   view: broadcastView,
 };
+
+function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext): BroadcastPlan {
+  const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const { variant, topology, loadMs, recoveryMs } = config.broadcast;
+  const endMs = loadMs + recoveryMs;
+  return {
+    experiment: 'broadcast',
+    ids,
+    crashes: config.faults.plan ?? [],
+    forMs: millis(endMs + SPARE_MS),
+    ...longestDelay(config.network.delayMs),
+    ...(config.network.loss === 0 ? {} : { loss: config.network.loss }),
+    variant,
+    topology: namedTopology(topology, ids),
+    operations: [
+      ...drawOperations(config.broadcast, ids, random.fork('clients')),
+      ...ids.map((node): ClientOperation => ({ node, atMs: millis(endMs), value: null })),
+    ],
+  };
+}
+
+/** Like the runner's generator: gaps between operations are uniform, and a coin flip decides which are reads. */
+function drawOperations(
+  { rate, loadMs }: BroadcastConfig['broadcast'],
+  ids: readonly NodeId[],
+  random: Random,
+): ClientOperation[] {
+  const all: ClientOperation[] = [];
+  const gapMsMax = 2000 / rate;
+  let values = 0;
+  for (let at = random.uniform(0, gapMsMax); at < loadMs; at += random.uniform(0, gapMsMax)) {
+    const node = ids[random.integer(ids.length)];
+    const value = random.chance(0.5) ? values++ : null;
+    if (node !== undefined) all.push({ node, atMs: millis(at), value });
+  }
+  return all;
+}
+
+function metricsOfRun(history: BroadcastHistory): Metrics {
+  const measures = broadcastMeasures(history);
+  return {
+    messagesPerOp: measures.messagesPerOp,
+    stableMs: measures.stableLatencies['0.5'] ?? null,
+    lost: measures.lost,
+    sent: trafficOf(history).totals.sent,
+  };
+}
+
+/** Shrinks the client load: a shorter duration, or a lower rate. */
+function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
+  const { broadcast } = config;
+  for (const loadMs of [100, 1000, Math.floor(broadcast.loadMs / 2)]) {
+    if (loadMs < 1 || loadMs >= broadcast.loadMs) continue;
+    yield { ...config, broadcast: { ...broadcast, loadMs } };
+  }
+  for (const rate of [1, 10, Math.floor(broadcast.rate / 2)]) {
+    if (rate < 1 || rate >= broadcast.rate) continue;
+    yield { ...config, broadcast: { ...broadcast, rate } };
+  }
+}

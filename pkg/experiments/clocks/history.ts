@@ -11,11 +11,11 @@ import { countOf, heardOf } from '../../checkers/fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 
-/** The trace tells times to the microsecond; what follows from a few of them may be wrong by this, in ms. */
+/** The tolerance for values derived from a few trace times, which are rounded to microseconds. */
 export const SLACK_MS = 0.005;
 
-/** What the clocks of a node showed at a fact, in ms. */
-export interface ClockMark {
+/** The two clocks of a node at the time of one fact, in ms. */
+interface ClockReading {
   readonly at: number;
   /** The reading of the hardware clock. */
   readonly local: number;
@@ -25,44 +25,45 @@ export interface ClockMark {
   readonly by: number;
 }
 
-export interface Adjustment extends ClockMark {
+/** A correction, with the estimates that it was computed from. */
+export interface Adjustment extends ClockReading {
   readonly heard: readonly (readonly [NodeId, number])[];
 }
 
 export class ClockNodeHistory extends ProcessHistory {
-  /** All facts, in order. */
-  readonly marks: ClockMark[] = [];
-  /** By round: when its clock showed the time of it. */
-  readonly rounds: ClockMark[] = [];
-  /** By round: its correction. */
+  /** One reading per fact, in order. */
+  readonly readings: ClockReading[] = [];
+  /** By round: the reading at the start of the round. */
+  readonly rounds: ClockReading[] = [];
+  /** By round: the correction made in the round. */
   readonly adjustments: Adjustment[] = [];
 
-  /** How far the logical clock is ahead of the hardware clock in the end, in ms; undefined: not known. */
+  /** How far the logical clock is ahead of the hardware clock at the end, in ms; undefined if unknown. */
   get correction(): number | undefined {
-    const last = this.marks.at(-1);
+    const last = this.readings.at(-1);
     return last === undefined ? undefined : last.value - last.local;
   }
 
   /**
-   * What the logical clock shows at a time that lies between two facts, or at one of them.
-   * @param after Whether a correction at this very time has been made.
+   * The value of the logical clock at a true time; undefined before the first fact and after the last.
+   * @param after Whether to include a correction made at exactly this time.
    */
   clockAt(at: number, after: boolean): number | undefined {
-    const next = this.#marksUpTo(at, after);
-    const [before, behind] = [this.marks[next - 1], this.marks[next]];
+    const next = this.#countReadingsUpTo(at, after);
+    const [before, following] = [this.readings[next - 1], this.readings[next]];
     if (before === undefined) return undefined;
     if (before.at === at) return before.value;
-    if (behind === undefined) return undefined;
-    const rate = (behind.local - before.local) / (behind.at - before.at);
+    if (following === undefined) return undefined;
+    const rate = (following.local - before.local) / (following.at - before.at);
     return before.value + (at - before.at) * rate;
   }
 
-  /** How many marks lie before a time, or before it and at it. O(log n). */
-  #marksUpTo(at: number, inclusive: boolean): number {
-    let [low, high] = [0, this.marks.length];
+  /** Counts the readings before a time, and with `inclusive` those at that time too. O(log n). */
+  #countReadingsUpTo(at: number, inclusive: boolean): number {
+    let [low, high] = [0, this.readings.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      const time = this.marks[middle]?.at ?? Infinity;
+      const time = this.readings[middle]?.at ?? Infinity;
       if (time < at || (inclusive && time === at)) low = middle + 1;
       else high = middle;
     }
@@ -72,27 +73,27 @@ export class ClockNodeHistory extends ProcessHistory {
   protected override read(record: TraceRecord): boolean {
     const { kind, at } = record;
     if (kind !== 'clock' && kind !== 'round' && kind !== 'adjust') return true;
-    const [local, value] = [numberOf(record['local']), numberOf(record['value'])];
+    const [local, value] = [finiteNumberOf(record['local']), finiteNumberOf(record['value'])];
     if (local === undefined || value === undefined) return false;
-    const by = kind === 'adjust' ? numberOf(record['by']) : 0;
+    const by = kind === 'adjust' ? finiteNumberOf(record['by']) : 0;
     if (by === undefined) return false;
-    const mark = { at, local, value, by };
-    this.marks.push(mark);
-    if (kind === 'clock') return this.marks.length === 1;
+    const reading = { at, local, value, by };
+    this.readings.push(reading);
+    if (kind === 'clock') return this.readings.length === 1;
     const round = countOf(record['round']);
-    if (kind === 'round') return round === this.rounds.push(mark) - 1;
+    if (kind === 'round') return round === this.rounds.push(reading) - 1;
     const heard = heardOf(record['heard'])?.flatMap(([from, json]) => {
-      const estimate = numberOf(json);
+      const estimate = finiteNumberOf(json);
       return estimate === undefined ? [] : [[from, estimate] as const];
     });
     if (heard === undefined) return false;
-    return round === this.adjustments.push({ ...mark, heard }) - 1;
+    return round === this.adjustments.push({ ...reading, heard }) - 1;
   }
 }
 
 export class ClocksHistory extends RunHistory<ClockNodeHistory> {
   readonly plan: ClocksPlan;
-  /** By round. */
+  /** The proven bounds, by round. */
   readonly bounds: readonly RoundBound[];
 
   constructor(plan: ClocksPlan) {
@@ -115,26 +116,28 @@ export class ClocksHistory extends RunHistory<ClockNodeHistory> {
   }
 }
 
-function numberOf(field: unknown): number | undefined {
+function finiteNumberOf(field: unknown): number | undefined {
   return typeof field === 'number' && Number.isFinite(field) ? field : undefined;
 }
 
-/** The two clocks that are farthest apart. */
+/** The largest difference between two clocks at one instant. */
 export interface Skew {
   readonly ms: number;
-  /** When it was. */
   readonly at: number;
   readonly ahead: NodeId;
   readonly behind: NodeId;
 }
 
-/** A round as true time sees it: from the first correct clock that shows its time to the last. */
-export interface RoundSpan {
+/** The true times at which the first and the last correct clock started a round. */
+interface RoundSpan {
   readonly first: number;
   readonly last: number;
 }
 
-/** The rounds that all correct nodes reached, round 0 first; as they all end somewhere, R + 1 of them. */
+/**
+ * The start of each round that all correct nodes reached, from round 0. A complete run of R rounds has R + 1 spans,
+ * because the last round ends where round R would start.
+ */
 export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan[] {
   const reached = Math.min(plan.rounds + 1, ...correct.map(({ rounds }) => rounds.length));
   if (correct.length === 0) return [];
@@ -145,30 +148,34 @@ export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan
 }
 
 /**
- * The greatest skew at any instant of each round: from the first correct clock that shows the time of the round
- * to the first that shows the next one's. So no instant from round 0 to the end of the last is left out. Between
- * facts clocks are linear, so their difference is greatest just before or after one.
+ * The largest skew at any instant of each round. A round lasts from when the first correct clock starts it until the
+ * first correct clock starts the next, so no instant is left out. Clocks are linear between facts, so their difference
+ * is largest just before or just after a fact.
  */
 export function roundSkews(history: ClocksHistory): readonly Skew[] {
   const { correct } = history;
   const starts = roundSpans(history).map(({ first }) => first);
-  const instants = correct.flatMap(({ marks }) => marks.map(({ at }) => at));
+  const instants = correct.flatMap(({ readings }) => readings.map(({ at }) => at));
   instants.sort((a, b) => a - b);
   const worst: Skew[] = [];
   for (const [round, until] of starts.slice(1).entries()) {
-    const skew = greatest(correct, between(instants, starts[round] ?? until, until));
+    const skew = largestSkew(correct, instantsBetween(instants, starts[round] ?? until, until));
     if (skew === undefined) break;
     worst.push(skew);
   }
   return worst;
 }
 
-function between(sorted: readonly number[], from: number, until: number): readonly number[] {
+function instantsBetween(
+  sorted: readonly number[],
+  from: number,
+  until: number,
+): readonly number[] {
   const start = sorted.indexOf(from);
   return sorted.slice(start, sorted.lastIndexOf(until) + 1);
 }
 
-function greatest(
+function largestSkew(
   nodes: readonly ClockNodeHistory[],
   instants: readonly number[],
 ): Skew | undefined {
@@ -183,15 +190,15 @@ function greatest(
 }
 
 function skewAt(nodes: readonly ClockNodeHistory[], at: number, after: boolean): Skew | undefined {
-  let ahead: { readonly id: NodeId; readonly shows: number } | undefined;
+  let ahead: { readonly id: NodeId; readonly time: number } | undefined;
   let behind = ahead;
   for (const node of nodes) {
-    const shows = node.clockAt(at, after);
-    if (shows === undefined) return undefined;
+    const time = node.clockAt(at, after);
+    if (time === undefined) return undefined;
     const { id } = node;
-    if (ahead === undefined || shows > ahead.shows) ahead = { id, shows };
-    if (behind === undefined || shows < behind.shows) behind = { id, shows };
+    if (ahead === undefined || time > ahead.time) ahead = { id, time };
+    if (behind === undefined || time < behind.time) behind = { id, time };
   }
   if (ahead === undefined || behind === undefined) return undefined;
-  return { ms: ahead.shows - behind.shows, at, ahead: ahead.id, behind: behind.id };
+  return { ms: ahead.time - behind.time, at, ahead: ahead.id, behind: behind.id };
 }

@@ -1,4 +1,7 @@
-/** When a run on a graph is over, by what its nodes say: no node can hear anything new, and averaging is done. */
+/**
+ * Termination detection for gossip on a graph, from the records of the nodes: spreading is over when no node can hear
+ * anything new, and averaging when the estimates have converged.
+ */
 import { type NodeId, millis } from '../../core/ids.ts';
 import { CONCLUDE } from '../../gossip/averaging/averaging.ts';
 import { AveragingWatch, type Holding } from '../../gossip/averaging/watch.ts';
@@ -10,32 +13,34 @@ import { EdgeCuts } from '../../gossip/edge-cuts.ts';
 import { RumorGraph } from '../../gossip/rumor-graph.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** What a node has to do with a rumor. */
-type State = 'tells' | 'stopped';
+/** The state of a node that knows a rumor. */
+type SpreaderState = 'tells' | 'stopped';
 
 interface SpreadingRumor {
-  readonly knowing: Map<number, State>;
+  readonly knowing: Map<number, SpreaderState>;
   front: Front;
 }
 
-/** The chance of waiting this many times the mean for news from a given neighbour is e^-40. */
-const PATIENCE = 40;
+/** The stall timeout, in mean waiting times for news from a given neighbour. A longer wait has probability e^-40. */
+const STALL_FACTOR = 40;
 
 /** Time for the last messages and reports on a busy machine. */
 const SPARE_MS = 2000;
 
-export class RumorsEnd {
+/** Follows the front of each rumor, and postpones the end of the run while rumors can spread. */
+export class RumorTermination {
   readonly #cuts: EdgeCuts;
-  readonly #places: ReadonlyMap<NodeId, number>;
+  readonly #indices: ReadonlyMap<NodeId, number>;
   readonly #dead = new Set<number>();
   readonly #rumors = new Map<unknown, SpreadingRumor>();
   readonly #audienceOf: (node: number) => readonly number[] | undefined;
   /** After this long without news, in ms, spreading counts as over: nodes may be paused or partitioned for good. */
-  readonly #patienceMs: number;
-  /** How long a message may be on its way whose sender has stopped or died. */
+  readonly #stallMs: number;
+  /** How long a message may still be in flight after its sender has stopped or died. */
   readonly #graceMs: number;
+  /** When the last news came, or the last rumor or fault is planned. */
   #newsAt: number;
-  /** Whether every rumor has come to its end; undefined: not known since the last change. */
+  /** Whether every rumor has stopped spreading; undefined if that must be computed again. */
   #isOver: boolean | undefined;
 
   constructor(
@@ -43,7 +48,7 @@ export class RumorsEnd {
     { ids, loss, cuts, healedMs = millis(0), delayMs = millis(0) }: GossipPlan,
   ) {
     const graph = graphOf(plan.topology, ids.length);
-    this.#places = new Map(ids.map((id, i) => [id, i]));
+    this.#indices = new Map(ids.map((id, i) => [id, i]));
     this.#cuts = new EdgeCuts(ids, cuts);
     // The run lasts until all faults have begun.
     this.#cuts.advance(healedMs);
@@ -55,21 +60,22 @@ export class RumorsEnd {
       isDead,
       cuts: this.#cuts,
     }).audienceOf;
-    const most = graph?.reduce((max, near) => Math.max(max, near.length), 1) ?? ids.length;
+    const degreeMax =
+      graph?.reduce((max, neighbours) => Math.max(max, neighbours.length), 1) ?? ids.length;
     this.#graceMs = plan.roundMs + 2 * delayMs + SPARE_MS;
-    this.#patienceMs = plan.roundMs * PATIENCE * (1 + most / (1 - loss) ** 2);
+    this.#stallMs = plan.roundMs * STALL_FACTOR * (1 + degreeMax / (1 - loss) ** 2);
     this.#newsAt = Math.max(healedMs, plan.publications.at(-1)?.atMs ?? 0);
   }
 
   get endsAt(): number {
     this.#isOver ??= [...this.#rumors.values()].every(({ front }) => front.isOver);
-    return this.#newsAt + this.#graceMs + (this.#isOver ? 0 : this.#patienceMs);
+    return this.#newsAt + this.#graceMs + (this.#isOver ? 0 : this.#stallMs);
   }
 
   observe({ kind, node: id, id: rumor, at }: TraceRecord): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined || !['publish', 'deliver', 'stopped'].includes(kind)) return;
-    const { knowing, front } = this.#rumors.get(rumor) ?? this.#begin(rumor);
+    const { knowing, front } = this.#rumors.get(rumor) ?? this.#addRumor(rumor);
     if (kind !== 'stopped' || this.#isOver !== true) this.#newsAt = Math.max(this.#newsAt, at);
     knowing.set(node, kind === 'stopped' ? 'stopped' : 'tells');
     front.add([node]);
@@ -77,14 +83,14 @@ export class RumorsEnd {
   }
 
   died(id: NodeId): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node !== undefined) this.#dead.add(node);
     this.#isOver = undefined;
   }
 
-  /** It has forgotten all rumors. */
+  /** A restarted node has forgotten all rumors. */
   back(id: NodeId): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined) return;
     this.#dead.delete(node);
     this.#isOver = undefined;
@@ -95,36 +101,36 @@ export class RumorsEnd {
     }
   }
 
-  #begin(id: unknown): SpreadingRumor {
-    const knowing = new Map<number, State>();
+  #addRumor(id: unknown): SpreadingRumor {
+    const knowing = new Map<number, SpreaderState>();
     const rumor = { knowing, front: this.#frontOf(knowing) };
     this.#rumors.set(id, rumor);
     return rumor;
   }
 
-  #frontOf(knowing: ReadonlyMap<number, State>): Front {
+  #frontOf(knowing: ReadonlyMap<number, SpreaderState>): Front {
     const lacks = (node: number): boolean => !knowing.has(node) && !this.#dead.has(node);
     return new Front({
       audienceOf: this.#audienceOf,
       tells: (node) => knowing.get(node) === 'tells' && !this.#dead.has(node),
       lacks,
-      isLacked: () => [...this.#places.values()].some(lacks),
+      isLacked: () => [...this.#indices.values()].some(lacks),
     });
   }
 }
 
-/** Follows the estimates that nodes report, and tells all of them when it is enough. */
-export class AveragingEnd {
+/** Follows the estimates that nodes report, and commands all nodes to conclude when averaging is over. */
+export class AveragingTermination {
   readonly #watch: AveragingWatch;
-  readonly #places: ReadonlyMap<NodeId, number>;
+  readonly #indices: ReadonlyMap<NodeId, number>;
   readonly #inputs: readonly Holding[];
   readonly #nodes: Holding[];
   readonly #dead = new Set<number>();
   readonly #cycleMs: number;
   readonly #healedMs: number;
-  /** The latest cycle of which a node has told. */
+  /** The highest cycle that any node has reported. */
   #cycle = 0;
-  /** By then all nodes have reported their results, unless they are paused for good. */
+  /** By this time all nodes have reported their results, unless they are paused for good. */
   endsAt: number;
   #concluded = false;
 
@@ -134,14 +140,14 @@ export class AveragingEnd {
     this.endsAt = this.#deadline(healedMs);
     const edges = new EdgeCuts(ids, cuts);
     edges.advance(healedMs);
-    this.#places = new Map(ids.map((id, i) => [id, i]));
+    this.#indices = new Map(ids.map((id, i) => [id, i]));
     this.#inputs = ids.map((id) => {
       const input = plan.inputs[id] ?? 0;
       return { value: input, mass: input, weight: 1 };
     });
     this.#nodes = [...this.#inputs];
     this.#watch = new AveragingWatch({
-      // Nodes report at different moments, so the mean is not known exactly. But it lies between their estimates.
+      // Nodes report at different moments, so the mean is known only to lie between their estimates.
       plan: { ...plan, tolerance: plan.tolerance / 2 },
       healedMs,
       isCut: (from, to) => edges.isCutForGood(from, to),
@@ -152,9 +158,9 @@ export class AveragingEnd {
     this.#watch.look(0);
   }
 
-  /** @param forNow It will begin again with its input, however near to the mean it was. */
+  /** @param forNow The node will restart from its input, however close to the mean it was. */
   died(id: NodeId, forNow: boolean): void {
-    const node = this.#places.get(id);
+    const node = this.#indices.get(id);
     if (node === undefined) return;
     const input = this.#inputs[node];
     if (forNow && input !== undefined) this.#nodes[node] = input;
@@ -162,7 +168,7 @@ export class AveragingEnd {
   }
 
   observe(fact: TraceRecord): Order | undefined {
-    const node = this.#places.get(fact.node);
+    const node = this.#indices.get(fact.node);
     const cycle = Number(fact['cycle']);
     if (node === undefined || this.#concluded) return undefined;
     if (fact.kind === 'decided') this.#watch.decided(node, cycle);
@@ -175,12 +181,12 @@ export class AveragingEnd {
     this.#watch.look(cycle);
     if (!this.#watch.isOver || fact.at < this.#healedMs) return undefined;
     this.#concluded = true;
-    // All have a cycle to hear of it before the last one.
+    // Every node gets one cycle to receive the command before the last cycle.
     const args = { cycle: cycle + 2 };
     return { fact: { kind: 'conclude', ...args }, command: CONCLUDE, args };
   }
 
-  /** Reports become rarer with time, and a restarted node has all cycles before it. */
+  /** The deadline grows with the time, as reports become rarer and a restarted node runs all cycles again. */
   #deadline(now: number): number {
     return 2 * now + 8 * this.#cycleMs + SPARE_MS;
   }

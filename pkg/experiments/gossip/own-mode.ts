@@ -1,7 +1,6 @@
 /**
- * A way of spreading rumors that a user wrote: its file, its code in the plan and in the run folder, and whether
- * it failed. All that gossip needs of the code of users is here, except the process of a node
- * (`own-spreading.ts`).
+ * A gossip mode that a user wrote: its file, its code in the plan and in the run folder, and the check that it did not
+ * fail. The process that runs the mode on a node is in `own-spreading.ts`.
  */
 import { resolve } from 'node:path';
 import { objectOf } from '../../checkers/fields.ts';
@@ -15,10 +14,13 @@ import { exportsOf, type ExportShape } from '../user-code/exports.ts';
 import type { GossipHistory } from './checks/history.ts';
 import type { GossipConfig } from './schema.ts';
 
+/** The name of the file that replaces the user's file in a run folder. */
+const BUNDLE_FILE = 'mode.js';
+
 type Mode = NonNullable<GossipConfig['gossip']>['mode'];
 
 /** `GossipMode` in `pkg/protocol/index.ts`. */
-const SHAPE: ExportShape = {
+const MODE_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'learned', 'again', 'message', 'timer'],
   others: [],
   needed: ['learned'],
@@ -26,31 +28,31 @@ const SHAPE: ExportShape = {
   foreign: ['needs', 'request', 'down', 'back', 'until', 'checks', 'invariants', 'measures'],
 };
 
-/** @throws {LabError} `ERR_PROTOCOL` when the file holds no way of spreading rumors. */
-export function ownMode({ file, settings }: Exclude<Mode, string>): OwnMode {
+/**
+ * Bundles the user's file and checks its exports.
+ * @throws {LabError} `ERR_PROTOCOL` if the file does not export a gossip mode.
+ */
+export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
   const code = bundle(file, 'gossip.mode.file');
-  exportsOf(code, file, SHAPE);
+  exportsOf(code, file, MODE_SHAPE);
   return { code, settings: plain(settings, 'gossip.mode.settings') };
 }
 
-/** undefined for the modes of the lab. */
-export function codeOf({ rumors }: GossipPlan): string | undefined {
+/** The bundled code of a user's mode; undefined for a built-in mode. */
+export function userModeCode({ rumors }: GossipPlan): string | undefined {
   const mode = rumors?.mode;
   return typeof mode === 'object' ? mode.code : undefined;
 }
 
-export function withCode(plan: GossipPlan, change: (code: string) => string): GossipPlan {
+export function withModeCode(plan: GossipPlan, change: (code: string) => string): GossipPlan {
   const { rumors } = plan;
   if (typeof rumors?.mode !== 'object') return plan;
   const mode = { ...rumors.mode, code: change(rumors.mode.code) };
   return { ...plan, rumors: { ...rumors, mode } };
 }
 
-/** The name of the file that replaces the user's file in a run folder. */
-const BUNDLE_FILE = 'mode.js';
-
-/** `no-errors` */
-export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {
+/** `no-errors`: no handler of the user's mode threw or hung. */
+export function checkUserMode({ nodes, cut }: GossipHistory): Outcome {
   const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
     id,
     threw,
@@ -60,18 +62,18 @@ export function checkOwnMode({ nodes, cut }: GossipHistory): Outcome {
 }
 
 export const withAbsoluteModePath: NonNullable<Kind<'gossip'>['atPlace']> = (config, folder) =>
-  withFile(config, (file) => resolve(folder, file));
+  withModeFile(config, (file) => resolve(folder, file));
 
 export const modeFilesOf: NonNullable<Kind<'gossip'>['filesOf']> = (plan) => {
-  const code = codeOf(plan);
+  const code = userModeCode(plan);
   if (code === undefined) return undefined;
   return {
     files: { [BUNDLE_FILE]: code },
-    inFolder: (config) => withFile(config, () => `./${BUNDLE_FILE}`),
+    inFolder: (config) => withModeFile(config, () => `./${BUNDLE_FILE}`),
   };
 };
 
-function withFile(config: GossipConfig, change: (file: string) => string): GossipConfig {
+function withModeFile(config: GossipConfig, change: (file: string) => string): GossipConfig {
   const { gossip } = config;
   if (gossip === undefined || typeof gossip.mode === 'string') return config;
   const mode = { ...gossip.mode, file: change(gossip.mode.file) };

@@ -1,56 +1,56 @@
-/** What the result of a run of gossip says. */
+/** Builds the result of a gossip run from its trace. */
 import { GossipHistory, type GossipNodeHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
-import { measuresOf, type GossipMeasures } from './checks/measures.ts';
+import { gossipMeasures, type GossipMeasures } from './checks/measures.ts';
 import { spreadsOf } from './checks/spread.ts';
-import { crowdHistory, reportCrowd, type CrowdResult } from './crowd/report.ts';
+import { CrowdHistory } from './crowd/history.ts';
+import { reportCrowd, type CrowdResult } from './crowd/report.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { scheduledFaults, type FaultResult, type Report, type ResultHead } from '../result-head.ts';
 
+const RUMORS_SHOWN = 1000;
+
 export interface GossipResult extends ResultHead {
   readonly experiment: 'gossip';
   /** Empty if the nodes are only counted; `crowd` then describes them. */
   readonly nodes: readonly GossipNodeResult[];
-  /** At most `RUMORS_SHOWN` of them; the trace has all. */
+  /** The first `RUMORS_SHOWN` rumors; the trace has all of them. */
   readonly rumors: readonly RumorResult[];
-  /** What was measured, beside theory. */
+  /** The measurements, with the predictions of theory. */
   readonly measures: GossipMeasures;
   readonly crowd?: CrowdResult;
 }
 
-export interface GossipNodeResult {
+interface GossipNodeResult {
   readonly id: NodeId;
   readonly fate: 'correct' | 'crashed';
-  /** Rumors that began here, and those of others that it heard. */
+  /** How many rumors the node started, and how many rumors of other nodes it heard. */
   readonly published: number;
   readonly delivered: number;
-  /** With averaging: where it began, and where it ended; null when it did not. */
+  /** With averaging: the node's input, and its final estimate, which is null if it did not finish. */
   readonly input?: number;
   readonly average?: number | null;
 }
 
-export interface RumorResult {
+interface RumorResult {
   readonly id: string;
   readonly atMs: number;
-  /** How many have heard it besides its origin, and who could have and has not. */
+  /** How many nodes besides the origin heard the rumor, and the reachable nodes that did not. */
   readonly delivered: number;
   readonly missed: readonly NodeId[];
-  /** When the last one heard it, and when its origin knew that all have it; ms since the start. */
+  /** When the last node heard the rumor, and when the origin knew that all had it; in ms since the start of the run. */
   readonly lastMs: number | null;
   readonly completeMs: number | null;
 }
 
-const RUMORS_SHOWN = 1000;
-
-/** What the trace of a run of gossip says: the verdict, and the figures. */
 export function reportGossip(
   plan: GossipPlan,
   records: Iterable<TraceRecord>,
 ): Report<GossipResult> {
-  if (plan.crowd !== undefined) return reportCrowd(crowdHistory(plan, plan.crowd, records));
+  if (plan.crowd !== undefined) return reportCrowd(CrowdHistory.of(plan, plan.crowd, records));
   const history = GossipHistory.of(plan, records);
   const nodes = [...history.nodes.values()];
   return {
@@ -67,7 +67,7 @@ export function reportGossip(
         lastMs: delivered.size === 0 ? null : Math.max(...[...delivered.values()].map((d) => d.at)),
         completeMs: completeAt ?? null,
       })),
-    measures: measuresOf(history),
+    measures: gossipMeasures(history),
     traffic: trafficOf(history).totals,
     faults: [...nodes.flatMap(deathOf), ...scheduledFaults(history)],
   };

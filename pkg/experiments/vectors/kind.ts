@@ -30,55 +30,21 @@ import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { VectorsHistory } from './history.ts';
 
-/** The plan of a valid configuration. */
-export function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
-  const { rule, validity, f, epsilon, maxRounds } = config.vectors;
-  const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
-  const inputs = drawPoints(config, context);
-  const points = parsePoints(Object.values(inputs), dimensionOf({ inputs }));
-  const size = VECTOR_RULES[rule].sizeSquared(points);
-  const rounds = vectorRounds({ rule, f }, size, rational.parse(epsilon) ?? ZERO, maxRounds);
-  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
-  const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
-  const liars = liarIds(config);
-  return {
-    experiment: 'vectors',
-    ids,
-    inputs,
-    rule,
-    validity,
-    f,
-    epsilon,
-    rounds,
-    liars,
-    crashes: plannedCrashes(config.faults, {
-      ids,
-      faulty: new Set(liars),
-      f,
-      random: context.random,
-    }),
-    ...(reason === undefined ? {} : { outsideModel: reason }),
-  };
+declare module '../experiment.ts' {
+  interface KindTypes {
+    vectors: {
+      schema: typeof vectorsExperimentSchema;
+      experiment: VectorsExperiment;
+      plan: VectorsPlan;
+      message: PointMessage;
+      result: VectorsResult;
+    };
+  }
 }
 
-/** By node; each has a stream of its own. */
-function drawPoints(
-  { vectors: { inputs } }: VectorsConfig,
-  { nodes, random }: PlanContext,
-): Record<string, PointJson> {
-  return Object.fromEntries(
-    nodes.map(({ id }, i) => {
-      if (!('uniform' in inputs)) return [id, inputs[i] ?? []];
-      const { dimension, min, max } = inputs.uniform;
-      const stream = random.fork(`input:${id}`);
-      return [id, Array.from({ length: dimension }, () => stream.uniform(min, max))];
-    }),
-  );
-}
-
-/** What the search for failing seeds, shrinking and sweeps have to know of agreement on vectors. */
+/** Support for seed search, shrinking and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
-  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, figuresOf),
+  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, metricsOfRun),
   figures: [
     { name: 'rounds', mayLack: true },
     { name: 'diameter', mayLack: true },
@@ -98,65 +64,6 @@ const vectorsSearch: KindSearch<'vectors'> = {
   shrinking: () => ({ reductions: reductionsWith([simplerPoints, largerEpsilon]) }),
   essentials: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
 };
-
-function figuresOf(history: VectorsHistory): Metrics {
-  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
-  const diameters = Array.from({ length: history.length }, (_, round) =>
-    diameterSquared(history.heldIn(round)),
-  );
-  const rounds = diameters.findIndex((square) => compare(square, mul(epsilon, epsilon)) <= 0);
-  const last = diameters.at(-1);
-  return {
-    rounds: rounds < 0 ? null : rounds,
-    diameter: last === undefined ? null : Math.sqrt(toNumber(last)),
-    sent: trafficOf(history).totals.sent,
-  };
-}
-
-/** The origin in place of a point, or whole coordinates. */
-function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
-  const { vectors } = config;
-  const { inputs } = vectors;
-  if ('uniform' in inputs) return;
-  for (const [index, point] of inputs.entries()) {
-    const origin = point.map(() => 0);
-    const whole = point.map((value) => {
-      const exact = rational.parse(value);
-      return exact === undefined ? 0 : Math.round(toNumber(exact));
-    });
-    for (const simple of [origin, whole]) {
-      if (isSame(simple, point)) break;
-      yield { ...config, vectors: { ...vectors, inputs: inputs.with(index, simple) } };
-    }
-  }
-}
-
-function isSame(a: PointJson, b: PointJson): boolean {
-  return a.every((value, index) => value === b[index]);
-}
-
-/** A larger epsilon: fewer rounds. */
-function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
-  const { vectors } = config;
-  const now = rational.parse(vectors.epsilon);
-  for (const epsilon of [0.5, 0.1, 0.01]) {
-    const larger = rational.parse(epsilon);
-    if (now === undefined || larger === undefined || compare(larger, now) <= 0) return;
-    yield { ...config, vectors: { ...vectors, epsilon } };
-  }
-}
-
-declare module '../experiment.ts' {
-  interface KindTypes {
-    vectors: {
-      schema: typeof vectorsExperimentSchema;
-      experiment: VectorsExperiment;
-      plan: VectorsPlan;
-      message: PointMessage;
-      result: VectorsResult;
-    };
-  }
-}
 
 export const vectors: Kind<'vectors'> = {
   order: 4,
@@ -186,3 +93,96 @@ export const vectors: Kind<'vectors'> = {
   search: vectorsSearch,
   view: vectorsView,
 };
+
+/** The plan of a valid configuration. */
+function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
+  const { rule, validity, f, epsilon, maxRounds } = config.vectors;
+  const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const inputs = drawPoints(config, context);
+  const points = parsePoints(Object.values(inputs), dimensionOf({ inputs }));
+  const size = VECTOR_RULES[rule].sizeSquared(points);
+  const rounds = vectorRounds({ rule, f }, size, rational.parse(epsilon) ?? ZERO, maxRounds);
+  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
+  const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
+  const liars = liarIds(config);
+  return {
+    experiment: 'vectors',
+    ids,
+    inputs,
+    rule,
+    validity,
+    f,
+    epsilon,
+    rounds,
+    liars,
+    crashes: plannedCrashes(config.faults, {
+      ids,
+      faulty: new Set(liars),
+      f,
+      random: context.random,
+    }),
+    ...(reason === undefined ? {} : { outsideModel: reason }),
+  };
+}
+
+/** The input points by node. Each node draws from its own random stream. */
+function drawPoints(
+  { vectors: { inputs } }: VectorsConfig,
+  { nodes, random }: PlanContext,
+): Record<string, PointJson> {
+  return Object.fromEntries(
+    nodes.map(({ id }, i) => {
+      if (!('uniform' in inputs)) return [id, inputs[i] ?? []];
+      const { dimension, min, max } = inputs.uniform;
+      const stream = random.fork(`input:${id}`);
+      return [id, Array.from({ length: dimension }, () => stream.uniform(min, max))];
+    }),
+  );
+}
+
+function metricsOfRun(history: VectorsHistory): Metrics {
+  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
+  const diameters = Array.from({ length: history.roundCount }, (_, round) =>
+    diameterSquared(history.pointsIn(round)),
+  );
+  const rounds = diameters.findIndex((square) => compare(square, mul(epsilon, epsilon)) <= 0);
+  const last = diameters.at(-1);
+  return {
+    rounds: rounds < 0 ? null : rounds,
+    diameter: last === undefined ? null : Math.sqrt(toNumber(last)),
+    sent: trafficOf(history).totals.sent,
+  };
+}
+
+/** Replaces one input at a time with the origin, or rounds its coordinates to integers. */
+function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
+  const { vectors } = config;
+  const { inputs } = vectors;
+  if ('uniform' in inputs) return;
+  for (const [index, point] of inputs.entries()) {
+    const origin = point.map(() => 0);
+    const whole = point.map((value) => {
+      const exact = rational.parse(value);
+      return exact === undefined ? 0 : Math.round(toNumber(exact));
+    });
+    for (const simple of [origin, whole]) {
+      if (isSame(simple, point)) break;
+      yield { ...config, vectors: { ...vectors, inputs: inputs.with(index, simple) } };
+    }
+  }
+}
+
+function isSame(a: PointJson, b: PointJson): boolean {
+  return a.every((value, index) => value === b[index]);
+}
+
+/** A larger epsilon needs fewer rounds. */
+function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
+  const { vectors } = config;
+  const current = rational.parse(vectors.epsilon);
+  for (const epsilon of [0.5, 0.1, 0.01]) {
+    const larger = rational.parse(epsilon);
+    if (current === undefined || larger === undefined || compare(larger, current) <= 0) return;
+    yield { ...config, vectors: { ...vectors, epsilon } };
+  }
+}

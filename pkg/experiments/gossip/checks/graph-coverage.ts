@@ -1,23 +1,27 @@
-/** `coverage` on a graph: the rounds of a rumor have as many new hearers as theory expects, given who told it. */
+/**
+ * The check `coverage` on a graph: each round must inform as many nodes as theory expects, given the nodes that were
+ * spreading the rumor.
+ */
 import { conclude, type Outcome } from '../../../checkers/finding.ts';
 import { UNLIKELY } from '../../../checkers/time-left.ts';
 import { count, percent, whole } from '../../../checkers/wording.ts';
 import { chanceOfAll, type Round } from '../../../gossip/theory/hearers.ts';
 
-/** What came of rumors on a graph. The numbers of nodes are sums over all rumors. */
+/** How far rumors spread on a graph. Node counts are summed over all rumors. */
 export interface GraphReach {
-  /** Until the last node heard a rumor, on average; null in modes without rounds. */
+  /** The mean number of rounds until the last delivery; null in modes without rounds. */
   readonly rounds: number | null;
-  /** Living nodes that never heard it, and those of them to which no path led. */
+  /** Living nodes that never heard the rumor. */
   readonly missed: number;
+  /** The missed nodes to which no path led. */
   readonly cutOff: number;
-  /** Living nodes that had not stopped telling it in the end. */
+  /** Living nodes that were still spreading the rumor at the end. */
   readonly telling: number;
 }
 
 export interface GraphRumor extends GraphReach {
   readonly id: string;
-  /** Each round beside theory. Empty where theory does not describe them. */
+  /** The measured and expected deliveries of each round; empty if theory does not cover the run. */
   readonly compared: readonly Round[];
 }
 
@@ -35,20 +39,24 @@ export function totalReach(rumors: readonly GraphRumor[]): GraphReach {
 export interface GraphSpread {
   readonly rumors: readonly GraphRumor[];
   readonly living: number;
-  /** The run ended at its planned time, not because the rumors had. */
+  /** The run ended at its planned time, not because spreading had stopped. */
   readonly isTimedOut: boolean;
-  /** Faults of which `cutOff` knows nothing kept nodes apart to the end. */
-  readonly isParted?: boolean;
+  /** Faults that `cutOff` does not account for kept nodes apart until the end. */
+  readonly isPartitioned?: boolean;
   readonly cut: string | undefined;
   readonly excuse?: string | undefined;
 }
 
 export function checkGraphCoverage(run: GraphSpread): Outcome {
   const { rumors, cut, living, excuse } = run;
-  const said = reachText(run);
-  const odd = rumors.filter(({ compared }) => chanceOfAll(compared) < UNLIKELY / rumors.length);
+  const text = reachText(run);
+  const implausible = rumors.filter(
+    ({ compared }) => chanceOfAll(compared) < UNLIKELY / rumors.length,
+  );
   return conclude({
-    violations: odd.map(({ id }) => `${said} Chance does not explain how rumor ${id} spread`),
+    violations: implausible.map(
+      ({ id }) => `${text} Chance does not explain how rumor ${id} spread`,
+    ),
     doubts: [
       ...(cut === undefined ? [] : [cut]),
       ...(rumors.length === 0 ? ['No rumor was started.'] : []),
@@ -56,13 +64,13 @@ export function checkGraphCoverage(run: GraphSpread): Outcome {
     ],
     excuse,
     confirmed: rumors.some(({ compared }) => compared.length > 0)
-      ? `${said} The pace was what theory expects on this graph.`
-      : `${said} Theory guarantees nothing here.`,
+      ? `${text} The pace was what theory expects on this graph.`
+      : `${text} Theory guarantees nothing here.`,
   });
 }
 
-/** Says which nodes heard the rumors, and why others did not. */
-function reachText({ rumors, living, isTimedOut, isParted }: GraphSpread): string {
+/** Describes how many nodes heard the rumors, and why the others did not. */
+function reachText({ rumors, living, isTimedOut, isPartitioned }: GraphSpread): string {
   const { missed, cutOff } = totalReach(rumors);
   const isOne = rumors.length === 1;
   if (missed === 0) {
@@ -71,11 +79,11 @@ function reachText({ rumors, living, isTimedOut, isParted }: GraphSpread): strin
   const some = (nodes: number): string =>
     isOne ? whole(nodes) : percent(nodes / living / rumors.length);
   const ended = isTimedOut ? 'before time ran out' : 'before the neighbours fell silent';
-  const late = isParted === true ? 'while faults kept nodes apart' : ended;
-  const why = [
+  const late = isPartitioned === true ? 'while faults kept nodes apart' : ended;
+  const reasons = [
     ...(cutOff > 0 ? [`no path led to ${some(cutOff)}`] : []),
     ...(missed > cutOff ? [`${some(missed - cutOff)} did not hear it ${late}`] : []),
   ];
   const reached = `${some(living * rumors.length - missed)} of ${count(living, 'living node')}`;
-  return `${isOne ? 'The' : 'On average, a'} rumor reached ${reached}; ${why.join(', and ')}.`;
+  return `${isOne ? 'The' : 'On average, a'} rumor reached ${reached}; ${reasons.join(', and ')}.`;
 }

@@ -1,4 +1,4 @@
-/** How nodes come to the mean of their inputs: their estimates, and the variance beside what theory expects. */
+/** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
 import { percent, count } from '../../../checkers/wording.ts';
 import { exactMean } from '../../../agreement/exact-sums.ts';
 import { apartOf, digitsFor } from '../../../core/digits.ts';
@@ -65,7 +65,10 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
   ];
 }
 
-/** On a graph there is no constant factor: differences between neighbours vanish fast, those between regions slowly. */
+/**
+ * The imbalance by cycle on a graph. It declines by no constant factor: differences between neighbours vanish fast,
+ * those between regions slowly.
+ */
 export function imbalanceFigure(
   plan: GossipPlan,
   report: AveragingReport,
@@ -104,14 +107,14 @@ function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
     .map(([cycle, value]) => [cycle, Number.isFinite(value) ? value : null]);
 }
 
-/** Faults may take a part of the sum, and then the nodes agree on another value. */
+/** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
 function titleOf({ mean, settled, bias, distance, variance, graph }: AveragingReport): string {
   if (graph?.nearAfter === null)
     return `The nodes end up to ${short(distance + Math.abs(bias), 2)} away from the mean`;
-  const apart = apartOf(distance, Math.sqrt(variance[0] ?? 0));
-  const told = (value: number): string => short(value, digitsFor(value, apart, 4));
+  const resolution = apartOf(distance, Math.sqrt(variance[0] ?? 0));
+  const format = (value: number): string => short(value, digitsFor(value, resolution, 4));
   if (Math.abs(bias) <= distance)
-    return `All nodes come close to the mean of the inputs, ${told(mean)}`;
+    return `All nodes come close to the mean of the inputs, ${format(mean)}`;
   const side = bias > 0 ? 'above' : 'below';
-  return `The nodes settle on ${told(settled)}, which is ${short(Math.abs(bias), 2)} ${side} the mean of the inputs`;
+  return `The nodes settle on ${format(settled)}, which is ${short(Math.abs(bias), 2)} ${side} the mean of the inputs`;
 }

@@ -1,4 +1,4 @@
-/** What can be seen of a run of gossip: a few figures for each thing that the nodes did, and the messages last. */
+/** The figures of a gossip run: those of rumors, membership and averaging, and then the messages. */
 import { idOf, objectOf } from '../../../checkers/fields.ts';
 import { quote } from '../../../checkers/wording.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
@@ -9,7 +9,7 @@ import type { PairedMessage } from '../../view/paired.ts';
 import { placesOf, rounded } from '../../view/timeline.ts';
 import { GossipHistory } from '../checks/history.ts';
 import { crowdFigures } from '../crowd/figures.ts';
-import { crowdHistory } from '../crowd/report.ts';
+import { CrowdHistory } from '../crowd/history.ts';
 import { averagingFigures } from './averaging-figures.ts';
 import { membershipFigures } from './membership-figures.ts';
 import { rumorFigures } from './rumor-figures.ts';
@@ -18,23 +18,23 @@ export function gossipFigures(
   plan: GossipPlan,
   records: readonly TraceRecord[],
 ): readonly Figure[] {
-  if (plan.crowd !== undefined) return crowdFigures(crowdHistory(plan, plan.crowd, records));
+  if (plan.crowd !== undefined) return crowdFigures(CrowdHistory.of(plan, plan.crowd, records));
   const history = GossipHistory.of(plan, records);
   return [
     ...(plan.rumors === undefined ? [] : rumorFigures(history)),
     ...(plan.membership === undefined ? [] : membershipFigures(history, records)),
     ...(plan.averaging === undefined ? [] : averagingFigures(history)),
-    ...messagesOf(plan, records),
+    ...messageFigures(plan, records),
   ];
 }
 
 /** Messages are shown only if the trace has them; the trees already show each rumor's path. */
-function messagesOf({ ids }: GossipPlan, records: readonly TraceRecord[]): readonly Figure[] {
+function messageFigures({ ids }: GossipPlan, records: readonly TraceRecord[]): readonly Figure[] {
   if (!records.some(({ kind }) => kind === 'send' || kind === 'drop')) return [];
   const figure = messagesFigure(records, {
     ids,
     events: eventsOf(ids, records),
-    matters: firstToTell(records),
+    matters: usefulMessageFilter(records),
     fields: ['id'],
     meaning: 'a message that brought a new rumor',
   });
@@ -62,15 +62,15 @@ function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): read
   });
 }
 
-/** Messages that brought a rumor first, and those that carry a share of the sum. */
-function firstToTell(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
+/** Returns a predicate for the messages that first delivered a rumor, or that carry mass. */
+function usefulMessageFilter(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
   const first = new Set<string>();
   for (const { kind, from, node, id } of records) {
     if (kind === 'deliver') first.add(`${quote(from)}>${node} ${quote(id)}`);
   }
   return ({ from, to, body }) =>
     body['kind'] === 'averaging.mass' ||
-    // The same one may come again: `delete` says whether this is the first.
+    // A rumor may arrive twice over a link: `delete` is true only the first time.
     (body['kind'] === 'rumor' &&
       first.delete(`${from}>${to} ${quote(objectOf(body['body'])?.['id'])}`));
 }

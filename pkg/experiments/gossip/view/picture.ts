@@ -1,6 +1,6 @@
 /**
- * The picture of a run of gossip on a terminal: how far the rumors are, how the others see each node, how
- * near the averages are, and what has happened. None of its lines is wider than the terminal.
+ * The live picture of a gossip run on a terminal: the progress of rumors, the views of each node, the spread of the
+ * estimates, and recent events. No line is wider than the terminal.
  */
 import colours from 'picocolors';
 import type { NodeId } from '../../../core/ids.ts';
@@ -10,10 +10,10 @@ import { cut, number, wrap } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 
-const COLUMNS_UNKNOWN = 80;
+const DEFAULT_COLUMNS = 80;
 const BAR_MAX = 40;
 const EVENTS_MAX = 8;
-/** With more nodes than this only those are shown that some node does not consider alive. */
+/** Above this many nodes, only those that some node suspects or considers dead are shown. */
 const NODES_MAX = 12;
 
 export class GossipPicture {
@@ -31,26 +31,26 @@ export class GossipPicture {
     this.#progress.observe(event);
   }
 
-  /** The whole picture as lines. */
   draw(columns: number | undefined): string {
-    // The last column stays free: some terminals go on to the next line once it is written.
-    const width = (columns || COLUMNS_UNKNOWN) - 1;
+    // The last column stays free: some terminals wrap as soon as it is written.
+    const width = (columns || DEFAULT_COLUMNS) - 1;
     return [
       ...wrap(this.#head, width),
-      ...this.#rumors(width).map((line) => cut(line, width)),
-      ...this.#members(width),
-      ...this.#averages().map((line) => cut(line, width)),
+      ...this.#rumorLines(width).map((line) => cut(line, width)),
+      ...this.#memberLines(width),
+      ...this.#averageLines().map((line) => cut(line, width)),
       ...this.#progress.events.slice(-EVENTS_MAX).map((text) => cut(`  ${text}`, width)),
       colours.dim(cut(`  ${this.#status()}`, width)),
     ].join('\n');
   }
 
-  #rumors(width: number): string[] {
+  #rumorLines(width: number): string[] {
     if (this.#config.gossip === undefined) return [];
     const { count } = this.#config.gossip.messages;
     const { published, deliveries, everywhere, of } = this.#progress;
-    const room = Math.max(0, Math.min(BAR_MAX, width - 45));
-    const bar = (share: number): string => '█'.repeat(Math.round(share * room)).padEnd(room, '·');
+    const barWidth = Math.max(0, Math.min(BAR_MAX, width - 45));
+    const bar = (share: number): string =>
+      '█'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '·');
     const heard = published === 0 ? 0 : deliveries / (published * Math.max(1, of - 1));
     return [
       `  started    ${bar(published / count)} ${published} of ${count} rumors`,
@@ -58,21 +58,21 @@ export class GossipPicture {
     ];
   }
 
-  #members(width: number): string[] {
+  #memberLines(width: number): string[] {
     if (this.#config.membership === undefined) return [];
     const { ids } = this.#progress;
     return ids.flatMap((id) => {
-      const line = this.#member(id, { always: ids.length <= NODES_MAX, width });
+      const line = this.#memberLine(id, { always: ids.length <= NODES_MAX, width });
       return line === undefined ? [] : [line];
     });
   }
 
   /** Truncates before colouring, as colour codes take no width. */
-  #member(
+  #memberLine(
     id: NodeId,
     { always, width }: { readonly always: boolean; readonly width: number },
   ): string | undefined {
-    const seen = this.#progress.seen(id);
+    const seen = this.#progress.tallyOf(id);
     if (seen === undefined) return undefined;
     const { alive, suspect, dead } = seen;
     if (!always && suspect + dead === 0) return undefined;
@@ -84,7 +84,7 @@ export class GossipPicture {
     return suspect > 0 ? colours.yellow(text) : text;
   }
 
-  #averages(): string[] {
+  #averageLines(): string[] {
     const { cycle, range } = this.#progress;
     if (this.#config.averaging === undefined || range === undefined) return [];
     const { cycles } = this.#config.averaging;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { hullArea } from '../../../../pkg/experiments/vectors/view.ts';
+import { hullArea } from '../../../../pkg/experiments/vectors/hull-area.ts';
 
 describe('hullArea', () => {
   it('is the hull of points, by the first coordinate', () => {
@@ -22,7 +22,7 @@ describe('hullArea', () => {
     ]);
   });
 
-  it('is a line for points on one, and nothing for none', () => {
+  it('is a line for collinear points, and empty for no points', () => {
     const upright = [
       [1, 0],
       [1, 3],
