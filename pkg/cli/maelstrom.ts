@@ -10,11 +10,12 @@ import { commandText } from './invocation.ts';
 const COMMANDS: Readonly<
   Record<string, (argv: readonly string[], script: string) => Promise<number>>
 > = {
-  test: async (...call) => (await import('./maelstrom/test.ts')).test(...call),
-  challenge: async (...call) => (await import('./maelstrom/challenge.ts')).challenge(...call),
-  compare: async (...call) => (await import('./maelstrom/compare.ts')).compareVariants(...call),
-  serve: async (...call) => (await import('./maelstrom/serve.ts')).serve(...call),
-  doc: async (...call) => (await import('./maelstrom/doc.ts')).documentation(...call),
+  test: async (...call) => (await import('./maelstrom/test.ts')).testCommand(...call),
+  challenge: async (...call) =>
+    (await import('./maelstrom/challenge.ts')).challengeCommand(...call),
+  compare: async (...call) => (await import('./maelstrom/compare.ts')).compareCommand(...call),
+  serve: async (...call) => (await import('./maelstrom/serve.ts')).serveCommand(...call),
+  doc: async (...call) => (await import('./maelstrom/doc.ts')).docCommand(...call),
 };
 
 const help = (script: string): string => `${script} <command>

@@ -9,16 +9,18 @@ import type { Json } from './json.ts';
  *   support.
  */
 export function asJson(value: unknown, path: string): Json {
-  if (!isWithin(value, 0)) throw badShape(value, path, 'data of JSON');
+  if (!isJsonAtLevel(value, 0)) throw badShape(value, path, 'data of JSON');
   return value;
 }
 
-function isWithin(value: unknown, level: number): value is Json {
+function isJsonAtLevel(value: unknown, level: number): value is Json {
   if (value === null) return true;
   if (typeof value !== 'object') {
     return ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
   }
   if (level >= LEVELS_READ_MAX) return false;
-  if (isArray(value)) return value.every((item) => isWithin(item, level + 1));
-  return isPlainObject(value) && Object.values(value).every((item) => isWithin(item, level + 1));
+  if (isArray(value)) return value.every((item) => isJsonAtLevel(item, level + 1));
+  return (
+    isPlainObject(value) && Object.values(value).every((item) => isJsonAtLevel(item, level + 1))
+  );
 }

@@ -15,22 +15,22 @@ export type JsonObject = { readonly [key: string]: Json };
 export type Integer = number | bigint;
 
 /** Only a text with this many digits in a row can contain an unsafe integer. */
-const LONG = 16;
+const UNSAFE_DIGITS_MIN = 16;
 
 /**
  * While JavaScript's own parser runs, a number that it would change is replaced by a text that begins with this
  * mark. Other texts that begin with it get a second one. JSON has only one way to write it.
  */
 const MARK = '\u0001';
-const WRITTEN_MARK = '\\u0001';
+const ESCAPED_MARK = '\\u0001';
 
 /** Matches texts, including keys, and numbers that JavaScript may change. */
-const NUMBERS =
+const STRINGS_AND_NUMBERS =
   /"(?<text>[^"\\]*(?:\\.[^"\\]*)*)"(?<key>\s*:)?|-?\d+(?:\.\d+(?:[eE][+-]?\d+)?|[eE][+-]?\d+)|-?\d{16,}/g;
 /** Only a text that matches this can contain a whole number with a fraction or an exponent. */
 const WHOLE_DOUBLE = /\d(?:\.0+(?!\d)|[eE][+-]?\d|\.\d+[eE])/;
 /** Matches the texts that replace something. A quotation mark after a backslash does not begin a text. */
-const MARKED_TEXTS =
+const MARKED_STRINGS =
   /(?<!\\)"\\u0001(?:(?<number>-?\d+(?:\.0)?)|(?<text>\\u0001(?:[^"\\]|\\.)*))"(?!:)/g;
 
 /**
@@ -39,7 +39,7 @@ const MARKED_TEXTS =
  */
 export function parseJson(text: string): ReturnType<typeof JSON.parse> {
   const value: Json = JSON.parse(text);
-  return hasLongNumber(text) ? parseMarked(text, value, isLarge) : value;
+  return hasLongNumber(text) ? parseMarked(text, value, isUnsafeInteger) : value;
 }
 
 /**
@@ -50,7 +50,7 @@ export function parseWithDoubles(text: string): ReturnType<typeof JSON.parse> {
   const value: Json = JSON.parse(text);
   const suspicious = WHOLE_DOUBLE.test(text) || hasLongNumber(text);
   return suspicious
-    ? parseMarked(text, value, (token) => isLarge(token) || isDouble(token))
+    ? parseMarked(text, value, (token) => isUnsafeInteger(token) || isWholeDouble(token))
     : value;
 }
 
@@ -64,8 +64,8 @@ export function jsonText(value: unknown, indent?: number): string {
   } catch (error) {
     // Such numbers are rare, so usual messages are written without additional work.
     if (!(error instanceof TypeError)) throw error;
-    return JSON.stringify(value, mark, indent).replaceAll(
-      MARKED_TEXTS,
+    return JSON.stringify(value, markingReplacer, indent).replaceAll(
+      MARKED_STRINGS,
       (_, number: string | undefined, text: string) => number ?? `"${text}"`,
     );
   }
@@ -82,7 +82,7 @@ export function successor(value: Integer): Integer {
   return Number.isSafeInteger(Number(next)) ? Number(next) : next;
 }
 
-export function greater(a: Integer, b: Integer): Integer {
+export function maxInteger(a: Integer, b: Integer): Integer {
   return a < b ? b : a;
 }
 
@@ -97,11 +97,11 @@ export function compareNumbers(a: Integer, b: Integer): number {
  * expression would read every digit several times, which takes as long as parsing.
  */
 function hasLongNumber(text: string): boolean {
-  for (let end = LONG - 1; end < text.length;) {
+  for (let end = UNSAFE_DIGITS_MIN - 1; end < text.length;) {
     let digits = 0;
-    while (digits < LONG && isDigit(text.charCodeAt(end - digits))) digits++;
-    if (digits === LONG) return true;
-    end += LONG - digits;
+    while (digits < UNSAFE_DIGITS_MIN && isDigit(text.charCodeAt(end - digits))) digits++;
+    if (digits === UNSAFE_DIGITS_MIN) return true;
+    end += UNSAFE_DIGITS_MIN - digits;
   }
   return false;
 }
@@ -111,28 +111,28 @@ function isDigit(code: number): boolean {
 }
 
 /** @param value The result for a text without such numbers. */
-function parseMarked(text: string, value: Json, changes: (token: string) => boolean): Json {
-  const marked = text.replaceAll(NUMBERS, (token, inner?: string, key?: string) => {
-    if (inner === undefined) return changes(token) ? `"${WRITTEN_MARK}${token}"` : token;
-    const isMarked = key === undefined && inner.startsWith(WRITTEN_MARK);
-    return isMarked ? `"${WRITTEN_MARK}${inner}"` : token;
+function parseMarked(text: string, value: Json, needsMark: (token: string) => boolean): Json {
+  const marked = text.replaceAll(STRINGS_AND_NUMBERS, (token, inner?: string, key?: string) => {
+    if (inner === undefined) return needsMark(token) ? `"${ESCAPED_MARK}${token}"` : token;
+    const isMarked = key === undefined && inner.startsWith(ESCAPED_MARK);
+    return isMarked ? `"${ESCAPED_MARK}${inner}"` : token;
   });
-  return marked === text ? value : JSON.parse(marked, unmark);
+  return marked === text ? value : JSON.parse(marked, unmarkingReviver);
 }
 
 /** Whether a number is an integer that is rounded. */
-function isLarge(token: string): boolean {
+function isUnsafeInteger(token: string): boolean {
   return !FRACTION.test(token) && !Number.isSafeInteger(Number(token));
 }
 
 /** Whether a number looks like an integer when it is parsed, and is none. Large ones do not look like it. */
-function isDouble(token: string): boolean {
+function isWholeDouble(token: string): boolean {
   return FRACTION.test(token) && Number.isSafeInteger(Number(token));
 }
 
 const FRACTION = /[.eE]/;
 
-function unmark(_key: string, value: Json): unknown {
+function unmarkingReviver(_key: string, value: Json): unknown {
   if (typeof value !== 'string' || !value.startsWith(MARK)) return value;
   const text = value.slice(MARK.length);
   if (text.startsWith(MARK)) return text;
@@ -140,7 +140,11 @@ function unmark(_key: string, value: Json): unknown {
 }
 
 /** @param value For a `Double` this is already the result of its `toJSON`. */
-function mark(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
+function markingReplacer(
+  this: Readonly<Record<string, unknown>>,
+  key: string,
+  value: unknown,
+): unknown {
   const original = this[key];
   if (original instanceof Double || typeof value === 'bigint') return `${MARK}${String(original)}`;
   return typeof value === 'string' && value.startsWith(MARK) ? `${MARK}${value}` : value;

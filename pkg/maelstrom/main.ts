@@ -18,21 +18,21 @@ export function main(name: string, argv: readonly string[]): void {
       options: { variant: { type: 'string' }, seed: { type: 'string', default: '0' } },
     });
     const variants = GLOMERS.get(name) ?? new Map();
-    runNode(programOf(variants, values.variant), { seed: seedOf(values.seed) });
+    runNode(chooseVariant(variants, values.variant), { seed: parseSeed(values.seed) });
   } catch (error) {
     process.stderr.write(`${name}: ${errorText(error)}\n`);
     process.exitCode = USAGE_EXIT;
   }
 }
 
-function programOf(variants: Variants, wanted: string | undefined) {
+function chooseVariant(variants: Variants, wanted: string | undefined) {
   const name = wanted ?? [...variants.keys()][0] ?? '';
   const program = variants.get(name);
   if (program !== undefined) return program;
   throw new RangeError(`no variant "${name}"; there is ${[...variants.keys()].join(', ')}`);
 }
 
-function seedOf(text: string): number {
+function parseSeed(text: string): number {
   const seed = Number(text);
   if (Number.isSafeInteger(seed)) return seed;
   throw new RangeError(`--seed ${text}: expected a whole number`);

@@ -33,11 +33,11 @@ export type AnyMessage = Message<AnyBody>;
 
 /** Whether a body has the form that the programs of this project use. */
 export function isBody(body: AnyBody): body is Body {
-  const { type, msg_id: id, in_reply_to: answers } = body;
-  return typeof type === 'string' && isNumberOrNone(id) && isNumberOrNone(answers);
+  const { type, msg_id: id, in_reply_to: inReplyTo } = body;
+  return typeof type === 'string' && isOptionalInteger(id) && isOptionalInteger(inReplyTo);
 }
 
-function isNumberOrNone(value: Json | undefined): boolean {
+function isOptionalInteger(value: Json | undefined): boolean {
   return value === undefined || Number.isSafeInteger(value);
 }
 

@@ -19,7 +19,7 @@ import type { NodePort } from './workbench/session-events.ts';
 import type { TestSettings } from './workbench/settings.ts';
 import type { Workload } from './workbench/workloads/workload.ts';
 
-const NOT_HELD = millis(0);
+const NO_DELAY = millis(0);
 
 const ignore = (): void => {};
 
@@ -47,9 +47,9 @@ export function runVirtual(
 export class VirtualNodes implements NodePort {
   readonly #program: Program;
   readonly #seed: number;
-  readonly #machines = new Map<string, Machine>();
+  readonly #nodes = new Map<string, VirtualNode>();
   #session: Pick<Session, 'scheduler' | 'fromNode'> | undefined;
-  #started = 0;
+  #incarnations = 0;
   /** The log entries of the nodes, in order. */
   readonly logged: { readonly node: string; readonly fact: unknown }[] = [];
 
@@ -65,64 +65,64 @@ export class VirtualNodes implements NodePort {
   start(node: string): void {
     const session = this.#session;
     if (session === undefined) return;
-    this.#started += 1;
-    const machine = new Machine({
+    this.#incarnations += 1;
+    const instance = new VirtualNode({
       scheduler: session.scheduler,
-      incarnation: this.#started,
+      incarnation: this.#incarnations,
       seed: this.#seed,
       program: this.#program,
-      say: (message) => session.fromNode(node, jsonText(message)),
+      send: (message) => session.fromNode(node, jsonText(message)),
       log: (fact) => this.logged.push({ node, fact }),
     });
-    this.#machines.set(node, machine);
+    this.#nodes.set(node, instance);
   }
 
   deliver(node: string, { message }: RoutedMessage): void {
     const { src, dest, body } = message;
     // All senders are programs of this project, or clients.
-    if (isBody(body)) this.#machines.get(node)?.hear({ src, dest, body });
+    if (isBody(body)) this.#nodes.get(node)?.receive({ src, dest, body });
   }
 
   kill(node: string): void {
-    this.#machines.get(node)?.kill();
-    this.#machines.delete(node);
+    this.#nodes.get(node)?.kill();
+    this.#nodes.delete(node);
   }
 
   pause(node: string): void {
-    this.#machines.get(node)?.pause();
+    this.#nodes.get(node)?.pause();
   }
 
   resume(node: string): void {
-    this.#machines.get(node)?.resume();
+    this.#nodes.get(node)?.resume();
   }
 }
 
-interface MachineOptions {
+interface VirtualNodeOptions {
   readonly scheduler: TaskScheduler;
   readonly incarnation: number;
   readonly seed: number;
   readonly program: Program;
-  readonly say: (message: Message) => void;
+  readonly send: (message: Message) => void;
   readonly log: (fact: unknown) => void;
 }
 
 /** One node, which replaces a process on stdin and stdout. */
-class Machine implements Transport<Envelope>, Clock {
-  readonly #options: MachineOptions;
+class VirtualNode implements Transport<Envelope>, Clock {
+  readonly #options: VirtualNodeOptions;
   #self = '';
   #handlers: TransportHandlers<Envelope> | undefined;
   #state: 'running' | 'paused' | 'dead' = 'running';
-  #waiting: (() => void)[] = [];
+  #deferred: (() => void)[] = [];
 
-  constructor(options: MachineOptions) {
+  constructor(options: VirtualNodeOptions) {
     this.#options = options;
   }
 
-  hear(message: Message): void {
+  receive(message: Message): void {
     this.#run(() => {
       const { src, body } = message;
       if (body.type === 'init') this.#init(message);
-      else this.#handlers?.message(nodeId(src), envelope(body), NOT_HELD);
+      else this.#handlers?.message(nodeId(src), envelope(body), NO_DELAY);
     });
   }
 
@@ -135,7 +135,7 @@ class Machine implements Transport<Envelope>, Clock {
   }
 
   send(to: string, { body }: Envelope): number {
-    this.#options.say({ src: this.#self, dest: to, body });
+    this.#options.send({ src: this.#self, dest: to, body });
     return 0;
   }
 
@@ -154,19 +154,19 @@ class Machine implements Transport<Envelope>, Clock {
   resume(): void {
     if (this.#state !== 'paused') return;
     this.#state = 'running';
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#deferred;
+    this.#deferred = [];
     for (const task of waiting) this.#run(task);
   }
 
   kill(): void {
     this.#state = 'dead';
-    this.#waiting = [];
+    this.#deferred = [];
   }
 
   #run(task: () => void): void {
     if (this.#state === 'running') task();
-    else if (this.#state === 'paused') this.#waiting.push(task);
+    else if (this.#state === 'paused') this.#deferred.push(task);
   }
 
   #init({ src, dest, body }: Message): void {

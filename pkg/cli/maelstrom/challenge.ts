@@ -13,7 +13,7 @@ import { parseOptions, TEST_OPTIONS } from './options.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
 import { runAndStoreTest } from './perform.ts';
 import { testSettingsOf } from './settings.ts';
-import { explanation, here, notesOnWords, splitArguments } from './test.ts';
+import { problemLines, displayPath, positionalArgumentNotes, splitArguments } from './test.ts';
 
 const USAGE = `$0 <number>|all [--bin <program>] [-- arguments of the program]
 
@@ -39,7 +39,7 @@ interface Row {
   readonly holds?: boolean;
 }
 
-interface Runs {
+interface ChallengeRunOptions {
   readonly bin: string | undefined;
   readonly args: readonly string[];
   readonly seed: number | undefined;
@@ -48,8 +48,8 @@ interface Runs {
 }
 
 /** @param argv The arguments after `challenge`. @returns the exit code. */
-export async function challenge(argv: readonly string[], script: string): Promise<number> {
-  const { own, args: behind } = splitArguments(argv);
+export async function challengeCommand(argv: readonly string[], script: string): Promise<number> {
+  const { own, args: afterDashes } = splitArguments(argv);
   const begin = own[0]?.startsWith('-') === true ? 0 : 1;
   const options = own.slice(begin);
   // Without a program of the user, a second word is probably a second challenge.
@@ -57,31 +57,31 @@ export async function challenge(argv: readonly string[], script: string): Promis
   const args = await parseOptions(options, script, { spec: OPTIONS, usage: USAGE, words });
   if (isAnswered(args)) return EXIT.pass;
   const [number = '', ...more] = [...own.slice(0, begin), ...args._.map(String)];
-  const programArgs = [...more, ...behind];
-  const chosen = choose(number);
+  const programArgs = [...more, ...afterDashes];
+  const chosen = chooseChallenges(number);
   const screen = args.json ? process.stderr : process.stdout;
-  for (const note of notesOnWords(more)) screen.write(`${note}\n`);
-  const stopping = interruption();
+  for (const note of positionalArgumentNotes(more)) screen.write(`${note}\n`);
+  const interrupt = interruption();
   const rows: Row[] = [];
-  let known = true;
+  let isConclusive = true;
   try {
-    for (const one of chosen) {
-      const { signal } = stopping;
-      const results = await runAll(one, { ...args, args: programArgs, screen, signal });
-      rows.push(...results.flatMap((result, run) => judge(one, run, result)));
-      known &&= results.every((result) => result['valid?'] !== 'unknown');
-      if (stopping.signal.aborted) break;
+    for (const selected of chosen) {
+      const { signal } = interrupt;
+      const results = await runChallenge(selected, { ...args, args: programArgs, screen, signal });
+      rows.push(...results.flatMap((result, run) => judgeCriteria(selected, run, result)));
+      isConclusive &&= results.every((result) => result['valid?'] !== 'unknown');
+      if (interrupt.signal.aborted) break;
     }
   } finally {
-    stopping.dispose();
+    interrupt.dispose();
   }
-  screen.write(`${tableOf(rows)}\n`);
+  screen.write(`${formatTable(rows)}\n`);
   if (args.json) process.stdout.write(`${jsonText(rows)}\n`);
-  if (stopping.signal.aborted || !known) return EXIT.unknown;
+  if (interrupt.signal.aborted || !isConclusive) return EXIT.unknown;
   return rows.every(({ holds }) => holds !== false) ? EXIT.pass : EXIT.fail;
 }
 
-function choose(number: string): readonly GlomersChallenge[] {
+function chooseChallenges(number: string): readonly GlomersChallenge[] {
   if (number === 'all') return GLOMERS_CHALLENGES;
   const found = GLOMERS_CHALLENGES.find(({ id }) => id === number);
   if (found !== undefined) return [found];
@@ -91,21 +91,24 @@ function choose(number: string): readonly GlomersChallenge[] {
   throw new UsageError(`${what}${hint} (known: ${ids.join(', ')}, all)`);
 }
 
-async function runAll(one: GlomersChallenge, runs: Runs): Promise<readonly CheckResult[]> {
-  const [program, ...variant] = one.ours;
-  const bin = runs.bin ?? packageFile(`#cmd/glomers/${program}`);
-  const args = runs.bin === undefined ? [...variant, ...runs.args] : runs.args;
+async function runChallenge(
+  challenge: GlomersChallenge,
+  options: ChallengeRunOptions,
+): Promise<readonly CheckResult[]> {
+  const [program, ...variant] = challenge.ours;
+  const bin = options.bin ?? packageFile(`#cmd/glomers/${program}`);
+  const args = options.bin === undefined ? [...variant, ...options.args] : options.args;
   const path = findExecutable(bin);
   const results: CheckResult[] = [];
-  for (const line of one.runs) {
-    if (runs.signal.aborted) break;
-    const seed = runs.seed === undefined ? [] : ['--seed', String(runs.seed)];
+  for (const line of challenge.runs) {
+    if (options.signal.aborted) break;
+    const seed = options.seed === undefined ? [] : ['--seed', String(options.seed)];
     const parsed = await parseOptions([...line.split(' '), ...seed], 'challenge', {
       spec: TEST_OPTIONS,
       usage: '',
     });
-    runs.screen.write(`challenge ${one.id}, ${one.title}: test ${line}\n`);
-    const performed = await runAndStoreTest({
+    options.screen.write(`challenge ${challenge.id}, ${challenge.title}: test ${line}\n`);
+    const stored = await runAndStoreTest({
       ...testSettingsOf(parsed),
       bin: path,
       args,
@@ -114,35 +117,39 @@ async function runAll(one: GlomersChallenge, runs: Runs): Promise<readonly Check
       logJson: false,
       logNetSend: false,
       logNetRecv: false,
-      screen: runs.screen,
-      signal: runs.signal,
+      screen: options.screen,
+      signal: options.signal,
     });
-    const { folder, pace } = performed;
-    for (const said of explanation(performed)) runs.screen.write(`${said}\n`);
-    runs.screen.write(
-      `${pace === undefined ? '' : `${pace}\n`}Pictures of this run, to open in a browser: ` +
-        `${here(folder)}/report.html, messages.svg, timeline.html\n`,
+    const { folder, rateWarning } = stored;
+    for (const text of problemLines(stored)) options.screen.write(`${text}\n`);
+    options.screen.write(
+      `${rateWarning === undefined ? '' : `${rateWarning}\n`}Pictures of this run, to open in a browser: ` +
+        `${displayPath(folder)}/report.html, messages.svg, timeline.html\n`,
     );
-    results.push(performed.results);
+    results.push(stored.results);
   }
   return results;
 }
 
-function judge({ id, criteria, runs }: GlomersChallenge, run: number, results: CheckResult): Row[] {
+function judgeCriteria(
+  { id, criteria, runs }: GlomersChallenge,
+  run: number,
+  results: CheckResult,
+): Row[] {
   const name = runs.length === 1 ? id : `${id}, run ${run + 1}`;
-  return criteria.map(({ name: criterion, wanted, measured: measure, holds }) => {
+  return criteria.map(({ name: criterion, wanted, measure, holds }) => {
     const measured = measure(results);
     const row = { challenge: name, criterion, wanted, measured };
     return holds === undefined ? row : { ...row, holds: holds(measured) };
   });
 }
 
-function tableOf(rows: readonly Row[]): string {
+function formatTable(rows: readonly Row[]): string {
   const table = plainTable(['challenge', 'criterion', 'wanted', 'measured', 'holds']);
   for (const { challenge: name, criterion, wanted, measured, holds } of rows) {
-    const shown = jsonText(typeof measured === 'number' ? Number(measured.toFixed(3)) : measured);
+    const value = jsonText(typeof measured === 'number' ? Number(measured.toFixed(3)) : measured);
     const verdict = holds === undefined ? '-' : holds ? 'yes' : 'NO';
-    table.push([name, criterion, wanted, shown, verdict]);
+    table.push([name, criterion, wanted, value, verdict]);
   }
   return table.toString();
 }

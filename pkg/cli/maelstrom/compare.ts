@@ -29,7 +29,7 @@ import { loadConfig } from '../../experiments/config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
 
-export interface MeasuredRun {
+export interface LabRunOptions {
   readonly engine: 'tcp' | 'sim';
   readonly nodes: number;
   readonly variant: string;
@@ -44,7 +44,7 @@ export interface MeasuredRun {
  * One run of broadcast for its figures alone: no run folder, no view.
  * @throws {ConfigError} when no such experiment can be run.
  */
-async function measureBroadcast(run: MeasuredRun): Promise<BroadcastMeasures> {
+async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
   const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
   const text = JSON.stringify({
     experiment: 'broadcast',
@@ -112,18 +112,20 @@ interface Comparison {
 }
 
 /** @param argv The arguments after `compare`. @returns the exit code, which tells whether anything was lost. */
-export async function compareVariants(argv: readonly string[], script: string): Promise<number> {
+export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
   if (isAnswered(args)) return EXIT.pass;
-  const worlds = chosen('worlds', args.worlds, WORLDS);
-  const variants = chosen('variants', args.variants, [...(GLOMERS.get('broadcast')?.keys() ?? [])]);
-  const typed = OPTION_NAMES.flatMap((name) => [`--${name}`, String(args[name])]);
-  const line = await parseOptions(['-w', 'broadcast', ...typed], script, {
+  const worlds = parseChoices('worlds', args.worlds, WORLDS);
+  const variants = parseChoices('variants', args.variants, [
+    ...(GLOMERS.get('broadcast')?.keys() ?? []),
+  ]);
+  const forwarded = FORWARDED_OPTIONS.flatMap((name) => [`--${name}`, String(args[name])]);
+  const testArgs = await parseOptions(['-w', 'broadcast', ...forwarded], script, {
     spec: TEST_OPTIONS,
     usage: '',
   });
-  const { settings } = testSettingsOf(line);
-  const stopping = interruption();
+  const { settings } = testSettingsOf(testArgs);
+  const interrupt = interruption();
   const table = plainTable([
     'variant',
     'world',
@@ -136,37 +138,41 @@ export async function compareVariants(argv: readonly string[], script: string): 
   try {
     for (const variant of variants) {
       for (const world of worlds) {
-        if (stopping.signal.aborted) break;
+        if (interrupt.signal.aborted) break;
         process.stdout.write(`${variant}, ${world}\n`);
-        const figures = await measure[world]({ settings, variant, signal: stopping.signal });
+        const figures = await MEASURE_BY_WORLD[world]({
+          settings,
+          variant,
+          signal: interrupt.signal,
+        });
         lost += figures.lost;
         const { messagesPerOp, medianMs, maxMs } = figures;
         table.push([variant, world, messagesPerOp.toFixed(3), medianMs, maxMs, figures.lost]);
       }
     }
   } finally {
-    stopping.dispose();
+    interrupt.dispose();
   }
   process.stdout.write(`${table.toString()}\n`);
-  if (stopping.signal.aborted) return EXIT.unknown;
+  if (interrupt.signal.aborted) return EXIT.unknown;
   return lost === 0 ? EXIT.pass : EXIT.fail;
 }
 
-const OPTION_NAMES = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
+const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
-function chosen<Name extends string>(
+function parseChoices<Name extends string>(
   option: string,
-  typed: string,
+  list: string,
   known: readonly Name[],
 ): readonly Name[] {
-  return typed.split(',').map((name) => {
+  return list.split(',').map((name) => {
     const found = known.find((other) => other === name);
     if (found !== undefined) return found;
     throw new UsageError(`--${option} ${name}${suggest(name, known)} (known: ${known.join(', ')})`);
   });
 }
 
-const measure: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
+const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
   stdio: measureProcesses,
   virtual: ({ settings, variant }) => {
     const program = GLOMERS.get('broadcast')?.get(variant) ?? (() => {});
@@ -178,7 +184,12 @@ const measure: Readonly<Record<World, (comparison: Comparison) => Promise<Figure
 };
 
 const ignore = (): void => {};
-const NOBODY: SessionObserver = { phase: ignore, fault: ignore, oddity: ignore, message: ignore };
+const SILENT_OBSERVER: SessionObserver = {
+  phase: ignore,
+  fault: ignore,
+  oddity: ignore,
+  message: ignore,
+};
 
 async function measureProcesses({ settings, variant, signal }: Comparison): Promise<Figures> {
   const logs = mkdtempSync(join(tmpdir(), 'compare-'));
@@ -189,7 +200,7 @@ async function measureProcesses({ settings, variant, signal }: Comparison): Prom
       bin: packageFile('#cmd/glomers/broadcast.js'),
       args: ['--variant', variant],
       logs,
-      observer: NOBODY,
+      observer: SILENT_OBSERVER,
       onDiagnosticLine: ignore,
       onSession: ignore,
       signal,
@@ -206,7 +217,7 @@ async function measureLab(
 ): Promise<Figures> {
   const { nodes, rate, timeLimitMs: loadMs, latency, seed } = settings;
   const parameters = { nodes: nodes.length, variant, rate, loadMs, delayMs: latency.mean };
-  const measures = await measureBroadcast({ engine, ...parameters, seed, signal });
+  const measures = await runBroadcastExperiment({ engine, ...parameters, seed, signal });
   const { messagesPerOp, stableLatencies, lost, neverRead } = measures;
   return {
     messagesPerOp,

@@ -1,13 +1,13 @@
 /** `maelstrom doc`: the protocol and the workloads, printed from the definitions that the runner checks against. */
 import { ERROR_KINDS } from '../../maelstrom/errors.ts';
-import { schemaText, type RpcDefinition } from '../../maelstrom/workbench/clients/rpc.ts';
+import { replySchemaText, type RpcDefinition } from '../../maelstrom/workbench/clients/rpc.ts';
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isAnswered } from '../parser.ts';
 import { parseOptions } from './options.ts';
 
-export async function documentation(argv: readonly string[], script: string): Promise<number> {
+export async function docCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nPrints the protocol and the workloads.';
   const args = await parseOptions(argv, script, { spec: {}, usage });
   if (!isAnswered(args)) process.stdout.write(`${documentText()}\n`);
@@ -16,10 +16,10 @@ export async function documentation(argv: readonly string[], script: string): Pr
 
 /** As Markdown. */
 export function documentText(): string {
-  return [...protocol(), ...WORKLOADS.flatMap(workloadText)].join('\n');
+  return [...protocolSection(), ...WORKLOADS.flatMap(workloadSection)].join('\n');
 }
 
-function protocol(): readonly string[] {
+function protocolSection(): readonly string[] {
   const errors = Object.entries(ERROR_KINDS).map(
     ([name, { code, definite }]) =>
       `| ${code} | ${name} | ${definite ? 'did not happen' : 'nobody can tell'} |`,
@@ -50,17 +50,17 @@ function protocol(): readonly string[] {
   ];
 }
 
-function workloadText({ name, doc, rpcs }: (typeof WORKLOADS)[number]): readonly string[] {
-  return [`## ${name}`, '', doc, '', ...rpcs.flatMap(rpcText)];
+function workloadSection({ name, doc, rpcs }: (typeof WORKLOADS)[number]): readonly string[] {
+  return [`## ${name}`, '', doc, '', ...rpcs.flatMap(rpcEntry)];
 }
 
-function rpcText(rpc: RpcDefinition): readonly string[] {
+function rpcEntry(rpc: RpcDefinition): readonly string[] {
   const fields = Object.entries(rpc.request).map(([name, field]) => `"${name}": ${field.text}`);
   const request = [`"type": "${rpc.type}"`, '"msg_id": integer', ...fields].join(', ');
   return [
     `- \`${rpc.type}\`: ${rpc.doc}`,
     `  - request \`{${request}}\``,
-    `  - reply \`${schemaText(rpc)}\`, with \`in_reply_to\``,
+    `  - reply \`${replySchemaText(rpc)}\`, with \`in_reply_to\``,
     '',
   ];
 }

@@ -84,7 +84,7 @@ export const TEST_OPTIONS = {
 } as const satisfies Readonly<Record<string, Options>>;
 
 /** Options of Maelstrom that are accepted but have no effect, each with the reason. */
-export const WITHOUT_EFFECT = {
+export const IGNORED_OPTIONS = {
   'leave-db-running': 'nodes end with the run',
   'no-ssh': 'nodes always run on this machine',
   'strict-host-key-checking': 'nodes always run on this machine',
@@ -94,7 +94,7 @@ export const WITHOUT_EFFECT = {
 } as const;
 
 /** How yargs says that it does not know an option: `node-cuont, nodeCuont`. */
-const UNKNOWN = /^Unknown arguments?: ([^\s,;]+)/;
+const UNKNOWN_OPTION = /^Unknown arguments?: ([^\s,;]+)/;
 
 /**
  * Parses the options of a command, and suggests the nearest one for an unknown option. If an option is
@@ -110,12 +110,12 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
     const args = await parser(argv, script, words)
       .options(spec)
       .usage(usage)
-      .middleware((typed) => takeLast(typed, spec), true)
+      .middleware((given) => keepLastValues(given, spec), true)
       .parseAsync();
-    demandNumbers(argv, args, Object.keys(spec));
+    rejectInvalidNumbers(argv, args, Object.keys(spec));
     return args;
   } catch (error) {
-    const [, unknown] = UNKNOWN.exec(error instanceof UsageError ? error.message : '') ?? [];
+    const [, unknown] = UNKNOWN_OPTION.exec(error instanceof UsageError ? error.message : '') ?? [];
     const isOption = argv.some((word) => word.startsWith('-') && word.includes(unknown ?? ''));
     if (unknown === undefined || !isOption) throw error;
     throw new UsageError(
@@ -125,17 +125,20 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
 }
 
 /** yargs makes a list of what is given more than once. */
-function takeLast(typed: Record<string, unknown>, spec: Readonly<Record<string, Options>>): void {
+function keepLastValues(
+  given: Record<string, unknown>,
+  spec: Readonly<Record<string, Options>>,
+): void {
   const lists = Object.values(spec).filter(({ array }) => array === true);
   const names = new Set(['_', ...lists.flatMap(({ alias }) => alias ?? [])]);
-  for (const [name, value] of Object.entries(typed)) {
+  for (const [name, value] of Object.entries(given)) {
     const isList = names.has(name) || spec[name]?.array === true;
-    if (!isList && Array.isArray(value)) typed[name] = value.at(-1);
+    if (!isList && Array.isArray(value)) given[name] = value.at(-1);
   }
 }
 
 /** yargs turns an invalid number into NaN, which loses what was typed. */
-function demandNumbers(
+function rejectInvalidNumbers(
   argv: readonly string[],
   args: Readonly<Record<string, unknown>>,
   names: readonly string[],
@@ -143,6 +146,6 @@ function demandNumbers(
   const wrong = names.find((name) => Number.isNaN(args[name]));
   if (wrong === undefined) return;
   const at = argv.findLastIndex((word) => word.startsWith(`--${wrong}`));
-  const [, typed = argv[at + 1]] = argv[at]?.split('=') ?? [];
-  throw new UsageError(`--${wrong} ${typed ?? ''}: expected a number`);
+  const [, given = argv[at + 1]] = argv[at]?.split('=') ?? [];
+  throw new UsageError(`--${wrong} ${given ?? ''}: expected a number`);
 }

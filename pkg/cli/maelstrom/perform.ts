@@ -3,7 +3,7 @@ import { createLogUpdate } from 'log-update';
 import { type JsonObject, jsonText } from '../../maelstrom/json.ts';
 import { blame } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
-import { slowPace } from '../../maelstrom/workbench/report/pace.ts';
+import { lowRateWarning } from '../../maelstrom/workbench/report/pace.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { StoreFolder } from '../../maelstrom/workbench/store.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
@@ -14,7 +14,7 @@ import type { Session } from '../../maelstrom/workbench/session.ts';
 import type { SessionPhase, SessionObserver } from '../../maelstrom/workbench/session-events.ts';
 import { canRedraw } from '../view/terminal.ts';
 
-export interface PerformOptions {
+export interface StoredTestOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   /** Canonical path of the program, and its arguments. */
@@ -31,18 +31,18 @@ export interface PerformOptions {
   readonly signal: AbortSignal;
 }
 
-export interface Performed {
+export interface StoredTest {
   readonly results: CheckResult;
   readonly folder: string;
   /** The path of its page, if it could be written. */
   readonly report: string | undefined;
   /** What went wrong, in sentences. */
-  readonly wrong: readonly string[];
+  readonly problems: readonly string[];
   /** A warning if the rate of operations was lower than requested. */
-  readonly pace: string | undefined;
+  readonly rateWarning: string | undefined;
 }
 
-export async function runAndStoreTest(options: PerformOptions): Promise<Performed> {
+export async function runAndStoreTest(options: StoredTestOptions): Promise<StoredTest> {
   const { settings, workload, bin, args, screen, signal } = options;
   const startedAt = new Date();
   const folder = StoreFolder.create(workload.name, options.out, startedAt);
@@ -58,7 +58,7 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
       observer: progress,
       onSession: (started) => progress.watch(started),
       onDiagnosticLine: (node, line) => {
-        if (options.logStderr) progress.say(`${node} ${line}`);
+        if (options.logStderr) progress.print(`${node} ${line}`);
       },
     });
     const results = { ...judged, seed: settings.seed };
@@ -68,7 +68,7 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
     const { writeTestReport } = await import('../../maelstrom/workbench/report/write.ts');
     const finished = {
       workload: workload.name,
-      options: { ...asTyped(settings), bin, args },
+      options: { ...settingsToJson(settings), bin, args },
       log: { startedAt, concurrency: settings.concurrency, json: options.logJson },
       history,
       journal,
@@ -76,22 +76,28 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
     };
     writeTestReport(folder.path, finished);
     folder.linkLatest();
-    const wrong = blame(workload.name, history, journal, results);
+    const problems = blame(workload.name, history, journal, results);
     const [{ keepReport }, { pageOfRun }] = await Promise.all([
       import('../report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
     const report = await keepReport(folder.path, () =>
-      pageOfRun({ run: finished, wrong, nodes: settings.nodes.length, seed: settings.seed }),
+      pageOfRun({ run: finished, problems, nodes: settings.nodes.length, seed: settings.seed }),
     );
-    return { results, folder: folder.path, report, wrong, pace: slowPace(history, settings) };
+    return {
+      results,
+      folder: folder.path,
+      report,
+      problems,
+      rateWarning: lowRateWarning(history, settings),
+    };
   } finally {
     progress.end();
   }
 }
 
 /** The settings as the record of the run shows them. */
-function asTyped({ availability, ...settings }: TestSettings): JsonObject {
+function settingsToJson({ availability, ...settings }: TestSettings): JsonObject {
   return { ...settings, latency: { ...settings.latency }, availability: availability ?? null };
 }
 
@@ -106,7 +112,7 @@ const REDRAW_MS = 100;
 const LINE_MS = 5000;
 const MS_PER_SECOND = 1000;
 
-const PHASES: Readonly<Record<SessionPhase, string>> = {
+const PHASE_LABELS: Readonly<Record<SessionPhase, string>> = {
   starting: 'starting the nodes',
   running: 'running',
   recovering: 'waiting for recovery',
@@ -134,26 +140,26 @@ class SessionProgress implements SessionObserver {
 
   phase(phase: SessionPhase): void {
     if (phase === 'ended' || phase === 'running') return;
-    this.say(PHASES[phase]);
+    this.print(PHASE_LABELS[phase]);
   }
 
   fault(f: string, value: string): void {
-    this.say(value === 'null' ? f : `${f} ${value}`);
+    this.print(value === 'null' ? f : `${f} ${value}`);
   }
 
   oddity(node: string, kind: Oddity, example: string): void {
-    this.say(`${node} ${kind}, ${example}`);
+    this.print(`${node} ${kind}, ${example}`);
   }
 
   message({ kind, message }: JournalEvent): void {
     const wanted =
       (kind === 'send' && this.#options.logNetSend) ||
       (kind === 'recv' && this.#options.logNetRecv);
-    if (wanted) this.say(`${kind} ${jsonText(message)}`);
+    if (wanted) this.print(`${kind} ${jsonText(message)}`);
   }
 
   /** Prints a line that is not redrawn. */
-  say(line: string): void {
+  print(line: string): void {
     const text = `${this.#clock()} ${line}\n`;
     if (this.#update === undefined) {
       this.#options.out.write(text);
@@ -172,14 +178,14 @@ class SessionProgress implements SessionObserver {
 
   #tick(): void {
     if (this.#session === undefined) return;
-    if (this.#update === undefined) this.say(this.#status(this.#session));
+    if (this.#update === undefined) this.print(this.#status(this.#session));
     else this.#update(`${this.#clock()} ${this.#status(this.#session)}`);
   }
 
   #status({ history, recorder, phase, scheduler }: Session): string {
     const rate = (history.invoked / Math.max(1, scheduler.now)) * MS_PER_SECOND;
     return [
-      PHASES[phase],
+      PHASE_LABELS[phase],
       `${history.invoked} operations (${rate.toFixed(1)}/s)`,
       `${history.ok} ok`,
       `${recorder.messages} messages`,

@@ -13,7 +13,7 @@ const OPTIONS = {
   port: { type: 'number', alias: 'p', requiresArg: true, describe: 'No effect here', hidden: true },
 } as const;
 
-export async function serve(argv: readonly string[], script: string): Promise<number> {
+export async function serveCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nSays where the results of runs are. They are files that a browser opens.';
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage });
   if (isAnswered(args)) return EXIT.pass;

@@ -20,7 +20,7 @@ const NODES_MAX = 1000;
 const WORKERS_MAX = 100_000;
 const KEYS_MAX = 1_000_000;
 /** Sums of ids and counters stay exact. */
-const LARGE = Number.MAX_SAFE_INTEGER;
+const INTEGER_MAX = Number.MAX_SAFE_INTEGER;
 
 /** @throws {UsageError} when they cannot be used. */
 export function testSettingsOf(args: TestArguments): {
@@ -36,25 +36,33 @@ export function testSettingsOf(args: TestArguments): {
       args.concurrency ?? (workload.name === 'lin-kv' ? '2n' : '1n'),
       nodes,
     ),
-    timeLimitMs: MS_PER_SECOND * within('time-limit', args['time-limit'], 0.1, 1e6),
-    rate: within('rate', args.rate, 0, 1e6),
-    latency: { mean: within('latency', args.latency, 0, 1e6), distribution: args['latency-dist'] },
+    timeLimitMs: MS_PER_SECOND * numberOption('time-limit', args['time-limit'], 0.1, 1e6),
+    rate: numberOption('rate', args.rate, 0, 1e6),
+    latency: {
+      mean: numberOption('latency', args.latency, 0, 1e6),
+      distribution: args['latency-dist'],
+    },
     nemesis: faultsOf(args.nemesis),
     nemesisIntervalMs:
-      MS_PER_SECOND * within('nemesis-interval', args['nemesis-interval'], 1e-3, 1e6),
-    recoveryMs: MS_PER_SECOND * within('recovery-time', args['recovery-time'], 0, 1e6),
+      MS_PER_SECOND * numberOption('nemesis-interval', args['nemesis-interval'], 1e-3, 1e6),
+    recoveryMs: MS_PER_SECOND * numberOption('recovery-time', args['recovery-time'], 0, 1e6),
     topology: args.topology,
     availability: availabilityOf(args.availability),
     consistencyModels: modelsOf(args['consistency-models']),
-    keyCount: wholeOption('key-count', args['key-count'], 1, KEYS_MAX),
-    maxTxnLength: wholeOption('max-txn-length', args['max-txn-length'], 1, 1000),
-    maxWritesPerKey: wholeOption('max-writes-per-key', args['max-writes-per-key'], 1, LARGE),
+    keyCount: integerOption('key-count', args['key-count'], 1, KEYS_MAX),
+    maxTxnLength: integerOption('max-txn-length', args['max-txn-length'], 1, 1000),
+    maxWritesPerKey: integerOption(
+      'max-writes-per-key',
+      args['max-writes-per-key'],
+      1,
+      INTEGER_MAX,
+    ),
     seed:
       args.seed === undefined
         ? randomInt(1, 1_000_000)
-        : wholeOption('seed', args.seed, -LARGE, LARGE),
+        : integerOption('seed', args.seed, -INTEGER_MAX, INTEGER_MAX),
   };
-  const objection = workload.objection?.(settings);
+  const objection = workload.validate?.(settings);
   if (objection !== undefined) throw new UsageError(objection);
   return { settings, workload };
 }
@@ -69,12 +77,12 @@ function workloadOf(name: string): Workload {
 }
 
 function nodesOf(args: TestArguments): readonly string[] {
-  const nodes = namesOf(args);
+  const nodes = nodeNamesOf(args);
   if (nodes.length === 0 || nodes.length > NODES_MAX) {
     throw new UsageError(`a run has 1 to ${NODES_MAX} nodes, not ${nodes.length}`);
   }
-  const twice = nodes.find((node, i) => nodes.indexOf(node) < i);
-  if (twice !== undefined) throw new UsageError(`the node ${twice} is named twice`);
+  const duplicate = nodes.find((node, i) => nodes.indexOf(node) < i);
+  if (duplicate !== undefined) throw new UsageError(`the node ${duplicate} is named twice`);
   const service = nodes.find((node) => Object.hasOwn(SERVICES, node));
   if (service !== undefined) {
     throw new UsageError(`${service} cannot be a node: it is the name of a service`);
@@ -85,24 +93,24 @@ function nodesOf(args: TestArguments): readonly string[] {
 }
 
 /** As in Maelstrom, a count overrides names, and the names from all options are combined. */
-function namesOf(args: TestArguments): readonly string[] {
+function nodeNamesOf(args: TestArguments): readonly string[] {
   const { 'node-count': count, 'nodes-file': file } = args;
   if (count !== undefined) {
     return Array.from(
-      { length: wholeOption('node-count', count, 1, NODES_MAX) },
+      { length: integerOption('node-count', count, 1, NODES_MAX) },
       (_, i) => `n${i}`,
     );
   }
   const given = [
-    ...(file === undefined ? [] : linesOf(file)),
-    ...listOf(args.nodes ?? ''),
+    ...(file === undefined ? [] : readNodesFile(file)),
+    ...splitList(args.nodes ?? ''),
     ...(args.node ?? []),
   ];
   const anyGiven = file !== undefined || args.nodes !== undefined || args.node !== undefined;
   return anyGiven ? given : ['n1', 'n2', 'n3', 'n4', 'n5'];
 }
 
-function linesOf(file: string): readonly string[] {
+function readNodesFile(file: string): readonly string[] {
   try {
     return readFileSync(file, 'utf8')
       .split('\n')
@@ -113,17 +121,17 @@ function linesOf(file: string): readonly string[] {
   }
 }
 
-function concurrencyOf(typed: string, nodes: readonly string[]): number {
-  const [, number, perNode] = /^(\d+)(n?)$/.exec(typed) ?? [];
+function concurrencyOf(text: string, nodes: readonly string[]): number {
+  const [, number, perNode] = /^(\d+)(n?)$/.exec(text) ?? [];
   const workers = Number(number) * (perNode === 'n' ? nodes.length : 1);
   if (workers >= 1 && workers <= WORKERS_MAX) return workers;
   throw new UsageError(
-    `--concurrency ${typed}: expected a number of workers, or 2n for twice the nodes`,
+    `--concurrency ${text}: expected a number of workers, or 2n for twice the nodes`,
   );
 }
 
-function faultsOf(typed: string | undefined): readonly FaultName[] {
-  return listOf(typed ?? '').map((name) => {
+function faultsOf(text: string | undefined): readonly FaultName[] {
+  return splitList(text ?? '').map((name) => {
     const fault = FAULTS.find((known) => known === name);
     if (fault !== undefined) return fault;
     throw new UsageError(`--nemesis ${name}${suggest(name, FAULTS)} (known: ${FAULTS.join(', ')})`);
@@ -131,8 +139,8 @@ function faultsOf(typed: string | undefined): readonly FaultName[] {
 }
 
 /** A name that the checker does not know forbids nothing, so all would be valid. */
-function modelsOf(typed: string): readonly string[] {
-  const models = listOf(typed);
+function modelsOf(text: string): readonly string[] {
+  const models = splitList(text);
   const known = `(known: ${CONSISTENCY_MODELS.join(', ')})`;
   if (models.length === 0) throw new UsageError(`--consistency-models names no model ${known}`);
   const wrong = models.find((name) => !CONSISTENCY_MODELS.includes(name));
@@ -141,23 +149,23 @@ function modelsOf(typed: string): readonly string[] {
   throw new UsageError(`--consistency-models ${wrong}${hint} ${known}`);
 }
 
-function availabilityOf(typed: string | undefined): TestSettings['availability'] {
-  if (typed === undefined || typed === 'total') return typed;
-  const share = Number(typed);
+function availabilityOf(text: string | undefined): TestSettings['availability'] {
+  if (text === undefined || text === 'total') return text;
+  const share = Number(text);
   if (share >= 0 && share <= 1) return share;
-  throw new UsageError(`--availability ${typed}: expected total, or a number from 0 to 1`);
+  throw new UsageError(`--availability ${text}: expected total, or a number from 0 to 1`);
 }
 
-function listOf(typed: string): readonly string[] {
-  return [...new Set(typed.split(',').map((item) => item.trim()))].filter((item) => item !== '');
+function splitList(text: string): readonly string[] {
+  return [...new Set(text.split(',').map((item) => item.trim()))].filter((item) => item !== '');
 }
 
-export function wholeOption(name: string, value: number, min: number, max: number): number {
+export function integerOption(name: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw new UsageError(`--${name} ${value}: expected a whole number from ${min} to ${max}`);
 }
 
-function within(name: string, value: number, min: number, max: number): number {
+function numberOption(name: string, value: number, min: number, max: number): number {
   if (value >= min && value <= max) return value;
   throw new UsageError(`--${name} ${value}: expected a number from ${min} to ${max}`);
 }

@@ -2,16 +2,16 @@
 import { relative } from 'node:path';
 import { jsonText } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
-import { VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
+import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
 import { printResults } from '../../maelstrom/workbench/report/edn.ts';
 import type { CheckResult, Validity } from '../../maelstrom/workbench/verdict.ts';
 import { interruption } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isAnswered } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
-import { parseOptions, TEST_OPTIONS, WITHOUT_EFFECT } from './options.ts';
-import { runAndStoreTest, type Performed } from './perform.ts';
-import { testSettingsOf, wholeOption } from './settings.ts';
+import { parseOptions, TEST_OPTIONS, IGNORED_OPTIONS } from './options.ts';
+import { runAndStoreTest, type StoredTest } from './perform.ts';
+import { testSettingsOf, integerOption } from './settings.ts';
 
 const USAGE = `$0 -w <workload> --bin <program> [-- arguments of the program]
 
@@ -20,8 +20,8 @@ Runs your program as several nodes on a simulated network and checks the answers
 const TESTS_MAX = 1_000_000;
 
 /** @param argv The arguments after `test`. @returns the exit code. */
-export async function test(argv: readonly string[], script: string): Promise<number> {
-  const { own, args: behind } = splitArguments(argv);
+export async function testCommand(argv: readonly string[], script: string): Promise<number> {
+  const { own, args: afterDashes } = splitArguments(argv);
   const args = await parseOptions(own, script, {
     spec: TEST_OPTIONS,
     usage: USAGE,
@@ -33,51 +33,54 @@ export async function test(argv: readonly string[], script: string): Promise<num
   }
   const { settings, workload } = testSettingsOf(args);
   const bin = findExecutable(args.bin);
-  const count = wholeOption('test-count', args['test-count'], 1, TESTS_MAX);
+  const count = integerOption('test-count', args['test-count'], 1, TESTS_MAX);
   const screen = args.json ? process.stderr : process.stdout;
   // As in Maelstrom, positional arguments go to the program, even without -- before them.
   const words = args._.map(String);
-  for (const note of notesOn(args, words)) screen.write(`${note}\n`);
-  const stopping = interruption();
+  for (const note of argumentNotes(args, words)) screen.write(`${note}\n`);
+  const interrupt = interruption();
   try {
     for (let i = 0; ; i++) {
       const seed = settings.seed + i;
       const title = `${workload.name}, ${counted(settings.nodes.length, 'node')}, seed ${seed}`;
       screen.write(count === 1 ? `${title}\n` : `run ${i + 1} of ${count}: ${title}\n`);
-      const performed = await runAndStoreTest({
+      const stored = await runAndStoreTest({
         settings: { ...settings, seed },
         workload,
         bin,
-        args: [...words, ...behind],
+        args: [...words, ...afterDashes],
         out: args.out === undefined || count === 1 ? args.out : `${args.out}/${i + 1}`,
         logStderr: args['log-stderr'],
         logJson: args['logging-json'],
         logNetSend: args['log-net-send'],
         logNetRecv: args['log-net-recv'],
         screen,
-        signal: stopping.signal,
+        signal: interrupt.signal,
       });
-      screen.write(ending(performed));
-      const valid = performed.results['valid?'];
+      screen.write(formatSummary(stored));
+      const valid = stored.results['valid?'];
       if (valid === true && i + 1 < count) continue;
-      if (args.json) process.stdout.write(`${jsonText(performed.results)}\n`);
+      if (args.json) process.stdout.write(`${jsonText(stored.results)}\n`);
       return exitCode(valid);
     }
   } finally {
-    stopping.dispose();
+    interrupt.dispose();
   }
 }
 
 /** Notes on how arguments were treated that the user may have meant differently. */
-function notesOn(args: Readonly<Record<string, unknown>>, words: readonly string[]): string[] {
-  const idle = Object.entries(WITHOUT_EFFECT)
+function argumentNotes(
+  args: Readonly<Record<string, unknown>>,
+  words: readonly string[],
+): string[] {
+  const ignored = Object.entries(IGNORED_OPTIONS)
     .filter(([name]) => args[name] !== undefined && args[name] !== false)
-    .map(([name, why]) => `--${name} has no effect here: ${why}.`);
-  return [...idle, ...notesOnWords(words)];
+    .map(([name, reason]) => `--${name} has no effect here: ${reason}.`);
+  return [...ignored, ...positionalArgumentNotes(words)];
 }
 
 /** @param words The positional arguments before `--`. */
-export function notesOnWords(words: readonly string[]): readonly string[] {
+export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
   if (words.length === 0) return [];
   const dashed = words.filter((word) => LONG_DASH.test(word));
   return [
@@ -106,44 +109,44 @@ export function exitCode(valid: Validity): number {
 }
 
 /** Describes what went wrong, including problems that fail no check, such as a line that is not a message. */
-export function explanation({ results, wrong }: Performed): readonly string[] {
+export function problemLines({ results, problems: wrong }: StoredTest): readonly string[] {
   if (wrong.length === 0) return [];
   return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...wrong, ''];
 }
 
-function ending(performed: Performed): string {
-  const { results, folder, report, pace } = performed;
+function formatSummary(stored: StoredTest): string {
+  const { results, folder, report, rateWarning } = stored;
   return [
     printResults(results, 'filled'),
     '',
-    ...explanation(performed),
-    ...(pace === undefined ? [] : [pace]),
-    `Everything about this run: ${here(folder)}`,
-    ...(report === undefined ? [] : [`As a page for browsers: ${here(report)}`]),
-    closing(results),
+    ...problemLines(stored),
+    ...(rateWarning === undefined ? [] : [rateWarning]),
+    `Everything about this run: ${displayPath(folder)}`,
+    ...(report === undefined ? [] : [`As a page for browsers: ${displayPath(report)}`]),
+    formatVerdict(results),
     '',
   ].join('\n');
 }
 
-function closing(results: CheckResult): string {
+function formatVerdict(results: CheckResult): string {
   const error = results['error'];
   // The other lines of the error were printed above, in the explanation.
-  const why = typeof error === 'string' ? ` ${error.split('\n', 1).join('')}` : '';
-  const verdict = VERDICTS.get(results['valid?']) ?? '';
+  const reason = typeof error === 'string' ? ` ${error.split('\n', 1).join('')}` : '';
+  const verdict = JEPSEN_VERDICTS.get(results['valid?']) ?? '';
   switch (results['valid?']) {
     case true:
       return `${verdict} Valid: the nodes did all that was asked of them.`;
     case false:
-      return `${verdict} Not valid.${why}`;
+      return `${verdict} Not valid.${reason}`;
     case 'unknown':
-      return `${verdict} Unknown: too little was seen to tell.${why}`;
+      return `${verdict} Unknown: too little was seen to tell.${reason}`;
   }
 }
 
 /** A path as the user would type it. */
-export function here(path: string): string {
-  const way = relative(process.cwd(), path);
-  return way === '' || way.startsWith('..') ? path : way;
+export function displayPath(path: string): string {
+  const relativePath = relative(process.cwd(), path);
+  return relativePath === '' || relativePath.startsWith('..') ? path : relativePath;
 }
 
 function counted(n: number, thing: string): string {

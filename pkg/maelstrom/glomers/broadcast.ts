@@ -8,12 +8,12 @@ import type { Json } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { Way } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/way.ts';
 
-export function broadcastNode(way: Way): Program {
+export function broadcastNode(strategy: GossipStrategy): Program {
   return (node) => {
     const values = new Set<Json>();
-    const rumors = new Rumors(node, way, (value) => values.add(value));
+    const rumors = new Rumors(node, strategy, (value) => values.add(value));
 
     node.on('broadcast', ({ message }) => {
       if (!['number', 'bigint', 'string'].includes(typeof message) || message === undefined) {

@@ -10,30 +10,30 @@
 import { asInteger } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { Way } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/way.ts';
 
 /** Additions within this many ms are combined. */
-const SUM_MS = 20;
-const ANY = { min: Number.MIN_SAFE_INTEGER };
+const COMBINE_MS = 20;
+const SIGNED = { min: Number.MIN_SAFE_INTEGER };
 
-export function counter(way: Way): Program {
+export function counterNode(strategy: GossipStrategy): Program {
   return (node) => {
     let value = 0;
     /** Added at this node, and not sent to others yet. */
-    let untold = 0;
-    const rumors = new Rumors(node, way, (delta) => {
-      value += asInteger(delta, 'delta', ANY);
+    let unpublished = 0;
+    const rumors = new Rumors(node, strategy, (delta) => {
+      value += asInteger(delta, 'delta', SIGNED);
     });
-    const tell = (): void => {
-      if (untold !== 0) rumors.publish(untold);
-      untold = 0;
+    const publish = (): void => {
+      if (unpublished !== 0) rumors.publish(unpublished);
+      unpublished = 0;
     };
 
     node.on('add', ({ delta: added }) => {
-      const delta = asInteger(added, 'delta', ANY);
-      if (untold === 0 && delta !== 0) node.after(SUM_MS, tell);
+      const delta = asInteger(added, 'delta', SIGNED);
+      if (unpublished === 0 && delta !== 0) node.after(COMBINE_MS, publish);
       value += delta;
-      untold += delta;
+      unpublished += delta;
       return { type: 'add_ok' };
     });
     node.on('read', () => ({ type: 'read_ok', value }));

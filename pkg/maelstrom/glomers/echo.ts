@@ -4,7 +4,7 @@
  */
 import type { Node } from '../node/node.ts';
 
-export function echo(node: Node): void {
+export function echoNode(node: Node): void {
   node.on('echo', ({ echo: text }) => ({
     type: 'echo_ok',
     ...(text === undefined ? {} : { echo: text }),

@@ -8,15 +8,15 @@ import { jsonText, type Json } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { Way } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/way.ts';
 
-export function gSet(way: Way): Program {
+export function gSetNode(strategy: GossipStrategy): Program {
   return (node) => {
     const elements = new Map<string, Json>();
     const put = (element: Json): void => {
       elements.set(jsonText(element), element);
     };
-    const rumors = new Rumors(node, way, put);
+    const rumors = new Rumors(node, strategy, put);
 
     node.on('add', ({ element }) => {
       if (element === undefined) throw badShape(element, 'element', 'a value');

@@ -1,46 +1,49 @@
 /** The project's own nodes: the list of challenges, with the variants of each solution. */
 import type { Program } from '../node/node.ts';
 import { broadcastNode } from './broadcast.ts';
-import { counter } from './counter.ts';
-import { echo } from './echo.ts';
-import { rounds } from './gossip/rounds.ts';
-import { direct, flood, topology, alongTree } from './gossip/ways.ts';
-import { gSet } from './g-set.ts';
-import { efficientKafka } from './kafka/efficient.ts';
-import { multiKafka } from './kafka/multi.ts';
-import { singleKafka } from './kafka/single.ts';
-import { seqKvCounter } from './seq-kv-counter.ts';
-import { txn } from './txn.ts';
-import { uniqueIds } from './unique-ids.ts';
+import { counterNode } from './counter.ts';
+import { echoNode } from './echo.ts';
+import { hubStrategy } from './gossip/rounds.ts';
+import { directStrategy, floodStrategy, topologyStrategy, treeStrategy } from './gossip/ways.ts';
+import { gSetNode } from './g-set.ts';
+import { efficientKafkaNode } from './kafka/efficient.ts';
+import { multiKafkaNode } from './kafka/multi.ts';
+import { singleKafkaNode } from './kafka/single.ts';
+import { seqKvCounterNode } from './seq-kv-counter.ts';
+import { txnNode } from './txn.ts';
+import { uniqueIdsNode } from './unique-ids.ts';
 
 /** By name; the first variant is the default. */
 export type Variants = ReadonlyMap<string, Program>;
 
 /** For 3d: the median should be below 150 ms with a latency of 100 ms. */
-const SOON_MS = 50;
+const DIRECT_WINDOW_MS = 50;
 /** For 3e: a round takes 1.5 s with a latency of 100 ms, as the median should be below 1 s. */
-const BATCHED = { restMs: 1250, gatherMs: { minMs: 25, maxMs: 300 }, patienceMs: 2500 };
-const STAR = { restMs: 0, gatherMs: { minMs: 0, maxMs: 0 }, patienceMs: 1000 };
+const BATCHED = { pauseMs: 1250, gatherMs: { minMs: 25, maxMs: 300 }, hubTimeoutMs: 2500 };
+const STAR = { pauseMs: 0, gatherMs: { minMs: 0, maxMs: 0 }, hubTimeoutMs: 1000 };
 
 export const GLOMERS: ReadonlyMap<string, Variants> = new Map<string, Variants>([
-  ['echo', variants({ only: echo })],
-  ['txn', variants({ available: txn })],
-  ['unique-ids', variants({ only: uniqueIds })],
+  ['echo', variants({ only: echoNode })],
+  ['txn', variants({ available: txnNode })],
+  ['unique-ids', variants({ only: uniqueIdsNode })],
   [
     'broadcast',
     variants({
-      direct: broadcastNode(direct(SOON_MS)),
-      batched: broadcastNode(rounds(BATCHED)),
-      star: broadcastNode(rounds(STAR)),
-      tree: broadcastNode(alongTree),
-      topology: broadcastNode(topology),
-      flood: broadcastNode(flood),
+      direct: broadcastNode(directStrategy(DIRECT_WINDOW_MS)),
+      batched: broadcastNode(hubStrategy(BATCHED)),
+      star: broadcastNode(hubStrategy(STAR)),
+      tree: broadcastNode(treeStrategy),
+      topology: broadcastNode(topologyStrategy),
+      flood: broadcastNode(floodStrategy),
     }),
   ],
-  ['g-set', variants({ gossip: gSet(direct(SOON_MS)) })],
-  ['pn-counter', variants({ gossip: counter(direct(0)) })],
-  ['kafka', variants({ efficient: efficientKafka, multi: multiKafka, single: singleKafka })],
-  ['g-counter', variants({ gossip: counter(direct(0)), 'seq-kv': seqKvCounter })],
+  ['g-set', variants({ gossip: gSetNode(directStrategy(DIRECT_WINDOW_MS)) })],
+  ['pn-counter', variants({ gossip: counterNode(directStrategy(0)) })],
+  [
+    'kafka',
+    variants({ efficient: efficientKafkaNode, multi: multiKafkaNode, single: singleKafkaNode }),
+  ],
+  ['g-counter', variants({ gossip: counterNode(directStrategy(0)), 'seq-kv': seqKvCounterNode })],
 ]);
 
 function variants(programs: Readonly<Record<string, Program>>): Variants {

@@ -21,7 +21,7 @@ import { KeyValue, isMissing } from '../node/services.ts';
 /** Clients wait for 5 s. */
 const LIMITS = { deadlineMs: 2000 };
 
-export function seqKvCounter(node: Node): void {
+export function seqKvCounterNode(node: Node): void {
   const store = new KeyValue(node, 'seq-kv', LIMITS);
   let total = 0;
   let writes = 0;
@@ -56,38 +56,38 @@ export function seqKvCounter(node: Node): void {
 
   node.on('read', (_, request) => {
     write((answer) => {
-      if (answer.ok) sum(node, store, request, total);
-      else node.refuse(request, unavailable());
+      if (answer.ok) replyWithSum(node, store, request, total);
+      else node.refuse(request, unavailableError());
     });
     return undefined;
   });
 }
 
 /** Computes the sum of all other keys. */
-function sum(node: Node, store: KeyValue, request: Request, own: number): void {
+function replyWithSum(node: Node, store: KeyValue, request: Request, own: number): void {
   let value = own;
-  let left = node.others.length;
+  let pending = node.others.length;
   let failed = false;
   const end = (): void => {
-    if (failed) node.refuse(request, unavailable());
+    if (failed) node.refuse(request, unavailableError());
     else node.reply(request, { type: 'read_ok', value });
   };
-  if (left === 0) end();
+  if (pending === 0) end();
   for (const other of node.others) {
     store.read(`added:${other}`, (answer) => {
-      if (answer.ok) value += addedIn(answer.body['value']);
+      if (answer.ok) value += parseSubtotal(answer.body['value']);
       else failed ||= !isMissing(answer);
-      left -= 1;
-      if (left === 0) end();
+      pending -= 1;
+      if (pending === 0) end();
     });
   }
 }
 
-function addedIn(value: unknown): number {
+function parseSubtotal(value: unknown): number {
   const [added] = asArray(value, 'seq-kv', 2);
   return asInteger(added, 'seq-kv');
 }
 
-function unavailable(): RpcError {
+function unavailableError(): RpcError {
   return new RpcError('temporarily-unavailable', 'seq-kv does not answer');
 }

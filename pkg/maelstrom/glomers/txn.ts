@@ -19,17 +19,17 @@ import { asJson } from '../as-json.ts';
 import { jsonText, type Json } from '../json.ts';
 import type { Node } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import { direct } from './gossip/ways.ts';
+import { directStrategy } from './gossip/ways.ts';
 
 /** The timestamp of a write, ordered by clock and then by node. */
-interface Stamp {
+interface Timestamp {
   readonly clock: number;
   readonly node: string;
 }
 
 interface Register {
   readonly value: Json;
-  readonly stamp: Stamp;
+  readonly stamp: Timestamp;
 }
 
 type MicroOp = readonly [f: 'r' | 'w', key: Json, value: Json];
@@ -38,7 +38,7 @@ type MicroOp = readonly [f: 'r' | 'w', key: Json, value: Json];
 const REPLICATE_MS = 20;
 const OPS_MAX = 10_000;
 
-export function txn(node: Node): void {
+export function txnNode(node: Node): void {
   const registers = new Map<string, Register>();
   let clock = 0;
 
@@ -48,7 +48,7 @@ export function txn(node: Node): void {
   };
 
   /** Another node has committed a transaction. */
-  const rumors = new Rumors(node, direct(REPLICATE_MS), (committed) => {
+  const rumors = new Rumors(node, directStrategy(REPLICATE_MS), (committed) => {
     const fields = asRecord(committed, 'committed');
     const stamp = {
       clock: asInteger(fields['clock'], 'clock'),
@@ -62,7 +62,7 @@ export function txn(node: Node): void {
 
   node.on('txn', ({ txn: ops }) => {
     const writes = new Map<string, Json>();
-    const done = asArray(ops, 'txn', OPS_MAX).map((op): MicroOp => {
+    const completed = asArray(ops, 'txn', OPS_MAX).map((op): MicroOp => {
       const [f, key, value] = asMicroOp(op);
       const name = jsonText(key);
       if (f === 'w') writes.set(name, value);
@@ -75,11 +75,11 @@ export function txn(node: Node): void {
       for (const [key, value] of writes) put(key, { value, stamp });
       rumors.publish({ ...stamp, writes: Object.fromEntries(writes) });
     }
-    return { type: 'txn_ok', txn: done };
+    return { type: 'txn_ok', txn: completed };
   });
 }
 
-function isBefore(a: Stamp, b: Stamp): boolean {
+function isBefore(a: Timestamp, b: Timestamp): boolean {
   return a.clock === b.clock ? a.node < b.node : a.clock < b.clock;
 }
 

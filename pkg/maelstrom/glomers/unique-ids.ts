@@ -7,10 +7,10 @@
  */
 import type { Node } from '../node/node.ts';
 
-export function uniqueIds(node: Node): void {
-  let made = 0;
+export function uniqueIdsNode(node: Node): void {
+  let generated = 0;
   node.on('generate', () => {
-    made += 1;
-    return { type: 'generate_ok', id: `${node.id}-${node.incarnation}-${made}` };
+    generated += 1;
+    return { type: 'generate_ok', id: `${node.id}-${node.incarnation}-${generated}` };
   });
 }

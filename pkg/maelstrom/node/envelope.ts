@@ -21,10 +21,10 @@ export function envelope(body: Body): Envelope {
 export function parseEnvelope(message: unknown): Envelope | undefined {
   if (typeof message !== 'object' || message === null || !('body' in message)) return undefined;
   const { body } = message;
-  return isPayload(body) && isTyped(body) ? envelope(body) : undefined;
+  return isPayload(body) && hasType(body) ? envelope(body) : undefined;
 }
 
-function isTyped(body: unknown): body is Body {
+function hasType(body: unknown): body is Body {
   return (
     typeof body === 'object' && body !== null && 'type' in body && typeof body.type === 'string'
   );

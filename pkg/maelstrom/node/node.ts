@@ -15,7 +15,7 @@ import { ERROR_KINDS } from '../errors.ts';
 import type { Body } from '../message.ts';
 import { PendingRequests, type Answer, type CallLimits } from './pending-requests.ts';
 import { envelope, type Envelope } from './envelope.ts';
-import { RpcError, thrownAsRpcError } from './rpc-error.ts';
+import { RpcError, toRpcError } from './rpc-error.ts';
 
 /** The message that a handler gets. */
 export interface Request {
@@ -54,7 +54,7 @@ export class Node implements Process<Envelope> {
   readonly #calls = new PendingRequests();
   readonly #timers = new Map<string, () => void>();
   #view: () => JsonObject = () => ({});
-  #timersMade = 0;
+  #timerCount = 0;
   #effects: Effect<Envelope>[] = [];
   #now = NO_TIME;
 
@@ -103,7 +103,7 @@ export class Node implements Process<Envelope> {
   call(to: string, body: Body, done: (answer: Answer) => void, limits: CallLimits = {}): void {
     const call = this.#calls.begin(nodeId(to), body, done, { ...limits, now: this.#now });
     this.send(to, call.request);
-    this.#awaitAnswer(call.id);
+    this.#awaitReply(call.id);
   }
 
   /**
@@ -111,7 +111,7 @@ export class Node implements Process<Envelope> {
    * @returns a function that cancels it.
    */
   after(ms: number, callback: () => void): () => void {
-    const timer = `after:${++this.#timersMade}`;
+    const timer = `after:${++this.#timerCount}`;
     this.#setTimer(timer, ms, callback);
     return () => this.#clearTimer(timer);
   }
@@ -133,7 +133,7 @@ export class Node implements Process<Envelope> {
       case 'command':
         break;
       case 'message':
-        this.#hear(event.from, event.body.body);
+        this.#receive(event.from, event.body.body);
         break;
       case 'timer':
         this.#fire(event.timer);
@@ -148,12 +148,12 @@ export class Node implements Process<Envelope> {
     return this.#view();
   }
 
-  #hear(from: NodeId, body: Body): void {
-    if (body.in_reply_to !== undefined) this.#answered(body.in_reply_to, body);
-    else this.#asked({ from, body });
+  #receive(from: NodeId, body: Body): void {
+    if (body.in_reply_to !== undefined) this.#handleReply(body.in_reply_to, body);
+    else this.#handleRequest({ from, body });
   }
 
-  #asked(request: Request): void {
+  #handleRequest(request: Request): void {
     const { type } = request.body;
     const handler = this.#handlers.get(type);
     if (handler === undefined) {
@@ -164,15 +164,15 @@ export class Node implements Process<Envelope> {
       const answer = handler(request.body, request);
       if (answer !== undefined) this.reply(request, answer);
     } catch (error) {
-      const answer = thrownAsRpcError(error);
+      const answer = toRpcError(error);
       this.refuse(request, answer);
       if (answer.number === ERROR_KINDS.crash.code)
-        this.#complain(`the handler of "${type}" has thrown`, error);
+        this.#logError(`the handler of "${type}" has thrown`, error);
     }
   }
 
   /** For a late or repeated answer there is no call any more. */
-  #answered(id: number, body: Body): void {
+  #handleReply(id: number, body: Body): void {
     const call = this.#calls.take(id);
     if (call === undefined) return;
     this.#clearTimer(`call:${id}`);
@@ -188,7 +188,7 @@ export class Node implements Process<Envelope> {
     }
   }
 
-  #awaitAnswer(id: number): void {
+  #awaitReply(id: number): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     const { to, request, retryMs, endsAt } = call;
@@ -202,7 +202,7 @@ export class Node implements Process<Envelope> {
     const repeats = retryMs < leftMs;
     this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
       if (repeats && this.#now < endsAt) this.send(to, request);
-      this.#awaitAnswer(id);
+      this.#awaitReply(id);
     });
   }
 
@@ -221,7 +221,7 @@ export class Node implements Process<Envelope> {
     callback?.();
   }
 
-  #complain(what: string, error: unknown): void {
+  #logError(what: string, error: unknown): void {
     this.log(what, {
       error: error instanceof Error ? (error.stack ?? error.message) : String(error),
     });

@@ -5,15 +5,15 @@ import type { NodeId } from '../../core/ids.ts';
 import { asInteger, asNodeId, asRecord, badShape, asString } from '../../wire/shape.ts';
 import type { Body } from '../message.ts';
 
-export interface Incoming {
+export interface IncomingLine {
   readonly src: NodeId;
   readonly dest: NodeId;
   readonly body: Body;
 }
 
 /** @throws {LabError} `ERR_BAD_SHAPE`, with the field and its value. */
-export function parseMessage(line: string): Incoming {
-  const fields = asRecord(jsonOf(line), 'message');
+export function parseMessage(line: string): IncomingLine {
+  const fields = asRecord(parseLine(line), 'message');
   const body: unknown = fields['body'];
   if (!isBody(body)) throw badShape(body, 'body', 'an object');
   asString(body.type, 'body.type');
@@ -37,7 +37,7 @@ export function parseInit(body: Body): { readonly self: NodeId; readonly ids: re
   };
 }
 
-function jsonOf(line: string): unknown {
+function parseLine(line: string): unknown {
   try {
     return parseJson(line);
   } catch {

@@ -20,7 +20,7 @@ export class RpcError extends LabError {
 }
 
 /** The answer to a request whose handler has thrown. For an invalid request it tells what is wrong. */
-export function thrownAsRpcError(error: unknown): RpcError {
+export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   const text = error instanceof Error ? error.message : String(error);
   const malformed = error instanceof LabError && error.code === 'ERR_BAD_SHAPE';

@@ -13,7 +13,7 @@ import { Random } from '../../core/random.ts';
 import { Host } from '../../host/host.ts';
 import { envelope, type Envelope } from './envelope.ts';
 import { Node, type Program } from './node.ts';
-import { parseInit, parseMessage, type Incoming } from './parse-message.ts';
+import { parseInit, parseMessage, type IncomingLine } from './parse-message.ts';
 import { jsonText } from '../json.ts';
 
 /** Longer lines of stdin are skipped and reported. */
@@ -28,10 +28,10 @@ export interface StdioNodeOptions {
 }
 
 /** The most messages stored before `init`. Beyond that, new ones are dropped. */
-const EARLY_MAX = 4096;
-const NOT_HELD = millis(0);
+const BEFORE_INIT_MAX = 4096;
+const NO_DELAY = millis(0);
 
-interface Running {
+interface RunningNode {
   readonly transport: StdioTransport;
   readonly host: Host<Envelope>;
 }
@@ -39,8 +39,8 @@ interface Running {
 export class StdioNode {
   readonly #options: StdioNodeOptions;
   readonly #program: Program;
-  #early: Incoming[] = [];
-  #running: Running | undefined;
+  #beforeInit: IncomingLine[] = [];
+  #running: RunningNode | undefined;
 
   constructor(program: Program, options: StdioNodeOptions) {
     this.#program = program;
@@ -50,7 +50,7 @@ export class StdioNode {
   /** Reads until the end of the input. After that nothing keeps the process alive. */
   read(): void {
     const { input, output } = this.#options.streams;
-    const lines = new LineSplitter((text, number) => this.#line(text, number), {
+    const lines = new LineSplitter((text, number) => this.#handleLine(text, number), {
       charactersMax: LINE_CHARACTERS_MAX,
       onTooLong: (_, number) => this.#report(`line ${number} of stdin is too long; it was skipped`),
     });
@@ -64,13 +64,13 @@ export class StdioNode {
     });
   }
 
-  #line(text: string, number: number): void {
+  #handleLine(text: string, number: number): void {
     if (text.trim() === '') return;
     const message = this.#parse(text, number);
-    if (message !== undefined) this.#hear(message);
+    if (message !== undefined) this.#receive(message);
   }
 
-  #parse(text: string, number: number): Incoming | undefined {
+  #parse(text: string, number: number): IncomingLine | undefined {
     try {
       return parseMessage(text);
     } catch (error) {
@@ -79,26 +79,26 @@ export class StdioNode {
     }
   }
 
-  #hear(message: Incoming): void {
+  #receive(message: IncomingLine): void {
     const { src, body } = message;
     if (body.type === 'init') this.#init(message);
-    else if (this.#running !== undefined) this.#running.transport.deliver(src, { body }, NOT_HELD);
-    else if (this.#early.length < EARLY_MAX) this.#early.push(message);
+    else if (this.#running !== undefined) this.#running.transport.deliver(src, { body }, NO_DELAY);
+    else if (this.#beforeInit.length < BEFORE_INIT_MAX) this.#beforeInit.push(message);
   }
 
   /** A second `init` is answered, but has no effect. */
-  #init({ src, body }: Incoming): void {
+  #init({ src, body }: IncomingLine): void {
     const { self, ids } = parseInit(body);
     const running = (this.#running ??= this.#start(self, ids));
     const answer = envelope({ type: 'init_ok', in_reply_to: body.msg_id ?? 0 });
-    running.transport.send(src, answer, NOT_HELD);
-    for (const early of this.#early) {
-      running.transport.deliver(early.src, { body: early.body }, NOT_HELD);
+    running.transport.send(src, answer, NO_DELAY);
+    for (const early of this.#beforeInit) {
+      running.transport.deliver(early.src, { body: early.body }, NO_DELAY);
     }
-    this.#early = [];
+    this.#beforeInit = [];
   }
 
-  #start(self: Incoming['src'], ids: readonly Incoming['src'][]): Running {
+  #start(self: IncomingLine['src'], ids: readonly IncomingLine['src'][]): RunningNode {
     const { streams, clock, incarnation, seed } = this.#options;
     const random = Random.fromSeed(seed).fork(`node:${self}`);
     const transport = new StdioTransport(self, streams);

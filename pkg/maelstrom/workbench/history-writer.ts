@@ -1,23 +1,23 @@
 /** Records the history of a run while it happens, and stores long reads compactly. */
 import type { Json } from '../json.ts';
-import { nanoseconds } from './network/message-recorder.ts';
+import { toNanoseconds } from './network/message-recorder.ts';
 import type { OperationHistory, Op } from './history.ts';
 
 /** An operation without its index and time. */
 export type HistoryEntry = Omit<Op, 'index' | 'time'>;
 
 /** Shorter lists are stored unchanged. */
-const LONG = 32;
+const LONG_READ_MIN = 32;
 
 export class HistoryWriter {
   readonly #ops: Op[] = [];
-  readonly #reads = new ReadLog();
+  readonly #reads = new ReadStore();
   #invoked = 0;
   #ok = 0;
 
   /** @param ms Milliseconds since the start of the run. */
   add(entry: HistoryEntry, ms: number): Op {
-    const op = this.#compact({ index: this.#ops.length, time: nanoseconds(ms), ...entry });
+    const op = this.#compact({ index: this.#ops.length, time: toNanoseconds(ms), ...entry });
     this.#ops.push(op);
     if (op.type === 'invoke') this.#invoked++;
     if (op.type === 'ok') this.#ok++;
@@ -27,7 +27,7 @@ export class HistoryWriter {
   #compact(op: Op): Op {
     const { type, node, value } = op;
     if (type !== 'ok' || node === undefined || !isLong(value)) return op;
-    return new LongRead(op, node, this.#reads.keep(node, value));
+    return new LongRead(op, node, this.#reads.store(node, value));
   }
 
   get history(): OperationHistory {
@@ -46,7 +46,7 @@ export class HistoryWriter {
 }
 
 function isLong(value: Json): value is readonly Json[] {
-  return Array.isArray(value) && value.length >= LONG;
+  return Array.isArray(value) && value.length >= LONG_READ_MIN;
 }
 
 /**
@@ -85,41 +85,41 @@ const UINT32_MAX = 0xffff_ffff;
  * so earlier answers are prefixes of later ones, and one list can represent them all. Otherwise thousands of
  * reads with thousands of values would not fit into memory.
  */
-class ReadLog {
+class ReadStore {
   /** The answers of each node so far, as long as each one extends the one before. */
-  readonly #grown = new Map<string, Json[]>();
+  readonly #latest = new Map<string, Json[]>();
 
   /** @returns a function that gives a new copy of the value. */
-  keep(node: string, value: readonly Json[]): () => Json {
-    const grown = this.#grown.get(node);
-    if (grown !== undefined && continues(grown, value)) {
-      for (let i = grown.length; i < value.length; i++) grown.push(value[i] ?? null);
-      return beginningOf(grown, value.length);
+  store(node: string, value: readonly Json[]): () => Json {
+    const latest = this.#latest.get(node);
+    if (latest !== undefined && isPrefixEitherWay(latest, value)) {
+      for (let i = latest.length; i < value.length; i++) latest.push(value[i] ?? null);
+      return prefixReader(latest, value.length);
     }
     const fresh = [...value];
-    this.#grown.set(node, fresh);
+    this.#latest.set(node, fresh);
     // The list does not extend an earlier one, but an array of 32-bit numbers takes half the memory.
-    const packs = grown !== undefined && value.every(isUint32);
-    return packs ? unpacking(Uint32Array.from(value)) : beginningOf(fresh, value.length);
+    const canPack = latest !== undefined && value.every(isUint32);
+    return canPack ? packedReader(Uint32Array.from(value)) : prefixReader(fresh, value.length);
   }
 }
 
 // Closures that are created in the same function keep alive everything that any of them uses. So each one has
 // its own function.
 
-function beginningOf(list: readonly Json[], length: number): () => Json {
+function prefixReader(list: readonly Json[], length: number): () => Json {
   return () => list.slice(0, length);
 }
 
-function unpacking(numbers: Uint32Array): () => Json {
+function packedReader(numbers: Uint32Array): () => Json {
   return () => [...numbers];
 }
 
 /** Whether one of the lists is a prefix of the other. */
-function continues(grown: readonly Json[], value: readonly Json[]): boolean {
-  const common = Math.min(grown.length, value.length);
+function isPrefixEitherWay(latest: readonly Json[], value: readonly Json[]): boolean {
+  const common = Math.min(latest.length, value.length);
   for (let i = 0; i < common; i++) {
-    if (grown[i] !== value[i]) return false;
+    if (latest[i] !== value[i]) return false;
   }
   return true;
 }

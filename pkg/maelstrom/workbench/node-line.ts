@@ -11,7 +11,7 @@ export type NodeLine =
       /** The message as it was written, if it can be forwarded unchanged. */
       readonly text: string | undefined;
     }
-  | { readonly kind: 'malformed'; readonly why: string };
+  | { readonly kind: 'malformed'; readonly reason: string };
 
 const KEYS = new Set(['id', 'src', 'dest', 'body']);
 const QUOTED_CHARACTERS = 120;
@@ -46,17 +46,17 @@ export function parseNodeLine(text: string): NodeLine {
     return { kind: 'message', message: { src, dest, body: {} }, text: undefined };
   }
   if (!isObject(body)) return malformed(text, 'has a body that is no object');
-  const passable = value['id'] === undefined && text.startsWith('{');
-  return { kind: 'message', message: { src, dest, body }, text: passable ? text : undefined };
+  const canForward = value['id'] === undefined && text.startsWith('{');
+  return { kind: 'message', message: { src, dest, body }, text: canForward ? text : undefined };
 }
 
-function malformed(text: string, why: string): NodeLine {
-  return { kind: 'malformed', why: `${quoteLine(text)} - ${printable(why)}` };
+function malformed(text: string, problem: string): NodeLine {
+  return { kind: 'malformed', reason: `${quoteLine(text)} - ${escapeControls(problem)}` };
 }
 
 /** The beginning of a node's line, for people. */
 export function quoteLine(text: string): string {
-  return printable(
+  return escapeControls(
     text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (cut)` : text,
   );
 }
@@ -67,7 +67,7 @@ export function quoteUnfinished(text: string): string {
 }
 
 /** Replaces control characters, which the user's terminal would execute. */
-function printable(text: string): string {
+function escapeControls(text: string): string {
   return text.replaceAll(
     /\p{Cc}/gu,
     (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`,

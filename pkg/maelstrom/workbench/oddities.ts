@@ -18,17 +18,17 @@ export const ODDITIES = {
 
 export type Oddity = keyof typeof ODDITIES;
 
-interface Kind {
+interface OddityTally {
   count: number;
   /** `line 12: ...`, at most `QUOTED`. */
   readonly first: string[];
 }
 
 /** The number of examples stored per kind and node. */
-const QUOTED = 5;
+const EXAMPLES_MAX = 5;
 
 export class Oddities {
-  readonly #nodes = new Map<string, Map<Oddity, Kind>>();
+  readonly #nodes = new Map<string, Map<Oddity, OddityTally>>();
   /** Called for each stored example. */
   readonly #observe: (node: string, kind: Oddity, example: string) => void;
 
@@ -37,14 +37,14 @@ export class Oddities {
   }
 
   /** @param line The number of the line in the node's standard output, from 1. */
-  add(node: string, kind: Oddity, line: number | undefined, what: string): void {
-    const kinds = this.#nodes.get(node) ?? new Map<Oddity, Kind>();
+  add(node: string, kind: Oddity, line: number | undefined, description: string): void {
+    const kinds = this.#nodes.get(node) ?? new Map<Oddity, OddityTally>();
     this.#nodes.set(node, kinds);
     const found = kinds.get(kind) ?? { count: 0, first: [] };
     kinds.set(kind, found);
     found.count++;
-    if (found.first.length >= QUOTED) return;
-    const example = line === undefined ? what : `line ${line}: ${what}`;
+    if (found.first.length >= EXAMPLES_MAX) return;
+    const example = line === undefined ? description : `line ${line}: ${description}`;
     found.first.push(example);
     this.#observe(node, kind, example);
   }

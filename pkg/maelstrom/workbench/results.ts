@@ -7,11 +7,11 @@ import { operationsIn } from './checkers/net.ts';
 import type { Session } from './session.ts';
 import type { SessionOutcome } from './session-events.ts';
 import type { TestSettings } from './settings.ts';
-import { worst, type CheckResult, type Validity } from './verdict.ts';
+import { worstValidity, type CheckResult, type Validity } from './verdict.ts';
 import type { Workload } from './workloads/workload.ts';
 import type { OperationHistory, Op } from './history.ts';
 import { float32 } from './checkers/float32.ts';
-import { jsonListOf, quoteOp } from './checkers/values.ts';
+import { jsonListOf, opToJson } from './checkers/values.ts';
 
 /** @param session Must have ended. */
 export function judgeTest(
@@ -28,28 +28,28 @@ export function judgeTest(
     exceptions: checkExceptions(history),
   };
   const oddities = session.oddities.summary();
-  const { validity, error } = ofOutcome(session.outcome);
+  const { validity, error } = judgeOutcome(session.outcome);
   const all = Object.values<CheckResult>(checks).map((check) => check['valid?']);
   return {
     ...checks,
     ...(Object.keys(oddities).length === 0 ? {} : { nodes: oddities }),
     ...error,
-    'valid?': judged(validity, worst(all)),
+    'valid?': overallValidity(validity, worstValidity(all)),
   };
 }
 
 /** The verdict of an interrupted run is unknown, even if errors were already found. */
-function judged(outcome: Validity, checks: Validity): Validity {
-  return outcome === 'unknown' ? 'unknown' : worst([outcome, checks]);
+function overallValidity(outcome: Validity, checks: Validity): Validity {
+  return outcome === 'unknown' ? 'unknown' : worstValidity([outcome, checks]);
 }
 
-function ofOutcome(outcome: SessionOutcome | undefined): {
+function judgeOutcome(outcome: SessionOutcome | undefined): {
   readonly validity: Validity;
   readonly error: Readonly<Record<string, Json>>;
 } {
   if (outcome?.kind === 'completed') return { validity: true, error: {} };
-  if (outcome?.kind === 'broken') return { validity: false, error: { error: outcome.why } };
-  return { validity: 'unknown', error: { error: outcome?.why ?? 'the run did not end' } };
+  if (outcome?.kind === 'broken') return { validity: false, error: { error: outcome.reason } };
+  return { validity: 'unknown', error: { error: outcome?.reason ?? 'the run did not end' } };
 }
 
 /** `total`: all operations; a number: at least that fraction; undefined: no requirement. */
@@ -92,7 +92,7 @@ export function checkExceptions(history: OperationHistory): CheckResult {
     .map(([name, [example, ...more]]) => ({
       count: more.length + 1,
       class: name,
-      example: example === undefined ? null : quoteOp(example),
+      example: example === undefined ? null : opToJson(example),
     }));
   return { 'valid?': true, exceptions };
 }
@@ -126,20 +126,20 @@ export function checkStats(history: OperationHistory): CheckResult {
     tally[type] += 1;
     all[type] += 1;
   }
-  const named = [...byF].toSorted(([a], [b]) => (a < b ? -1 : 1));
-  const required = named.filter(([f]) => !MAY_ALL_FAIL.has(f));
+  const sorted = [...byF].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const required = sorted.filter(([f]) => !MAY_ALL_FAIL.has(f));
   return {
-    'valid?': worst(required.map(([, { ok }]) => ok > 0)),
-    ...counts(all),
+    'valid?': worstValidity(required.map(([, { ok }]) => ok > 0)),
+    ...countFields(all),
     'by-f': Object.fromEntries(
-      named.map(([f, tally]) => [
+      sorted.map(([f, tally]) => [
         f,
-        { 'valid?': tally.ok > 0 || MAY_ALL_FAIL.has(f), ...counts(tally) },
+        { 'valid?': tally.ok > 0 || MAY_ALL_FAIL.has(f), ...countFields(tally) },
       ]),
     ),
   };
 }
 
-function counts({ ok, fail, info }: Tally): JsonObject {
+function countFields({ ok, fail, info }: Tally): JsonObject {
   return { count: ok + fail + info, 'ok-count': ok, 'fail-count': fail, 'info-count': info };
 }

@@ -58,21 +58,21 @@ class LiveRun {
   readonly #nodes: NodeProcesses;
   readonly #startedAt = performance.now();
   readonly #ended: Promise<void>;
-  #end: () => void = nothing;
+  #resolveEnded: () => void = ignore;
   #timer: NodeJS.Timeout | undefined;
   #immediate: NodeJS.Immediate | undefined;
 
   constructor(options: TestRunOptions) {
     const { settings, workload, observer } = options;
     this.#ended = new Promise((resolve) => {
-      this.#end = resolve;
+      this.#resolveEnded = resolve;
     });
     this.#nodes = new NodeProcesses({
       ...options,
-      onLine: (node, line) => this.#heard(node, line),
-      onFailure: (node, why) => {
-        this.session.nodeEnded(node, why);
-        this.#soon();
+      onLine: (node, line) => this.#handleLine(node, line),
+      onFailure: (node, reason) => {
+        this.session.nodeEnded(node, reason);
+        this.#scheduleTick();
       },
     });
     this.session = new Session({ settings, workload, port: this.#nodes, observer });
@@ -92,21 +92,21 @@ class LiveRun {
     }
   }
 
-  interrupt(why: string): void {
-    this.session.interrupt(why);
-    this.#soon();
+  interrupt(reason: string): void {
+    this.session.interrupt(reason);
+    this.#scheduleTick();
   }
 
-  #heard(node: string, line: string): void {
+  #handleLine(node: string, line: string): void {
     this.#catchUp();
     this.session.fromNode(node, line);
-    this.#soon();
+    this.#scheduleTick();
   }
 
   /**
    * Continues after all events that have already arrived, so that messages to one node are written together.
    */
-  #soon(): void {
+  #scheduleTick(): void {
     this.#immediate ??= setImmediate(() => this.#tick());
   }
 
@@ -116,7 +116,7 @@ class LiveRun {
     this.#catchUp();
     this.#nodes.flush();
     if (this.session.outcome !== undefined) {
-      this.#end();
+      this.#resolveEnded();
       return;
     }
     const waitMs = Math.ceil(this.session.scheduler.nextAt - this.#nowMs());
@@ -134,4 +134,4 @@ class LiveRun {
   }
 }
 
-function nothing(): void {}
+function ignore(): void {}

@@ -17,31 +17,33 @@ import type { Network } from './network/network.ts';
 export type Store = ReadonlyMap<string, Json>;
 
 /** The reply and the new state, which is the same object when the request changes nothing. */
-export interface Handled {
+export interface KvOutcome {
   /** Set when the request writes: the key and its new value. */
   readonly written?: { readonly key: string; readonly value: Json };
   readonly reply: Body;
 }
 
 /** @param options.creates Whether `create_if_not_exists` of a `cas` is supported. */
-export function handle(
+export function applyKvRequest(
   lookUp: (key: string) => Json | undefined,
   request: AnyBody,
   { creates }: { readonly creates: boolean },
-): Handled {
+): KvOutcome {
   const key = canonicalJson(request['key'] ?? null);
   const current = lookUp(key);
   const { type } = request;
-  if (typeof type !== 'string') return { reply: unsupported(type) };
+  if (typeof type !== 'string') return { reply: notSupportedError(type) };
   switch (type) {
     case 'read':
-      return { reply: current === undefined ? missing() : { type: 'read_ok', value: current } };
+      return {
+        reply: current === undefined ? keyMissingError() : { type: 'read_ok', value: current },
+      };
     case 'write':
       return writeAndReply('write_ok', key, request['value']);
     case 'cas':
       if (current === undefined) {
         const create = creates && request['create_if_not_exists'] === true;
-        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: missing() };
+        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: keyMissingError() };
       }
       if (canonicalJson(current) !== canonicalJson(request['from'] ?? null)) {
         const text = `current value ${canonicalJson(current)} is not ${canonicalJson(request['from'] ?? null)}`;
@@ -49,19 +51,19 @@ export function handle(
       }
       return writeAndReply('cas_ok', key, request['to']);
     default:
-      return { reply: unsupported(type) };
+      return { reply: notSupportedError(type) };
   }
 }
 
-function writeAndReply(type: string, key: string, value: Json | undefined): Handled {
+function writeAndReply(type: string, key: string, value: Json | undefined): KvOutcome {
   return { written: { key, value: value ?? null }, reply: { type } };
 }
 
-function unsupported(type: Json | undefined): Body {
+function notSupportedError(type: Json | undefined): Body {
   return errorBody('not-supported', `this service has no ${jsonText(type)}`);
 }
 
-function missing(): Body {
+function keyMissingError(): Body {
   return errorBody('key-does-not-exist', 'key does not exist');
 }
 
@@ -90,10 +92,10 @@ class LastWriteWinsKv implements WorkbenchService {
   }
 
   handle(_src: string, request: AnyBody): Body {
-    this.#merge(this.#any(), this.#any());
-    const replica = this.#any();
+    this.#merge(this.#randomReplica(), this.#randomReplica());
+    const replica = this.#randomReplica();
     const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
-    const { written, reply } = handle(lookUp, request, { creates: false });
+    const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
     if (written !== undefined) {
       replica.entries.set(written.key, { time: replica.clock, value: written.value });
       replica.clock++;
@@ -101,7 +103,7 @@ class LastWriteWinsKv implements WorkbenchService {
     return reply;
   }
 
-  #any(): Replica {
+  #randomReplica(): Replica {
     const replica = this.#replicas[this.#random.integer(REPLICAS)];
     invariant(replica !== undefined, 'there are replicas');
     return replica;
@@ -118,17 +120,19 @@ class LastWriteWinsKv implements WorkbenchService {
 }
 
 /** `lin-kv`: linearizable. A single map that processes one request after the other. */
-class LinearKv implements WorkbenchService {
+class LinearizableKv implements WorkbenchService {
   readonly #values = new Map<string, Json>();
 
   handle(_src: string, request: AnyBody): Body {
-    const { written, reply } = handle((key) => this.#values.get(key), request, { creates: true });
+    const { written, reply } = applyKvRequest((key) => this.#values.get(key), request, {
+      creates: true,
+    });
     if (written !== undefined) this.#values.set(written.key, written.value);
     return reply;
   }
 }
 
-const STATES = 32;
+const STATES_KEPT = 32;
 
 /**
  * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered
@@ -149,7 +153,7 @@ class SequentialKv implements WorkbenchService {
   }
 
   handle(src: string, request: AnyBody): Body {
-    const oldest = Math.max(this.#seen.get(src) ?? 0, this.#newest - STATES + 1);
+    const oldest = Math.max(this.#seen.get(src) ?? 0, this.#newest - STATES_KEPT + 1);
     const state = oldest + this.#random.integer(this.#newest - oldest + 1);
     const tried = this.#handleAt(state, request);
     if (!this.#changes(tried, state)) {
@@ -164,11 +168,11 @@ class SequentialKv implements WorkbenchService {
     return reply;
   }
 
-  #handleAt(state: number, request: AnyBody): Handled {
-    return handle((key) => this.#lookUp(key, state), request, { creates: true });
+  #handleAt(state: number, request: AnyBody): KvOutcome {
+    return applyKvRequest((key) => this.#lookUp(key, state), request, { creates: true });
   }
 
-  #changes({ written }: Handled, state: number): boolean {
+  #changes({ written }: KvOutcome, state: number): boolean {
     if (written === undefined) return false;
     const before = this.#lookUp(written.key, state);
     return before === undefined || jsonText(before) !== jsonText(written.value);
@@ -181,9 +185,11 @@ class SequentialKv implements WorkbenchService {
   #write(key: string, value: Json): void {
     const versions = this.#versions.get(key) ?? [];
     // Of the versions older than all stored states, only the last can still be read.
-    const passed = versions.findLastIndex(({ state }) => state <= this.#newest - STATES + 1);
+    const oldestReadable = versions.findLastIndex(
+      ({ state }) => state <= this.#newest - STATES_KEPT + 1,
+    );
     this.#versions.set(key, [
-      ...versions.slice(Math.max(0, passed)),
+      ...versions.slice(Math.max(0, oldestReadable)),
       { state: this.#newest, value },
     ]);
   }
@@ -200,7 +206,7 @@ class TimestampOracle implements WorkbenchService {
 }
 
 export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
-  'lin-kv': () => new LinearKv(),
+  'lin-kv': () => new LinearizableKv(),
   'seq-kv': (random) => new SequentialKv(random),
   'lww-kv': (random) => new LastWriteWinsKv(random),
   'lin-tso': () => new TimestampOracle(),
@@ -223,10 +229,10 @@ export function startServices(network: Network, random: Random): void {
     const service = create(random.fork(name));
     network.register(name, ({ message: { src, body } }) => {
       // The node was killed in the meantime, and needs no answer.
-      if (!network.knows(src)) return;
+      if (!network.hasEndpoint(src)) return;
       const { type, ...rest } = service.handle(src, body);
-      const { msg_id: asked } = body;
-      const reply = asked === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: asked };
+      const { msg_id: msgId } = body;
+      const reply = msgId === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: msgId };
       network.send({ src: name, dest: src, body: reply });
     });
   }

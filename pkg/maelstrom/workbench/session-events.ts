@@ -19,8 +19,8 @@ export interface NodePort {
 export type SessionOutcome =
   | { readonly kind: 'completed' }
   /** A node failed, or the network was overloaded. The sentence contains the details. */
-  | { readonly kind: 'broken'; readonly why: string }
-  | { readonly kind: 'interrupted'; readonly why: string };
+  | { readonly kind: 'broken'; readonly reason: string }
+  | { readonly kind: 'interrupted'; readonly reason: string };
 
 export type SessionPhase = 'starting' | 'running' | 'recovering' | 'finishing' | 'ended';
 

@@ -21,7 +21,7 @@ import type { NodePort, SessionOutcome, SessionPhase, SessionObserver } from './
 import { startServices } from './services.ts';
 import type { TestSettings } from './settings.ts';
 import { Workers } from './workers.ts';
-import type { Plan, Workload } from './workloads/workload.ts';
+import type { WorkloadPlan, Workload } from './workloads/workload.ts';
 
 export interface SessionOptions {
   readonly settings: TestSettings;
@@ -44,12 +44,12 @@ export class Session {
   readonly #network: Network;
   readonly #nemesis: Nemesis;
   readonly #workers: Workers;
-  readonly #plan: Plan;
+  readonly #plan: WorkloadPlan;
   readonly #nodes: ReadonlySet<string>;
-  readonly #lines = new Map<string, number>();
+  readonly #lineCounts = new Map<string, number>();
   /** How often each node was started. Answers to requests from before a restart are ignored. */
-  readonly #starts = new Map<string, number>();
-  #clients = 0;
+  readonly #incarnations = new Map<string, number>();
+  #clientCount = 0;
   #phase: SessionPhase = 'starting';
   #outcome: SessionOutcome | undefined;
 
@@ -68,8 +68,8 @@ export class Session {
       recorder: this.recorder,
       nodes: this.#nodes,
     });
-    this.#network.onFlood = (endpoint) =>
-      this.#end({ kind: 'broken', why: `${QUEUE_MAX} messages wait for ${endpoint}: a flood` });
+    this.#network.onOverflow = (endpoint) =>
+      this.#end({ kind: 'broken', reason: `${QUEUE_MAX} messages wait for ${endpoint}: a flood` });
     this.#plan = workload.plan(settings, random.fork('generator'));
     this.#workers = new Workers({
       settings,
@@ -78,7 +78,7 @@ export class Session {
       scheduler,
       history,
       openClient: () => this.#openClient(),
-      onOdd: (kind, envelope, what) => this.#odd(kind, envelope, what),
+      onOddity: (kind, envelope, description) => this.#recordOddity(kind, envelope, description),
     });
     this.#nemesis = this.#createNemesis(random.fork('nemesis'));
     startServices(this.#network, random.fork('services'));
@@ -99,7 +99,7 @@ export class Session {
     let waiting = nodes.length;
     for (const node of nodes) this.#launch(node);
     for (const node of nodes) {
-      this.#ask(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
+      this.#request(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
         waiting--;
         if (waiting === 0) this.#setUp();
       });
@@ -109,16 +109,16 @@ export class Session {
   /** A node has written a line. */
   fromNode(node: string, text: string): void {
     if (this.#outcome !== undefined) return;
-    const line = (this.#lines.get(node) ?? 0) + 1;
-    this.#lines.set(node, line);
+    const line = (this.#lineCounts.get(node) ?? 0) + 1;
+    this.#lineCounts.set(node, line);
     const parsed = parseNodeLine(text);
     if (parsed.kind === 'malformed') {
-      this.oddities.add(node, 'malformed', line, parsed.why);
+      this.oddities.add(node, 'malformed', line, parsed.reason);
       return;
     }
     const { src, dest } = parsed.message;
     if (src !== node) this.oddities.add(node, 'foreign-source', line, `says that it is ${src}`);
-    if (this.#network.knows(dest)) {
+    if (this.#network.hasEndpoint(dest)) {
       this.#network.send(parsed.message, { line, text: parsed.text });
     } else if (this.#wasClient(dest)) {
       this.oddities.add(node, 'late-reply', line, `the client ${dest} is gone`);
@@ -128,12 +128,12 @@ export class Session {
   }
 
   /** A node has ended unexpectedly. */
-  nodeEnded(node: string, why: string): void {
-    this.#end({ kind: 'broken', why: `${node} ${why}` });
+  nodeEnded(node: string, reason: string): void {
+    this.#end({ kind: 'broken', reason: `${node} ${reason}` });
   }
 
-  interrupt(why: string): void {
-    this.#end({ kind: 'interrupted', why });
+  interrupt(reason: string): void {
+    this.#end({ kind: 'interrupted', reason });
   }
 
   #setUp(): void {
@@ -141,29 +141,29 @@ export class Session {
     const body = workload.setup?.(settings);
     // As in Maelstrom, every node gets a separate client for this, whether or not it is used.
     if (body === undefined) {
-      this.#clients += settings.nodes.length;
-      this.#run();
+      this.#clientCount += settings.nodes.length;
+      this.#runMainPhase();
       return;
     }
     let waiting = settings.nodes.length;
     for (const node of settings.nodes) {
-      this.#tell(node, body, () => {
+      this.#sendSetup(node, body, () => {
         waiting--;
-        if (waiting === 0) this.#run();
+        if (waiting === 0) this.#runMainPhase();
       });
     }
   }
 
-  #run(): void {
+  #runMainPhase(): void {
     const { timeLimitMs } = this.#options.settings;
     const { final, main } = this.#plan;
     this.#enter('running');
     this.#nemesis.start();
-    this.scheduler.after(timeLimitMs, () => this.#nemesis.rest());
-    this.#workers.work(main, this.scheduler.now + timeLimitMs, () => {
+    this.scheduler.after(timeLimitMs, () => this.#nemesis.freeze());
+    this.#workers.runMainPhase(main, this.scheduler.now + timeLimitMs, () => {
       this.#nemesis.stop();
       if (final === undefined) this.#end({ kind: 'completed' });
-      else this.#recover(() => this.#finish(final));
+      else this.#recover(() => this.#runFinalPhase(final));
     });
   }
 
@@ -172,10 +172,10 @@ export class Session {
     this.scheduler.after(this.#options.settings.recoveryMs, then);
   }
 
-  #finish(final: NonNullable<Plan['final']>): void {
+  #runFinalPhase(final: NonNullable<WorkloadPlan['final']>): void {
     if (this.#outcome !== undefined) return;
     this.#enter('finishing');
-    this.#workers.finish(final, () => this.#end({ kind: 'completed' }));
+    this.#workers.runFinalPhase(final, () => this.#end({ kind: 'completed' }));
   }
 
   #end(outcome: SessionOutcome): void {
@@ -191,7 +191,7 @@ export class Session {
 
   #launch(node: string): void {
     const { port } = this.#options;
-    this.#starts.set(node, (this.#starts.get(node) ?? 0) + 1);
+    this.#incarnations.set(node, (this.#incarnations.get(node) ?? 0) + 1);
     this.#network.register(node, (envelope) => port.deliver(node, envelope));
     port.start(node);
   }
@@ -200,27 +200,33 @@ export class Session {
   #relaunch(node: string): void {
     const { settings, workload } = this.#options;
     this.#launch(node);
-    this.#ask(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
+    this.#request(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
       const body = workload.setup?.(settings);
-      if (body !== undefined) this.#tell(node, body, () => {});
+      if (body !== undefined) this.#sendSetup(node, body, () => {});
     });
   }
 
-  #tell(node: string, body: Body, then: () => void): void {
+  #sendSetup(node: string, body: Body, then: () => void): void {
     const rpc = this.#options.workload.rpcs.find(({ type }) => type === body.type);
-    if (rpc !== undefined) this.#ask(node, rpc, body, SETUP_TIMEOUT_MS, then);
+    if (rpc !== undefined) this.#request(node, rpc, body, SETUP_TIMEOUT_MS, then);
   }
 
   /** Sends a request that the run depends on, from a separate client. */
-  #ask(node: string, rpc: RpcDefinition, body: Body, timeoutMs: number, then: () => void): void {
+  #request(
+    node: string,
+    rpc: RpcDefinition,
+    body: Body,
+    timeoutMs: number,
+    then: () => void,
+  ): void {
     const client = this.#openClient();
-    const start = this.#starts.get(node);
+    const incarnation = this.#incarnations.get(node);
     client.request({ dest: node, body, timeoutMs }, (answer) => {
       client.close();
-      if (this.#outcome !== undefined || this.#starts.get(node) !== start) return;
-      const why = initFailure(rpc, answer, { timeoutMs, unfinished: this.#unfinished(node) });
-      if (why === undefined) then();
-      else this.#end({ kind: 'broken', why: `${node} ${why}` });
+      if (this.#outcome !== undefined || this.#incarnations.get(node) !== incarnation) return;
+      const reason = initFailure(rpc, answer, { timeoutMs, unfinished: this.#unfinished(node) });
+      if (reason === undefined) then();
+      else this.#end({ kind: 'broken', reason: `${node} ${reason}` });
     });
   }
 
@@ -230,11 +236,11 @@ export class Session {
 
   #openClient(): RpcClient {
     return new RpcClient({
-      endpoint: `c${this.#clients++}`,
+      endpoint: `c${this.#clientCount++}`,
       network: this.#network,
       scheduler: this.scheduler,
-      onOdd: (kind, envelope, what) => this.#odd(kind, envelope, what),
-      onSilence: (node) => {
+      onOddity: (kind, envelope, description) => this.#recordOddity(kind, envelope, description),
+      onTimeout: (node) => {
         const text = this.#unfinished(node);
         if (text !== '') this.oddities.add(node, 'unfinished', undefined, quoteUnfinished(text));
       },
@@ -246,14 +252,14 @@ export class Session {
   }
 
   /** Services may answer late too, which is not an error of any node. */
-  #odd(kind: Oddity, envelope: RoutedMessage, what: string): void {
+  #recordOddity(kind: Oddity, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
-    if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, what);
+    if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);
   }
 
   #wasClient(endpoint: string): boolean {
     const [, number] = /^c(\d+)$/.exec(endpoint) ?? [];
-    return number !== undefined && Number(number) < this.#clients;
+    return number !== undefined && Number(number) < this.#clientCount;
   }
 
   #createNemesis(random: Random): Nemesis {
@@ -265,11 +271,11 @@ export class Session {
       random,
       scheduler: this.scheduler,
       network: this.#network,
-      hands: {
+      control: {
         kill: (node) => {
           port.kill(node);
-          this.#network.bury(node);
-          this.#starts.set(node, (this.#starts.get(node) ?? 0) + 1);
+          this.#network.markDead(node);
+          this.#incarnations.set(node, (this.#incarnations.get(node) ?? 0) + 1);
         },
         restart: (node) => this.#relaunch(node),
         pause: (node) => port.pause(node),

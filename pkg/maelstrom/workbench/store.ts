@@ -25,9 +25,9 @@ export class StoreFolder {
    */
   static create(workload: string, out: string | undefined, now: Date): StoreFolder {
     const store = resolve('store');
-    const path = resolve(out ?? join(store, workload, nameOf(now)));
+    const path = resolve(out ?? join(store, workload, folderNameOf(now)));
     try {
-      const fresh = out === undefined ? makeFreshFolder(path) : makeEmpty(path);
+      const fresh = out === undefined ? makeFreshFolder(path) : makeEmptyFolder(path);
       mkdirSync(join(fresh, 'node-logs'));
       const folder = new StoreFolder(fresh, workload, out === undefined ? store : undefined);
       folder.#link('current');
@@ -54,12 +54,12 @@ export class StoreFolder {
 }
 
 /** `20261120T142501.123`, in local time. */
-function nameOf(now: Date): string {
+function folderNameOf(now: Date): string {
   const { day, time } = localStamp(now);
   return `${day}T${time}.${String(now.getMilliseconds()).padStart(3, '0')}`;
 }
 
-function makeEmpty(path: string): string {
+function makeEmptyFolder(path: string): string {
   if (existsSync(path) && readdirSync(path).length > 0) throw new Error('it is not empty');
   makeFolder(path);
   return path;

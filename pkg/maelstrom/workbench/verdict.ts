@@ -6,7 +6,7 @@ export type Validity = true | false | 'unknown';
 export type CheckResult = { readonly 'valid?': Validity } & { readonly [key: string]: Json };
 
 /** The worst of several results: false before unknown before true. */
-export function worst(all: readonly Validity[]): Validity {
+export function worstValidity(all: readonly Validity[]): Validity {
   if (all.includes(false)) return false;
   return all.includes('unknown') ? 'unknown' : true;
 }

@@ -8,15 +8,20 @@ import type { Random } from '../../core/random.ts';
 import type { AnyBody, Body } from '../message.ts';
 import { RequestFailure } from './clients/failure.ts';
 import type { RpcAnswer, RpcClient } from './clients/rpc-client.ts';
-import { replyComplaint } from './clients/rpc.ts';
-import { isWait, type Generator, type Next } from './generators/generator.ts';
+import { validateReply } from './clients/rpc.ts';
+import { isWait, type Generator, type NextAction } from './generators/generator.ts';
 import type { HistoryWriter } from './history-writer.ts';
 import type { Op } from './history.ts';
 import type { RoutedMessage } from './network/envelope.ts';
 import type { Oddity } from './oddities.ts';
 import type { Cancel, TaskScheduler } from './scheduler.ts';
 import type { TestSettings } from './settings.ts';
-import type { Invocation, Operation, Workload, WorkloadClient } from './workloads/workload.ts';
+import type {
+  Invocation,
+  OperationProgram,
+  Workload,
+  WorkloadClient,
+} from './workloads/workload.ts';
 
 export interface WorkersOptions {
   readonly settings: TestSettings;
@@ -25,7 +30,7 @@ export interface WorkersOptions {
   readonly scheduler: TaskScheduler;
   readonly history: HistoryWriter;
   readonly openClient: () => RpcClient;
-  readonly onOdd: (kind: Oddity, envelope: RoutedMessage, what: string) => void;
+  readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
 }
 
 interface Worker {
@@ -38,17 +43,17 @@ interface Worker {
 }
 
 /** A phase of work: the main phase, or the final one. */
-interface Shift {
+interface WorkPhase {
   readonly generator: Generator;
   /** The time between two operations is uniform in [0, this], in milliseconds; 0 means no wait. */
-  readonly spreadMs: number;
+  readonly gapMsMax: number;
   readonly untilMs: number;
   readonly onEnd: () => void;
   /** When the next operation is due. */
   dueMs: number;
   exhausted: boolean;
   /** The wake-up that is already scheduled. */
-  wake: { readonly atMs: number; readonly cancel: Cancel } | undefined;
+  wakeUp: { readonly atMs: number; readonly cancel: Cancel } | undefined;
 }
 
 /** The default time-out of a reply. */
@@ -59,7 +64,7 @@ export class Workers {
   readonly #options: WorkersOptions;
   readonly #workers: readonly Worker[];
   readonly #timeoutMs: number;
-  #shift: Shift | undefined;
+  #phase: WorkPhase | undefined;
   #dispatching = false;
 
   constructor(options: WorkersOptions) {
@@ -76,22 +81,22 @@ export class Workers {
    * Performs operations at the configured rate until a time, and then waits for those in progress.
    * @param onEnd Called once, when all workers have finished.
    */
-  work(generator: Generator, untilMs: number, onEnd: () => void): void {
+  runMainPhase(generator: Generator, untilMs: number, onEnd: () => void): void {
     const { rate } = this.#options.settings;
-    const spreadMs = rate === 0 ? Infinity : (2 * MS_PER_SECOND) / rate;
-    this.#begin({ generator, spreadMs, untilMs, onEnd });
+    const gapMsMax = rate === 0 ? Infinity : (2 * MS_PER_SECOND) / rate;
+    this.#begin({ generator, gapMsMax, untilMs, onEnd });
   }
 
   /** Performs operations without waiting until the generator has no more. */
-  finish(generator: Generator, onEnd: () => void): void {
-    this.#begin({ generator, spreadMs: 0, untilMs: Infinity, onEnd });
+  runFinalPhase(generator: Generator, onEnd: () => void): void {
+    this.#begin({ generator, gapMsMax: 0, untilMs: Infinity, onEnd });
   }
 
-  #begin(shift: Pick<Shift, 'generator' | 'spreadMs' | 'untilMs' | 'onEnd'>): void {
+  #begin(phase: Pick<WorkPhase, 'generator' | 'gapMsMax' | 'untilMs' | 'onEnd'>): void {
     const { scheduler } = this.#options;
-    const first = shift.spreadMs === Infinity ? Infinity : scheduler.now;
-    this.#shift = { ...shift, dueMs: first, exhausted: false, wake: undefined };
-    if (shift.untilMs < Infinity) scheduler.at(shift.untilMs, () => this.#dispatch());
+    const first = phase.gapMsMax === Infinity ? Infinity : scheduler.now;
+    this.#phase = { ...phase, dueMs: first, exhausted: false, wakeUp: undefined };
+    if (phase.untilMs < Infinity) scheduler.at(phase.untilMs, () => this.#dispatch());
     this.#dispatch();
   }
 
@@ -100,30 +105,30 @@ export class Workers {
    * due.
    */
   #dispatch(): void {
-    const shift = this.#shift;
+    const phase = this.#phase;
     // An operation may end while it is being started. The outer call continues afterwards.
-    if (shift === undefined || this.#dispatching) return;
+    if (phase === undefined || this.#dispatching) return;
     this.#dispatching = true;
-    this.#startDue(shift);
+    this.#startDue(phase);
     this.#dispatching = false;
-    if (!shift.exhausted || this.#workers.some(({ busy }) => busy)) return;
-    this.#shift = undefined;
-    shift.onEnd();
+    if (!phase.exhausted || this.#workers.some(({ busy }) => busy)) return;
+    this.#phase = undefined;
+    phase.onEnd();
   }
 
-  #startDue(shift: Shift): void {
+  #startDue(phase: WorkPhase): void {
     const { scheduler, random } = this.#options;
-    while (!shift.exhausted) {
-      if (scheduler.now >= shift.untilMs) {
-        shift.exhausted = true;
-      } else if (scheduler.now < shift.dueMs) {
-        this.#wake(shift, shift.dueMs);
+    while (!phase.exhausted) {
+      if (scheduler.now >= phase.untilMs) {
+        phase.exhausted = true;
+      } else if (scheduler.now < phase.dueMs) {
+        this.#scheduleWakeUp(phase, phase.dueMs);
         return;
       } else {
-        if (!this.#startOne(shift)) return;
+        if (!this.#startOne(phase)) return;
         // A late operation starts at once, and the next wait counts from there: missed operations are not
         // made up by a burst.
-        shift.dueMs = scheduler.now + random.uniform(0, shift.spreadMs);
+        phase.dueMs = scheduler.now + random.uniform(0, phase.gapMsMax);
       }
     }
   }
@@ -132,14 +137,14 @@ export class Workers {
    * Offers the next operation to the free workers in random order.
    * @returns whether one of them took it.
    */
-  #startOne(shift: Shift): boolean {
+  #startOne(phase: WorkPhase): boolean {
     const { scheduler, random } = this.#options;
-    let [waitUntilMs, over] = [Infinity, true];
+    let [waitUntilMs, isExhausted] = [Infinity, true];
     for (const worker of random.shuffle(this.#workers.filter(({ busy }) => !busy))) {
       const { index, process } = worker;
-      const next: Next = shift.generator.next({ index, process, nowMs: scheduler.now });
+      const next: NextAction = phase.generator.next({ index, process, nowMs: scheduler.now });
       if (next === undefined) continue;
-      over = false;
+      isExhausted = false;
       if (isWait(next)) {
         waitUntilMs = Math.min(waitUntilMs, next.waitUntilMs);
         continue;
@@ -148,19 +153,19 @@ export class Workers {
       return true;
     }
     // No worker has anything to do, now or later.
-    if (over && this.#workers.every(({ busy }) => !busy)) shift.exhausted = true;
-    if (waitUntilMs < Infinity) this.#wake(shift, waitUntilMs);
+    if (isExhausted && this.#workers.every(({ busy }) => !busy)) phase.exhausted = true;
+    if (waitUntilMs < Infinity) this.#scheduleWakeUp(phase, waitUntilMs);
     return false;
   }
 
-  #wake(shift: Shift, atMs: number): void {
-    if (atMs === Infinity || shift.wake?.atMs === atMs) return;
-    shift.wake?.cancel();
+  #scheduleWakeUp(phase: WorkPhase, atMs: number): void {
+    if (atMs === Infinity || phase.wakeUp?.atMs === atMs) return;
+    phase.wakeUp?.cancel();
     const cancel = this.#options.scheduler.at(atMs, () => {
-      shift.wake = undefined;
+      phase.wakeUp = undefined;
       this.#dispatch();
     });
-    shift.wake = { atMs, cancel };
+    phase.wakeUp = { atMs, cancel };
   }
 
   #start(worker: Worker, invocation: Invocation): void {
@@ -169,7 +174,7 @@ export class Workers {
       rpc: this.#options.openClient(),
       program: this.#options.workload.client(),
     };
-    this.#write(worker, invocation, { type: 'invoke', value: invocation.value });
+    this.#record(worker, invocation, { type: 'invoke', value: invocation.value });
     const operation = worker.client.program.invoke(invocation);
     this.#proceed(worker, invocation, operation, () => operation.next());
   }
@@ -178,8 +183,8 @@ export class Workers {
   #proceed(
     worker: Worker,
     invocation: Invocation,
-    operation: Operation,
-    resume: () => ReturnType<Operation['next']>,
+    operation: OperationProgram,
+    resume: () => ReturnType<OperationProgram['next']>,
   ): void {
     try {
       const step = resume();
@@ -189,35 +194,35 @@ export class Workers {
       }
       const request = { dest: worker.node, body: step.value, timeoutMs: this.#timeoutMs };
       worker.client?.rpc.request(request, (answer) => {
-        const result = this.#judge(step.value, answer);
+        const result = this.#checkReply(step.value, answer);
         this.#proceed(worker, invocation, operation, () =>
           result instanceof RequestFailure ? operation.throw(result) : operation.next(result),
         );
       });
     } catch (error) {
       if (!(error instanceof RequestFailure)) throw error;
-      const type = this.#isHarmless(invocation, error) ? 'fail' : 'info';
+      const type = this.#hadNoEffect(invocation, error) ? 'fail' : 'info';
       this.#complete(worker, invocation, { type, value: invocation.value, error: error.reason });
     }
   }
 
   /** The body of a valid reply, or the reason why there is none. */
-  #judge({ type }: Body, answer: RpcAnswer): AnyBody | RequestFailure {
+  #checkReply({ type }: Body, answer: RpcAnswer): AnyBody | RequestFailure {
     if ('failure' in answer) return answer.failure;
     const { body } = answer.reply.message;
-    if (body.type === 'error') return RequestFailure.answered(body);
+    if (body.type === 'error') return RequestFailure.fromErrorReply(body);
     const rpc = this.#options.workload.rpcs.find((candidate) => candidate.type === type);
-    const complaint = rpc === undefined ? undefined : replyComplaint(rpc, body);
-    if (complaint === undefined) return body;
-    this.#options.onOdd('wrong-reply', answer.reply, complaint);
-    return RequestFailure.malformed(complaint);
+    const problem = rpc === undefined ? undefined : validateReply(rpc, body);
+    if (problem === undefined) return body;
+    this.#options.onOddity('wrong-reply', answer.reply, problem);
+    return RequestFailure.malformed(problem);
   }
 
   /**
    * Whether the operation certainly did not happen, or would not have changed anything. As in Maelstrom, a
    * malformed reply always leaves the result unknown.
    */
-  #isHarmless({ f }: Invocation, { definite, malformed }: RequestFailure): boolean {
+  #hadNoEffect({ f }: Invocation, { definite, malformed }: RequestFailure): boolean {
     const { idempotent } = this.#options.workload;
     return idempotent !== 'never' && !malformed && (definite || idempotent.includes(f));
   }
@@ -227,20 +232,20 @@ export class Workers {
     invocation: Invocation,
     completion: { type: 'ok' | 'fail' | 'info'; value: Json; error?: Json },
   ): void {
-    this.#write(worker, invocation, completion);
+    this.#record(worker, invocation, completion);
     worker.busy = false;
-    if (completion.type === 'info') this.#renew(worker);
+    if (completion.type === 'info') this.#replaceProcess(worker);
     this.#dispatch();
   }
 
-  #renew(worker: Worker): void {
+  #replaceProcess(worker: Worker): void {
     worker.process += this.#workers.length;
     if (this.#options.workload.reusable) return;
     worker.client?.rpc.close();
     worker.client = undefined;
   }
 
-  #write(
+  #record(
     { process, node }: Worker,
     { f, final }: Invocation,
     rest: Pick<Op, 'type' | 'value' | 'error'>,
@@ -248,6 +253,6 @@ export class Workers {
     const { history, scheduler } = this.#options;
     const entry = { process, node, f, ...rest, ...(final === true ? { final } : {}) };
     const op = history.add(entry, scheduler.now);
-    this.#shift?.generator.observe?.(op);
+    this.#phase?.generator.observe?.(op);
   }
 }

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import {
   compareNumbers,
-  greater,
+  maxInteger,
   jsonText,
   parseJson,
   parseWithDoubles,
@@ -79,7 +79,7 @@ describe('JSON of the protocol', () => {
   it('calculates and compares across the limit', () => {
     expect(successor(SAFE)).to.equal(BigInt(SAFE) + 1n);
     expect(successor(-BigInt(SAFE) - 1n)).to.equal(-SAFE);
-    expect(greater(SAFE, 2n ** 60n)).to.equal(2n ** 60n);
+    expect(maxInteger(SAFE, 2n ** 60n)).to.equal(2n ** 60n);
     expect([2n ** 60n, 3, 2n ** 60n + 1n, -(2n ** 60n)].toSorted(compareNumbers)).to.deep.equal([
       -(2n ** 60n),
       3,

@@ -7,59 +7,62 @@
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import type { Node } from '../../node/node.ts';
-import type { Letter } from './letter.ts';
-import type { Post } from './way.ts';
+import type { GossipBatch } from './letter.ts';
+import type { GossipOutbox } from './way.ts';
 
 /** What a node has had for this long has reached all other reachable nodes. */
-const SETTLED_MS = 1000;
+const PROPAGATION_MS = 1000;
 
 /** What a node had at some time. */
-interface Glance {
+interface DigestSnapshot {
   readonly at: number;
-  readonly has: readonly IdSpan[];
+  readonly digest: readonly IdSpan[];
 }
 
 /** A peer that lacked something, and got this node's list. */
-interface Shown {
-  readonly at: number;
+interface Backoff {
+  readonly sentAt: number;
   /**
    * How long the peer does not get the list again. It is doubled each time, as the peer may lack something
    * that no node can send any more.
    */
-  readonly restMs: number;
+  readonly delayMs: number;
 }
 
-export class Laggards {
+export class LaggardDetector {
   readonly #node: Pick<Node, 'now'>;
-  readonly #post: Pick<Post, 'has'>;
+  readonly #outbox: Pick<GossipOutbox, 'digest'>;
   /** The latest two snapshots, at least `SETTLED_MS` apart. */
-  #earlier: Glance = { at: -Infinity, has: [] };
-  #later: Glance = this.#earlier;
-  readonly #shown = new Map<NodeId, Shown>();
+  #earlier: DigestSnapshot = { at: -Infinity, digest: [] };
+  #later: DigestSnapshot = this.#earlier;
+  readonly #backoffs = new Map<NodeId, Backoff>();
 
-  constructor(node: Pick<Node, 'now'>, post: Pick<Post, 'has'>) {
+  constructor(node: Pick<Node, 'now'>, outbox: Pick<GossipOutbox, 'digest'>) {
     this.#node = node;
-    this.#post = post;
+    this.#outbox = outbox;
   }
 
   /**
    * A letter has arrived, and was not processed yet.
    * @returns whether its sender should get this node's list.
    */
-  heard(from: NodeId, { has }: Letter): boolean {
+  shouldSendDigest(from: NodeId, { has }: GossipBatch): boolean {
     if (has.length === 0) return false;
     const { now } = this.#node;
-    if (now - this.#later.at >= SETTLED_MS) {
+    if (now - this.#later.at >= PROPAGATION_MS) {
       this.#earlier = this.#later;
-      this.#later = { at: now, has: this.#post.has };
+      this.#later = { at: now, digest: this.#outbox.digest };
     }
-    if (spansCover(has, this.#earlier.has)) {
-      this.#shown.delete(from);
+    if (spansCover(has, this.#earlier.digest)) {
+      this.#backoffs.delete(from);
       return false;
     }
-    const last = this.#shown.get(from);
-    if (last !== undefined && now - last.at < last.restMs) return false;
-    this.#shown.set(from, { at: now, restMs: last === undefined ? SETTLED_MS : 2 * last.restMs });
+    const last = this.#backoffs.get(from);
+    if (last !== undefined && now - last.sentAt < last.delayMs) return false;
+    this.#backoffs.set(from, {
+      sentAt: now,
+      delayMs: last === undefined ? PROPAGATION_MS : 2 * last.delayMs,
+    });
     return true;
   }
 }

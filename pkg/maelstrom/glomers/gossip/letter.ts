@@ -8,31 +8,31 @@ import { parseReliableMessage, type ReliableMessage } from '../../../gossip/reli
 import { asArray, asOneOf, badShape } from '../../../wire/shape.ts';
 import type { Body } from '../../message.ts';
 
-export const LETTER = 'gossip';
+export const GOSSIP_BATCH_TYPE = 'gossip';
 
-export interface Letter {
+export interface GossipBatch {
   readonly messages: readonly ReliableMessage[];
   /** All that the sender has, including the content of this letter; empty when it does not tell. */
   readonly has: readonly IdSpan[];
   /** The role of the letter in a round (`rounds.ts`); absent outside of rounds. */
-  readonly round?: RoundPart | undefined;
+  readonly round?: RoundRole | undefined;
 }
 
 /**
  * `collect`: to the hub, which forwards it. `spread`: from the hub to all. `answer`: the same, to a node
  * whose letter the hub has received.
  */
-export type RoundPart = (typeof ROUND_PARTS)[number];
-const ROUND_PARTS = ['collect', 'spread', 'answer'] as const;
+export type RoundRole = (typeof ROUND_ROLES)[number];
+const ROUND_ROLES = ['collect', 'spread', 'answer'] as const;
 
 /** The most messages in one letter. */
 const MESSAGES_MAX = 100_000;
 
-export function letterBody({ messages, has, round }: Letter): Body {
+export function gossipBatchBody({ messages, has, round }: GossipBatch): Body {
   return {
-    type: LETTER,
-    messages: messages.map(asJson),
-    ...(has.length === 0 ? {} : { has: spansJson(has) }),
+    type: GOSSIP_BATCH_TYPE,
+    messages: messages.map(messageToJson),
+    ...(has.length === 0 ? {} : { has: spansToJson(has) }),
     ...(round === undefined ? {} : { round }),
   };
 }
@@ -41,7 +41,7 @@ export function letterBody({ messages, has, round }: Letter): Body {
  * Parses an incoming letter.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
-export function asLetter({ messages, has = [], round }: Body): Letter {
+export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch {
   return {
     messages: asArray(messages, 'messages', MESSAGES_MAX).map((message) => {
       const parsed = parseReliableMessage(message);
@@ -50,16 +50,16 @@ export function asLetter({ messages, has = [], round }: Body): Letter {
     }),
     // The list may be long, as ids received without a gap and the node's own ids are not read one by one.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
-    round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_PARTS),
+    round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };
 }
 
-function asJson(message: ReliableMessage): Json {
-  if (message.kind === 'rumor') return { ...message, has: spansJson(message.has) };
-  if ('ids' in message) return { ...message, ids: spansJson(message.ids) };
+function messageToJson(message: ReliableMessage): Json {
+  if (message.kind === 'rumor') return { ...message, has: spansToJson(message.has) };
+  if ('ids' in message) return { ...message, ids: spansToJson(message.ids) };
   return { ...message };
 }
 
-function spansJson(spans: readonly IdSpan[]): Json {
+function spansToJson(spans: readonly IdSpan[]): Json {
   return spans.map(({ origin, runs }) => ({ origin, runs }));
 }

@@ -17,62 +17,62 @@ import { DelayEstimate } from '../../../gossip/reliable/delay-estimate.ts';
 import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import type { StoredRumor } from '../../../gossip/reliable/store.ts';
 import type { Node } from '../../node/node.ts';
-import { Laggards } from './laggards.ts';
-import type { Letter } from './letter.ts';
-import type { Post, Traveling, Way } from './way.ts';
+import { LaggardDetector } from './laggards.ts';
+import type { GossipBatch } from './letter.ts';
+import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
 export interface RoundSettings {
   /**
    * The time from hearing the hub to the next letter to it. 0: nothing waits. A round takes two hops longer.
    */
-  readonly restMs: number;
+  readonly pauseMs: number;
   /** How long the hub waits for the other letters of a round after the first. */
   readonly gatherMs: { readonly minMs: number; readonly maxMs: number };
   /** A hub that has not answered for this long is silent. */
-  readonly patienceMs: number;
+  readonly hubTimeoutMs: number;
 }
 
-export function rounds(settings: RoundSettings): Way {
+export function hubStrategy(settings: RoundSettings): GossipStrategy {
   return {
     settings: { syncMs: 4000 },
-    digests: true,
-    start: (node, post) => new Rounds(node, post, settings),
+    sendsDigests: true,
+    start: (node, outbox) => new HubRounds(node, outbox, settings),
   };
 }
 
 /** The next round begins at least this many rests after the last one, as timers may fire slightly early. */
-const IN_STEP_RESTS = 0.95;
+const IN_STEP_PAUSES = 0.95;
 /** A hub that gets no letters in step sends what it has after this many rests. */
-const ALONE_RESTS = 1.5;
+const FALLBACK_PAUSES = 1.5;
 
-class Rounds implements Traveling {
+class HubRounds implements RumorForwarder {
   readonly #node: Node;
-  readonly #post: Post;
+  readonly #outbox: GossipOutbox;
   readonly #settings: RoundSettings;
-  readonly #hub: Hub;
-  readonly #laggards: Laggards;
+  readonly #hub: HubSelector;
+  readonly #laggards: LaggardDetector;
   /** How much later than the first one the letters of a round arrive. */
   readonly #lateness: DelayEstimate;
   /** The nodes whose letters will be answered when the hub sends the next result. */
   readonly #collected = new Set<NodeId>();
   /** Whether the letter being processed has to be forwarded. */
   #collecting = false;
-  #heardHubAt = -Infinity;
-  #askedAt = -Infinity;
+  #hubBatchAt = -Infinity;
+  #sentAt = -Infinity;
   #spreadAt = -Infinity;
   #roundBeganAt = -Infinity;
   #cancelSend: (() => void) | undefined;
-  #cancelSpread: { readonly at: number; readonly cancel: () => void } | undefined;
-  #cancelPatience: (() => void) | undefined;
+  #nextSpread: { readonly at: number; readonly cancel: () => void } | undefined;
+  #cancelHubTimeout: (() => void) | undefined;
   /** What this node had when it last sent a letter to the hub. */
-  #sent: readonly IdSpan[] = [];
+  #sentDigest: readonly IdSpan[] = [];
 
-  constructor(node: Node, post: Post, settings: RoundSettings) {
+  constructor(node: Node, outbox: GossipOutbox, settings: RoundSettings) {
     this.#node = node;
-    this.#post = post;
+    this.#outbox = outbox;
     this.#settings = settings;
-    this.#hub = new Hub(node.id, node.ids);
-    this.#laggards = new Laggards(node, post);
+    this.#hub = new HubSelector(node.id, node.ids);
+    this.#laggards = new LaggardDetector(node, outbox);
     this.#lateness = new DelayEstimate(settings.gatherMs);
   }
 
@@ -84,85 +84,85 @@ class Rounds implements Traveling {
     return from === hub ? [] : [hub];
   }
 
-  waiting(): void {
+  onRumorsQueued(): void {
     if (this.#collecting) return;
-    if (this.#hub.id === this.#node.id) this.#spreadBy(this.#aloneAt);
-    else this.#sendToHub();
+    if (this.#hub.id === this.#node.id) this.#scheduleSpread(this.#fallbackAt);
+    else this.#scheduleSend();
   }
 
-  heard(from: NodeId, letter: Letter): void {
-    const { round, has } = letter;
-    this.#hub.heard(from, this.#node.now);
+  beforeBatch(from: NodeId, batch: GossipBatch): void {
+    const { round, has } = batch;
+    this.#hub.markAlive(from, this.#node.now);
     this.#collecting = round === 'collect';
     if (round === 'collect') return this.#collect(from);
-    const spread = round !== undefined && from === this.#hub.id;
-    if (spread) this.#heardHubAt = this.#node.now;
-    if (spread || round === 'answer') this.#answered(has);
-    if (spread && this.#laggards.heard(from, letter)) this.#sendToHub();
+    const isFromHub = round !== undefined && from === this.#hub.id;
+    if (isFromHub) this.#hubBatchAt = this.#node.now;
+    if (isFromHub || round === 'answer') this.#acknowledge(has);
+    if (isFromHub && this.#laggards.shouldSendDigest(from, batch)) this.#scheduleSend();
   }
 
-  read(): void {
+  afterBatch(): void {
     this.#collecting = false;
   }
 
   /** When this node sends what it has if no round brings more. */
-  get #aloneAt(): number {
-    return this.#spreadAt + ALONE_RESTS * this.#settings.restMs;
+  get #fallbackAt(): number {
+    return this.#spreadAt + FALLBACK_PAUSES * this.#settings.pauseMs;
   }
 
   /** A node uses this one as the hub. */
   #collect(from: NodeId): void {
     const { now } = this.#node;
-    const { restMs, gatherMs } = this.#settings;
+    const { pauseMs, gatherMs } = this.#settings;
     if (now - this.#roundBeganAt > gatherMs.maxMs) this.#roundBeganAt = now;
     else this.#lateness.sample(now - this.#roundBeganAt, now);
     this.#collected.add(from);
     // A node that is out of step waits for the others. Otherwise the hub would get out of step with them.
-    const inStep = now >= this.#spreadAt + IN_STEP_RESTS * restMs;
-    this.#spreadBy(inStep ? now + this.#lateness.waitMs(now) : this.#aloneAt);
+    const inStep = now >= this.#spreadAt + IN_STEP_PAUSES * pauseMs;
+    this.#scheduleSpread(inStep ? now + this.#lateness.waitMs(now) : this.#fallbackAt);
   }
 
   /**
    * Only a node that has everything in the last letter has answered it: the answer may be to an earlier
    * letter, while the last one was lost.
    */
-  #answered(has: readonly IdSpan[]): void {
-    if (!spansCover(has, this.#sent)) return;
-    this.#cancelPatience?.();
-    this.#cancelPatience = undefined;
+  #acknowledge(has: readonly IdSpan[]): void {
+    if (!spansCover(has, this.#sentDigest)) return;
+    this.#cancelHubTimeout?.();
+    this.#cancelHubTimeout = undefined;
   }
 
-  #sendToHub(): void {
+  #scheduleSend(): void {
     if (this.#cancelSend !== undefined) return;
     const { now } = this.#node;
-    const waitMs = Math.max(0, this.#heardHubAt + this.#settings.restMs - now);
+    const waitMs = Math.max(0, this.#hubBatchAt + this.#settings.pauseMs - now);
     this.#cancelSend = this.#node.after(waitMs, () => {
       this.#cancelSend = undefined;
-      this.#ask();
+      this.#sendToHub();
     });
   }
 
-  #ask(): void {
+  #sendToHub(): void {
     const { now } = this.#node;
     const hub = this.#hub.id;
     if (hub === this.#node.id) return this.#spread();
-    this.#sent = this.#post.has;
-    this.#askedAt = now;
-    this.#post.send([hub], { always: true, round: 'collect' });
-    this.#awaitAnswer();
+    this.#sentDigest = this.#outbox.digest;
+    this.#sentAt = now;
+    this.#outbox.send([hub], { always: true, round: 'collect' });
+    this.#awaitReply();
   }
 
   /** @param afterMs The time from now until the hub is considered silent. */
-  #awaitAnswer(afterMs = this.#settings.patienceMs): void {
+  #awaitReply(afterMs = this.#settings.hubTimeoutMs): void {
     const { now: since } = this.#node;
     const hub = this.#hub.id;
-    this.#cancelPatience ??= this.#node.after(afterMs, () => {
-      this.#cancelPatience = undefined;
-      if (this.#heardHubAt <= since) return this.#replaceHub(hub, since);
+    this.#cancelHubTimeout ??= this.#node.after(afterMs, () => {
+      this.#cancelHubTimeout = undefined;
+      if (this.#hubBatchAt <= since) return this.#replaceHub(hub, since);
       // The hub is alive. If nothing was sent for this long, the last letter was lost, and is sent again.
-      const leftMs = this.#askedAt + this.#settings.patienceMs - this.#node.now;
-      if (leftMs <= 0) this.#ask();
-      else this.#awaitAnswer(leftMs);
+      const leftMs = this.#sentAt + this.#settings.hubTimeoutMs - this.#node.now;
+      if (leftMs <= 0) this.#sendToHub();
+      else this.#awaitReply(leftMs);
     });
   }
 
@@ -170,27 +170,27 @@ class Rounds implements Traveling {
    * Letters to the old hub may be lost. The receivers of the next letter notice that, and request the
    * content.
    */
-  #replaceHub(hub: NodeId, askedAt: number): void {
-    this.#hub.unanswered(hub, askedAt);
-    this.#post.discard(hub);
-    this.#ask();
+  #replaceHub(hub: NodeId, sentAt: number): void {
+    this.#hub.markTimedOut(hub, sentAt);
+    this.#outbox.discard(hub);
+    this.#sendToHub();
   }
 
-  #spreadBy(at: number): void {
-    if (this.#cancelSpread !== undefined) {
-      if (this.#cancelSpread.at <= at) return;
-      this.#cancelSpread.cancel();
+  #scheduleSpread(at: number): void {
+    if (this.#nextSpread !== undefined) {
+      if (this.#nextSpread.at <= at) return;
+      this.#nextSpread.cancel();
     }
     const waitMs = Math.max(0, at - this.#node.now);
-    this.#cancelSpread = { at, cancel: this.#node.after(waitMs, () => this.#spread()) };
+    this.#nextSpread = { at, cancel: this.#node.after(waitMs, () => this.#spread()) };
   }
 
   #spread(): void {
-    this.#cancelSpread?.cancel();
-    this.#cancelSpread = undefined;
+    this.#nextSpread?.cancel();
+    this.#nextSpread = undefined;
     this.#spreadAt = this.#node.now;
-    this.#post.send([...this.#collected], { always: true, round: 'answer' });
-    this.#post.send(this.#node.others, { always: this.#collected.size === 0, round: 'spread' });
+    this.#outbox.send([...this.#collected], { always: true, round: 'answer' });
+    this.#outbox.send(this.#node.others, { always: this.#collected.size === 0, round: 'spread' });
     this.#collected.clear();
   }
 }
@@ -204,11 +204,11 @@ class Rounds implements Traveling {
  * The nodes that receive this soon agree on the first node among them. A node that sends a message again is
  * no longer silent.
  */
-class Hub {
+class HubSelector {
   readonly #self: NodeId;
   readonly #ids: readonly NodeId[];
-  readonly #silent = new Set<NodeId>();
-  readonly #heardAt = new Map<NodeId, number>();
+  readonly #suspected = new Set<NodeId>();
+  readonly #lastSeenAt = new Map<NodeId, number>();
 
   constructor(self: NodeId, ids: readonly NodeId[]) {
     this.#self = self;
@@ -216,19 +216,19 @@ class Hub {
   }
 
   get id(): NodeId {
-    return this.#ids.find((id) => id === this.#self || !this.#silent.has(id)) ?? this.#self;
+    return this.#ids.find((id) => id === this.#self || !this.#suspected.has(id)) ?? this.#self;
   }
 
-  heard(from: NodeId, now: number): void {
-    this.#silent.delete(from);
-    this.#heardAt.set(from, now);
+  markAlive(from: NodeId, now: number): void {
+    this.#suspected.delete(from);
+    this.#lastSeenAt.set(from, now);
   }
 
   /** A hub has not answered a request sent at this time. */
-  unanswered(hub: NodeId, askedAt: number): void {
-    this.#silent.add(hub);
+  markTimedOut(hub: NodeId, sentAt: number): void {
+    this.#suspected.add(hub);
     for (const id of this.#ids) {
-      if ((this.#heardAt.get(id) ?? -Infinity) < askedAt) this.#silent.add(id);
+      if ((this.#lastSeenAt.get(id) ?? -Infinity) < sentAt) this.#suspected.add(id);
     }
   }
 }

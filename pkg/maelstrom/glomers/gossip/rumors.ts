@@ -17,8 +17,8 @@ import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
 import { asArray, asNodeId, asRecord } from '../../../wire/shape.ts';
 import { jsonText, parseJson, type Json } from '../../json.ts';
 import type { Node } from '../../node/node.ts';
-import { asLetter, letterBody, LETTER, type Letter } from './letter.ts';
-import type { Post, Traveling, Way } from './way.ts';
+import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './letter.ts';
+import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
 /** The common settings of all ways: small payloads, a slow network, and a test that may last for hours. */
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {
@@ -33,11 +33,11 @@ const RUMOR_SETTINGS: Partial<ReliableSettings> = {
   storeMax: 65_536,
 };
 
-export class Rumors implements Post {
+export class Rumors implements GossipOutbox {
   readonly #node: Node;
   readonly #engine: Reliable;
-  readonly #way: Way;
-  readonly #traveling: Traveling;
+  readonly #strategy: GossipStrategy;
+  readonly #forwarder: RumorForwarder;
   readonly #deliver: (payload: Json) => void;
   /** The timers of the engine, each with the function that cancels it. */
   readonly #timers = new Map<string, () => void>();
@@ -47,22 +47,22 @@ export class Rumors implements Post {
   #neighbours: readonly NodeId[] = [];
 
   /** @param deliver Called once for every rumor of another node. */
-  constructor(node: Node, way: Way, deliver: (payload: Json) => void) {
+  constructor(node: Node, strategy: GossipStrategy, deliver: (payload: Json) => void) {
     this.#node = node;
-    this.#way = way;
+    this.#strategy = strategy;
     this.#deliver = deliver;
-    this.#traveling = way.start(node, this, () => this.#neighbours);
+    this.#forwarder = strategy.start(node, this, () => this.#neighbours);
     this.#engine = new Reliable({
       self: node.id,
       origin: `${node.id}.${node.incarnation}`,
       peers: node.ids,
       random: node.random.fork('rumors'),
       fanOut: { kind: 'fixed', peers: 1 },
-      settings: { ...RUMOR_SETTINGS, ...way.settings },
-      routes: (rumor, from) => this.#traveling.routes(rumor, from),
+      settings: { ...RUMOR_SETTINGS, ...strategy.settings },
+      routes: (rumor, from) => this.#forwarder.routes(rumor, from),
     });
-    node.on(LETTER, (body, { from }) => {
-      this.#read(from, asLetter(body));
+    node.on(GOSSIP_BATCH_TYPE, (body, { from }) => {
+      this.#receive(from, asGossipBatch(body));
       return undefined;
     });
     node.on('topology', ({ topology }) => {
@@ -73,7 +73,7 @@ export class Rumors implements Post {
   }
 
   publish(payload: Json): void {
-    this.#step({ kind: 'command', name: PUBLISH, args: { payload: packed(payload) } });
+    this.#step({ kind: 'command', name: PUBLISH, args: { payload: pack(payload) } });
   }
 
   view(): JsonObject {
@@ -81,18 +81,18 @@ export class Rumors implements Post {
   }
 
   /** Used by the way. */
-  get has(): readonly IdSpan[] {
+  get digest(): readonly IdSpan[] {
     return this.#engine.digest;
   }
 
   /** Used by the way. */
-  send(to: readonly NodeId[], letters?: Parameters<Post['send']>[1]): void {
-    const has = this.#way.digests ? this.has : [];
+  send(to: readonly NodeId[], options?: Parameters<GossipOutbox['send']>[1]): void {
+    const has = this.#strategy.sendsDigests ? this.digest : [];
     for (const peer of to) {
-      const messages = this.#take(peer);
-      if (messages.length === 0 && letters?.always !== true) continue;
+      const messages = this.#dequeue(peer);
+      if (messages.length === 0 && options?.always !== true) continue;
       if (has.length > 0) this.#engine.told(this.#node.now);
-      this.#node.send(peer, letterBody({ messages, has, round: letters?.round }));
+      this.#node.send(peer, gossipBatchBody({ messages, has, round: options?.round }));
     }
   }
 
@@ -101,13 +101,13 @@ export class Rumors implements Post {
     this.#outgoing.delete(to);
   }
 
-  #read(from: NodeId, letter: Letter): void {
-    const { messages, has } = letter;
-    this.#traveling.heard(from, letter);
+  #receive(from: NodeId, batch: GossipBatch): void {
+    const { messages, has } = batch;
+    this.#forwarder.beforeBatch(from, batch);
     for (const body of messages) this.#step({ kind: 'message', from, body });
     // Processed after the rumors in the letter, so that only what is still missing counts as missing.
     if (has.length > 0) this.#step({ kind: 'message', from, body: { kind: 'ihave', ids: has } });
-    this.#traveling.read();
+    this.#forwarder.afterBatch();
   }
 
   #step(event: Event<ReliableMessage>): void {
@@ -116,17 +116,17 @@ export class Rumors implements Post {
       pushed = this.#perform(effect) || pushed;
     }
     for (const peer of this.#urgent) {
-      this.#node.send(peer, letterBody({ messages: this.#take(peer), has: [] }));
+      this.#node.send(peer, gossipBatchBody({ messages: this.#dequeue(peer), has: [] }));
     }
     this.#urgent.clear();
-    if (pushed) this.#traveling.waiting();
+    if (pushed) this.#forwarder.onRumorsQueued();
   }
 
   /** @returns whether a rumor waits that nobody has requested. */
   #perform(effect: Effect<ReliableMessage>): boolean {
     switch (effect.kind) {
       case 'send':
-        return this.#post(effect.to, effect.body);
+        return this.#enqueue(effect.to, effect.body);
       case 'setTimer':
         this.#setTimer(effect.timer, effect.afterMs);
         return false;
@@ -134,21 +134,21 @@ export class Rumors implements Post {
         this.#timers.get(effect.timer)?.();
         return false;
       case 'emit':
-        this.#told(effect.fact);
+        this.#handleFact(effect.fact);
         return false;
     }
   }
 
-  #post(to: NodeId, message: ReliableMessage): boolean {
-    const waiting = this.#outgoing.get(to);
-    if (waiting === undefined) this.#outgoing.set(to, [message]);
-    else waiting.push(message);
-    const unasked = message.kind === 'rumor' && message.pushed;
-    if (!unasked) this.#urgent.add(to);
-    return unasked;
+  #enqueue(to: NodeId, message: ReliableMessage): boolean {
+    const queue = this.#outgoing.get(to);
+    if (queue === undefined) this.#outgoing.set(to, [message]);
+    else queue.push(message);
+    const isPush = message.kind === 'rumor' && message.pushed;
+    if (!isPush) this.#urgent.add(to);
+    return isPush;
   }
 
-  #take(peer: NodeId): readonly ReliableMessage[] {
+  #dequeue(peer: NodeId): readonly ReliableMessage[] {
     const messages = this.#outgoing.get(peer) ?? [];
     this.#outgoing.delete(peer);
     return messages;
@@ -160,21 +160,21 @@ export class Rumors implements Post {
     this.#timers.set(timer, this.#node.after(afterMs, fire));
   }
 
-  #told({ kind, id }: Fact): void {
+  #handleFact({ kind, id }: Fact): void {
     if (kind !== 'deliver' || typeof id !== 'string') return;
     const payload = this.#engine.payloadOf(id);
-    if (payload !== undefined) this.#deliver(unpacked(payload));
+    if (payload !== undefined) this.#deliver(unpack(payload));
   }
 }
 
 /**
  * A payload in the form that gossip supports. It has no large integers, so values with one are sent as text.
  */
-function packed(value: Json): Payload {
+function pack(value: Json): Payload {
   return isPayload(value) && !isPacked(value) ? value : { json: jsonText(value) };
 }
 
-function unpacked(payload: Payload): Json {
+function unpack(payload: Payload): Json {
   return isPacked(payload) ? parseJson(payload['json']) : payload;
 }
 

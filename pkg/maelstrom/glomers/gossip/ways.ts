@@ -12,72 +12,79 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { RumorRoutes } from '../../../gossip/reliable/shared.ts';
 import { tree as treeGraph } from '../../../topology/classic.ts';
 import type { Node } from '../../node/node.ts';
-import { Laggards } from './laggards.ts';
-import type { Post, Traveling, Way } from './way.ts';
+import { LaggardDetector } from './laggards.ts';
+import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
 /** On a tree nothing arrives twice. On other graphs the engine ignores what it already has. */
-export const flood: Way = {
+export const floodStrategy: GossipStrategy = {
   settings: { syncMs: Infinity },
-  digests: false,
-  start: (node, post, neighbours) => leaving(node, post, 0, passOn(neighbours)),
+  sendsDigests: false,
+  start: (node, outbox, neighbours) => windowedForwarder(node, outbox, 0, toNeighbours(neighbours)),
 };
 
-export const topology: Way = {
+export const topologyStrategy: GossipStrategy = {
   settings: { receipts: true, ackMs: 50, askMs: 1000, askMsMax: 4000 },
-  digests: false,
-  start: (node, post, neighbours) => leaving(node, post, 0, passOn(neighbours)),
+  sendsDigests: false,
+  start: (node, outbox, neighbours) => windowedForwarder(node, outbox, 0, toNeighbours(neighbours)),
 };
 
 /** The number of children in the tree. With 25 nodes, each is at most two links from the root. */
 const BRANCHING = 4;
 
-export const alongTree: Way = {
+export const treeStrategy: GossipStrategy = {
   settings: {},
-  digests: true,
-  start(node, post) {
+  sendsDigests: true,
+  start(node, outbox) {
     const indices = treeGraph(node.ids.length, BRANCHING)[node.ids.indexOf(node.id)] ?? [];
     const neighbours = indices.flatMap((index) => node.ids[index] ?? []);
-    return leaving(
+    return windowedForwarder(
       node,
-      post,
+      outbox,
       0,
-      passOn(() => neighbours),
+      toNeighbours(() => neighbours),
     );
   },
 };
 
 /** @param windowMs Rumors published within this time are sent together. */
-export function direct(windowMs: number): Way {
+export function directStrategy(windowMs: number): GossipStrategy {
   return {
     settings: {},
-    digests: true,
-    start: (node, post) =>
-      leaving(node, post, windowMs, (_, from) => (from === undefined ? node.others : [])),
+    sendsDigests: true,
+    start: (node, outbox) =>
+      windowedForwarder(node, outbox, windowMs, (_, from) =>
+        from === undefined ? node.others : [],
+      ),
   };
 }
 
-function passOn(neighbours: () => readonly NodeId[]): RumorRoutes {
+function toNeighbours(neighbours: () => readonly NodeId[]): RumorRoutes {
   return (_, from) => neighbours().filter((id) => id !== from);
 }
 
 /** @param windowMs How long the first waiting rumor waits. */
-function leaving(node: Node, post: Post, windowMs: number, routes: RumorRoutes): Traveling {
-  const laggards = new Laggards(node, post);
-  let isSet = false;
-  const leave = (): void => {
-    isSet = false;
-    post.send(node.others);
+function windowedForwarder(
+  node: Node,
+  outbox: GossipOutbox,
+  windowMs: number,
+  routes: RumorRoutes,
+): RumorForwarder {
+  const laggards = new LaggardDetector(node, outbox);
+  let isScheduled = false;
+  const flush = (): void => {
+    isScheduled = false;
+    outbox.send(node.others);
   };
   return {
     routes,
-    heard(from, letter) {
-      if (laggards.heard(from, letter)) post.send([from], { always: true });
+    beforeBatch(from, batch) {
+      if (laggards.shouldSendDigest(from, batch)) outbox.send([from], { always: true });
     },
-    read: () => {},
-    waiting() {
-      if (windowMs === 0) leave();
-      else if (!isSet) node.after(windowMs, leave);
-      isSet = windowMs > 0;
+    afterBatch: () => {},
+    onRumorsQueued() {
+      if (windowMs === 0) flush();
+      else if (!isScheduled) node.after(windowMs, flush);
+      isScheduled = windowMs > 0;
     },
   };
 }

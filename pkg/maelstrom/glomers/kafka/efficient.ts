@@ -17,9 +17,9 @@ import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
 import { Rumors } from '../gossip/rumors.ts';
-import { direct } from '../gossip/ways.ts';
-import { Commits, Logs } from './log.ts';
-import { asKeys, asOffsets, asSend, offsetsIn } from './requests.ts';
+import { directStrategy } from '../gossip/ways.ts';
+import { CommittedOffsets, KafkaLogs } from './log.ts';
+import { asKeys, asOffsets, asSend, asOffsetMap } from './requests.ts';
 
 /** How long forwarded messages, and news of appended or committed ones, wait for others. */
 const FORWARD_MS = 10;
@@ -27,19 +27,19 @@ const REPLICATE_MS = 50;
 const APPENDS_MAX = 100_000;
 
 /** A message on its way to the owner of its log, and the request that waits for its offset. */
-interface Forwarded {
+interface ForwardedSend {
   readonly key: string;
   readonly message: Json;
   readonly request: Request;
 }
 
-export function efficientKafka(node: Node): void {
-  const logs = new Logs();
-  const commits = new Commits();
-  const forwarded = new Map<NodeId, Forwarded[]>();
-  const rumors = new Rumors(node, direct(REPLICATE_MS), (news) => {
-    const { key, offset, message, committed } = asRecord(news, 'news');
-    if (committed !== undefined) commits.commit(offsetsIn(committed));
+export function efficientKafkaNode(node: Node): void {
+  const logs = new KafkaLogs();
+  const commits = new CommittedOffsets();
+  const forwarded = new Map<NodeId, ForwardedSend[]>();
+  const rumors = new Rumors(node, directStrategy(REPLICATE_MS), (update) => {
+    const { key, offset, message, committed } = asRecord(update, 'news');
+    if (committed !== undefined) commits.commit(asOffsetMap(committed));
     else logs.of(asString(key, 'key')).put(asInteger(offset, 'offset'), asJson(message, 'message'));
   });
 

@@ -5,12 +5,12 @@ import type { Json } from '../../json.ts';
 export type KafkaEntry = readonly [offset: number, message: Json];
 
 /** The most entries of one log in an answer. The next poll continues after them. */
-export const POLL_MAX = 500;
+export const POLL_ENTRIES_MAX = 500;
 
 export class KafkaLog {
   readonly #messages: Json[] = [];
   /** Messages that arrived before an earlier one. */
-  readonly #early = new Map<number, Json>();
+  readonly #outOfOrder = new Map<number, Json>();
 
   /** @returns the offset of the new message. */
   append(message: Json): number {
@@ -22,26 +22,26 @@ export class KafkaLog {
    */
   put(offset: number, message: Json): void {
     if (offset < this.#messages.length) return;
-    this.#early.set(offset, message);
+    this.#outOfOrder.set(offset, message);
     for (;;) {
       const next = this.#messages.length;
-      const ready = this.#early.get(next);
+      const ready = this.#outOfOrder.get(next);
       if (ready === undefined) return;
-      this.#early.delete(next);
+      this.#outOfOrder.delete(next);
       this.#messages.push(ready);
     }
   }
 
   /** The entries from an offset on, up to the first gap. */
-  from(offset: number): KafkaEntry[] {
+  readFrom(offset: number): KafkaEntry[] {
     const first = Math.max(0, offset);
-    const messages = this.#messages.slice(first, first + POLL_MAX);
+    const messages = this.#messages.slice(first, first + POLL_ENTRIES_MAX);
     return messages.map((message, index) => [first + index, message]);
   }
 }
 
 /** Logs by key, created when needed. */
-export class Logs {
+export class KafkaLogs {
   readonly #logs = new Map<string, KafkaLog>();
 
   of(key: string): KafkaLog {
@@ -55,24 +55,24 @@ export class Logs {
 
   poll(offsets: ReadonlyMap<string, number>): Record<string, KafkaEntry[]> {
     return Object.fromEntries(
-      [...offsets].map(([key, offset]) => [key, this.of(key).from(offset)]),
+      [...offsets].map(([key, offset]) => [key, this.of(key).readFrom(offset)]),
     );
   }
 }
 
 /** Committed offsets. They only increase, so the order and number of updates do not matter. */
-export class Commits {
+export class CommittedOffsets {
   readonly #offsets = new Map<string, number>();
 
   /** @returns whether any offset has increased. */
   commit(offsets: ReadonlyMap<string, number>): boolean {
-    let news = false;
+    let increased = false;
     for (const [key, offset] of offsets) {
       if ((this.#offsets.get(key) ?? -1) >= offset) continue;
       this.#offsets.set(key, offset);
-      news = true;
+      increased = true;
     }
-    return news;
+    return increased;
   }
 
   of(keys: readonly string[]): Record<string, number> {

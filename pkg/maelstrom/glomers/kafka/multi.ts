@@ -12,13 +12,13 @@ import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
 import { KeyValue, isMissing, isOutdated } from '../../node/services.ts';
-import { POLL_MAX, type KafkaEntry } from './log.ts';
+import { POLL_ENTRIES_MAX, type KafkaEntry } from './log.ts';
 import { asKeys, asOffsets, asSend } from './requests.ts';
 
 /** The most messages in one log. */
 const LOG_MAX = 1_000_000;
 
-export function multiKafka(node: Node): void {
+export function multiKafkaNode(node: Node): void {
   const store = new KeyValue(node, 'lin-kv', { deadlineMs: 3000 });
   const cells = new Map<string, Cell>();
   const cell = (name: string): Cell => {
@@ -27,14 +27,15 @@ export function multiKafka(node: Node): void {
     return known;
   };
 
-  const readLog = (key: string, done: Done): void => cell(`log:${key}`).read(done);
-  const readCommitted = (key: string, done: Done): void => cell(`committed:${key}`).read(done);
+  const readLog = (key: string, done: ValueCallback): void => cell(`log:${key}`).read(done);
+  const readCommitted = (key: string, done: ValueCallback): void =>
+    cell(`committed:${key}`).read(done);
 
   node.on('send', (body, request) => {
     const { key, message } = asSend(body);
     const append = (log: Json | undefined): Json => [...messagesOf(log), message];
     cell(`log:${key}`).update(append, (log, failure) => {
-      if (failure !== undefined) fail(node, request, failure);
+      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'send_ok', offset: messagesOf(log).length - 1 });
     });
     return undefined;
@@ -42,9 +43,11 @@ export function multiKafka(node: Node): void {
 
   node.on('poll', (body, request) => {
     const offsets = asOffsets(body);
-    forAll([...offsets.keys()], readLog, (logs, failure) => {
-      const msgs = [...logs].map(([key, log]) => [key, entries(log, offsets.get(key))] as const);
-      if (failure !== undefined) fail(node, request, failure);
+    forEachKey([...offsets.keys()], readLog, (logs, failure) => {
+      const msgs = [...logs].map(
+        ([key, log]) => [key, entriesFrom(log, offsets.get(key))] as const,
+      );
+      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'poll_ok', msgs: Object.fromEntries(msgs) });
     });
     return undefined;
@@ -52,62 +55,62 @@ export function multiKafka(node: Node): void {
 
   node.on('commit_offsets', (body, request) => {
     const offsets = asOffsets(body);
-    const commit = (key: string, done: Done): void => {
+    const commit = (key: string, done: ValueCallback): void => {
       const offset = offsets.get(key) ?? 0;
       const raise = (committed: Json | undefined): Json | undefined =>
         committed !== undefined && asInteger(committed, key) >= offset ? undefined : offset;
       cell(`committed:${key}`).update(raise, done);
     };
-    forAll([...offsets.keys()], commit, (_, failure) => {
+    forEachKey([...offsets.keys()], commit, (_, failure) => {
       if (failure === undefined) node.reply(request, { type: 'commit_offsets_ok' });
-      else fail(node, request, failure);
+      else refuseAsIndefinite(node, request, failure);
     });
     return undefined;
   });
 
   node.on('list_committed_offsets', (body, request) => {
-    forAll(asKeys(body), readCommitted, (committed, failure) => {
+    forEachKey(asKeys(body), readCommitted, (committed, failure) => {
       const offsets: Record<string, Json> = {};
       for (const [key, offset] of committed) if (offset !== undefined) offsets[key] = offset;
-      if (failure !== undefined) fail(node, request, failure);
+      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'list_committed_offsets_ok', offsets });
     });
     return undefined;
   });
 }
 
-type Done = (value: Json | undefined, failure?: Answer) => void;
+type ValueCallback = (value: Json | undefined, failure?: Answer) => void;
 
 /** Starts an operation for each key at the same time, and calls back once with all values. */
-function forAll(
+function forEachKey(
   keys: readonly string[],
-  each: (key: string, done: Done) => void,
+  each: (key: string, done: ValueCallback) => void,
   then: (values: ReadonlyMap<string, Json | undefined>, failure?: Answer) => void,
 ): void {
   const values = new Map<string, Json | undefined>();
-  const different = new Set(keys);
+  const distinct = new Set(keys);
   let failed: Answer | undefined;
-  if (different.size === 0) then(values);
-  for (const key of different) {
+  if (distinct.size === 0) then(values);
+  for (const key of distinct) {
     each(key, (value, failure) => {
       failed ??= failure;
       values.set(key, value);
-      if (values.size === different.size) then(values, failed);
+      if (values.size === distinct.size) then(values, failed);
     });
   }
 }
 
 /** A service request has failed: it is unknown whether it took effect. */
-function fail(node: Node, request: Request, failure: Answer): void {
-  const why = failure.ok ? '' : failure.text;
-  node.refuse(request, new RpcError('crash', `lin-kv: ${why}`));
+function refuseAsIndefinite(node: Node, request: Request, failure: Answer): void {
+  const reason = failure.ok ? '' : failure.text;
+  node.refuse(request, new RpcError('crash', `lin-kv: ${reason}`));
 }
 
 /** The messages of a log from an offset on, with their offsets. */
-function entries(log: Json | undefined, offset = 0): KafkaEntry[] {
+function entriesFrom(log: Json | undefined, offset = 0): KafkaEntry[] {
   const first = Math.max(0, offset);
   return messagesOf(log)
-    .slice(first, first + POLL_MAX)
+    .slice(first, first + POLL_ENTRIES_MAX)
     .map((message, index) => [first + index, message]);
 }
 
@@ -129,7 +132,7 @@ export class Cell {
   readonly #store: KeyValue;
   readonly #key: string;
   /** The last known value; undefined: it does not exist. */
-  #seen: Json | undefined;
+  #cached: Json | undefined;
 
   constructor(store: KeyValue, key: string) {
     this.#store = store;
@@ -143,8 +146,8 @@ export class Cell {
         done(undefined, answer);
         return;
       }
-      this.#seen = answer.ok ? answer.body['value'] : undefined;
-      done(this.#seen);
+      this.#cached = answer.ok ? answer.body['value'] : undefined;
+      done(this.#cached);
     });
   }
 
@@ -158,7 +161,7 @@ export class Cell {
     done: (value: Json | undefined, failure?: Answer) => void,
     attempt = 1,
   ): void {
-    const from = this.#seen;
+    const from = this.#cached;
     const to = change(from);
     if (to === undefined) {
       done(from);
@@ -166,7 +169,7 @@ export class Cell {
     }
     this.#store.cas(this.#key, from, to, (answer) => {
       if (answer.ok) {
-        this.#seen = to;
+        this.#cached = to;
         done(to);
       } else if (isOutdated(answer) && attempt < ATTEMPTS_MAX) {
         this.read((_, failure) => {

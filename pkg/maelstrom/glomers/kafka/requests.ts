@@ -12,10 +12,10 @@ export function asSend({ key, msg }: Body): { readonly key: string; readonly mes
 
 /** For `poll` and `commit_offsets`. */
 export function asOffsets({ offsets }: Body): ReadonlyMap<string, number> {
-  return offsetsIn(offsets);
+  return asOffsetMap(offsets);
 }
 
-export function offsetsIn(value: unknown): ReadonlyMap<string, number> {
+export function asOffsetMap(value: unknown): ReadonlyMap<string, number> {
   const entries = Object.entries(asRecord(value, 'offsets'));
   return new Map(entries.map(([key, offset]) => [key, asInteger(offset, `offsets.${key}`)]));
 }

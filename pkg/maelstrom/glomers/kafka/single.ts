@@ -1,11 +1,11 @@
 /** Challenge 5a, logs on one node: an offset is a position in a list. */
 import type { Node } from '../../node/node.ts';
-import { Commits, Logs } from './log.ts';
+import { CommittedOffsets, KafkaLogs } from './log.ts';
 import { asKeys, asOffsets, asSend } from './requests.ts';
 
-export function singleKafka(node: Node): void {
-  const logs = new Logs();
-  const commits = new Commits();
+export function singleKafkaNode(node: Node): void {
+  const logs = new KafkaLogs();
+  const commits = new CommittedOffsets();
 
   node.on('send', (body) => {
     const { key, message } = asSend(body);

@@ -31,7 +31,7 @@ export class LoadedNode implements Process<Envelope> {
   #operations: readonly ClientOperation[];
   #node: Node | undefined;
   /** Messages that arrived before the start. */
-  #early: Event<Envelope>[] = [];
+  #beforeStart: Event<Envelope>[] = [];
 
   constructor(options: LoadedNodeOptions) {
     this.#options = options;
@@ -42,10 +42,10 @@ export class LoadedNode implements Process<Envelope> {
   step(event: Event<Envelope>, now: Millis): readonly Effect<Envelope>[] {
     if (event.kind === 'start') return this.#start(now);
     if (this.#node === undefined) {
-      this.#early.push(event);
+      this.#beforeStart.push(event);
       return [];
     }
-    if (event.kind === 'timer' && event.timer === OPERATION) return this.#operate(now);
+    if (event.kind === 'timer' && event.timer === OPERATION) return this.#performDueOperations(now);
     return this.#node.step(event, now);
   }
 
@@ -60,48 +60,48 @@ export class LoadedNode implements Process<Envelope> {
     const incarnation = Math.floor(now);
     this.#node = new Node({ self, ids: plan.ids, incarnation, random }, program);
     this.#operations = this.#operations.filter(({ atMs }) => atMs >= now);
-    const { effects } = this.#ask({ type: 'topology', topology: { ...plan.topology } }, now);
-    for (const event of this.#early) effects.push(...this.step(event, now));
-    this.#early = [];
-    return [...effects, ...this.#awaitOperation(now)];
+    const { effects } = this.#request({ type: 'topology', topology: { ...plan.topology } }, now);
+    for (const event of this.#beforeStart) effects.push(...this.step(event, now));
+    this.#beforeStart = [];
+    return [...effects, ...this.#scheduleNextOperation(now)];
   }
 
-  #operate(now: Millis): Effect<Envelope>[] {
+  #performDueOperations(now: Millis): Effect<Envelope>[] {
     const effects: Effect<Envelope>[] = [];
     for (let [next] = this.#operations; next !== undefined && next.atMs <= now;) {
-      effects.push(...this.#carryOut(next, now));
+      effects.push(...this.#perform(next, now));
       this.#operations = this.#operations.slice(1);
       [next] = this.#operations;
     }
-    return [...effects, ...this.#awaitOperation(now)];
+    return [...effects, ...this.#scheduleNextOperation(now)];
   }
 
-  #carryOut({ value }: ClientOperation, now: Millis): Effect<Envelope>[] {
+  #perform({ value }: ClientOperation, now: Millis): Effect<Envelope>[] {
     const f = value === null ? 'read' : 'broadcast';
     const body: Body = value === null ? { type: f } : { type: f, message: value };
-    const { answer, effects } = this.#ask(body, now);
-    const told = value ?? answer?.['messages'];
-    const result: Json = isPayload(told) ? told : null;
-    if (answer?.type === `${f}_ok`) {
+    const { reply, effects } = this.#request(body, now);
+    const outcome = value ?? reply?.['messages'];
+    const result: Json = isPayload(outcome) ? outcome : null;
+    if (reply?.type === `${f}_ok`) {
       effects.push({ kind: 'emit', fact: { kind: OPERATION, f, value: result } });
     }
     return effects;
   }
 
   /** Sends a client request to the node, and separates the answer from its other effects. */
-  #ask(body: Body, now: Millis): { answer: Body | undefined; effects: Effect<Envelope>[] } {
+  #request(body: Body, now: Millis): { reply: Body | undefined; effects: Effect<Envelope>[] } {
     const request = envelope({ ...body, msg_id: 1 });
-    const done = this.#node?.step({ kind: 'message', from: CLIENT, body: request }, now) ?? [];
-    let answer: Body | undefined;
+    const all = this.#node?.step({ kind: 'message', from: CLIENT, body: request }, now) ?? [];
+    let reply: Body | undefined;
     const effects: Effect<Envelope>[] = [];
-    for (const effect of done) {
-      if (effect.kind === 'send' && effect.to === CLIENT) answer = effect.body.body;
+    for (const effect of all) {
+      if (effect.kind === 'send' && effect.to === CLIENT) reply = effect.body.body;
       else effects.push(effect);
     }
-    return { answer, effects };
+    return { reply, effects };
   }
 
-  #awaitOperation(now: Millis): Effect<Envelope>[] {
+  #scheduleNextOperation(now: Millis): Effect<Envelope>[] {
     const [next] = this.#operations;
     if (next === undefined) return [];
     const afterMs = millis(Math.max(0, next.atMs - now));

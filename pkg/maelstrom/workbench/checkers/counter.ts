@@ -5,7 +5,7 @@
 import type { Json } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
-import { quoteOp } from './values.ts';
+import { opToJson } from './values.ts';
 
 /** All integers from the first to the second, inclusive. */
 type Range = readonly [least: number, greatest: number];
@@ -19,7 +19,7 @@ export function checkCounter(history: OperationHistory): CheckResult {
   const errors = reads.filter(({ value }) => !contains(acceptable, value));
   return {
     'valid?': errors.length === 0,
-    errors: errors.length === 0 ? null : errors.map(quoteOp),
+    errors: errors.length === 0 ? null : errors.map(opToJson),
     'final-reads': reads.map(({ value }) => value),
     acceptable,
   };
@@ -35,7 +35,7 @@ function acceptableSums(history: OperationHistory): readonly Range[] {
   for (const op of adds) {
     if (op.type !== 'info') continue;
     const delta = deltaOf(op);
-    sums = merged([...sums, ...sums.map(([a, b]): Range => [a + delta, b + delta])]);
+    sums = mergeRanges([...sums, ...sums.map(([a, b]): Range => [a + delta, b + delta])]);
   }
   return sums;
 }
@@ -46,7 +46,7 @@ function deltaOf({ value }: Op): number {
 }
 
 /** The same integers as the smallest number of ascending ranges. */
-function merged(ranges: readonly Range[]): readonly Range[] {
+function mergeRanges(ranges: readonly Range[]): readonly Range[] {
   const result: Range[] = [];
   for (const [least, greatest] of ranges.toSorted(([a], [b]) => a - b)) {
     const last = result.at(-1);

@@ -2,7 +2,7 @@
 import type { Json } from '../../json.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
-import { jsonKeyOf, jsonObjectOf, quoteOp } from './values.ts';
+import { jsonKeyOf, jsonObjectOf, opToJson } from './values.ts';
 
 /** A call without an answer is an error too, as nothing equals what was sent. */
 export function checkEcho(history: OperationHistory): CheckResult {
@@ -14,7 +14,7 @@ export function checkEcho(history: OperationHistory): CheckResult {
       'Expected a message with :echo',
       invoke.value,
       'But received',
-      completion === undefined ? null : quoteOp(completion),
+      completion === undefined ? null : opToJson(completion),
     ]);
   }
   return { 'valid?': errors.length === 0, errors };

@@ -10,38 +10,38 @@ import type { Json, JsonObject } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
-  duplicates,
-  foreignMessages,
+  duplicateMessages,
+  abortedAndGarbagePolls,
   inconsistentOffsets,
   lostWrites,
   unseenMessages,
 } from './logs/log-errors.ts';
 import { logOpsOf } from './logs/log-ops.ts';
 import { logOrdersOf } from './logs/log-order.ts';
-import { backwardSends, externalMissteps, internalMissteps } from './logs/log-walks.ts';
+import { nonmonotonicSends, errorsBetweenPolls, errorsWithinPolls } from './logs/log-walks.ts';
 import { worstRealtimeLag } from './logs/realtime-lag.ts';
 import { jsonKeyOf } from './values.ts';
 
 /** The number of errors of each type that the result contains, the largest deviations first. */
-const QUOTED_MAX = 8;
+const LISTED_MAX = 8;
 
 /** Valid if there are no errors: none of the types that can occur here is allowed. */
 export function checkKafka(history: OperationHistory): CheckResult {
   const ops = logOpsOf(history);
   const orders = logOrdersOf(ops);
-  const { aborted, garbage } = foreignMessages(ops);
-  const inPoll = internalMissteps(ops, orders);
-  const betweenPolls = externalMissteps(history, ops, orders);
+  const { aborted, garbage } = abortedAndGarbagePolls(ops);
+  const inPoll = errorsWithinPolls(ops, orders);
+  const betweenPolls = errorsBetweenPolls(history, ops, orders);
   const errors: readonly (readonly [type: string, errors: readonly JsonObject[]])[] = [
     ['G1a', aborted],
-    ['duplicate', duplicates(orders.values())],
+    ['duplicate', duplicateMessages(orders.values())],
     ['garbage-read', garbage],
     ['inconsistent-offsets', inconsistentOffsets(orders.values())],
-    ['int-nonmonotonic-poll', inPoll.backs],
+    ['int-nonmonotonic-poll', inPoll.nonmonotonic],
     ['int-poll-skip', inPoll.skips],
     ['lost-write', lostWrites(ops, orders)],
-    ['nonmonotonic-poll', betweenPolls.backs],
-    ['nonmonotonic-send', backwardSends(history, ops, orders)],
+    ['nonmonotonic-poll', betweenPolls.nonmonotonic],
+    ['nonmonotonic-send', nonmonotonicSends(history, ops, orders)],
     ['poll-skip', betweenPolls.skips],
   ];
   const found = errors.filter(([, list]) => list.length > 0);
@@ -52,24 +52,24 @@ export function checkKafka(history: OperationHistory): CheckResult {
     'worst-realtime-lag': worstRealtimeLag(history, ops),
     'bad-error-types': types,
     'error-types': types,
-    'info-txn-causes': causesOfDoubt(history),
-    ...Object.fromEntries(found.map(([type, list]) => [type, condensed(list)])),
+    'info-txn-causes': indefiniteCauses(history),
+    ...Object.fromEntries(found.map(([type, list]) => [type, summarizeErrors(list)])),
     ...(unseen === undefined ? {} : { unseen }),
   };
 }
 
-function condensed(errors: readonly JsonObject[]): JsonObject {
-  const worst = errors.toSorted((a, b) => stepOf(b) - stepOf(a));
-  return { count: errors.length, errs: worst.slice(0, QUOTED_MAX) };
+function summarizeErrors(errors: readonly JsonObject[]): JsonObject {
+  const worst = errors.toSorted((a, b) => stepSizeOf(b) - stepSizeOf(a));
+  return { count: errors.length, errs: worst.slice(0, LISTED_MAX) };
 }
 
 /** The distance between the two messages of an error, if it is about a step. */
-function stepOf({ delta }: JsonObject): number {
+function stepSizeOf({ delta }: JsonObject): number {
   return Math.abs(Number(delta ?? 0));
 }
 
 /** Why the results of operations are unknown, each cause once. */
-function causesOfDoubt(history: OperationHistory): readonly Json[] {
+function indefiniteCauses(history: OperationHistory): readonly Json[] {
   const causes = history
     .filter(({ type, f }) => type === 'info' && (f === 'send' || f === 'poll'))
     .map(({ error = null }) => [jsonKeyOf(error), error] as const);

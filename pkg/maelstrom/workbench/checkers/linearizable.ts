@@ -5,13 +5,13 @@
  */
 import { jsonText, type Json, type JsonObject } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory, type Op } from '../history.ts';
-import { worst, type CheckResult } from '../verdict.ts';
+import { worstValidity, type CheckResult } from '../verdict.ts';
 import { searchRegister, type RegisterCall } from './register-search.ts';
 import { Numbering } from './numbering.ts';
-import { jsonKeyOf, jsonListOf, quoteOp, type ValueKey } from './values.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
 
 /** The most concurrent operations that a failure lists. */
-const QUOTED_MAX = 10;
+const LISTED_MAX = 10;
 
 /** The results by key, and the keys that failed. */
 export function checkLinearizable(history: OperationHistory): CheckResult {
@@ -20,7 +20,7 @@ export function checkLinearizable(history: OperationHistory): CheckResult {
   );
   const failed = results.filter(([, result]) => result['valid?'] === false);
   return {
-    'valid?': worst(results.map(([, result]) => result['valid?'])),
+    'valid?': worstValidity(results.map(([, result]) => result['valid?'])),
     results: Object.fromEntries(results.map(([key, result]) => [textOf(key), result])),
     failures: failed.map(([key]) => key),
   };
@@ -41,8 +41,8 @@ function callsByKey(history: OperationHistory): ReadonlyMap<ValueKey, KeyCalls> 
     const [key = null] = jsonListOf(invoke.value);
     const entry = byKey.get(jsonKeyOf(key)) ?? { key, calls: [] };
     byKey.set(jsonKeyOf(key), entry);
-    const tells = invoke.f !== 'read' || completion?.type === 'ok';
-    if (completion?.type !== 'fail' && tells) entry.calls.push(call);
+    const isInformative = invoke.f !== 'read' || completion?.type === 'ok';
+    if (completion?.type !== 'fail' && isInformative) entry.calls.push(call);
   }
   return byKey;
 }
@@ -65,10 +65,10 @@ function checkRegister(calls: readonly HistoryCall[]): CheckResult {
       return {
         'valid?': false,
         ...count,
-        op: quoted(op),
-        'previous-ok': quoted(previousOk(calls, op)),
+        op: opOrNull(op),
+        'previous-ok': opOrNull(previousOk(calls, op)),
         'could-hold': verdict.possible.map((number) => values.valueOf(number)),
-        concurrent: verdict.open.slice(0, QUOTED_MAX).map((i) => quoted(calls[i]?.invoke)),
+        concurrent: verdict.open.slice(0, LISTED_MAX).map((i) => opOrNull(calls[i]?.invoke)),
       };
     }
   }
@@ -103,8 +103,8 @@ function previousOk(calls: readonly HistoryCall[], op: Op | undefined): Op | und
     .at(-1);
 }
 
-function quoted(op: Op | undefined): JsonObject | null {
-  return op === undefined ? null : quoteOp(op);
+function opOrNull(op: Op | undefined): JsonObject | null {
+  return op === undefined ? null : opToJson(op);
 }
 
 function textOf(key: Json): string {

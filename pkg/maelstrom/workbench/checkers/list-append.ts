@@ -9,8 +9,8 @@ import type { Anomaly } from './transactions/anomalies.ts';
 import {
   lostUpdates,
   unexpectedSteps,
-  type Case,
-  nameOf,
+  type AnomalyCase,
+  transactionName,
   readCase,
   anomalyValueText,
 } from './transactions/lone-anomalies.ts';
@@ -21,11 +21,11 @@ import {
   writersIn,
   type MicroOp,
   type Transaction,
-  ByKeyValue,
+  KeyValueIndex,
 } from './transactions/transaction.ts';
 import { type Json, jsonText } from '../../json.ts';
-import { jsonKeyOf, jsonListOf, quoteOp, type ValueKey } from './values.ts';
-import { DependencyGraph, type Reason } from './transactions/dependency-graph.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
+import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
 /** Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. */
 export function checkListAppend(
@@ -34,8 +34,8 @@ export function checkListAppend(
 ): CheckResult {
   const transactions = transactionsOf(history);
   const versions = listVersionsIn(transactions);
-  const { aborted, garbage } = foreignElements(transactions);
-  const cases = new Map<Anomaly, readonly Case[]>([
+  const { aborted, garbage } = abortedAndGarbageReads(transactions);
+  const cases = new Map<Anomaly, readonly AnomalyCase[]>([
     ['unexpected-steps', unexpectedSteps(transactions)],
     ['G1a', aborted],
     ['G1b', intermediateReads(transactions)],
@@ -49,7 +49,12 @@ export function checkListAppend(
   ]);
   return transactionResult(
     transactions,
-    { cases, graph: listGraph(transactions, versions), explain: explainLists, doubtCounts: true },
+    {
+      cases,
+      graph: listGraph(transactions, versions),
+      explain: explainListEdge,
+      unknownIfIncomplete: true,
+    },
     options,
   );
 }
@@ -69,30 +74,30 @@ function readsIn(transactions: readonly Transaction[]): readonly Read[] {
     .filter(({ type }) => type === 'ok')
     .flatMap((transaction) =>
       transaction.microOps
-        .filter(({ reads }) => reads)
+        .filter(({ isRead }) => isRead)
         .map((microOp) => ({ transaction, microOp, list: jsonListOf(microOp.value) })),
     );
 }
 
 /** G1a: reads of an element of a failed transaction; garbage: reads of an element that nobody appended. */
-function foreignElements(transactions: readonly Transaction[]): {
-  readonly aborted: readonly Case[];
-  readonly garbage: readonly Case[];
+function abortedAndGarbageReads(transactions: readonly Transaction[]): {
+  readonly aborted: readonly AnomalyCase[];
+  readonly garbage: readonly AnomalyCase[];
 } {
   const writers = writersIn(transactions);
-  const aborted: Case[] = [];
-  const garbage: Case[] = [];
+  const aborted: AnomalyCase[] = [];
+  const garbage: AnomalyCase[] = [];
   for (const { transaction, microOp, list } of readsIn(transactions)) {
     const { key } = microOp;
     for (const element of list) {
       const writer = writers.get(key, element);
-      const saw = `${nameOf(transaction)} read ${anomalyValueText(element)} in key ${anomalyValueText(key)}`;
+      const saw = `${transactionName(transaction)} read ${anomalyValueText(element)} in key ${anomalyValueText(key)}`;
       if (writer === undefined) {
         garbage.push(readCase(transaction, microOp, `${saw}, which nobody appended`, { element }));
       } else if (writer.type === 'fail') {
-        const words = `${saw}, which ${nameOf(writer)} appended, and ${nameOf(writer)} failed`;
+        const explanation = `${saw}, which ${transactionName(writer)} appended, and ${transactionName(writer)} failed`;
         aborted.push(
-          readCase(transaction, microOp, words, { element, writer: quoteOp(writer.op) }),
+          readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) }),
         );
       }
     }
@@ -101,40 +106,40 @@ function foreignElements(transactions: readonly Transaction[]): {
 }
 
 /** G1b: reads of an intermediate state of another transaction. */
-function intermediateReads(transactions: readonly Transaction[]): readonly Case[] {
+function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
   return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
     const element = list.at(-1);
     if (element === undefined) return [];
     const writer = intermediate.get(microOp.key, element);
     if (writer === undefined || writer === transaction) return [];
-    const words =
-      `${nameOf(transaction)} read key ${anomalyValueText(microOp.key)} as ${nameOf(writer)} had it in the middle: ` +
-      `it ends with ${anomalyValueText(element)}, and ${nameOf(writer)} appended more`;
-    return [readCase(transaction, microOp, words, { element, writer: quoteOp(writer.op) })];
+    const explanation =
+      `${transactionName(transaction)} read key ${anomalyValueText(microOp.key)} as ${transactionName(writer)} had it in the middle: ` +
+      `it ends with ${anomalyValueText(element)}, and ${transactionName(writer)} appended more`;
+    return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
   });
 }
 
 /** Reads that contradict earlier reads and appends of the same transaction. */
-function internalReads(transactions: readonly Transaction[]): readonly Case[] {
+function internalReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions
     .filter(({ type }) => type === 'ok')
     .flatMap((transaction) => {
-      const expected = new Map<ValueKey, Expected>();
+      const expected = new Map<ValueKey, ExpectedList>();
       for (const microOp of transaction.microOps) {
         const key = jsonKeyOf(microOp.key);
         const before = expected.get(key);
-        if (!microOp.reads) {
+        if (!microOp.isRead) {
           const { whole, list } = before ?? { whole: false, list: [] };
           expected.set(key, { whole, list: [...list, microOp.value] });
           continue;
         }
         const list = jsonListOf(microOp.value);
-        if (before !== undefined && !fits(list, before)) {
-          const words =
-            `${nameOf(transaction)} read key ${anomalyValueText(microOp.key)} = ${anomalyValueText(list)}, ` +
+        if (before !== undefined && !matchesExpected(list, before)) {
+          const explanation =
+            `${transactionName(transaction)} read key ${anomalyValueText(microOp.key)} = ${anomalyValueText(list)}, ` +
             `but by its own steps before it should ${before.whole ? 'be' : 'end with'} ${anomalyValueText(before.list)}`;
-          return [readCase(transaction, microOp, words, { expected: before.list })];
+          return [readCase(transaction, microOp, explanation, { expected: before.list })];
         }
         expected.set(key, { whole: true, list });
       }
@@ -143,51 +148,51 @@ function internalReads(transactions: readonly Transaction[]): readonly Case[] {
 }
 
 /** What a transaction knows of a key: the whole list, or its end. */
-interface Expected {
+interface ExpectedList {
   readonly whole: boolean;
   readonly list: readonly Json[];
 }
 
-function fits(list: readonly Json[], { whole, list: expected }: Expected): boolean {
+function matchesExpected(list: readonly Json[], { whole, list: expected }: ExpectedList): boolean {
   const from = list.length - expected.length;
   if (from < 0 || (whole && from > 0)) return false;
   return expected.every((element, i) => jsonKeyOf(element) === jsonKeyOf(list[from + i] ?? null));
 }
 
 /** Reads of an element that the same transaction appends only later. */
-function futureReads(transactions: readonly Transaction[]): readonly Case[] {
+function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
     const seen = new Set(list.map(jsonKeyOf));
     const later = transaction.microOps.slice(transaction.microOps.indexOf(microOp) + 1);
     const append = later.find(
-      ({ reads, key, value }) =>
-        !reads && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
+      ({ isRead, key, value }) =>
+        !isRead && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
     );
     if (append === undefined) return [];
-    const words = `${nameOf(transaction)} read its own append of ${anomalyValueText(append.value)} to key ${anomalyValueText(append.key)} before it made it`;
-    return [readCase(transaction, microOp, words, { element: append.value })];
+    const explanation = `${transactionName(transaction)} read its own append of ${anomalyValueText(append.value)} to key ${anomalyValueText(append.key)} before it made it`;
+    return [readCase(transaction, microOp, explanation, { element: append.value })];
   });
 }
 
 /** Elements that are twice in one list, although they were appended once. */
-function duplicateElements(transactions: readonly Transaction[]): readonly Case[] {
+function duplicateElements(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
-    const twice = list.find(
+    const duplicate = list.find(
       (element, i) => list.findIndex((e) => jsonKeyOf(e) === jsonKeyOf(element)) < i,
     );
-    if (twice === undefined) return [];
-    const words = `${nameOf(transaction)} read ${anomalyValueText(twice)} twice in key ${anomalyValueText(microOp.key)}, though it was appended once`;
-    return [readCase(transaction, microOp, words, { duplicates: [twice] })];
+    if (duplicate === undefined) return [];
+    const explanation = `${transactionName(transaction)} read ${anomalyValueText(duplicate)} twice in key ${anomalyValueText(microOp.key)}, though it was appended once`;
+    return [readCase(transaction, microOp, explanation, { duplicates: [duplicate] })];
   });
 }
 
 /** Two reads of a key that cannot be states of the same list. */
-function incompatibleOrders(versions: Iterable<ListVersions>): readonly Case[] {
+function incompatibleOrders(versions: Iterable<ListVersions>): readonly AnomalyCase[] {
   return [...versions].flatMap(({ key, incompatible }) => {
     if (incompatible === undefined) return [];
     const [a, b] = incompatible;
-    const words = `key ${anomalyValueText(key)} was read as ${anomalyValueText(a)} and as ${anomalyValueText(b)}: neither is the beginning of the other`;
-    return [{ quote: { key, values: [a, b] }, words }];
+    const explanation = `key ${anomalyValueText(key)} was read as ${anomalyValueText(a)} and as ${anomalyValueText(b)}: neither is the beginning of the other`;
+    return [{ details: { key, values: [a, b] }, explanation }];
   });
 }
 
@@ -195,9 +200,9 @@ function incompatibleOrders(versions: Iterable<ListVersions>): readonly Case[] {
 function dirtyUpdates(
   transactions: readonly Transaction[],
   versions: Iterable<ListVersions>,
-): readonly Case[] {
+): readonly AnomalyCase[] {
   const writers = writersIn(transactions);
-  const cases: Case[] = [];
+  const cases: AnomalyCase[] = [];
   for (const { key, elements } of versions) {
     let failed: { readonly writer: Transaction; readonly element: Json } | undefined;
     for (const element of elements) {
@@ -205,11 +210,11 @@ function dirtyUpdates(
       if (writer === undefined || writer.type === 'info') continue;
       if (writer.type === 'fail') failed ??= { writer, element };
       else if (failed !== undefined) {
-        const words =
-          `${nameOf(writer)} appended ${anomalyValueText(element)} to key ${anomalyValueText(key)} after the ` +
-          `${anomalyValueText(failed.element)} of ${nameOf(failed.writer)}, which failed`;
-        const txns = [quoteOp(failed.writer.op), quoteOp(writer.op)];
-        cases.push({ quote: { key, values: [failed.element, element], txns }, words });
+        const explanation =
+          `${transactionName(writer)} appended ${anomalyValueText(element)} to key ${anomalyValueText(key)} after the ` +
+          `${anomalyValueText(failed.element)} of ${transactionName(failed.writer)}, which failed`;
+        const txns = [opToJson(failed.writer.op), opToJson(writer.op)];
+        cases.push({ details: { key, values: [failed.element, element], txns }, explanation });
         failed = undefined;
       }
     }
@@ -232,8 +237,8 @@ function listGraph(
   const readers = readersIn(possible);
   const graph = new DependencyGraph(transactions.length);
   for (const { number, microOps } of possible) {
-    for (const { reads, key, value } of microOps) {
-      if (reads) {
+    for (const { isRead, key, value } of microOps) {
+      if (isRead) {
         const last = jsonListOf(value).at(-1);
         const writer = last === undefined ? undefined : writers.get(key, last);
         if (last !== undefined && writer !== undefined) {
@@ -255,8 +260,8 @@ function listGraph(
 }
 
 /** Why the first transaction comes before the second. */
-function explainLists(
-  { relation, key = null, value = null, next = null }: Reason,
+function explainListEdge(
+  { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,
   to: string,
 ): string {
@@ -269,13 +274,13 @@ function explainLists(
 }
 
 /** By last element: the transactions that read this state. */
-function readersIn(transactions: readonly Transaction[]): ByKeyValue<readonly Transaction[]> {
-  const readers = new ByKeyValue<readonly Transaction[]>();
+function readersIn(transactions: readonly Transaction[]): KeyValueIndex<readonly Transaction[]> {
+  const readers = new KeyValueIndex<readonly Transaction[]>();
   for (const transaction of transactions) {
     // If the result of a transaction is unknown, so is what it has read.
     if (transaction.type !== 'ok') continue;
-    for (const { reads, key, value } of transaction.microOps) {
-      if (!reads) continue;
+    for (const { isRead, key, value } of transaction.microOps) {
+      if (!isRead) continue;
       const last = jsonListOf(value).at(-1) ?? INITIAL;
       readers.set(key, last, [...(readers.get(key, last) ?? []), transaction]);
     }
@@ -286,8 +291,8 @@ function readersIn(transactions: readonly Transaction[]): ByKeyValue<readonly Tr
 /** The element appended directly before. An element that nobody has read comes after all that were read. */
 function elementBefore(versions: ListVersions | undefined, element: Json): Json {
   if (versions === undefined) return INITIAL;
-  const place = versions.places.get(jsonKeyOf(element)) ?? versions.elements.length;
-  return versions.elements[place - 1] ?? INITIAL;
+  const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;
+  return versions.elements[position - 1] ?? INITIAL;
 }
 
 // The order in which elements were appended to each key, as far as reads reveal it. Source:
@@ -298,7 +303,7 @@ export interface ListVersions {
   readonly key: Json;
   /** The longest list that was read, without duplicates: the order of appends. */
   readonly elements: readonly Json[];
-  readonly places: ReadonlyMap<ValueKey, number>;
+  readonly positions: ReadonlyMap<ValueKey, number>;
   /** Two lists that were read, neither of which is a prefix of the other, if there are any. */
   readonly incompatible: readonly [readonly Json[], readonly Json[]] | undefined;
 }
@@ -307,9 +312,9 @@ export interface ListVersions {
 function listVersionsIn(transactions: readonly Transaction[]): ReadonlyMap<ValueKey, ListVersions> {
   const read = new Map<ValueKey, { key: Json; lists: Map<string, readonly Json[]> }>();
   for (const { microOps } of transactions) {
-    for (const { reads, key, value } of microOps) {
+    for (const { isRead, key, value } of microOps) {
       const list = jsonListOf(value);
-      if (!reads || list.length === 0) continue;
+      if (!isRead || list.length === 0) continue;
       const entry = read.get(jsonKeyOf(key)) ?? { key, lists: new Map() };
       entry.lists.set(jsonText(list), list);
       read.set(jsonKeyOf(key), entry);
@@ -322,16 +327,16 @@ function listVersionsIn(transactions: readonly Transaction[]): ReadonlyMap<Value
 
 function versionsOfKey(key: Json, lists: readonly (readonly Json[])[]): ListVersions {
   const byLength = lists.toSorted((a, b) => a.length - b.length);
-  const places = new Map<ValueKey, number>();
+  const positions = new Map<ValueKey, number>();
   const elements = (byLength.at(-1) ?? []).filter((element) => {
-    const isNew = !places.has(jsonKeyOf(element));
-    if (isNew) places.set(jsonKeyOf(element), places.size);
+    const isNew = !positions.has(jsonKeyOf(element));
+    if (isNew) positions.set(jsonKeyOf(element), positions.size);
     return isNew;
   });
   const at = byLength.findIndex((list, i) => i > 0 && !isPrefix(byLength[i - 1] ?? [], list));
   const [before, after] = [byLength[at - 1], byLength[at]];
   const incompatible = before && after ? ([before, after] as const) : undefined;
-  return { key, elements, places, incompatible };
+  return { key, elements, positions, incompatible };
 }
 
 function isPrefix(a: readonly Json[], b: readonly Json[]): boolean {

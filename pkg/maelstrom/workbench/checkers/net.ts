@@ -7,7 +7,7 @@ import { float32 } from './float32.ts';
 
 interface Traffic {
   sends: number;
-  receipts: number;
+  receives: number;
   messages: number;
 }
 
@@ -16,8 +16,8 @@ interface Traffic {
  * per message number, counted from 0. An hour with 10,000 messages per second takes 5 MB.
  */
 export class NetCounter {
-  readonly #clients: Traffic = { sends: 0, receipts: 0, messages: 0 };
-  readonly #servers: Traffic = { sends: 0, receipts: 0, messages: 0 };
+  readonly #clients: Traffic = { sends: 0, receives: 0, messages: 0 };
+  readonly #servers: Traffic = { sends: 0, receives: 0, messages: 0 };
   #seen = new Uint32Array(1024);
 
   /** Drops are not counted: a dropped message has a send event and no receive event. */
@@ -26,7 +26,7 @@ export class NetCounter {
     const ofClient = isClient(message.src) || isClient(message.dest);
     const traffic = ofClient ? this.#clients : this.#servers;
     if (kind === 'send') traffic.sends += 1;
-    else traffic.receipts += 1;
+    else traffic.receives += 1;
     if (this.#isNew(id)) traffic.messages += 1;
   }
 
@@ -37,13 +37,13 @@ export class NetCounter {
     const [clients, servers] = [this.#clients, this.#servers];
     const all = {
       sends: clients.sends + servers.sends,
-      receipts: clients.receipts + servers.receipts,
+      receives: clients.receives + servers.receives,
       messages: clients.messages + servers.messages,
     };
     return {
-      all: { ...counts(all), ...perOp(all, operations) },
-      clients: counts(clients),
-      servers: { ...counts(servers), ...perOp(servers, operations) },
+      all: { ...countFields(all), ...perOpField(all, operations) },
+      clients: countFields(clients),
+      servers: { ...countFields(servers), ...perOpField(servers, operations) },
       'valid?': true,
     };
   }
@@ -77,10 +77,10 @@ export function operationsIn(history: OperationHistory): number {
   return history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length;
 }
 
-function counts({ sends, receipts, messages }: Traffic): Readonly<Record<string, number>> {
-  return { 'send-count': sends, 'recv-count': receipts, 'msg-count': messages };
+function countFields({ sends, receives, messages }: Traffic): Readonly<Record<string, number>> {
+  return { 'send-count': sends, 'recv-count': receives, 'msg-count': messages };
 }
 
-function perOp({ messages }: Traffic, operations: number): Readonly<Record<string, number>> {
+function perOpField({ messages }: Traffic, operations: number): Readonly<Record<string, number>> {
   return operations === 0 ? {} : { 'msgs-per-op': float32(messages / operations) };
 }

@@ -10,8 +10,8 @@ import type { Anomaly } from './transactions/anomalies.ts';
 import {
   lostUpdates,
   unexpectedSteps,
-  type Case,
-  nameOf,
+  type AnomalyCase,
+  transactionName,
   readCase,
   anomalyValueText,
 } from './transactions/lone-anomalies.ts';
@@ -22,12 +22,12 @@ import {
   writersIn,
   type MicroOp,
   type Transaction,
-  ByKeyValue,
+  KeyValueIndex,
 } from './transactions/transaction.ts';
 import type { Json } from '../../json.ts';
-import { jsonKeyOf, quoteOp, type ValueKey } from './values.ts';
+import { jsonKeyOf, opToJson, type ValueKey } from './values.ts';
 import { cyclicComponents } from './transactions/components.ts';
-import { DependencyGraph, type Reason } from './transactions/dependency-graph.ts';
+import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
 /**
  * Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. Elle has no
@@ -40,12 +40,12 @@ export function checkRwRegister(
 ): CheckResult {
   const transactions = transactionsOf(history);
   const versions = registerVersionsIn(transactions);
-  const { aborted, garbage } = foreignValues(transactions);
-  const cases = new Map<Anomaly, readonly Case[]>([
+  const { aborted, garbage } = abortedAndGarbageReads(transactions);
+  const cases = new Map<Anomaly, readonly AnomalyCase[]>([
     ['unexpected-steps', unexpectedSteps(transactions)],
     ['G1a', aborted],
-    ['G1b', intermediateValues(transactions)],
-    ['internal', internalValues(transactions)],
+    ['G1b', intermediateReads(transactions)],
+    ['internal', internalReads(transactions)],
     ['lost-update', lostUpdates(transactions)],
     ['cyclic-versions', cyclicVersions(versions)],
   ]);
@@ -54,8 +54,8 @@ export function checkRwRegister(
     {
       cases,
       graph: registerGraph(transactions, versions),
-      explain: explainRegisters,
-      doubtCounts: false,
+      explain: explainRegisterEdge,
+      unknownIfIncomplete: false,
     },
     options,
   );
@@ -63,7 +63,7 @@ export function checkRwRegister(
   if (first === undefined) return result;
   const reads = garbage.length === 1 ? 'A read' : `${garbage.length} reads`;
   const warning =
-    `${reads} returned what nobody wrote; the first: ${first.words}. ` +
+    `${reads} returned what nobody wrote; the first: ${first.explanation}. ` +
     'A key that was never written should be read as null.';
   return { ...result, warning };
 }
@@ -77,62 +77,62 @@ function readsIn(
     .filter(({ type }) => type === 'ok')
     .flatMap((transaction) =>
       transaction.microOps
-        .filter(({ reads }) => reads)
+        .filter(({ isRead }) => isRead)
         .map((microOp) => [transaction, microOp] as const),
     );
 }
 
 /** G1a: reads of a value of a failed transaction; garbage: reads of a value that nobody wrote. */
-function foreignValues(transactions: readonly Transaction[]): {
-  readonly aborted: readonly Case[];
-  readonly garbage: readonly Case[];
+function abortedAndGarbageReads(transactions: readonly Transaction[]): {
+  readonly aborted: readonly AnomalyCase[];
+  readonly garbage: readonly AnomalyCase[];
 } {
   const writers = writersIn(transactions);
-  const aborted: Case[] = [];
-  const garbage: Case[] = [];
+  const aborted: AnomalyCase[] = [];
+  const garbage: AnomalyCase[] = [];
   for (const [transaction, microOp] of readsIn(transactions)) {
     const { key, value } = microOp;
     if (value === null) continue;
     const writer = writers.get(key, value);
-    const saw = `${nameOf(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}`;
+    const saw = `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}`;
     if (writer === undefined) {
       garbage.push(readCase(transaction, microOp, `${saw}, which nobody wrote`));
     } else if (writer.type === 'fail') {
-      const words = `${saw}, which ${nameOf(writer)} wrote, and ${nameOf(writer)} failed`;
-      aborted.push(readCase(transaction, microOp, words, { writer: quoteOp(writer.op) }));
+      const explanation = `${saw}, which ${transactionName(writer)} wrote, and ${transactionName(writer)} failed`;
+      aborted.push(readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) }));
     }
   }
   return { aborted, garbage };
 }
 
 /** G1b: reads of a value that its own transaction has overwritten. */
-function intermediateValues(transactions: readonly Transaction[]): readonly Case[] {
+function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
   return readsIn(transactions).flatMap(([transaction, microOp]) => {
     const { key, value } = microOp;
     const writer = intermediate.get(key, value);
     if (writer === undefined || writer === transaction) return [];
-    const words =
-      `${nameOf(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
-      `which ${nameOf(writer)} wrote and then wrote over`;
-    return [readCase(transaction, microOp, words, { writer: quoteOp(writer.op) })];
+    const explanation =
+      `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
+      `which ${transactionName(writer)} wrote and then wrote over`;
+    return [readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) })];
   });
 }
 
 /** Reads that differ from the last read or write of the same transaction. */
-function internalValues(transactions: readonly Transaction[]): readonly Case[] {
+function internalReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions
     .filter(({ type }) => type === 'ok')
     .flatMap((transaction) => {
       const expected = new Map<ValueKey, Json>();
       for (const microOp of transaction.microOps) {
-        const { reads, key, value } = microOp;
+        const { isRead, key, value } = microOp;
         const before = expected.get(jsonKeyOf(key)) ?? null;
-        if (reads && before !== null && jsonKeyOf(before) !== jsonKeyOf(value)) {
-          const words =
-            `${nameOf(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
+        if (isRead && before !== null && jsonKeyOf(before) !== jsonKeyOf(value)) {
+          const explanation =
+            `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
             `but by its own steps before it should be ${anomalyValueText(before)}`;
-          return [readCase(transaction, microOp, words, { expected: before })];
+          return [readCase(transaction, microOp, explanation, { expected: before })];
         }
         expected.set(jsonKeyOf(key), value);
       }
@@ -157,10 +157,10 @@ export interface RegisterVersions {
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();
-  return microOps.filter(({ reads, key }) => {
+  return microOps.filter(({ isRead, key }) => {
     const isFirst = !touched.has(jsonKeyOf(key));
     touched.add(jsonKeyOf(key));
-    return reads && isFirst;
+    return isRead && isFirst;
   });
 }
 
@@ -168,33 +168,33 @@ function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
 function externalWrites({ microOps }: Transaction): readonly MicroOp[] {
   const last = new Map<ValueKey, MicroOp>();
   for (const microOp of microOps) {
-    if (!microOp.reads) last.set(jsonKeyOf(microOp.key), microOp);
+    if (!microOp.isRead) last.set(jsonKeyOf(microOp.key), microOp);
   }
   return [...last.values()];
 }
 
 function registerVersionsIn(transactions: readonly Transaction[]): readonly RegisterVersions[] {
-  const keys = new Map<ValueKey, Register>();
-  const registerOf = (key: Json): Register => {
-    const register = keys.get(jsonKeyOf(key)) ?? new Register(key);
-    keys.set(jsonKeyOf(key), register);
-    return register;
+  const keys = new Map<ValueKey, VersionGraph>();
+  const graphOf = (key: Json): VersionGraph => {
+    const graph = keys.get(jsonKeyOf(key)) ?? new VersionGraph(key);
+    keys.set(jsonKeyOf(key), graph);
+    return graph;
   };
   for (const transaction of transactions) {
     if (transaction.type === 'fail') continue;
     const reads = externalReads(transaction);
     for (const { key, value } of [...reads, ...externalWrites(transaction)]) {
-      registerOf(key).order(null, value);
+      graphOf(key).order(null, value);
     }
     for (const { key, value } of externalWrites(transaction)) {
       const read = reads.find((microOp) => jsonKeyOf(microOp.key) === jsonKeyOf(key));
-      if (read !== undefined) registerOf(key).order(read.value, value);
+      if (read !== undefined) graphOf(key).order(read.value, value);
     }
   }
-  return [...keys.values()].map((register) => register.versions());
+  return [...keys.values()].map((graph) => graph.versions());
 }
 
-class Register {
+class VersionGraph {
   readonly #key: Json;
   readonly #values: Json[] = [null];
   readonly #numbers = new Map<ValueKey, number>([[jsonKeyOf(null), 0]]);
@@ -227,16 +227,16 @@ class Register {
 }
 
 /** Keys whose versions have a cyclic order. */
-function cyclicVersions(versions: readonly RegisterVersions[]): readonly Case[] {
+function cyclicVersions(versions: readonly RegisterVersions[]): readonly AnomalyCase[] {
   return versions.flatMap(({ key, cyclic }) =>
     cyclic.map((values) => ({
-      quote: { key, scc: values },
-      words: `the values ${values.map(anomalyValueText).join(', ')} of key ${anomalyValueText(key)} would have to come before themselves, by who read what and then wrote`,
+      details: { key, scc: values },
+      explanation: `the values ${values.map(anomalyValueText).join(', ')} of key ${anomalyValueText(key)} would have to come before themselves, by who read what and then wrote`,
     })),
   );
 }
 
-type Index = ByKeyValue<readonly Transaction[]>;
+type TransactionIndex = KeyValueIndex<readonly Transaction[]>;
 
 /**
  * The dependencies between transactions over registers. Source: `elle.rw-register`.
@@ -248,8 +248,8 @@ function registerGraph(
   versions: readonly RegisterVersions[],
 ): DependencyGraph {
   const possible = transactions.filter(({ type }) => type !== 'fail');
-  const readers = indexed(possible, externalReads);
-  const writers = indexed(possible, externalWrites);
+  const readers = indexByKeyValue(possible, externalReads);
+  const writers = indexByKeyValue(possible, externalWrites);
   const graph = new DependencyGraph(transactions.length);
   for (const { key, values, next } of versions) {
     for (const value of values) {
@@ -274,22 +274,22 @@ function registerGraph(
 }
 
 /** Why the first transaction comes before the second. */
-function explainRegisters(
-  { relation, key = null, value = null, next = null }: Reason,
+function explainRegisterEdge(
+  { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,
   to: string,
 ): string {
   if (relation === 'wr')
     return `${from} wrote key ${anomalyValueText(key)} = ${anomalyValueText(value)}, which ${to} read`;
-  const did = relation === 'ww' ? 'wrote' : 'read';
-  return `${from} ${did} key ${anomalyValueText(key)} = ${anomalyValueText(value)}, which came before the ${anomalyValueText(next)} that ${to} wrote`;
+  const verb = relation === 'ww' ? 'wrote' : 'read';
+  return `${from} ${verb} key ${anomalyValueText(key)} = ${anomalyValueText(value)}, which came before the ${anomalyValueText(next)} that ${to} wrote`;
 }
 
-function indexed(
+function indexByKeyValue(
   transactions: readonly Transaction[],
   microOpsOf: (transaction: Transaction) => readonly MicroOp[],
-): Index {
-  const index: Index = new ByKeyValue();
+): TransactionIndex {
+  const index: TransactionIndex = new KeyValueIndex();
   for (const transaction of transactions) {
     for (const { key, value } of microOpsOf(transaction)) {
       index.set(key, value, [...(index.get(key, value) ?? []), transaction]);
@@ -304,7 +304,7 @@ function linkAll(
     readonly Transaction[] | undefined,
     readonly Transaction[] | undefined,
   ],
-  reason: Reason & { readonly key: Json },
+  reason: EdgeReason & { readonly key: Json },
 ): void {
   for (const a of from) {
     for (const b of to) graph.link(a.number, b.number, reason);

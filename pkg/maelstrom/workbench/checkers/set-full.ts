@@ -5,7 +5,7 @@
 import { jsonText, type Json } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
-import { compareValues, jsonKeyOf, jsonListOf, quoteOp, type ValueKey } from './values.ts';
+import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
 
 export interface SetFullOptions {
   /** The function that adds an element. The other function is `read`. */
@@ -18,7 +18,7 @@ export interface SetFullOptions {
 const WORST_MAX = 8;
 
 /** The final state of an element. */
-interface Fate {
+interface ElementResult {
   readonly outcome: 'stable' | 'lost' | 'never-read';
   readonly element: Element;
   readonly lastAbsent: Op | undefined;
@@ -35,12 +35,12 @@ interface Element {
   /** The latest invocation of a read that lacked it, among the reads processed for it. */
   lastAbsent: Op | undefined;
   /** The number of reads processed for it, in order of completion. All later reads lacked it. */
-  settled: number;
+  readsProcessed: number;
 }
 
 /** The check of a whole history. */
 export function checkSetFull(history: OperationHistory, options: SetFullOptions): CheckResult {
-  const set = new SetFull(options);
+  const set = new SetFullChecker(options);
   for (const op of history) set.observe(op);
   return set.result();
 }
@@ -52,10 +52,10 @@ export function checkSetFull(history: OperationHistory, options: SetFullOptions)
  * contains: all reads since an element was last seen lacked it, and a short stack gives the latest invocation
  * among the last k reads. So the cost of a read is O(its length), however many elements it lacks.
  */
-class SetFull {
+class SetFullChecker {
   readonly #options: SetFullOptions;
   readonly #elements = new Map<ValueKey, Element>();
-  readonly #reading = new Map<Op['process'], Op>();
+  readonly #pendingReads = new Map<Op['process'], Op>();
   /**
    * Completed reads for which no later completed read was also invoked later: numbers ascend, and invocations
    * descend. The stack is at most as long as the number of overlapping reads, and so of clients.
@@ -71,21 +71,21 @@ class SetFull {
   observe(op: Op): void {
     if (op.process === 'nemesis') return;
     if (op.f === this.#options.add) {
-      if (op.type === 'invoke') this.#begin(op);
-      else if (op.type === 'ok') this.#confirm(op);
+      if (op.type === 'invoke') this.#invokeAdd(op);
+      else if (op.type === 'ok') this.#completeAdd(op);
     } else if (op.f === 'read') {
-      if (op.type === 'invoke') this.#reading.set(op.process, op);
-      else if (op.type === 'ok') this.#read(op);
+      if (op.type === 'invoke') this.#pendingReads.set(op.process, op);
+      else if (op.type === 'ok') this.#completeRead(op);
     }
   }
 
   result(): CheckResult {
-    const fates = [...this.#elements.values()]
-      .map((element) => this.#fateOf(element))
+    const results = [...this.#elements.values()]
+      .map((element) => this.#resultOf(element))
       .toSorted((a, b) => compareValues(a.element.value, b.element.value));
-    const stable = fates.filter((fate) => fate.outcome === 'stable');
-    const lost = fates.filter((fate) => fate.outcome === 'lost');
-    const neverRead = fates.filter((fate) => fate.outcome === 'never-read');
+    const stable = results.filter((result) => result.outcome === 'stable');
+    const lost = results.filter((result) => result.outcome === 'lost');
+    const neverRead = results.filter((result) => result.outcome === 'never-read');
     const stale = stable.filter(({ latencyMs }) => latencyMs > 0);
     const worstStale = stale
       .toSorted((a, b) => a.latencyMs - b.latencyMs)
@@ -95,7 +95,7 @@ class SetFull {
     const lostLatencies = quantiles(lost.map(({ latencyMs }) => latencyMs));
     // In the order in which Maelstrom prints them, as scripts count lines.
     return {
-      'worst-stale': worstStale.map(quoteStale),
+      'worst-stale': worstStale.map(staleToJson),
       'duplicated-count': this.#duplicated.size,
       'valid?': this.#validity(stable.length, lost.length),
       'lost-count': lost.length,
@@ -105,7 +105,7 @@ class SetFull {
       stale: valuesOf(stale),
       'never-read-count': neverRead.length,
       ...(stableLatencies === undefined ? {} : { 'stable-latencies': stableLatencies }),
-      'attempt-count': fates.length,
+      'attempt-count': results.length,
       ...(lostLatencies === undefined ? {} : { 'lost-latencies': lostLatencies }),
       'never-read': valuesOf(neverRead),
       duplicated: Object.fromEntries(
@@ -119,46 +119,46 @@ class SetFull {
     return stable === 0 ? 'unknown' : true;
   }
 
-  #begin({ value }: Op): void {
+  #invokeAdd({ value }: Op): void {
     this.#elements.set(jsonKeyOf(value), {
       value,
       known: undefined,
       lastPresent: undefined,
       lastAbsent: undefined,
-      settled: this.#reads,
+      readsProcessed: this.#reads,
     });
   }
 
-  #confirm(op: Op): void {
+  #completeAdd(op: Op): void {
     const element = this.#elements.get(jsonKeyOf(op.value));
     if (element !== undefined) element.known ??= op;
   }
 
-  #read(op: Op): void {
-    const invoke = this.#reading.get(op.process);
+  #completeRead(op: Op): void {
+    const invoke = this.#pendingReads.get(op.process);
     if (invoke === undefined) return;
     const values = jsonListOf(op.value);
-    for (const value of values) this.#present(value, invoke, op);
+    for (const value of values) this.#markPresent(value, invoke, op);
     if (this.#options.duplicates === true) this.#countDuplicates(values);
     this.#reads += 1;
     while ((this.#latest.at(-1)?.invoke.index ?? Infinity) < invoke.index) this.#latest.pop();
     this.#latest.push({ read: this.#reads, invoke });
   }
 
-  #present(value: Json, invoke: Op, completion: Op): void {
+  #markPresent(value: Json, invoke: Op, completion: Op): void {
     const element = this.#elements.get(jsonKeyOf(value));
     if (element === undefined) return;
     element.lastAbsent = this.#lastAbsent(element);
-    element.settled = this.#reads + 1;
+    element.readsProcessed = this.#reads + 1;
     element.known ??= completion;
-    element.lastPresent = later(element.lastPresent, invoke);
+    element.lastPresent = laterOp(element.lastPresent, invoke);
   }
 
   /** Processes all reads up to now as lacking the element. */
-  #lastAbsent({ settled, lastAbsent }: Element): Op | undefined {
-    if (settled >= this.#reads) return lastAbsent;
-    const lacking = this.#latest.find(({ read }) => read > settled);
-    return later(lastAbsent, lacking?.invoke);
+  #lastAbsent({ readsProcessed, lastAbsent }: Element): Op | undefined {
+    if (readsProcessed >= this.#reads) return lastAbsent;
+    const lacking = this.#latest.find(({ read }) => read > readsProcessed);
+    return laterOp(lastAbsent, lacking?.invoke);
   }
 
   #countDuplicates(values: readonly Json[]): void {
@@ -172,39 +172,39 @@ class SetFull {
     }
   }
 
-  #fateOf(element: Element): Fate {
+  #resultOf(element: Element): ElementResult {
     const { known, lastPresent } = element;
     const lastAbsent = this.#lastAbsent(element);
     const [present, absent] = [lastPresent?.index ?? -1, lastAbsent?.index ?? -1];
-    const fate = { element, lastAbsent };
+    const result = { element, lastAbsent };
     if (lastPresent !== undefined && absent < present) {
-      return { ...fate, outcome: 'stable', latencyMs: msBetween(known, lastAbsent) };
+      return { ...result, outcome: 'stable', latencyMs: msBetween(known, lastAbsent) };
     }
     if (known !== undefined && present < absent && known.index < absent) {
-      return { ...fate, outcome: 'lost', latencyMs: msBetween(known, lastPresent) };
+      return { ...result, outcome: 'lost', latencyMs: msBetween(known, lastPresent) };
     }
-    return { ...fate, outcome: 'never-read', latencyMs: 0 };
+    return { ...result, outcome: 'never-read', latencyMs: 0 };
   }
 }
 
-function quoteStale({ element: { value, known }, lastAbsent, latencyMs }: Fate): Json {
+function staleToJson({ element: { value, known }, lastAbsent, latencyMs }: ElementResult): Json {
   return {
     element: value,
     outcome: 'stable',
     'stable-latency': latencyMs,
     'lost-latency': null,
-    known: known === undefined ? null : quoteWithoutValue(known),
-    'last-absent': lastAbsent === undefined ? null : quoteWithoutValue(lastAbsent),
+    known: known === undefined ? null : opWithoutReadValue(known),
+    'last-absent': lastAbsent === undefined ? null : opWithoutReadValue(lastAbsent),
   };
 }
 
-function later(a: Op | undefined, b: Op | undefined): Op | undefined {
+function laterOp(a: Op | undefined, b: Op | undefined): Op | undefined {
   return a === undefined || (b !== undefined && b.index > a.index) ? b : a;
 }
 
 /** The value of a read is as long as the set, so the excerpt leaves it out. */
-function quoteWithoutValue(op: Op): Json {
-  return quoteOp(op.f === 'read' ? { ...op, value: null } : op);
+function opWithoutReadValue(op: Op): Json {
+  return opToJson(op.f === 'read' ? { ...op, value: null } : op);
 }
 
 /** The time from `known` to 1 ns after `last`, rounded down to whole milliseconds, at least 0. */
@@ -213,8 +213,8 @@ function msBetween(known: Op | undefined, last: Op | undefined): number {
   return Math.max(0, Math.floor((until - (known?.time ?? 0)) / 1e6));
 }
 
-function valuesOf(fates: readonly Fate[]): readonly Json[] {
-  return fates.map(({ element }) => element.value).toSorted(compareValues);
+function valuesOf(results: readonly ElementResult[]): readonly Json[] {
+  return results.map(({ element }) => element.value).toSorted(compareValues);
 }
 
 /** The points of Jepsen's tables: 0 is the minimum, 1 the maximum. */

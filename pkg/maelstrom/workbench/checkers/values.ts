@@ -26,7 +26,7 @@ function isNumber(value: Json): value is number | bigint {
 }
 
 /** An operation in the form that results contain. */
-export function quoteOp(op: Op): JsonObject {
+export function opToJson(op: Op): JsonObject {
   const { index, process, type, f, value, time, error, final, node } = op;
   return {
     process,

@@ -25,7 +25,7 @@ export class RequestFailure extends Error {
   }
 
   /** @param body A body of type `error`. */
-  static answered(body: AnyBody): RequestFailure {
+  static fromErrorReply(body: AnyBody): RequestFailure {
     const { code, text } = body;
     const known = Object.entries(ERROR_KINDS).find(([, kind]) => kind.code === code);
     const definite = typeof code === 'number' && isDefinite(code);
@@ -33,7 +33,7 @@ export class RequestFailure extends Error {
   }
 
   /** The reply violates the protocol, so it is unknown what the node has done. */
-  static malformed(complaint: string): RequestFailure {
-    return new RequestFailure(['malformed-reply', complaint], { malformed: true });
+  static malformed(problem: string): RequestFailure {
+    return new RequestFailure(['malformed-reply', problem], { malformed: true });
   }
 }

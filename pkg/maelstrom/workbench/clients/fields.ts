@@ -3,65 +3,65 @@ import { Double } from '../../double.ts';
 import { isInteger, jsonText, type Json, type JsonObject } from '../../json.ts';
 
 /** A type of value. */
-export interface Field {
+export interface FieldType {
   /** Its name in the documents: `[any]`. */
   readonly text: string;
   /** What is wrong with a value, as a sentence without its subject; undefined for a valid one. */
-  readonly complaint: (value: Json) => string | undefined;
+  readonly validate: (value: Json) => string | undefined;
 }
 
-export const any: Field = { text: 'any', complaint: () => undefined };
+export const anyField: FieldType = { text: 'any', validate: () => undefined };
 
-export const integerField: Field = {
+export const integerField: FieldType = {
   text: 'integer',
-  complaint: (value) => {
+  validate: (value) => {
     if (isInteger(value)) return undefined;
     const remedy = value instanceof Double ? '; write it without a fraction' : '';
     return `is no integer: ${fieldText(value)}${remedy}`;
   },
 };
 
-export const text: Field = {
+export const textField: FieldType = {
   text: 'text',
-  complaint: (value) => (typeof value === 'string' ? undefined : `is no text: ${fieldText(value)}`),
+  validate: (value) => (typeof value === 'string' ? undefined : `is no text: ${fieldText(value)}`),
 };
 
 /** A list. null counts as an empty list, as some languages write it that way. */
-export function listOf(item: Field): Field {
+export function listField(item: FieldType): FieldType {
   return {
     text: `[${item.text}, ...]`,
-    complaint: (value) => {
+    validate: (value) => {
       if (value === null) return undefined;
       if (!Array.isArray(value)) return `is no list: ${fieldText(value)}`;
       // Lists of any values are not checked one by one, as the results of reads may be long.
-      return item === any ? undefined : firstComplaint(value.entries(), item);
+      return item === anyField ? undefined : firstProblem(value.entries(), item);
     },
   };
 }
 
 /** A list of exactly these types. */
-export function tuple(...items: readonly Field[]): Field {
+export function tupleField(...items: readonly FieldType[]): FieldType {
   return {
     text: `[${items.map((item) => item.text).join(', ')}]`,
-    complaint: (value) => {
+    validate: (value) => {
       if (!Array.isArray(value) || value.length !== items.length) {
         return `is no list of ${items.length}: ${fieldText(value)}`;
       }
-      const found = items.map((item, i) => firstComplaint([[String(i), value[i]]], item));
-      return found.find((complaint) => complaint !== undefined);
+      const found = items.map((item, i) => firstProblem([[String(i), value[i]]], item));
+      return found.find((problem) => problem !== undefined);
     },
   };
 }
 
 /** An object whose values all have the same type. */
-export function mapOf(item: Field): Field {
+export function mapField(item: FieldType): FieldType {
   return {
     text: `{key: ${item.text}, ...}`,
-    complaint: (value) => {
+    validate: (value) => {
       if (!isMap(value)) {
         return `is no object: ${fieldText(value)}`;
       }
-      return firstComplaint(Object.entries(value), item);
+      return firstProblem(Object.entries(value), item);
     },
   };
 }
@@ -71,21 +71,21 @@ function isMap(value: Json): value is JsonObject {
   return !Array.isArray(value) && !(value instanceof Double);
 }
 
-function firstComplaint(
+function firstProblem(
   entries: Iterable<readonly [string | number, Json]>,
-  item: Field,
+  item: FieldType,
 ): string | undefined {
   for (const [key, value] of entries) {
-    const complaint = item.complaint(value);
-    if (complaint !== undefined) return `at ${key} ${complaint}`;
+    const problem = item.validate(value);
+    if (problem !== undefined) return `at ${key} ${problem}`;
   }
   return undefined;
 }
 
-const SHOWN_CHARACTERS = 80;
+const FIELD_CHARACTERS_MAX = 80;
 
 /** A value as text, shortened if it is long. */
 export function fieldText(value: Json | undefined): string {
   const whole = jsonText(value) ?? 'nothing';
-  return whole.length > SHOWN_CHARACTERS ? `${whole.slice(0, SHOWN_CHARACTERS)}...` : whole;
+  return whole.length > FIELD_CHARACTERS_MAX ? `${whole.slice(0, FIELD_CHARACTERS_MAX)}...` : whole;
 }

@@ -2,7 +2,7 @@
 import { jsonText } from '../../json.ts';
 import { quoteUnfinished } from '../node-line.ts';
 import type { RpcAnswer } from './rpc-client.ts';
-import { replyComplaint, type RpcDefinition } from './rpc.ts';
+import { validateReply, type RpcDefinition } from './rpc.ts';
 
 /**
  * Why an answer is not the expected one; undefined when it is.
@@ -14,13 +14,13 @@ export function initFailure(
   { timeoutMs, unfinished }: { readonly timeoutMs: number; readonly unfinished: string },
 ): string | undefined {
   if ('failure' in answer) {
-    const silence = `did not answer ${rpc.type} within ${timeoutMs} ms`;
+    const timeout = `did not answer ${rpc.type} within ${timeoutMs} ms`;
     return unfinished === ''
-      ? `${silence}; does it read stdin line by line, and flush stdout?`
-      : `${silence}: it wrote ${quoteUnfinished(unfinished)}; print a newline after each message`;
+      ? `${timeout}; does it read stdin line by line, and flush stdout?`
+      : `${timeout}: it wrote ${quoteUnfinished(unfinished)}; print a newline after each message`;
   }
   const { body } = answer.reply.message;
   if (body.type === 'error') return `answered ${rpc.type} with ${jsonText(body)}`;
-  const complaint = replyComplaint(rpc, body);
-  return complaint === undefined ? undefined : `answered wrongly: ${complaint}`;
+  const problem = validateReply(rpc, body);
+  return problem === undefined ? undefined : `answered wrongly: ${problem}`;
 }

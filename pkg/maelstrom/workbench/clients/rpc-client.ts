@@ -15,9 +15,9 @@ export interface RpcClientOptions {
   readonly network: Network;
   readonly scheduler: TaskScheduler;
   /** Called for unexpected answers. */
-  readonly onOdd: (kind: Oddity, envelope: RoutedMessage, what: string) => void;
+  readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
   /** Called for a node that has not answered in time. */
-  readonly onSilence: (node: string) => void;
+  readonly onTimeout: (node: string) => void;
 }
 
 export interface RpcRequest {
@@ -33,8 +33,8 @@ export type RpcAnswer = { readonly reply: RoutedMessage } | { readonly failure: 
 export class RpcClient {
   readonly endpoint: string;
   readonly #options: RpcClientOptions;
-  #requests = 0;
-  #waiting: { readonly resolve: (answer: RpcAnswer) => void; readonly cancel: Cancel } | undefined;
+  #lastMsgId = 0;
+  #pending: { readonly resolve: (answer: RpcAnswer) => void; readonly cancel: Cancel } | undefined;
   /** Whether the last request was answered, and did not time out. */
   #answered = false;
 
@@ -46,45 +46,50 @@ export class RpcClient {
 
   request({ dest, body, timeoutMs }: RpcRequest, resolve: (answer: RpcAnswer) => void): void {
     const { network, scheduler } = this.#options;
-    const msgId = ++this.#requests;
+    const msgId = ++this.#lastMsgId;
     const cancel = scheduler.after(timeoutMs, () => {
-      this.#waiting = undefined;
-      this.#options.onSilence(dest);
+      this.#pending = undefined;
+      this.#options.onTimeout(dest);
       resolve({ failure: RequestFailure.timeout() });
     });
     this.#answered = false;
-    this.#waiting = { resolve, cancel };
+    this.#pending = { resolve, cancel };
     const { type, ...rest } = body;
     const numbered = { type, ...rest, msg_id: msgId };
     network.send({ src: this.endpoint, dest, body: numbered });
   }
 
   close(): void {
-    this.#waiting?.cancel();
-    this.#waiting = undefined;
+    this.#pending?.cancel();
+    this.#pending = undefined;
     this.#options.network.unregister(this.endpoint);
   }
 
   #receive(envelope: RoutedMessage): void {
-    const { in_reply_to: answers } = envelope.message.body;
-    const waiting = this.#waiting;
-    if (answers === this.#requests && waiting !== undefined) {
-      this.#waiting = undefined;
+    const { in_reply_to: inReplyTo } = envelope.message.body;
+    const pending = this.#pending;
+    if (inReplyTo === this.#lastMsgId && pending !== undefined) {
+      this.#pending = undefined;
       this.#answered = true;
-      waiting.cancel();
-      waiting.resolve({ reply: envelope });
+      pending.cancel();
+      pending.resolve({ reply: envelope });
       return;
     }
-    const { onOdd } = this.#options;
-    if (typeof answers !== 'number') {
-      const found = answers === undefined ? '' : ` that is an integer, but ${fieldText(answers)}`;
-      onOdd('unasked', envelope, `a message to ${this.endpoint} has no in_reply_to${found}`);
-    } else if (answers === this.#requests && this.#answered) {
-      onOdd('second-reply', envelope, `request ${answers} of ${this.endpoint} is answered again`);
-    } else if (answers >= 1 && answers <= this.#requests) {
-      onOdd('late-reply', envelope, `request ${answers} of ${this.endpoint} is over`);
+    const { onOddity } = this.#options;
+    if (typeof inReplyTo !== 'number') {
+      const found =
+        inReplyTo === undefined ? '' : ` that is an integer, but ${fieldText(inReplyTo)}`;
+      onOddity('unasked', envelope, `a message to ${this.endpoint} has no in_reply_to${found}`);
+    } else if (inReplyTo === this.#lastMsgId && this.#answered) {
+      onOddity(
+        'second-reply',
+        envelope,
+        `request ${inReplyTo} of ${this.endpoint} is answered again`,
+      );
+    } else if (inReplyTo >= 1 && inReplyTo <= this.#lastMsgId) {
+      onOddity('late-reply', envelope, `request ${inReplyTo} of ${this.endpoint} is over`);
     } else {
-      onOdd('unasked', envelope, `${this.endpoint} made no request ${answers}`);
+      onOddity('unasked', envelope, `${this.endpoint} made no request ${inReplyTo}`);
     }
   }
 }

@@ -6,7 +6,7 @@ import type { Op } from '../history.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
 /** A free worker. */
-export interface Thread {
+export interface WorkerThread {
   /** From 0 to the concurrency - 1. */
   readonly index: number;
   /** Its current process. After each indefinite operation it gets a new one. */
@@ -16,10 +16,10 @@ export interface Thread {
 }
 
 /** The next action of a thread: an operation, a wait, or undefined when nothing is left. */
-export type Next = Invocation | { readonly waitUntilMs: number } | undefined;
+export type NextAction = Invocation | { readonly waitUntilMs: number } | undefined;
 
 export interface Generator {
-  next(thread: Thread): Next;
+  next(thread: WorkerThread): NextAction;
   /** Called for every start and end of a client operation. */
   observe?(op: Op): void;
 }
@@ -46,6 +46,6 @@ export function eachThread(invocation: Invocation): Generator {
   };
 }
 
-export function isWait(next: Next): next is { readonly waitUntilMs: number } {
+export function isWait(next: NextAction): next is { readonly waitUntilMs: number } {
   return next !== undefined && 'waitUntilMs' in next;
 }

@@ -3,12 +3,12 @@
  * clients. After recovery every thread reads all logs from the beginning until it has seen everything that
  * any thread has seen. Source: Jepsen's `tests/kafka.clj`.
  */
-import { greater, isInteger, type Integer, type Json } from '../../json.ts';
+import { maxInteger, isInteger, type Integer, type Json } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import { asArray, asRecord, badShape } from '../../../wire/shape.ts';
 import type { Op } from '../history.ts';
-import type { Invocation, Plan } from '../workloads/workload.ts';
-import type { Generator, Next, Thread } from './generator.ts';
+import type { Invocation, WorkloadPlan } from '../workloads/workload.ts';
+import type { Generator, NextAction, WorkerThread } from './generator.ts';
 import { ActiveKeys } from './transactions.ts';
 
 export interface LogGeneratorOptions {
@@ -19,21 +19,21 @@ export interface LogGeneratorOptions {
 /** The share of operations that assign another log. */
 const ASSIGN_CHANCE = 1 / 64;
 /** The share of these that also assign the logs with unpolled messages. */
-const UNSEEN_CHANCE = 1 / 3;
+const UNPOLLED_CHANCE = 1 / 3;
 /** The mean time between two crashes of one client, in milliseconds. */
 const CRASH_EVERY_MS = 30_000;
 /** The final polls end after this time, as messages may be lost for good, and are this far apart. */
 const FINAL_MS = 10_000;
 const FINAL_POLL_EVERY_MS = 200;
 
-export function logPlan(options: LogGeneratorOptions, random: Random): Plan {
-  const logs = new Logs();
+export function kafkaPlan(options: LogGeneratorOptions, random: Random): WorkloadPlan {
+  const logs = new LogProgress();
   const main = new LogOperations(options, random, logs);
   return { main, final: new FinalPolls(logs) };
 }
 
 /** For each log, the highest known offset and the highest polled offset. */
-class Logs {
+class LogProgress {
   readonly keys = new Set<string>();
   readonly known = new Map<string, Integer>();
   readonly polled = new Map<string, Integer>();
@@ -41,7 +41,7 @@ class Logs {
   observe({ type, f, value }: Op): void {
     if (type !== 'ok') return;
     if (f === 'send') {
-      const [key, [offset]] = sent(value);
+      const [key, [offset]] = parseSend(value);
       raise(this.known, key, offset);
     } else if (f === 'poll') {
       for (const [key, offset] of highestOffsets(value)) {
@@ -51,7 +51,7 @@ class Logs {
     }
   }
 
-  unseen(): readonly string[] {
+  unpolledKeys(): readonly string[] {
     return [...this.known.keys()].filter(
       (key) => (this.polled.get(key) ?? -Infinity) < (this.known.get(key) ?? 0),
     );
@@ -61,16 +61,20 @@ class Logs {
 class LogOperations implements Generator {
   readonly #keys: ActiveKeys;
   readonly #random: Random;
-  readonly #logs: Logs;
+  readonly #logs: LogProgress;
   readonly #crashAtMs = new Map<number, number>();
 
-  constructor({ keyCount, maxWritesPerKey }: LogGeneratorOptions, random: Random, logs: Logs) {
+  constructor(
+    { keyCount, maxWritesPerKey }: LogGeneratorOptions,
+    random: Random,
+    logs: LogProgress,
+  ) {
     this.#keys = new ActiveKeys(keyCount, maxWritesPerKey, random);
     this.#random = random;
     this.#logs = logs;
   }
 
-  next({ index, nowMs }: Thread): Invocation {
+  next({ index, nowMs }: WorkerThread): Invocation {
     const crashAtMs = this.#crashAtMs.get(index) ?? this.#drawCrash(index, nowMs);
     if (nowMs >= crashAtMs) {
       this.#drawCrash(index, nowMs);
@@ -90,8 +94,8 @@ class LogOperations implements Generator {
   /** One log, so that polls are as long as in Maelstrom, and message counts comparable. */
   #assign(): Invocation {
     const key = String(this.#keys.draw());
-    const unseen = this.#random.chance(UNSEEN_CHANCE) ? this.#logs.unseen() : [];
-    return { f: 'assign', value: [...new Set([key, ...unseen])] };
+    const unpolled = this.#random.chance(UNPOLLED_CHANCE) ? this.#logs.unpolledKeys() : [];
+    return { f: 'assign', value: [...new Set([key, ...unpolled])] };
   }
 
   #drawCrash(index: number, nowMs: number): number {
@@ -102,7 +106,7 @@ class LogOperations implements Generator {
 }
 
 /** The progress of one thread in the final phase. */
-interface Reader {
+interface FinalReader {
   assigned: boolean;
   pollAtMs: number;
   readonly process: number;
@@ -110,16 +114,16 @@ interface Reader {
 }
 
 class FinalPolls implements Generator {
-  readonly #logs: Logs;
-  readonly #readers = new Map<number, Reader>();
+  readonly #logs: LogProgress;
+  readonly #readers = new Map<number, FinalReader>();
   readonly #crashed = new Set<number>();
   #endMs: number | undefined;
 
-  constructor(logs: Logs) {
+  constructor(logs: LogProgress) {
     this.#logs = logs;
   }
 
-  next({ index, process, nowMs }: Thread): Next {
+  next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
     // A client that restarts may return to the beginning. For others this would count as an error of the
@@ -147,7 +151,7 @@ class FinalPolls implements Generator {
   }
 
   /** A replaced process loses its assignment. */
-  #reader(index: number, process: number): Reader {
+  #reader(index: number, process: number): FinalReader {
     const found = this.#readers.get(index);
     if (found?.process === process) return found;
     const fresh = { assigned: false, pollAtMs: 0, process, seen: new Map<string, Integer>() };
@@ -155,7 +159,7 @@ class FinalPolls implements Generator {
     return fresh;
   }
 
-  #hasSeenAll({ seen }: Reader): boolean {
+  #hasSeenAll({ seen }: FinalReader): boolean {
     return [...this.#logs.known].every(([key, known]) => (seen.get(key) ?? -Infinity) >= known);
   }
 }
@@ -169,7 +173,7 @@ export function highestOffsets(value: Json): ReadonlyMap<string, Integer> {
   return highest;
 }
 
-function sent(value: Json): readonly [string, readonly [Integer]] {
+function parseSend(value: Json): readonly [string, readonly [Integer]] {
   const [key, pair] = asArray(value, 'send', 2);
   return [String(key), [offsetOf(pair)]];
 }
@@ -181,5 +185,5 @@ function offsetOf(pair: unknown): Integer {
 }
 
 function raise(numbers: Map<string, Integer>, key: string, to: Integer): void {
-  numbers.set(key, greater(numbers.get(key) ?? to, to));
+  numbers.set(key, maxInteger(numbers.get(key) ?? to, to));
 }

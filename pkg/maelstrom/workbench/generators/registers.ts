@@ -17,7 +17,7 @@ interface Group {
 }
 
 /** @param nodes The number of nodes, N. */
-export function registersByKey(nodes: number, random: Random): Generator {
+export function registerGenerator(nodes: number, random: Random): Generator {
   const groups: Group[] = [];
   let nextKey = 0;
   return {
@@ -30,13 +30,13 @@ export function registersByKey(nodes: number, random: Random): Generator {
       }
       group.processes.add(process);
       const reads = index % (2 * nodes) < nodes;
-      return reads ? { f: 'read', value: [group.key, null] } : change(group.key, random);
+      return reads ? { f: 'read', value: [group.key, null] } : drawUpdate(group.key, random);
     },
   };
 }
 
 /** A write, or with twice the probability a compare-and-set. */
-function change(key: number, random: Random): Invocation {
+function drawUpdate(key: number, random: Random): Invocation {
   const value = random.integer(VALUES);
   if (random.integer(3) === 0) return { f: 'write', value: [key, value] };
   return { f: 'cas', value: [key, [value, random.integer(VALUES)]] };

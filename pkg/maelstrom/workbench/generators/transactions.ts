@@ -22,7 +22,7 @@ const KEY_BASE = 2;
  * Only this many places at the end of the list can be distinguished in a number. Earlier ones are never
  * drawn.
  */
-const PLACES_MAX = 1000;
+const POSITIONS_MAX = 1000;
 
 /** What is done with a key: `value` is written, or undefined for a read. */
 export interface TransactionStep {
@@ -51,7 +51,7 @@ export class ActiveKeys {
   }
 
   draw(): number {
-    return this.#active[this.#place()] ?? 0;
+    return this.#active[this.#drawPosition()] ?? 0;
   }
 
   /**
@@ -61,30 +61,30 @@ export class ActiveKeys {
   drawStep(): TransactionStep {
     for (;;) {
       const reads = this.#random.chance(0.5);
-      const place = this.#place();
-      const key = this.#active[place] ?? 0;
+      const position = this.#drawPosition();
+      const key = this.#active[position] ?? 0;
       if (reads) return { key, value: undefined };
       const value = (this.#writes.get(key) ?? 0) + 1;
       if (value <= this.#maxWrites) {
         this.#writes.set(key, value);
         return { key, value };
       }
-      this.#active[place] = this.#nextKey++;
+      this.#active[position] = this.#nextKey++;
       this.#writes.delete(key);
     }
   }
 
   /** Draws place i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
-  #place(): number {
-    const n = Math.min(this.#active.length, PLACES_MAX);
+  #drawPosition(): number {
+    const n = Math.min(this.#active.length, POSITIONS_MAX);
     const drawn = this.#random.float() * (KEY_BASE ** n - 1) + 1;
-    const place = Math.min(n - 1, Math.floor(Math.log(drawn) / Math.log(KEY_BASE)));
-    return this.#active.length - n + place;
+    const position = Math.min(n - 1, Math.floor(Math.log(drawn) / Math.log(KEY_BASE)));
+    return this.#active.length - n + position;
   }
 }
 
 /** Transactions of 1 to `maxTxnLength` steps. */
-export function transactions(options: TransactionOptions, random: Random): () => Invocation {
+export function transactionSource(options: TransactionOptions, random: Random): () => Invocation {
   const keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
   const microOperation = (): Json => {
     const { key, value } = keys.drawStep();

@@ -11,7 +11,7 @@ import type { Cancel, TaskScheduler } from '../scheduler.ts';
 import type { FaultName } from './faults.ts';
 
 /** The actions of faults on the processes of nodes. */
-export interface NodeHands {
+export interface NodeControl {
   kill(node: string): void;
   restart(node: string): void;
   pause(node: string): void;
@@ -25,7 +25,7 @@ export interface NemesisOptions {
   readonly random: Random;
   readonly scheduler: TaskScheduler;
   readonly network: Network;
-  readonly hands: NodeHands;
+  readonly control: NodeControl;
   /** Called for each action, with its name (`start-partition`, `stop-kill`, ...) and its effect. */
   readonly observe: (f: string, value: Json) => void;
 }
@@ -36,10 +36,10 @@ const DUPLICATION = 0.2;
 
 export class Nemesis {
   readonly #options: NemesisOptions;
-  readonly #on = new Set<FaultName>();
+  readonly #active = new Set<FaultName>();
   /** The nodes affected by the last kill or pause. */
-  readonly #hit = new Map<FaultName, readonly string[]>();
-  #next: Cancel[] = [];
+  readonly #targets = new Map<FaultName, readonly string[]>();
+  #scheduled: Cancel[] = [];
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -52,46 +52,46 @@ export class Nemesis {
   }
 
   /** After the time limit, keeps the current faults while the last operations end. */
-  rest(): void {
-    for (const cancel of this.#next) cancel();
-    this.#next = [];
+  freeze(): void {
+    for (const cancel of this.#scheduled) cancel();
+    this.#scheduled = [];
   }
 
   /** Stops all faults, including inactive ones, as in Maelstrom. */
   stop(): void {
-    this.rest();
+    this.freeze();
     for (const fault of this.#options.faults) this.#end(fault);
   }
 
   #schedule(fault: FaultName, random: Random, waitMs: number): void {
     const { scheduler, intervalMs } = this.#options;
     const cancel = scheduler.after(waitMs, () => {
-      this.#next = this.#next.filter((other) => other !== cancel);
-      if (this.#on.has(fault)) this.#end(fault);
+      this.#scheduled = this.#scheduled.filter((other) => other !== cancel);
+      if (this.#active.has(fault)) this.#end(fault);
       else this.#begin(fault, random);
       this.#schedule(fault, random, random.uniform(0, 2 * intervalMs));
     });
-    this.#next.push(cancel);
+    this.#scheduled.push(cancel);
   }
 
   #begin(fault: FaultName, random: Random): void {
-    this.#on.add(fault);
-    this.#options.observe(`start-${fault}`, this.#strike(fault, random));
+    this.#active.add(fault);
+    this.#options.observe(`start-${fault}`, this.#inject(fault, random));
   }
 
-  #strike(fault: FaultName, random: Random): Json {
-    const { nodes, network, hands } = this.#options;
+  #inject(fault: FaultName, random: Random): Json {
+    const { nodes, network, control } = this.#options;
     switch (fault) {
       case 'partition': {
-        const kind = oneOf(PARTITIONS, random);
-        return [kind, this.#cut(fault, partition(kind, nodes, random))];
+        const kind = oneOf(PARTITION_KINDS, random);
+        return [kind, this.#cut(fault, partitionGrudges(kind, nodes, random))];
       }
       case 'one-way':
-        return ['one-way', this.#cut(fault, oneWay(nodes, random))];
+        return ['one-way', this.#cut(fault, oneWayGrudges(nodes, random))];
       case 'kill':
-        return this.#hitSome(fault, random, (node) => hands.kill(node));
+        return this.#applyToTargets(fault, random, (node) => control.kill(node));
       case 'pause':
-        return this.#hitSome(fault, random, (node) => hands.pause(node));
+        return this.#applyToTargets(fault, random, (node) => control.pause(node));
       case 'loss':
         network.loss = LOSS;
         return LOSS;
@@ -103,32 +103,32 @@ export class Nemesis {
 
   #cut(fault: FaultName, grudges: Grudges): Json {
     this.#options.network.cut(fault, grudges);
-    return Object.fromEntries([...grudges].map(([node, unheard]) => [node, [...unheard]]));
+    return Object.fromEntries([...grudges].map(([node, blocked]) => [node, [...blocked]]));
   }
 
-  #hitSome(fault: FaultName, random: Random, hit: (node: string) => void): Json {
-    const target = oneOf(TARGETS, random);
-    const nodes = targetsOf(target, this.#options.nodes, random);
-    for (const node of nodes) hit(node);
-    this.#hit.set(fault, nodes);
+  #applyToTargets(fault: FaultName, random: Random, apply: (node: string) => void): Json {
+    const target = oneOf(NEMESIS_TARGETS, random);
+    const nodes = chooseTargets(target, this.#options.nodes, random);
+    for (const node of nodes) apply(node);
+    this.#targets.set(fault, nodes);
     return [target, nodes];
   }
 
   #end(fault: FaultName): void {
-    const { network, hands, observe } = this.#options;
-    const hit = this.#hit.get(fault) ?? [];
-    this.#hit.delete(fault);
-    this.#on.delete(fault);
+    const { network, control, observe } = this.#options;
+    const targets = this.#targets.get(fault) ?? [];
+    this.#targets.delete(fault);
+    this.#active.delete(fault);
     switch (fault) {
       case 'partition':
       case 'one-way':
         network.heal(fault);
         break;
       case 'kill':
-        for (const node of hit) hands.restart(node);
+        for (const node of targets) control.restart(node);
         break;
       case 'pause':
-        for (const node of hit) hands.resume(node);
+        for (const node of targets) control.resume(node);
         break;
       case 'loss':
         network.loss = 0;
@@ -137,7 +137,7 @@ export class Nemesis {
         network.duplication = 0;
         break;
     }
-    observe(`stop-${fault}`, hit.length === 0 ? null : hit);
+    observe(`stop-${fault}`, targets.length === 0 ? null : targets);
   }
 }
 
@@ -151,11 +151,15 @@ function oneOf<Choice>(choices: readonly [Choice, ...Choice[]], random: Random):
 /** Recipient -> the nodes that it does not hear. */
 export type Grudges = ReadonlyMap<string, ReadonlySet<string>>;
 
-const PARTITIONS = ['one', 'minority-third', 'majority', 'majorities-ring'] as const;
+const PARTITION_KINDS = ['one', 'minority-third', 'majority', 'majorities-ring'] as const;
 
-export type PartitionKind = (typeof PARTITIONS)[number];
+export type PartitionKind = (typeof PARTITION_KINDS)[number];
 
-export function partition(kind: PartitionKind, nodes: readonly string[], random: Random): Grudges {
+export function partitionGrudges(
+  kind: PartitionKind,
+  nodes: readonly string[],
+  random: Random,
+): Grudges {
   const n = nodes.length;
   switch (kind) {
     case 'one':
@@ -170,11 +174,11 @@ export function partition(kind: PartitionKind, nodes: readonly string[], random:
 }
 
 /** Splits the nodes at random into two halves. One half does not hear the other, but is still heard by it. */
-export function oneWay(nodes: readonly string[], random: Random): Grudges {
+export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges {
   const shuffled = random.shuffle(nodes);
-  const deaf = shuffled.slice(0, 1 + random.integer(Math.max(1, nodes.length - 1)));
-  const others = new Set(shuffled.slice(deaf.length));
-  return new Map(deaf.map((node) => [node, others]));
+  const cutOff = shuffled.slice(0, 1 + random.integer(Math.max(1, nodes.length - 1)));
+  const others = new Set(shuffled.slice(cutOff.length));
+  return new Map(cutOff.map((node) => [node, others]));
 }
 
 /** The first `size` nodes and the others do not hear each other. */
@@ -204,26 +208,33 @@ function perfectRing(circle: readonly string[]): Grudges {
  */
 function stochasticRing(nodes: readonly string[], random: Random): Grudges {
   const majority = Math.floor(nodes.length / 2) + 1;
-  const heard = new Map(nodes.map((node) => [node, new Set([node])]));
-  const degree = (node: string): number => heard.get(node)?.size ?? 0;
+  const reachable = new Map(nodes.map((node) => [node, new Set([node])]));
+  const degree = (node: string): number => reachable.get(node)?.size ?? 0;
   for (;;) {
     const [least, ...others] = random.shuffle(nodes).toSorted((a, b) => degree(a) - degree(b));
     if (least === undefined || degree(least) >= majority) break;
-    const other = others.find((node) => heard.get(least)?.has(node) === false);
+    const other = others.find((node) => reachable.get(least)?.has(node) === false);
     if (other === undefined) break;
-    heard.get(least)?.add(other);
-    heard.get(other)?.add(least);
+    reachable.get(least)?.add(other);
+    reachable.get(other)?.add(least);
   }
-  return new Map(nodes.map((node) => [node, without(nodes, heard.get(node) ?? new Set())]));
+  return new Map(nodes.map((node) => [node, without(nodes, reachable.get(node) ?? new Set())]));
 }
 
 function without(nodes: readonly string[], some: ReadonlySet<string>): ReadonlySet<string> {
   return new Set(nodes.filter((node) => !some.has(node)));
 }
 
-export const TARGETS = ['some', 'one', 'minority-third', 'minority', 'majority', 'all'] as const;
+export const NEMESIS_TARGETS = [
+  'some',
+  'one',
+  'minority-third',
+  'minority',
+  'majority',
+  'all',
+] as const;
 
-export type NemesisTarget = (typeof TARGETS)[number];
+export type NemesisTarget = (typeof NEMESIS_TARGETS)[number];
 
 /**
  * Chooses the nodes that are killed or paused. Source: Jepsen's node specifications in
@@ -231,16 +242,16 @@ export type NemesisTarget = (typeof TARGETS)[number];
  *
  * At least one node, in the order of `nodes`.
  */
-export function targetsOf(
+export function chooseTargets(
   target: NemesisTarget,
   nodes: readonly string[],
   random: Random,
 ): readonly string[] {
-  const chosen = new Set(random.shuffle(nodes).slice(0, sizeOf(target, nodes.length, random)));
+  const chosen = new Set(random.shuffle(nodes).slice(0, targetCount(target, nodes.length, random)));
   return nodes.filter((node) => chosen.has(node));
 }
 
-function sizeOf(target: NemesisTarget, n: number, random: Random): number {
+function targetCount(target: NemesisTarget, n: number, random: Random): number {
   switch (target) {
     case 'some':
       return 1 + random.integer(n);

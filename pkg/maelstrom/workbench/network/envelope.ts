@@ -3,7 +3,7 @@ import { jsonText, type Json } from '../../json.ts';
 import { type AnyMessage, isClient } from '../../message.ts';
 
 /** The original line of a message that a node has written. */
-export interface Source {
+export interface SourceLine {
   /** The number of the line in its output, from 1. */
   readonly line: number;
   /** Forwarded unchanged if possible, so that numbers such as `1.0` keep their form. */
@@ -19,7 +19,7 @@ export class RoutedMessage {
   #text: string | undefined;
   #excerpt: string | undefined;
 
-  constructor(id: number, message: AnyMessage, source?: Source) {
+  constructor(id: number, message: AnyMessage, source?: SourceLine) {
     this.id = id;
     this.message = message;
     this.line = source?.line;
@@ -56,35 +56,35 @@ const FIELD_MAX = 1000;
  * @returns JSON.
  */
 function excerptOf(message: AnyMessage, text: () => string): string {
-  const short = abridged(message);
+  const short = truncateLists(message);
   const excerpt = short === message ? text() : jsonText(short);
   if (excerpt.length <= TEXT_MAX) return excerpt;
   const { src, dest, body } = short;
-  const fields = Object.entries(body).map(([key, value]) => [key, shortened(value)]);
+  const fields = Object.entries(body).map(([key, value]) => [key, omitIfLong(value)]);
   const outline = jsonText({ src, dest, body: Object.fromEntries(fields) });
   if (outline.length <= TEXT_MAX) return outline;
-  return jsonText({ src: src.slice(0, FIELD_MAX), dest, body: { type: shortened(body.type) } });
+  return jsonText({ src: src.slice(0, FIELD_MAX), dest, body: { type: omitIfLong(body.type) } });
 }
 
-function shortened(value: Json | undefined): Json {
+function omitIfLong(value: Json | undefined): Json {
   const text = jsonText(value ?? null);
   return text.length <= FIELD_MAX ? (value ?? null) : `... ${text.length} characters`;
 }
 
 /** @returns the message itself if no list is too long. */
-function abridged(message: AnyMessage): AnyMessage {
+function truncateLists(message: AnyMessage): AnyMessage {
   const { src, dest, body } = message;
   const max = isClient(src) || isClient(dest) ? LIST_MAX.clients : LIST_MAX.servers;
   if (!Object.values(body).some((value) => isLonger(value, max))) return message;
   const entries = Object.entries(body).map(([key, value]) => [
     key,
-    isLonger(value, max) ? cut(value, max) : value,
+    isLonger(value, max) ? truncateList(value, max) : value,
   ]);
   return { ...message, body: { ...body, ...Object.fromEntries(entries) } };
 }
 
 /** A shortened list. Its last entry tells how much is missing. */
-function cut(list: readonly Json[], max: number): readonly Json[] {
+function truncateList(list: readonly Json[], max: number): readonly Json[] {
   return [...list.slice(0, max), `... ${list.length - max} more`];
 }
 

@@ -30,13 +30,13 @@ export class MessageRecorder {
   record(kind: 'send' | 'recv', ms: number, envelope: RoutedMessage): void {
     if (kind === 'send') this.#messages++;
     const { id, message } = envelope;
-    this.#keep({ kind, id, time: nanoseconds(ms), message }, envelope);
+    this.#store({ kind, id, time: toNanoseconds(ms), message }, envelope);
   }
 
   drop(reason: DropReason, ms: number, envelope: RoutedMessage): void {
     this.#dropped[reason]++;
     const { id, message } = envelope;
-    this.#keep({ kind: 'drop', id, time: nanoseconds(ms), message, reason }, envelope);
+    this.#store({ kind: 'drop', id, time: toNanoseconds(ms), message, reason }, envelope);
   }
 
   /** The stored events, in order: all events if none is `forgotten`. Long lists in them are shortened. */
@@ -45,8 +45,8 @@ export class MessageRecorder {
   }
 
   /** The number of events that were counted but are no longer stored. */
-  get forgotten(): number {
-    return this.#events.forgotten;
+  get evicted(): number {
+    return this.#events.evicted;
   }
 
   /** The number of messages sent. */
@@ -59,7 +59,7 @@ export class MessageRecorder {
     return { ...this.#counter.result(operations), dropped: { ...this.#dropped } };
   }
 
-  #keep(event: JournalEvent, { excerpt }: RoutedMessage): void {
+  #store(event: JournalEvent, { excerpt }: RoutedMessage): void {
     this.#counter.observe(event);
     this.#observe(event);
     this.#events.add(event, excerpt);
@@ -67,7 +67,7 @@ export class MessageRecorder {
 }
 
 /** Times in histories and journals are whole nanoseconds. */
-export function nanoseconds(ms: number): number {
+export function toNanoseconds(ms: number): number {
   return Math.round(ms * NS_PER_MS);
 }
 
@@ -102,14 +102,14 @@ class EventLog {
   readonly #pages: Page[] = [];
   readonly #encoder = new TextEncoder();
   /** The number of events that are no longer stored. */
-  #forgotten = 0;
+  #evicted = 0;
 
   constructor(limits = LIMITS) {
     this.#limits = limits;
   }
 
-  get forgotten(): number {
-    return this.#forgotten;
+  get evicted(): number {
+    return this.#evicted;
   }
 
   /** @param message The message as JSON, shortened for storage. */
@@ -147,7 +147,7 @@ class EventLog {
     if (current !== undefined && current.used + bytes <= current.bytes.length) return current;
     if (this.#pages.length === first + last) {
       const [dropped] = this.#pages.splice(first, 1);
-      this.#forgotten += dropped?.events ?? 0;
+      this.#evicted += dropped?.events ?? 0;
     }
     const page = { bytes: new Uint8Array(Math.max(pageBytes, bytes)), used: 0, events: 0 };
     this.#pages.push(page);

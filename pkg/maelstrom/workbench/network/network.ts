@@ -13,7 +13,7 @@ import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';
 import { PriorityQueue } from '../../../core/priority-queue.ts';
 import type { TaskScheduler } from '../scheduler.ts';
-import { RoutedMessage, type Source } from './envelope.ts';
+import { RoutedMessage, type SourceLine } from './envelope.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import type { MessageRecorder } from './message-recorder.ts';
 
@@ -30,13 +30,13 @@ export interface NetworkOptions {
 
 interface Endpoint {
   readonly receive: Receive;
-  readonly queue: PriorityQueue<Waiting>;
+  readonly queue: PriorityQueue<QueuedMessage>;
   busy: boolean;
   /** The node was killed, and cannot receive anything. */
   dead: boolean;
 }
 
-interface Waiting {
+interface QueuedMessage {
   readonly envelope: RoutedMessage;
   readonly deadline: number;
 }
@@ -46,7 +46,7 @@ export const QUEUE_MAX = 200_000;
 
 export class Network {
   readonly #options: NetworkOptions;
-  readonly #chance: Random;
+  readonly #faultRandom: Random;
   readonly #endpoints = new Map<string, Endpoint>();
   #nextId = 0;
   /** For each active fault: recipient -> senders that it does not hear. */
@@ -55,15 +55,15 @@ export class Network {
   loss = 0;
   duplication = 0;
   /** Called once, with the name of the endpoint, when a queue is full. */
-  onFlood: (endpoint: string) => void = () => {};
+  onOverflow: (endpoint: string) => void = () => {};
 
   constructor(options: NetworkOptions) {
     this.#options = options;
-    this.#chance = options.random.fork('faults');
+    this.#faultRandom = options.random.fork('faults');
   }
 
   register(endpoint: string, receive: Receive): void {
-    const queue = new PriorityQueue<Waiting>();
+    const queue = new PriorityQueue<QueuedMessage>();
     this.#endpoints.set(endpoint, { receive, queue, busy: false, dead: false });
   }
 
@@ -72,12 +72,12 @@ export class Network {
     this.#endpoints.delete(endpoint);
   }
 
-  knows(endpoint: string): boolean {
+  hasEndpoint(endpoint: string): boolean {
     return this.#endpoints.has(endpoint);
   }
 
   /** Drops all messages to a dead endpoint, including those in transit, until it is registered again. */
-  bury(endpoint: string): void {
+  markDead(endpoint: string): void {
     const found = this.#endpoints.get(endpoint);
     if (found === undefined) return;
     found.dead = true;
@@ -96,18 +96,19 @@ export class Network {
   }
 
   /** @param source The original line, for messages of nodes. */
-  send(message: AnyMessage, source?: Source): void {
+  send(message: AnyMessage, source?: SourceLine): void {
     const id = this.#nextId++;
     const envelope = new RoutedMessage(id, message, source);
     this.#options.recorder.record('send', this.#options.scheduler.now, envelope);
     const { nodes } = this.#options;
-    const faulty = nodes.has(message.src) && nodes.has(message.dest);
-    if (faulty && this.loss > 0 && this.#chance.chance(this.loss)) {
+    const isBetweenNodes = nodes.has(message.src) && nodes.has(message.dest);
+    if (isBetweenNodes && this.loss > 0 && this.#faultRandom.chance(this.loss)) {
       this.#drop(envelope, 'loss');
       return;
     }
     this.#enqueue(envelope);
-    const twice = faulty && this.duplication > 0 && this.#chance.chance(this.duplication);
+    const twice =
+      isBetweenNodes && this.duplication > 0 && this.#faultRandom.chance(this.duplication);
     if (twice) this.#enqueue(envelope);
   }
 
@@ -121,12 +122,12 @@ export class Network {
     }
     const deadline = scheduler.now + drawLatency(latency, src, dest, random);
     endpoint.queue.push(deadline, { envelope, deadline });
-    if (endpoint.queue.size === QUEUE_MAX) this.onFlood(dest);
-    if (!endpoint.busy) this.#take(dest, endpoint);
+    if (endpoint.queue.size === QUEUE_MAX) this.onOverflow(dest);
+    if (!endpoint.busy) this.#takeNext(dest, endpoint);
   }
 
   /** The recipient takes the first message of its queue whose sender it can hear. */
-  #take(name: string, endpoint: Endpoint): void {
+  #takeNext(name: string, endpoint: Endpoint): void {
     for (;;) {
       const next = endpoint.queue.pop();
       endpoint.busy = next !== undefined;
@@ -149,7 +150,7 @@ export class Network {
     }
     this.#options.recorder.record('recv', this.#options.scheduler.now, envelope);
     endpoint.receive(envelope);
-    this.#take(name, endpoint);
+    this.#takeNext(name, endpoint);
   }
 
   #isCut({ src, dest }: AnyMessage): boolean {

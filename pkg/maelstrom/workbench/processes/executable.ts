@@ -31,45 +31,45 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
  * @throws {LabError} `ERR_BIN`, with the remedy.
  */
 export function findExecutable(bin: string): string {
-  const path = canonical(bin);
-  if (!statSync(path).isFile()) throw unusable(`${bin} is a folder; name the program in it`);
+  const path = canonicalPath(bin);
+  if (!statSync(path).isFile()) throw binError(`${bin} is a folder; name the program in it`);
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    throw unusable(`${bin} is not executable; run: chmod +x ${bin}`);
+    throw binError(`${bin} is not executable; run: chmod +x ${bin}`);
   }
-  demandInterpreter(bin, path);
+  checkShebang(bin, path);
   return path;
 }
 
-function canonical(bin: string): string {
+function canonicalPath(bin: string): string {
   try {
     return realpathSync(resolve(bin));
   } catch (error) {
-    if (errorCode(error) !== 'ENOENT') throw unusable(`${bin}: ${errorText(error)}`);
-    throw unusable(`there is no file ${resolve(bin)}; --bin is relative to the current folder`);
+    if (errorCode(error) !== 'ENOENT') throw binError(`${bin}: ${errorText(error)}`);
+    throw binError(`there is no file ${resolve(bin)}; --bin is relative to the current folder`);
   }
 }
 
 /** A script needs its interpreter in the first line, or the system cannot start it. */
-function demandInterpreter(bin: string, path: string): void {
+function checkShebang(bin: string, path: string): void {
   const interpreter = INTERPRETERS[extname(path)];
-  const head = headOf(path);
+  const head = readHead(path);
   if (!head.startsWith('#!')) {
     if (interpreter === undefined) return;
-    throw unusable(
+    throw binError(
       `${bin} is a script without an interpreter; its first line must be: #!/usr/bin/env ${interpreter}`,
     );
   }
   const [line = ''] = head.split('\n');
   if (line.endsWith('\r')) {
-    throw unusable(
+    throw binError(
       `the first line of ${bin} ends with a carriage return; save it with Unix line ends`,
     );
   }
 }
 
-function headOf(path: string): string {
+function readHead(path: string): string {
   const file = openSync(path, 'r');
   try {
     const buffer = Buffer.alloc(HEAD_BYTES);
@@ -79,6 +79,6 @@ function headOf(path: string): string {
   }
 }
 
-function unusable(message: string): LabError {
+function binError(message: string): LabError {
   return new LabError('ERR_BIN', message);
 }

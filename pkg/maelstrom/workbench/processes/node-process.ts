@@ -17,9 +17,9 @@ export interface NodeProcessOptions {
   readonly onDiagnostics: (chunk: string) => void;
   readonly onDiagnosticLine: (line: string) => void;
   /** The process ended without having been killed by the runner, or could not be started. */
-  readonly onFailure: (why: string) => void;
+  readonly onFailure: (reason: string) => void;
   /** Its process group was created, or has ended. */
-  readonly onGroup: (group: number, there: boolean) => void;
+  readonly onGroup: (group: number, exists: boolean) => void;
 }
 
 /** The most bytes that may wait for a node that does not read. */
@@ -29,8 +29,8 @@ export class NodeProcess {
   readonly #options: NodeProcessOptions;
   readonly #child: ChildProcessWithoutNullStreams;
   /** Resolves when the process has ended. */
-  readonly gone: Promise<void>;
-  readonly #lines = outputLines((line) => this.#heard(line));
+  readonly closed: Promise<void>;
+  readonly #lines = outputSplitter((line) => this.#handleLine(line));
   readonly #stdout = new LastLines();
   readonly #stderr = new LastLines();
   #unwritten = '';
@@ -42,7 +42,7 @@ export class NodeProcess {
     const child = spawn(options.bin, options.args, { cwd: tmpdir(), detached: true });
     this.#child = child;
     if (child.pid !== undefined) options.onGroup(child.pid, true);
-    const stderr = outputLines((line) => {
+    const stderr = outputSplitter((line) => {
       this.#stderr.add(line);
       options.onDiagnosticLine(line);
     });
@@ -55,12 +55,12 @@ export class NodeProcess {
     child.stderr.on('end', () => stderr.end());
     // The end of the process is reported separately.
     child.stdin.on('error', () => undefined);
-    child.on('error', (error) => this.#failed(startFailure(error, options.bin)));
-    child.on('exit', () => this.#groupEnded());
-    this.gone = new Promise((resolve) => {
+    child.on('error', (error) => this.#fail(describeStartFailure(error, options.bin)));
+    child.on('exit', () => this.#killGroup());
+    this.closed = new Promise((resolve) => {
       child.on('close', (code, signal) => {
         this.#ended = true;
-        this.#failed(`${endText(code, signal)}${this.#lastWords()}`);
+        this.#fail(`${describeExit(code, signal)}${this.#lastOutput()}`);
         resolve();
       });
     });
@@ -83,7 +83,7 @@ export class NodeProcess {
     this.#child.stdin.write(this.#unwritten);
     this.#unwritten = '';
     if (this.#child.stdin.writableLength <= UNREAD_BYTES_MAX) return;
-    this.#failed(`has not read ${UNREAD_BYTES_MAX} bytes of its input`);
+    this.#fail(`has not read ${UNREAD_BYTES_MAX} bytes of its input`);
   }
 
   /** Sends SIGKILL to the whole process group. */
@@ -104,19 +104,19 @@ export class NodeProcess {
     this.#signal('SIGCONT');
   }
 
-  #heard(line: string): void {
+  #handleLine(line: string): void {
     this.#stdout.add(line);
     if (!this.#killed) this.#options.onLine(line);
   }
 
-  #failed(why: string): void {
+  #fail(reason: string): void {
     if (this.#killed) return;
     this.#killed = true;
-    this.#options.onFailure(why);
+    this.#options.onFailure(reason);
   }
 
   /** The leader has ended. Its child processes may still run, and must not survive it. */
-  #groupEnded(): void {
+  #killGroup(): void {
     const { pid } = this.#child;
     if (pid === undefined) return;
     this.#signal('SIGKILL');
@@ -134,13 +134,13 @@ export class NodeProcess {
     }
   }
 
-  #lastWords(): string {
-    return `${quote('stdout', this.#stdout.lines)}${quote('stderr', this.#stderr.lines)}`;
+  #lastOutput(): string {
+    return `${quoteOutput('stdout', this.#stdout.lines)}${quoteOutput('stderr', this.#stderr.lines)}`;
   }
 }
 
 /** Splits the output of a node: accepts CRLF, drops blank lines and truncates long ones. */
-export function outputLines(
+export function outputSplitter(
   onLine: (line: string) => void,
   charactersMax = LINE_MAX,
 ): LineSplitter {
@@ -152,18 +152,18 @@ export function outputLines(
   );
 }
 
-function quote(name: string, lines: readonly string[]): string {
+function quoteOutput(name: string, lines: readonly string[]): string {
   if (lines.length === 0) return `\n${name} was empty.`;
   return `\nThe last lines of ${name}:\n${lines.map((line) => `  ${line}`).join('\n')}`;
 }
 
-function endText(code: number | null, signal: NodeJS.Signals | null): string {
+function describeExit(code: number | null, signal: NodeJS.Signals | null): string {
   return signal === null
     ? `ended early with exit status ${code}.`
     : `was ended early by ${signal}, which did not come from this runner.`;
 }
 
-function startFailure(error: Error, bin: string): string {
+function describeStartFailure(error: Error, bin: string): string {
   if (errorCode(error) !== 'ENOENT') return `cannot be started: ${error.message}.`;
   return `cannot be started: the interpreter in the first line of ${bin} does not exist.`;
 }

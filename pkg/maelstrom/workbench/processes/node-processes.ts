@@ -16,7 +16,7 @@ export interface NodeProcessesOptions {
   /** The folder of the logs, `<node>.log`. */
   readonly logs: string;
   readonly onLine: (node: string, line: string) => void;
-  readonly onFailure: (node: string, why: string) => void;
+  readonly onFailure: (node: string, reason: string) => void;
   readonly onDiagnosticLine: (node: string, line: string) => void;
 }
 
@@ -43,8 +43,8 @@ export class NodeProcesses implements NodePort {
       onLine: (line) => onLine(node, line),
       onDiagnostics: (chunk) => this.#log(node, chunk),
       onDiagnosticLine: (line) => onDiagnosticLine(node, line),
-      onFailure: (why) => onFailure(node, why),
-      onGroup: (group, there) => (there ? this.#reaper.add(group) : this.#reaper.gone(group)),
+      onFailure: (reason) => onFailure(node, reason),
+      onGroup: (group, exists) => (exists ? this.#reaper.add(group) : this.#reaper.remove(group)),
     });
     this.#processes.set(node, started);
   }
@@ -81,7 +81,7 @@ export class NodeProcesses implements NodePort {
   /** Kills all processes, and waits for their end. */
   async end(): Promise<void> {
     for (const running of this.#processes.values()) running.kill();
-    await Promise.all([...this.#processes.values()].map(({ gone }) => gone));
+    await Promise.all([...this.#processes.values()].map(({ closed }) => closed));
     this.#reaper.quit();
     for (const file of this.#files.values()) closeSync(file);
     this.#files.clear();
@@ -97,7 +97,7 @@ export class NodeProcesses implements NodePort {
 /**
  * The input lists the existing groups: `add 12`, `gone 12`. If it ends without `quit`, the shell kills them.
  */
-const SCRIPT = `
+const REAPER_SCRIPT = `
 groups=' '
 while read -r word group; do
   case $word in
@@ -117,7 +117,7 @@ class Reaper {
   readonly #shell: ChildProcess;
 
   constructor() {
-    this.#shell = spawn('/bin/sh', ['-c', SCRIPT], {
+    this.#shell = spawn('/bin/sh', ['-c', REAPER_SCRIPT], {
       // A separate process group, so that Ctrl-C in the terminal does not reach it.
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
@@ -130,20 +130,20 @@ class Reaper {
 
   /** @param group The id of a process group. */
   add(group: number): void {
-    this.#tell(`add ${group}`);
+    this.#write(`add ${group}`);
   }
 
-  gone(group: number): void {
-    this.#tell(`gone ${group}`);
+  remove(group: number): void {
+    this.#write(`gone ${group}`);
   }
 
   /** There is nothing left to kill. */
   quit(): void {
-    this.#tell('quit');
+    this.#write('quit');
     this.#shell.stdin?.end();
   }
 
-  #tell(line: string): void {
+  #write(line: string): void {
     this.#shell.stdin?.write(`${line}\n`);
   }
 }

@@ -17,7 +17,7 @@ export type LongLists = 'lines' | 'filled';
 const DATA_MAPS = new Set(['duplicated', 'duplicates']);
 
 /** Keys whose text values Maelstrom writes as keywords. */
-const KEYWORDS_OF: ReadonlySet<string> = new Set([
+const KEYWORD_KEYS: ReadonlySet<string> = new Set([
   'type',
   'f',
   'outcome',
@@ -26,7 +26,7 @@ const KEYWORDS_OF: ReadonlySet<string> = new Set([
 ]);
 
 /** Keys whose lists Maelstrom writes in round brackets. Lists within them have square ones, as all others. */
-const SEQUENCES: ReadonlySet<string | undefined> = new Set([
+const SEQUENCE_KEYS: ReadonlySet<string | undefined> = new Set([
   'acceptable',
   'anomaly-types',
   'bad-error-types',
@@ -43,53 +43,57 @@ const SEQUENCES: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /** Keys of fractions, which have a point even if they are whole. */
-const FRACTIONS: ReadonlySet<string | undefined> = new Set(['msgs-per-op', 'ok-fraction', 'lag']);
+const FRACTION_KEYS: ReadonlySet<string | undefined> = new Set([
+  'msgs-per-op',
+  'ok-fraction',
+  'lag',
+]);
 
 /** Where a value is. */
-interface Place {
+interface PrintContext {
   readonly indent: number;
   /** The key of the value, or of the list that contains it: it determines whether texts are keywords. */
-  readonly under: string | undefined;
+  readonly parentKey: string | undefined;
   /** Whether the value is the entry of a list. */
-  readonly listed?: true;
+  readonly inList?: true;
   readonly longLists: LongLists;
 }
 
 /** Several lines. Keys are keywords in their original order; maps by number are sorted. */
 export function printEdn(value: Json, longLists: LongLists = 'filled'): string {
-  return print(value, { indent: 0, under: undefined, longLists });
+  return print(value, { indent: 0, parentKey: undefined, longLists });
 }
 
 /** The same in one line. */
 export function printEdnLine(value: Json): string {
-  return inline(value, undefined);
+  return printInline(value, undefined);
 }
 
-function print(value: Json, place: Place): string {
-  const { indent, under, longLists } = place;
-  const line = inline(value, under, place.listed);
+function print(value: Json, context: PrintContext): string {
+  const { indent, parentKey, longLists } = context;
+  const line = printInline(value, parentKey, context.inList);
   if (indent + line.length <= COLUMNS) return line;
   if (isList(value)) {
-    const [open, close] = bracketsOf(under, place.listed);
-    const inner = { ...place, indent: indent + 1, listed: true } as const;
-    const fills = longLists === 'filled' && value.every(isPlain);
-    const lines = fills ? filled(value, inner) : value.map((entry) => print(entry, inner));
+    const [open, close] = bracketsOf(parentKey, context.inList);
+    const inner = { ...context, indent: indent + 1, inList: true } as const;
+    const fills = longLists === 'filled' && value.every(isScalar);
+    const lines = fills ? fillLines(value, inner) : value.map((entry) => print(entry, inner));
     return `${open}${lines.join(`\n${' '.repeat(inner.indent)}`)}${close}`;
   }
   if (!isMap(value)) return line;
   const entries = entriesOf(value).map(([key, entry]) => {
-    const name = printKey(key, under);
+    const name = printKey(key, parentKey);
     const column = indent + 2 + name.length;
-    return `${name} ${print(entry, { indent: column, under: key, longLists })}`;
+    return `${name} ${print(entry, { indent: column, parentKey: key, longLists })}`;
   });
   return `{${entries.join(`,\n${' '.repeat(indent + 1)}`)}}`;
 }
 
 /** Lines of numbers or keywords, with as many on each as fit. */
-function filled(list: readonly Json[], { indent, under }: Place): readonly string[] {
+function fillLines(list: readonly Json[], { indent, parentKey }: PrintContext): readonly string[] {
   const lines = [''];
   for (const entry of list) {
-    const text = inline(entry, under);
+    const text = printInline(entry, parentKey);
     const last = lines.at(-1) ?? '';
     const fits = indent + last.length + 1 + text.length <= COLUMNS;
     if (last === '') lines[lines.length - 1] = text;
@@ -99,45 +103,46 @@ function filled(list: readonly Json[], { indent, under }: Place): readonly strin
   return lines;
 }
 
-function isPlain(value: Json): boolean {
+function isScalar(value: Json): boolean {
   return typeof value !== 'object' || value === null || value instanceof Double;
 }
 
-function inline(value: Json, under: string | undefined, listed?: true): string {
+function printInline(value: Json, parentKey: string | undefined, inList?: true): string {
   if (value === null) return 'nil';
   if (typeof value === 'string') {
-    return under !== undefined && KEYWORDS_OF.has(under) ? `:${value}` : jsonText(value);
+    return parentKey !== undefined && KEYWORD_KEYS.has(parentKey) ? `:${value}` : jsonText(value);
   }
-  if (typeof value === 'number' && Number.isInteger(value) && FRACTIONS.has(under)) {
+  if (typeof value === 'number' && Number.isInteger(value) && FRACTION_KEYS.has(parentKey)) {
     return `${value}.0`;
   }
   if (isList(value)) {
-    const [open, close] = bracketsOf(under, listed);
-    return `${open}${value.map((entry) => inline(entry, under, true)).join(' ')}${close}`;
+    const [open, close] = bracketsOf(parentKey, inList);
+    return `${open}${value.map((entry) => printInline(entry, parentKey, true)).join(' ')}${close}`;
   }
   if (!isMap(value)) return String(value);
   const entries = entriesOf(value);
-  return `{${entries.map(([key, entry]) => `${printKey(key, under)} ${inline(entry, key)}`).join(', ')}}`;
+  return `{${entries.map(([key, entry]) => `${printKey(key, parentKey)} ${printInline(entry, key)}`).join(', ')}}`;
 }
 
-function bracketsOf(under: string | undefined, listed: true | undefined): string {
-  return listed !== true && SEQUENCES.has(under) ? '()' : '[]';
+function bracketsOf(parentKey: string | undefined, inList: true | undefined): string {
+  return inList !== true && SEQUENCE_KEYS.has(parentKey) ? '()' : '[]';
 }
 
-function printKey(key: string, under: string | undefined): string {
-  if (isNumber(key)) return key;
-  const word = /^[A-Za-z][\w?.+*-]*$/.test(key) && !(under !== undefined && DATA_MAPS.has(under));
+function printKey(key: string, parentKey: string | undefined): string {
+  if (isNumericKey(key)) return key;
+  const word =
+    /^[A-Za-z][\w?.+*-]*$/.test(key) && !(parentKey !== undefined && DATA_MAPS.has(parentKey));
   return word ? `:${key}` : jsonText(key);
 }
 
 /** JavaScript puts integer keys before others, but quantiles should be in numeric order. */
 function entriesOf(map: JsonObject): readonly (readonly [string, Json])[] {
   const entries = Object.entries(map);
-  const allNumbers = entries.every(([key]) => isNumber(key));
+  const allNumbers = entries.every(([key]) => isNumericKey(key));
   return allNumbers ? entries.toSorted(([a], [b]) => Number(a) - Number(b)) : entries;
 }
 
-function isNumber(key: string): boolean {
+function isNumericKey(key: string): boolean {
   return /^-?\d+(\.\d+)?$/.test(key);
 }
 
@@ -155,13 +160,13 @@ function isMap(value: Json): value is JsonObject {
 // knows is left out here. `results.json` contains everything.
 
 /** The results of checkers that only draw pictures. */
-const DRAWN: JsonObject = { 'valid?': true };
-const PERF: JsonObject = { 'latency-graph': DRAWN, 'rate-graph': DRAWN, 'valid?': true };
+const VALID: JsonObject = { 'valid?': true };
+const PERF: JsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
 
 export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
-  const { exceptions = DRAWN, stats = {}, availability = {}, net, workload = {} } = results;
+  const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
   const { dropped: _, ...traffic } = jsonObjectOf(net);
   const checks = { exceptions, stats, availability, net: traffic, workload };
-  const all = { perf: PERF, timeline: DRAWN, ...checks, 'valid?': results['valid?'] };
+  const all = { perf: PERF, timeline: VALID, ...checks, 'valid?': results['valid?'] };
   return printEdn(all, longLists);
 }

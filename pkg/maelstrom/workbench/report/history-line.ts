@@ -3,23 +3,23 @@
  * of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
  */
 import { jsonText, type Json } from '../../json.ts';
-import { jsonListOf, jsonObjectOf, quoteOp } from '../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, opToJson } from '../checkers/values.ts';
 import type { Op } from '../history.ts';
 import { printEdnLine } from './edn.ts';
 
 /** A line of `history.txt`: `process  type  f  value  error`. */
-export function historyLine(op: Op): string {
+export function historyTextLine(op: Op): string {
   const { process, type, f, error } = op;
-  const why = error === undefined ? '' : `\t${errorText(error)}`;
-  return `${process}\t:${type}\t:${f}\t${valueText(op)}${why}`;
+  const errorPart = error === undefined ? '' : `\t${errorText(error)}`;
+  return `${process}\t:${type}\t:${f}\t${valueText(op)}${errorPart}`;
 }
 
 /** A line of `history.edn`. */
-export function historyMap(op: Op): string {
-  const { value: _value, error, ...rest } = quoteOp(op);
+export function historyEdnLine(op: Op): string {
+  const { value: _value, error, ...rest } = opToJson(op);
   const fields = printEdnLine(rest).slice(1, -1);
-  const why = error === undefined ? '' : `, :error ${errorText(error)}`;
-  return `{${fields}, :value ${valueText(op)}${why}}`;
+  const errorPart = error === undefined ? '' : `, :error ${errorText(error)}`;
+  return `{${fields}, :value ${valueText(op)}${errorPart}}`;
 }
 
 function valueText({ f, value }: Op): string {

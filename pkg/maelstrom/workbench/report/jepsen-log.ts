@@ -6,10 +6,10 @@
 import { jsonText } from '../../json.ts';
 import type { Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
-import { historyLine } from './history-line.ts';
+import { historyTextLine } from './history-line.ts';
 import { printResults } from './edn.ts';
 
-export interface LogOptions {
+export interface JepsenLogOptions {
   /** The start of the run, to which the times in histories refer. */
   readonly startedAt: Date;
   readonly concurrency: number;
@@ -18,7 +18,7 @@ export interface LogOptions {
 }
 
 /** Maelstrom's final words, for which scripts search. */
-export const VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, string>([
+export const JEPSEN_VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, string>([
   [true, 'Everything looks good!'],
   [false, 'Analysis invalid!'],
   ['unknown', 'Errors occurred during analysis, but no anomalies found.'],
@@ -27,18 +27,26 @@ export const VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, string>
 const NS_PER_MS = 1e6;
 
 /** The line of an operation. */
-export function logLine(op: Op, options: LogOptions): string {
+export function jepsenLogLine(op: Op, options: JepsenLogOptions): string {
   const { process, time } = op;
   const thread =
     process === 'nemesis' ? 'jepsen nemesis' : `jepsen worker ${process % options.concurrency}`;
-  const entry = { thread, logger: 'jepsen.util', message: historyLine(op) };
-  return line(entry, time, options);
+  const entry = { thread, logger: 'jepsen.util', message: historyTextLine(op) };
+  return formatEntry(entry, time, options);
 }
 
 /** The end of the log: the results and the verdict. */
-export function logEnd(results: CheckResult, time: number, options: LogOptions): string {
-  const message = `${printResults(results)}\n\n${VERDICTS.get(results['valid?']) ?? ''}`;
-  return line({ thread: 'jepsen test runner', logger: 'jepsen.core', message }, time, options);
+export function jepsenLogEnd(
+  results: CheckResult,
+  time: number,
+  options: JepsenLogOptions,
+): string {
+  const message = `${printResults(results)}\n\n${JEPSEN_VERDICTS.get(results['valid?']) ?? ''}`;
+  return formatEntry(
+    { thread: 'jepsen test runner', logger: 'jepsen.core', message },
+    time,
+    options,
+  );
 }
 
 interface Entry {
@@ -47,7 +55,11 @@ interface Entry {
   readonly message: string;
 }
 
-function line({ thread, logger, message }: Entry, time: number, options: LogOptions): string {
+function formatEntry(
+  { thread, logger, message }: Entry,
+  time: number,
+  options: JepsenLogOptions,
+): string {
   const at = new Date(options.startedAt.getTime() + time / NS_PER_MS).toISOString();
   if (options.json) {
     const fields = { level: 'INFO', thread_name: thread, logger_name: logger, message };

@@ -5,11 +5,11 @@
 import type { Json } from '../../json.ts';
 import { isClient, type AnyBody, type AnyMessage } from '../../message.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';
-import { brief } from './brief.ts';
+import { abbreviateJson } from './brief.ts';
 import { paint, withColours } from '../../../report/draw/palette.ts';
 import { ellipsize, escape, px } from '../../../report/markup.ts';
 import { compareNames } from './names.ts';
-import { roleOf, type Phase } from './phases.ts';
+import { bandRoleOf, type FaultPhase } from './phases.ts';
 
 /** The most messages that are drawn: the first ones. A longer picture would not help. */
 export const MESSAGES_MAX = 300;
@@ -39,7 +39,7 @@ const COLOURS = {
   lost: paint('faulty'),
 } as const;
 
-type Kind = keyof typeof COLOURS;
+type ArrowKind = keyof typeof COLOURS;
 
 /** Texts have an outline of paper, as they overlap lines. */
 const STYLE =
@@ -56,7 +56,7 @@ interface Layout {
 }
 
 /** @param phases Drawn as coloured bands behind the arrows. */
-export function messagesSvg(journal: MessageJournal, phases: readonly Phase[]): string {
+export function messagesSvg(journal: MessageJournal, phases: readonly FaultPhase[]): string {
   const relevant = journal.filter(({ message }) => !isInit(message.body));
   const ids = new Set(relevant.map(({ id }) => id));
   const drawn = new Set([...ids].slice(0, MESSAGES_MAX));
@@ -72,7 +72,7 @@ export function messagesSvg(journal: MessageJournal, phases: readonly Phase[]): 
     `<rect width="100%" height="100%" fill="${paint('paper')}"/>`,
     ...bands(phases, events, layout),
     ...lifelines(layout),
-    ...times(events),
+    ...timeLabels(events),
     ...arrows(events, layout),
     ids.size > drawn.size
       ? `<text x="6" y="14">The first ${drawn.size} messages; ${ids.size - drawn.size} later ones are left out.</text>`
@@ -123,7 +123,7 @@ function lifelines({ columns, rows }: Layout): readonly string[] {
   });
 }
 
-function times(events: MessageJournal): readonly string[] {
+function timeLabels(events: MessageJournal): readonly string[] {
   return events.flatMap(({ time }, row) =>
     row % TIMES_EVERY_ROWS === 0
       ? [`<text x="6" y="${rowY(row) + 4}">${(time / 1e9).toFixed(3)} s</text>`]
@@ -132,7 +132,7 @@ function times(events: MessageJournal): readonly string[] {
 }
 
 function bands(
-  phases: readonly Phase[],
+  phases: readonly FaultPhase[],
   events: MessageJournal,
   { width, rows }: Layout,
 ): readonly string[] {
@@ -146,7 +146,7 @@ function bands(
     const y = rowY(first) - ROW_PX / 2;
     const label = escape(ellipsize(`${fault} ${detail}`, 160));
     return [
-      `<rect x="0" y="${y}" width="${px(width)}" height="${(last - first) * ROW_PX}" fill="${paint(roleOf({ fault }))}" opacity="0.5"/>`,
+      `<rect x="0" y="${y}" width="${px(width)}" height="${(last - first) * ROW_PX}" fill="${paint(bandRoleOf({ fault }))}" opacity="0.5"/>`,
       `<text x="${MARGIN_PX}" y="${y - 2}">${label}</text>`,
     ];
   });
@@ -189,19 +189,22 @@ function arrow(event: JournalEvent, from: number, to: number, { columns }: Layou
   const dashes = kind === 'send' ? ' stroke-dasharray="4 3"' : '';
   const head = lost ? '' : ` marker-end="url(#head-${name})"`;
   const reason = lost ? `lost: ${event.reason}, ` : '';
-  const title = `${reason}${message.src} to ${message.dest}: ${brief(bodyOf(message.body), TITLE_CHARS)}`;
-  const label = `${lost ? `✕ ${event.reason}: ` : ''}${labelOf(message.body)}`;
-  const room = Math.max(LABEL_CHARS_MIN, Math.floor(Math.hypot(x - x1, y - y1) / CHARACTER_PX));
+  const title = `${reason}${message.src} to ${message.dest}: ${abbreviateJson(bodyOf(message.body), TITLE_CHARS)}`;
+  const label = `${lost ? `✕ ${event.reason}: ` : ''}${bodyLabel(message.body)}`;
+  const charactersMax = Math.max(
+    LABEL_CHARS_MIN,
+    Math.floor(Math.hypot(x - x1, y - y1) / CHARACTER_PX),
+  );
   return (
     `<g class="${name}"><title>${escape(ellipsize(title, TITLE_CHARS))}</title>` +
     `<line x1="${px(x1)}" y1="${px(y1)}" x2="${px(x)}" y2="${px(y)}"${dashes}${head}/>` +
     (lost ? cross(x, y) : '') +
-    `<text transform="${alongside([x1, y1], [x, y])}">${escape(ellipsize(label, room))}</text></g>`
+    `<text transform="${labelTransform([x1, y1], [x, y])}">${escape(ellipsize(label, charactersMax))}</text></g>`
   );
 }
 
 /** Places a text just above the middle of a line, in its direction, and never upside down. */
-function alongside(
+function labelTransform(
   [x1, y1]: readonly [number, number],
   [x2, y2]: readonly [number, number],
 ): string {
@@ -215,20 +218,20 @@ function cross(x: number, y: number): string {
   return `<path d="M${left} ${top}L${right} ${bottom}M${left} ${bottom}L${right} ${top}" stroke-width="2"/>`;
 }
 
-function kindOf({ src, dest, body }: AnyMessage): Kind {
+function kindOf({ src, dest, body }: AnyMessage): ArrowKind {
   if (body.type === 'error') return 'error';
   return isClient(src) || isClient(dest) ? 'client' : 'server';
 }
 
 /** `broadcast message:3 msg_id:1`. */
-export function labelOf({ type, ...rest }: AnyBody): string {
-  const fields = Object.entries(rest).map(([key, value]) => `${key}:${shortly(value)}`);
-  return ellipsize([shortly(type), ...fields].join(' '), LABEL_CHARS);
+export function bodyLabel({ type, ...rest }: AnyBody): string {
+  const fields = Object.entries(rest).map(([key, value]) => `${key}:${fieldLabel(value)}`);
+  return ellipsize([fieldLabel(type), ...fields].join(' '), LABEL_CHARS);
 }
 
-function shortly(value: Json | undefined): string {
+function fieldLabel(value: Json | undefined): string {
   if (typeof value === 'string') return value;
-  return brief(value ?? null, LABEL_CHARS);
+  return abbreviateJson(value ?? null, LABEL_CHARS);
 }
 
 function bodyOf(body: AnyBody): Json {

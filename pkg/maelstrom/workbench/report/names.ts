@@ -6,7 +6,7 @@ export function compareNames(a: string, b: string): number {
 }
 
 /** `n1`, `n1 and n2`, `n1, n2 and n3`. */
-export function nodeListText(all: readonly string[]): string {
+export function joinWithAnd(all: readonly string[]): string {
   const last = all.at(-1) ?? 'nobody';
   return all.length < 2 ? last : `${all.slice(0, -1).join(', ')} and ${last}`;
 }

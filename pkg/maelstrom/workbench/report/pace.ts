@@ -11,7 +11,7 @@ const EXPECTED_MIN = 1000;
 const NS_PER_S = 1e9;
 
 /** @returns a sentence with a remedy when fewer operations began than requested. O(length). */
-export function slowPace(
+export function lowRateWarning(
   history: OperationHistory,
   { rate, concurrency }: Pick<TestSettings, 'rate' | 'concurrency'>,
 ): string | undefined {

@@ -5,8 +5,8 @@ import { isClient } from '../../message.ts';
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { OperationHistory } from '../history.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';
-import { endpointsOf, isInit, labelOf } from './messages-svg.ts';
-import { phasesOf, roleOf } from './phases.ts';
+import { endpointsOf, isInit, bodyLabel } from './messages-svg.ts';
+import { faultPhasesOf, bandRoleOf } from './phases.ts';
 import { plotFigures } from './plots.ts';
 import type { FinishedRun } from './write.ts';
 
@@ -19,23 +19,23 @@ const IN_VIEW = 150;
 export interface PageOptions {
   readonly run: FinishedRun;
   /** What went wrong, in sentences. */
-  readonly wrong: readonly string[];
+  readonly problems: readonly string[];
   readonly nodes: number;
   readonly seed: number;
 }
 
-export function pageOfRun({ run, wrong, nodes, seed }: PageOptions): Page {
+export function pageOfRun({ run, problems, nodes, seed }: PageOptions): Page {
   const { workload, results, history, journal } = run;
   const messages = messagesFigure(journal, history);
   return {
     name: workload,
     verdict: verdictOf(results['valid?']),
-    ...(results['valid?'] === true ? { summary: successOf(results) } : failureOf(wrong)),
+    ...(results['valid?'] === true ? { summary: successOf(results) } : failureOf(problems)),
     about: [
       `${nodes === 1 ? 'One node' : `${nodes} nodes`} ran your program with the workload ${workload} (seed ${seed}).`,
       `The run took ${((history.at(-1)?.time ?? 0) / 1e9).toFixed(1)} s.`,
     ],
-    checks: checksOf(run, wrong),
+    checks: checksOf(run, problems),
     figures: [...plotFigures(history), ...(messages === undefined ? [] : [messages])],
   };
 }
@@ -51,15 +51,15 @@ function successOf(results: JsonObject): string {
 const TITLE_CHARS_MIN = 15;
 
 /** What went wrong comes first, and after a colon or in the next sentences how it came to that. */
-function failureOf(wrong: readonly string[]): Pick<Page, 'summary' | 'why'> {
+function failureOf(problems: readonly string[]): Pick<Page, 'summary' | 'why'> {
   // Indented lines are evidence.
-  const [told = 'The run could not be judged.', next = ''] = wrong.filter(
+  const [headline = 'The run could not be judged.', next = ''] = problems.filter(
     (line) => !line.startsWith(' '),
   );
-  const [first = ''] = told.split(/(?<=\.) (?=[A-Z])/);
+  const [first = ''] = headline.split(/(?<=\.) (?=[A-Z])/);
   const colon = first.indexOf(': ');
   const title = colon < TITLE_CHARS_MIN ? first : first.slice(0, colon);
-  const rest = told.slice(title.length).replace(/^: /, '').trim();
+  const rest = headline.slice(title.length).replace(/^: /, '').trim();
   const why = rest === '' ? next : rest;
   return { summary: title.replace(/\.$/, ''), ...(why === '' ? {} : { why }) };
 }
@@ -69,7 +69,7 @@ function verdictOf(valid: unknown): Page['verdict'] {
 }
 
 /** What each part of the results demands. */
-const DOCS: Readonly<Record<string, string>> = {
+const CHECK_DOCS: Readonly<Record<string, string>> = {
   workload: 'The answers that clients get are those that the workload allows.',
   stats: 'Each kind of operation succeeds at least once.',
   availability: 'Enough operations succeed.',
@@ -78,7 +78,7 @@ const DOCS: Readonly<Record<string, string>> = {
 };
 
 /** What parts that are valid have counted. */
-const DETAILS: Readonly<Record<string, (results: JsonObject) => string>> = {
+const CHECK_DETAILS: Readonly<Record<string, (results: JsonObject) => string>> = {
   stats: ({ stats }) => {
     const byF = Object.entries(jsonObjectOf(jsonObjectOf(stats)['by-f']));
     const counts = byF.map(
@@ -93,8 +93,8 @@ const DETAILS: Readonly<Record<string, (results: JsonObject) => string>> = {
 };
 
 /** The explanation is attached to the first part that is not valid. */
-function checksOf({ results, workload }: FinishedRun, wrong: readonly string[]): CheckLine[] {
-  const parts = Object.entries(DOCS).flatMap(([name, doc]) => {
+function checksOf({ results, workload }: FinishedRun, problems: readonly string[]): CheckLine[] {
+  const parts = Object.entries(CHECK_DOCS).flatMap(([name, doc]) => {
     const valid = jsonObjectOf(results[name])['valid?'];
     return valid === undefined
       ? []
@@ -114,8 +114,8 @@ function checksOf({ results, workload }: FinishedRun, wrong: readonly string[]):
         ]
       : []),
     ...parts.map((part) => {
-      if (part === first) return { ...part, detail: wrong.join('\n') };
-      return { ...part, detail: DETAILS[part.name]?.(results) ?? '' };
+      if (part === first) return { ...part, detail: problems.join('\n') };
+      return { ...part, detail: CHECK_DETAILS[part.name]?.(results) ?? '' };
     }),
   ];
 }
@@ -130,13 +130,13 @@ function messagesFigure(
   if (all.length === 0) return undefined;
   const sent = all.slice(0, MESSAGES_MAX);
   const ids = endpointsOf(sent);
-  const places = new Map(ids.map((id, place) => [id, place]));
+  const rows = new Map(ids.map((id, index) => [id, index]));
   const texts = new Map<string, number>();
   const text = sent.map(({ message }) => {
-    const label = labelOf(message.body);
-    const place = texts.get(label) ?? texts.size;
-    texts.set(label, place);
-    return place;
+    const label = bodyLabel(message.body);
+    const index = texts.get(label) ?? texts.size;
+    texts.set(label, index);
+    return index;
   });
   const last = sent[IN_VIEW];
   const left = all.length - sent.length;
@@ -151,8 +151,8 @@ function messagesFigure(
     ...(last === undefined ? {} : { from: [(sent[0]?.time ?? 0) / 1e6, last.time / 1e6] }),
     mattered: 'a request or its answer',
     messages: {
-      from: sent.map(({ message }) => places.get(message.src) ?? 0),
-      to: sent.map(({ message }) => places.get(message.dest) ?? 0),
+      from: sent.map(({ message }) => rows.get(message.src) ?? 0),
+      to: sent.map(({ message }) => rows.get(message.dest) ?? 0),
       sentMs: sent.map(({ time }) => time / 1e6),
       receivedMs: sent.map(({ id }) => {
         const end = ends.get(id);
@@ -163,15 +163,15 @@ function messagesFigure(
       matters: sent.map(({ message }) => isClient(message.src) || isClient(message.dest)),
       texts: [...texts.keys()],
     },
-    bands: phasesOf(history).map((phase) => {
+    bands: faultPhasesOf(history).map((phase) => {
       const { fault, detail, from, until } = phase;
-      const named = ids.flatMap((id, place) => (detail.includes(`"${id}"`) ? [place] : []));
+      const affected = ids.flatMap((id, index) => (detail.includes(`"${id}"`) ? [index] : []));
       return {
         from: from / 1e6,
         until: until / 1e6,
-        role: roleOf(phase),
+        role: bandRoleOf(phase),
         text: `${fault} ${detail}`,
-        nodes: named.length > 0 ? named : ids.map((_, place) => place),
+        nodes: affected.length > 0 ? affected : ids.map((_, index) => index),
       };
     }),
     events: [],

@@ -3,7 +3,7 @@ import type { BandRole } from '../../../report/page.ts';
 import { jsonText } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 
-export interface Phase {
+export interface FaultPhase {
   /** `partition`, `kill`, ... */
   readonly fault: string;
   /** The affected nodes or links, as the nemesis has recorded them, in one line. */
@@ -14,10 +14,10 @@ export interface Phase {
 }
 
 /** Phases begin with `start-<fault>` and end with `stop-<fault>`, or with the history. */
-export function phasesOf(history: OperationHistory): readonly Phase[] {
+export function faultPhasesOf(history: OperationHistory): readonly FaultPhase[] {
   const end = history.at(-1)?.time ?? 0;
-  const open = new Map<string, Omit<Phase, 'until'>>();
-  const phases: Phase[] = [];
+  const open = new Map<string, Omit<FaultPhase, 'until'>>();
+  const phases: FaultPhase[] = [];
   const close = (fault: string, until: number): void => {
     const phase = open.get(fault);
     if (phase !== undefined) phases.push({ ...phase, until });
@@ -43,6 +43,6 @@ const ROLES: Readonly<Record<string, BandRole>> = {
   duplicate: 'duplicate',
 };
 
-export function roleOf({ fault }: Pick<Phase, 'fault'>): BandRole {
+export function bandRoleOf({ fault }: Pick<FaultPhase, 'fault'>): BandRole {
   return ROLES[fault] ?? 'partition';
 }

@@ -2,7 +2,7 @@
 import { figureFile } from '../../../report/draw/figure.ts';
 import type { Band, LinesFigure, Role, Series } from '../../../report/page.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
-import { phasesOf, roleOf, type Phase } from './phases.ts';
+import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
 
 const ROLES = { ok: 'correct', info: 'goal', fail: 'faulty' } as const satisfies Readonly<
   Record<string, Role>
@@ -48,7 +48,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
   const frame = {
     kind: 'lines',
     x: { name: 'time', unit: 's' },
-    bands: phasesOf(history).map(bandOf),
+    bands: faultPhasesOf(history).map(bandOf),
   } as const;
   const latency = { name: 'latency', unit: 'ms', logarithmic: true } as const;
   return [
@@ -79,11 +79,11 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
 }
 
 /** The faults, drawn behind the curves. */
-function bandOf(phase: Phase): Band {
+function bandOf(phase: FaultPhase): Band {
   const { fault, from, until } = phase;
   return {
     text: fault,
-    role: roleOf(phase),
+    role: bandRoleOf(phase),
     from: from / 1e9,
     until: until / 1e9,
   };
@@ -103,7 +103,9 @@ function pointOf({ invoke, completion }: HistoryCall): readonly Point[] {
 }
 
 /** Groups by function and result, in the order of names. */
-function groups(points: readonly Point[]): readonly (readonly [f: string, readonly Point[]])[] {
+function groupByFunction(
+  points: readonly Point[],
+): readonly (readonly [f: string, readonly Point[]])[] {
   const names = [...new Set(points.map(({ f }) => f))].toSorted();
   return names.map((name) => [name, points.filter(({ f }) => f === name)] as const);
 }
@@ -111,7 +113,7 @@ function groups(points: readonly Point[]): readonly (readonly [f: string, readon
 /** The colour shows the result, and the shape of the mark the function. */
 function rawSeries(points: readonly Point[]): readonly Series[] {
   const step = Math.ceil(points.length / POINTS_MAX);
-  return groups(points).flatMap(([f, all], variant) =>
+  return groupByFunction(points).flatMap(([f, all], variant) =>
     TYPES.flatMap((type): readonly Series[] => {
       const some = all.filter((point, i) => point.type === type && i % step === 0);
       if (some.length === 0) return [];
@@ -129,7 +131,7 @@ function rawSeries(points: readonly Point[]): readonly Series[] {
 }
 
 function quantileSeries(points: readonly Point[], windowS: number): readonly Series[] {
-  return groups(points).flatMap(([f, all], group) => {
+  return groupByFunction(points).flatMap(([f, all], group) => {
     const windows = windowsOf(all, windowS, ({ began }) => began);
     const last = Math.max(-1, ...windows.keys());
     return QUANTILES.map((q, i): Series => {
@@ -149,7 +151,7 @@ function quantileSeries(points: readonly Point[], windowS: number): readonly Ser
 }
 
 function rateSeries(points: readonly Point[], windowS: number): readonly Series[] {
-  return groups(points).flatMap(([f, all], variant) =>
+  return groupByFunction(points).flatMap(([f, all], variant) =>
     TYPES.flatMap((type): readonly Series[] => {
       const some = all.filter((point) => point.type === type);
       if (some.length === 0) return [];

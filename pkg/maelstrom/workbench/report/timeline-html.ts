@@ -1,10 +1,10 @@
 /** All operations by process, with time running down, like Jepsen's `timeline.html`. */
 import { jsonText } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
-import { brief } from './brief.ts';
+import { abbreviateJson } from './brief.ts';
 import { ellipsize, escape, escapeAttribute, px } from '../../../report/markup.ts';
 import { paint, paletteCss } from '../../../report/draw/palette.ts';
-import { phasesOf, roleOf, type Phase } from './phases.ts';
+import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
 
 /** The most operations that are drawn. */
 export const TIMELINE_OPERATIONS_MAX = 10_000;
@@ -32,14 +32,14 @@ const STYLE = `
 
 export function timelineHtml(title: string, history: OperationHistory): string {
   const calls = callsOf(history);
-  const shown = calls.slice(0, TIMELINE_OPERATIONS_MAX);
-  const processes = [...new Set(shown.map(({ invoke }) => invoke.process))].toSorted(
+  const visible = calls.slice(0, TIMELINE_OPERATIONS_MAX);
+  const processes = [...new Set(visible.map(({ invoke }) => invoke.process))].toSorted(
     (a, b) => Number(a) - Number(b),
   );
   const columns = new Map(processes.map((process, i) => [process, 10 + i * COLUMN_PX] as const));
   const width = 20 + processes.length * COLUMN_PX;
-  const end = Math.max(0, ...shown.map(({ invoke, completion }) => (completion ?? invoke).time));
-  const axis = new Axis(shown[0]?.invoke.time ?? 0, end);
+  const end = Math.max(0, ...visible.map(({ invoke, completion }) => (completion ?? invoke).time));
+  const axis = new Axis(visible[0]?.invoke.time ?? 0, end);
   const left = (call: HistoryCall): number => columns.get(call.invoke.process) ?? 0;
   return [
     `<!doctype html><html lang="en"><head><meta charset="utf-8"><title>${escape(title)}</title>`,
@@ -47,13 +47,13 @@ export function timelineHtml(title: string, history: OperationHistory): string {
     `<header style="width:${width}px">`,
     ...processes.map((process) => `<b style="left:${columns.get(process)}px">${process}</b>`),
     `</header><main style="width:${width}px;height:${px(axis.y(end) + 60)}px">`,
-    ...phasesOf(history)
+    ...faultPhasesOf(history)
       .filter(({ from }) => from <= end)
       .map((phase) => band(phase, width, axis)),
-    ...shown.map((call) => box(call, left(call), axis)),
+    ...visible.map((call) => box(call, left(call), axis)),
     '</main>',
-    calls.length > shown.length
-      ? `<p>${calls.length - shown.length} further operations are not shown.</p>`
+    calls.length > visible.length
+      ? `<p>${calls.length - visible.length} further operations are not shown.</p>`
       : '',
     '</body></html>',
   ].join('\n');
@@ -80,26 +80,26 @@ function box({ invoke, completion }: HistoryCall, left: number, axis: Axis): str
   const type = completion?.type ?? 'open';
   const ended = completion?.time ?? axis.end;
   const [top, bottom] = [axis.y(invoke.time), axis.y(ended)];
-  const [asked, answered] = [
-    brief(invoke.value, TITLE_CHARS),
-    brief(completion?.value ?? null, TITLE_CHARS),
+  const [request, reply] = [
+    abbreviateJson(invoke.value, TITLE_CHARS),
+    abbreviateJson(completion?.value ?? null, TITLE_CHARS),
   ];
-  const value = type === 'ok' ? answered : asked;
+  const value = type === 'ok' ? reply : request;
   const error = completion?.error === undefined ? '' : ` ${jsonText(completion.error)}`;
   const title =
     `process ${invoke.process}${invoke.node === undefined ? '' : ` (${invoke.node})`}: ${invoke.f} ${type}${error}\n` +
     `began ${(invoke.time / 1e9).toFixed(6)} s, took ${((ended - invoke.time) / 1e6).toFixed(3)} ms\n` +
-    `asked ${asked}\nanswered ${answered}`;
+    `asked ${request}\nanswered ${reply}`;
   return (
     `<div class="op ${type}" title="${escapeAttribute(title)}" style="left:${left}px;top:${px(top)}px;height:${px(Math.max(BOX_MIN_PX, bottom - top))}px">` +
     `${escape(ellipsize(`${invoke.f} ${value}`, LABEL_CHARS))}</div>`
   );
 }
 
-function band({ fault, detail, from, until }: Phase, width: number, axis: Axis): string {
+function band({ fault, detail, from, until }: FaultPhase, width: number, axis: Axis): string {
   const height = axis.y(Math.min(until, axis.end)) - axis.y(from);
   return (
     `<div class="band" title="${escapeAttribute(ellipsize(`${fault} ${detail}`, TITLE_CHARS))}" ` +
-    `style="top:${px(axis.y(from))}px;height:${px(Math.max(1, height))}px;width:${width}px;background:${paint(roleOf({ fault }))}"></div>`
+    `style="top:${px(axis.y(from))}px;height:${px(Math.max(1, height))}px;width:${width}px;background:${paint(bandRoleOf({ fault }))}"></div>`
   );
 }

@@ -2,16 +2,16 @@
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText, type Json, type JsonObject } from '../../json.ts';
-import { jsonListOf, jsonObjectOf, quoteOp } from '../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, opToJson } from '../checkers/values.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { MessageJournal } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
 import { blame } from './blame.ts';
 import { printEdn, printEdnLine, printResults } from './edn.ts';
-import { historyLine, historyMap } from './history-line.ts';
-import { logEnd, logLine, type LogOptions } from './jepsen-log.ts';
+import { historyTextLine, historyEdnLine } from './history-line.ts';
+import { jepsenLogEnd, jepsenLogLine, type JepsenLogOptions } from './jepsen-log.ts';
 import { messagesSvg } from './messages-svg.ts';
-import { phasesOf } from './phases.ts';
+import { faultPhasesOf } from './phases.ts';
 import { plotsOf } from './plots.ts';
 import { timelineHtml } from './timeline-html.ts';
 
@@ -25,7 +25,7 @@ export interface FinishedRun {
   readonly journal: MessageJournal;
   readonly results: CheckResult;
   /** The format of `jepsen.log`. */
-  readonly log: LogOptions;
+  readonly log: JepsenLogOptions;
 }
 
 /** The largest size of a history file. A shortened file tells where it stops. */
@@ -41,40 +41,43 @@ export function writeTestReport(folder: string, run: FinishedRun): void {
   write('results.edn', printResults(results));
   write('results.json', jsonText(results, 2));
   write('test.json', jsonText(run.options, 2));
-  write('what-went-wrong.txt', explanation(run));
-  const lines = (name: string, print: (op: Op) => string, noteOf: (note: string) => string): void =>
-    writeLines(join(folder, name), history, print, noteOf);
-  lines('history.edn', historyMap, (note) => printEdnLine({ note }));
-  lines(
+  write('what-went-wrong.txt', whatWentWrong(run));
+  const writeHistory = (
+    name: string,
+    print: (op: Op) => string,
+    noteOf: (note: string) => string,
+  ): void => writeLines(join(folder, name), history, print, noteOf);
+  writeHistory('history.edn', historyEdnLine, (note) => printEdnLine({ note }));
+  writeHistory(
     'history.jsonl',
-    (op) => jsonText(quoteOp(op)),
+    (op) => jsonText(opToJson(op)),
     (note) => jsonText({ note }),
   );
-  writeText(folder, history);
-  lines(
+  writeHistoryText(folder, history);
+  writeHistory(
     'jepsen.log',
-    (op) => logLine(op, run.log),
+    (op) => jepsenLogLine(op, run.log),
     (note) => note,
   );
   const end = history.at(-1)?.time ?? 0;
-  appendFileSync(join(folder, 'jepsen.log'), `${logEnd(results, end, run.log)}\n`);
-  write('messages.svg', messagesSvg(journal, phasesOf(history)));
+  appendFileSync(join(folder, 'jepsen.log'), `${jepsenLogEnd(results, end, run.log)}\n`);
+  write('messages.svg', messagesSvg(journal, faultPhasesOf(history)));
   write('timeline.html', timelineHtml(`${workload} by process`, history));
   for (const [name, svg] of plotsOf(history)) write(name, svg);
   writeFailedKeys(folder, run);
   writeAnomalies(folder, results);
 }
 
-function explanation({ workload, history, journal, results }: FinishedRun): string {
-  const lines = blame(workload, history, journal, results);
-  if (lines.length > 0) return lines.join('\n');
+function whatWentWrong({ workload, history, journal, results }: FinishedRun): string {
+  const writeHistory = blame(workload, history, journal, results);
+  if (writeHistory.length > 0) return writeHistory.join('\n');
   return results['valid?'] === true
     ? 'Nothing went wrong that the checkers look for.'
     : 'The checkers could not decide: see results.edn.';
 }
 
-function writeText(folder: string, history: OperationHistory): void {
-  writeLines(join(folder, 'history.txt'), history, historyLine, (note) => note);
+function writeHistoryText(folder: string, history: OperationHistory): void {
+  writeLines(join(folder, 'history.txt'), history, historyTextLine, (note) => note);
 }
 
 function writeLines(
@@ -115,7 +118,7 @@ function writeFailedKeys(folder: string, { workload, history, results }: Finishe
     const path = join(folder, 'independent', safeName(key));
     mkdirSync(path, { recursive: true });
     writeFileSync(join(path, 'results.edn'), `${printEdn(jsonObjectOf(byKey)[key] ?? null)}\n`);
-    writeText(path, ops);
+    writeHistoryText(path, ops);
     writeFileSync(join(path, 'timeline.html'), timelineHtml(`key ${key} by process`, ops));
   }
 }
@@ -128,8 +131,8 @@ function writeAnomalies(folder: string, results: CheckResult): void {
   mkdirSync(path, { recursive: true });
   for (const [name, cases] of anomalies) {
     const texts = jsonListOf(cases).map((found) => {
-      const { explanation: words, ...quote } = jsonObjectOf(found);
-      return `${textOf(words)}\n\n${printEdn(quote)}\n`;
+      const { explanation: text, ...details } = jsonObjectOf(found);
+      return `${textOf(text)}\n\n${printEdn(details)}\n`;
     });
     writeFileSync(join(path, `${safeName(name)}.txt`), texts.join('\n'));
   }

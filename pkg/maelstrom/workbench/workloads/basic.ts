@@ -1,9 +1,9 @@
 /** The workloads without keys: echo, unique ids, broadcast, sets and counters. */
 import { jsonText, parseWithDoubles } from '../../json.ts';
 import { checkEcho } from '../checkers/echo.ts';
-import { any, listOf, mapOf, text, integerField } from '../clients/fields.ts';
+import { anyField, listField, mapField, textField, integerField } from '../clients/fields.ts';
 import { repeat } from '../generators/generator.ts';
-import { request, stateless, field } from './operations.ts';
+import { singleRequest, statelessClient, replyField } from './operations.ts';
 import type { Workload, Invocation } from './workload.ts';
 import { checkUniqueIds } from '../checkers/unique-ids.ts';
 import { checkSetFull } from '../checkers/set-full.ts';
@@ -22,15 +22,15 @@ export const echoWorkload: Workload = {
     {
       type: 'echo',
       doc: 'Asks for its own `echo` back.',
-      request: { echo: any },
-      reply: { echo: any },
+      request: { echo: anyField },
+      reply: { echo: anyField },
     },
   ],
   idempotent: [],
   reusable: false,
-  client: stateless({
+  client: statelessClient({
     echo: (value) =>
-      request({ type: 'echo', echo: value }, (reply) => parseWithDoubles(jsonText(reply))),
+      singleRequest({ type: 'echo', echo: value }, (reply) => parseWithDoubles(jsonText(reply))),
   }),
   plan: (_settings, random) => ({
     main: repeat(() => ({ f: 'echo', value: `Please echo ${random.integer(TEXTS)}` })),
@@ -42,11 +42,11 @@ export const echoWorkload: Workload = {
 export const uniqueIdsWorkload: Workload = {
   name: 'unique-ids',
   doc: 'Answer each request with an id that no node has ever answered with; it may be of any type.',
-  rpcs: [{ type: 'generate', doc: 'Asks for a new id.', request: {}, reply: { id: any } }],
+  rpcs: [{ type: 'generate', doc: 'Asks for a new id.', request: {}, reply: { id: anyField } }],
   idempotent: [],
   reusable: true,
-  client: stateless({
-    generate: () => request({ type: 'generate' }, (reply) => field(reply, 'id')),
+  client: statelessClient({
+    generate: () => singleRequest({ type: 'generate' }, (reply) => replyField(reply, 'id')),
   }),
   plan: () => ({ main: repeat(() => ({ f: 'generate', value: null })) }),
   check: (history) => checkUniqueIds(history),
@@ -62,15 +62,15 @@ export const broadcastWorkload: Workload = {
     {
       type: 'topology',
       doc: 'Comes once, before everything else: the neighbours that each node may use.',
-      request: { topology: mapOf(listOf(text)) },
+      request: { topology: mapField(listField(textField)) },
       reply: {},
     },
-    { type: 'broadcast', doc: 'A value to be spread.', request: { message: any }, reply: {} },
+    { type: 'broadcast', doc: 'A value to be spread.', request: { message: anyField }, reply: {} },
     {
       type: 'read',
       doc: 'Asks for all values that this node has seen, in any order.',
       request: {},
-      reply: { messages: listOf(any) },
+      reply: { messages: listField(anyField) },
     },
   ],
   idempotent: ['read'],
@@ -79,9 +79,9 @@ export const broadcastWorkload: Workload = {
     type: 'topology',
     topology: namedTopology(topology, nodes),
   }),
-  client: stateless({
-    broadcast: (value) => request({ type: 'broadcast', message: value }, () => value),
-    read: () => request({ type: 'read' }, (reply) => field(reply, 'messages')),
+  client: statelessClient({
+    broadcast: (value) => singleRequest({ type: 'broadcast', message: value }, () => value),
+    read: () => singleRequest({ type: 'read' }, (reply) => replyField(reply, 'messages')),
   }),
   plan: (_settings, random) => {
     let next = 0;
@@ -96,19 +96,19 @@ export const gSetWorkload: Workload = {
   name: 'g-set',
   doc: 'Keep a set that all nodes agree on in the end. Elements are different from each other.',
   rpcs: [
-    { type: 'add', doc: 'An element to be added.', request: { element: any }, reply: {} },
+    { type: 'add', doc: 'An element to be added.', request: { element: anyField }, reply: {} },
     {
       type: 'read',
       doc: 'Asks for all elements, in any order.',
       request: {},
-      reply: { value: listOf(any) },
+      reply: { value: listField(anyField) },
     },
   ],
   idempotent: 'never',
   reusable: false,
-  client: stateless({
-    add: (value) => request({ type: 'add', element: value }, () => value),
-    read: () => request({ type: 'read' }, (reply) => field(reply, 'value')),
+  client: statelessClient({
+    add: (value) => singleRequest({ type: 'add', element: value }, () => value),
+    read: () => singleRequest({ type: 'read' }, (reply) => replyField(reply, 'value')),
   }),
   plan: (_settings, random) => {
     let next = 0;
@@ -122,20 +122,20 @@ export const gSetWorkload: Workload = {
 const DELTAS = 10;
 const LOWEST_DELTA = -5;
 
-export const pnCounter = counter({
+export const pnCounterWorkload = counterWorkload({
   name: 'pn-counter',
   doc: 'Keep the sum of everything that was added, which may be negative.',
   lowest: LOWEST_DELTA,
 });
 
-export const gCounter = counter({
+export const gCounterWorkload = counterWorkload({
   name: 'g-counter',
   doc: 'Keep the sum of everything that was added, which is never negative.',
   lowest: 0,
 });
 
 /** `pn-counter` and `g-counter`: a number to which clients of all nodes add. */
-function counter(options: { name: string; doc: string; lowest: number }): Workload {
+function counterWorkload(options: { name: string; doc: string; lowest: number }): Workload {
   const { name, doc, lowest } = options;
   const deltas = DELTAS + LOWEST_DELTA - lowest;
   return {
@@ -147,9 +147,9 @@ function counter(options: { name: string; doc: string; lowest: number }): Worklo
     ],
     idempotent: 'never',
     reusable: false,
-    client: stateless({
-      add: (value) => request({ type: 'add', delta: value }, () => value),
-      read: () => request({ type: 'read' }, (reply) => field(reply, 'value')),
+    client: statelessClient({
+      add: (value) => singleRequest({ type: 'add', delta: value }, () => value),
+      read: () => singleRequest({ type: 'read' }, (reply) => replyField(reply, 'value')),
     }),
     plan: (_settings, random) => {
       const add = (): Invocation => ({ f: 'add', value: lowest + random.integer(deltas) });

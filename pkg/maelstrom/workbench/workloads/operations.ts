@@ -1,20 +1,20 @@
 /** Common forms of operations and clients. */
 import type { Json } from '../../json.ts';
 import type { AnyBody, Body } from '../../message.ts';
-import type { Completed, Operation, WorkloadClient } from './workload.ts';
+import type { OperationResult, OperationProgram, WorkloadClient } from './workload.ts';
 
-export function ok(value: Json): Completed {
+export function completeOk(value: Json): OperationResult {
   return { type: 'ok', value };
 }
 
 /** An operation with one request, whose reply determines the value. */
-export function* request(body: Body, value: (reply: AnyBody) => Json): Operation {
-  return ok(value(yield body));
+export function* singleRequest(body: Body, value: (reply: AnyBody) => Json): OperationProgram {
+  return completeOk(value(yield body));
 }
 
 /** A client without state: one program for each kind of operation. */
-export function stateless(
-  programs: Readonly<Record<string, (value: Json) => Operation>>,
+export function statelessClient(
+  programs: Readonly<Record<string, (value: Json) => OperationProgram>>,
 ): () => WorkloadClient {
   return () => ({
     invoke: ({ f, value }) => {
@@ -26,6 +26,6 @@ export function stateless(
 }
 
 /** A field of a reply, which was already checked to exist. */
-export function field(body: AnyBody, name: string): Json {
+export function replyField(body: AnyBody, name: string): Json {
   return body[name] ?? null;
 }

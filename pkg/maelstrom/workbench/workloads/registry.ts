@@ -1,13 +1,13 @@
 /** All workloads, by name. */
 import {
   broadcastWorkload,
-  gCounter,
-  pnCounter,
+  gCounterWorkload,
+  pnCounterWorkload,
   echoWorkload,
   gSetWorkload,
   uniqueIdsWorkload,
 } from './basic.ts';
-import { kafka, linKv, txnListAppend, txnRwRegister } from './stores.ts';
+import { kafkaWorkload, linKvWorkload, listAppendWorkload, rwRegisterWorkload } from './stores.ts';
 import type { Workload } from './workload.ts';
 
 export const WORKLOADS: readonly Workload[] = [
@@ -15,12 +15,12 @@ export const WORKLOADS: readonly Workload[] = [
   uniqueIdsWorkload,
   broadcastWorkload,
   gSetWorkload,
-  gCounter,
-  pnCounter,
-  linKv,
-  txnListAppend,
-  txnRwRegister,
-  kafka,
+  gCounterWorkload,
+  pnCounterWorkload,
+  linKvWorkload,
+  listAppendWorkload,
+  rwRegisterWorkload,
+  kafkaWorkload,
 ];
 
 export function workloadNamed(name: string): Workload | undefined {

@@ -25,21 +25,21 @@ export interface Invocation {
  * their `RpcDefinition`. It returns the value of the completed operation. If there is no valid reply, a
  * `RequestFailure` is thrown into it.
  */
-export type Operation = globalThis.Generator<Body, Completed, AnyBody>;
+export type OperationProgram = globalThis.Generator<Body, OperationResult, AnyBody>;
 
 /** The result of an operation. `info` means that the process has to be replaced. */
-export interface Completed {
+export interface OperationResult {
   readonly type: 'ok' | 'info';
   readonly value: Json;
 }
 
 /** A client of the workload, with its state between operations. */
 export interface WorkloadClient {
-  invoke(invocation: Invocation): Operation;
+  invoke(invocation: Invocation): OperationProgram;
 }
 
 /** The operations of the workers. */
-export interface Plan {
+export interface WorkloadPlan {
   readonly main: Generator;
   /** The operations after all faults have ended, without waits in between. */
   readonly final?: Generator;
@@ -62,8 +62,8 @@ export interface Workload {
   /** The time-out of a reply in milliseconds; absent: the default of the protocol. */
   readonly timeoutMs?: (settings: TestSettings) => number;
   /** What is wrong with the settings for this workload, with a remedy; undefined for valid settings. */
-  readonly objection?: (settings: TestSettings) => string | undefined;
+  readonly validate?: (settings: TestSettings) => string | undefined;
   readonly client: () => WorkloadClient;
-  readonly plan: (settings: TestSettings, random: Random) => Plan;
+  readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;
   readonly check: (history: OperationHistory, settings: TestSettings) => CheckResult;
 }

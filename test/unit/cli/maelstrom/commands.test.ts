@@ -168,10 +168,10 @@ describe('the challenges', () => {
         net: { servers: { 'msgs-per-op': perOperation } },
         workload: { 'lost-count': 0, 'stable-latencies': { 0.5: median, 1: max } },
       } as const;
-      return criteria.map(({ measured, holds }) => holds?.(measured(results)));
+      return criteria.map(({ measure, holds }) => holds?.(measure(results)));
     };
     expect(judged(29.9, 399, 599)).to.deep.equal([true, true, true, true, true]);
     expect(judged(30, 400, 600)).to.deep.equal([true, true, false, false, false]);
-    expect(criteria[2]?.holds?.(criteria[2].measured({ 'valid?': 'unknown' }))).to.equal(false);
+    expect(criteria[2]?.holds?.(criteria[2].measure({ 'valid?': 'unknown' }))).to.equal(false);
   });
 });

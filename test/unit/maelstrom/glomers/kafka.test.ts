@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { ownerOf } from '../../../../pkg/maelstrom/glomers/kafka/efficient.ts';
-import { Commits, KafkaLog } from '../../../../pkg/maelstrom/glomers/kafka/log.ts';
+import { CommittedOffsets, KafkaLog } from '../../../../pkg/maelstrom/glomers/kafka/log.ts';
 import { glomer, runGlomer } from '../../../support/glomers.ts';
 
 const cost = (variant: string): number =>
@@ -49,10 +49,10 @@ describe('a log', () => {
         const log = new KafkaLog();
         for (const offset of offsets) log.put(offset, `m${offset}`);
         const gap = [0, 1, 2, 3, 4, 5, 6, 7, 8].find((offset) => !offsets.includes(offset)) ?? 8;
-        const read = log.from(0);
+        const read = log.readFrom(0);
         expect(read.map(([offset]) => offset)).to.deep.equal([...Array(gap).keys()]);
         expect(read.every(([offset, message]) => message === `m${offset}`)).to.equal(true);
-        expect(log.from(gap)).to.deep.equal([]);
+        expect(log.readFrom(gap)).to.deep.equal([]);
       }),
     );
   });
@@ -67,7 +67,7 @@ describe('a log', () => {
 
 describe('committed offsets', () => {
   it('only rise', () => {
-    const commits = new Commits();
+    const commits = new CommittedOffsets();
     expect(commits.commit(new Map([['a', 5]]))).to.equal(true);
     expect(commits.commit(new Map([['a', 3]]))).to.equal(false);
     expect(commits.of(['a', 'b'])).to.deep.equal({ a: 5 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis, nodeId } from '../../../../pkg/core/ids.ts';
 import type { IdSpan } from '../../../../pkg/gossip/reliable/id-spans.ts';
-import { Laggards } from '../../../../pkg/maelstrom/glomers/gossip/laggards.ts';
+import { LaggardDetector } from '../../../../pkg/maelstrom/glomers/gossip/laggards.ts';
 
 const N1 = nodeId('n1');
 
@@ -10,7 +10,7 @@ const N1 = nodeId('n1');
 function shown(forMs: number, everyMs: number, hasOf: (now: number) => number): number[] {
   const clock = { now: millis(0) };
   const has: IdSpan[] = [{ origin: 'n2', runs: [1, 10] }];
-  const laggards = new Laggards(clock, { has });
+  const laggards = new LaggardDetector(clock, { digest: has });
   const times: number[] = [];
   for (let now = 0; now <= forMs; now += everyMs) {
     clock.now = millis(now);
@@ -18,7 +18,7 @@ function shown(forMs: number, everyMs: number, hasOf: (now: number) => number): 
       messages: [],
       has: [{ origin: 'n2', runs: [1, hasOf(now)] }],
     };
-    if (laggards.heard(N1, letter)) times.push(now);
+    if (laggards.shouldSendDigest(N1, letter)) times.push(now);
   }
   return times;
 }

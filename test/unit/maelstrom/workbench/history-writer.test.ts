@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, it } from 'mocha';
-import { quoteOp } from '../../../../pkg/maelstrom/workbench/checkers/values.ts';
+import { opToJson } from '../../../../pkg/maelstrom/workbench/checkers/values.ts';
 import { HistoryWriter } from '../../../../pkg/maelstrom/workbench/history-writer.ts';
 
 /** Bytes, after everything has been collected that can be. */
@@ -37,7 +37,7 @@ describe('a history', () => {
           writer.add({ process: 0, type: 'ok', f: 'read', node, value }, i);
         }
         expect(writer.history.map(({ value }) => value)).to.deep.equal(lists);
-        expect(writer.history.map((op) => quoteOp(op)['value'])).to.deep.equal(lists);
+        expect(writer.history.map((op) => opToJson(op)['value'])).to.deep.equal(lists);
       }),
     );
   });

@@ -36,12 +36,12 @@ describe('a line of a node', () => {
     it(`is malformed: ${JSON.stringify(line.slice(0, 60))}`, () => {
       const parsed = parseNodeLine(line);
       if (parsed.kind !== 'malformed') throw new Error('it is taken for a message');
-      expect(parsed.why.slice(0, quoted.length)).to.equal(quoted);
-      const why = parsed.why.slice(quoted.length);
-      expect(why)
+      expect(parsed.reason.slice(0, quoted.length)).to.equal(quoted);
+      const reason = parsed.reason.slice(quoted.length);
+      expect(reason)
         .to.match(/^\P{Cc}+$/u)
         .and.not.include('xxx');
-      expectTold(why, ...told);
+      expectTold(reason, ...told);
     });
   }
 });

@@ -32,7 +32,7 @@ function expectBroken(
   ...told: readonly Fact[]
 ): void {
   if (outcome?.kind !== 'broken') throw new Error(`the run is ${outcome?.kind ?? 'going on'}`);
-  expectTold(outcome.why, ...told);
+  expectTold(outcome.reason, ...told);
 }
 
 /** A run in which everything happens that chance has a say in. */
@@ -135,7 +135,7 @@ describe('a session', () => {
     });
     expect(session.outcome).to.deep.equal({
       kind: 'broken',
-      why: `${callsOf(session.history.history).at(-1)?.invoke.node} ended early with exit status 3.`,
+      reason: `${callsOf(session.history.history).at(-1)?.invoke.node} ended early with exit status 3.`,
     });
     expect(results['valid?']).to.equal(false);
   });

@@ -1,7 +1,7 @@
 /** Errors that concern whole logs. Source: `jepsen.tests.kafka`, functions of these names. */
 import type { Integer, Json, JsonObject } from '../../../json.ts';
-import { jsonKeyOf, quoteOp, type ValueKey } from '../values.ts';
-import { certainlySent, quotePoll, type LogOps, type Poll } from './log-ops.ts';
+import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
+import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
 
 /** Different messages at the same offset. */
@@ -14,7 +14,7 @@ export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly JsonOb
 }
 
 /** The same message at different offsets. */
-export function duplicates(orders: Iterable<LogOrder>): readonly JsonObject[] {
+export function duplicateMessages(orders: Iterable<LogOrder>): readonly JsonObject[] {
   return [...orders].flatMap(({ key, slots }) => {
     const offsets = new Map<ValueKey, { readonly value: Json; readonly at: Integer[] }>();
     for (const { offset, messages } of slots) {
@@ -31,7 +31,7 @@ export function duplicates(orders: Iterable<LogOrder>): readonly JsonObject[] {
 }
 
 /** Messages that were polled although their send certainly failed; `garbage`: although nobody sent them. */
-export function foreignMessages({ polls, sender }: LogOps): {
+export function abortedAndGarbagePolls({ polls, findSend: sender }: LogOps): {
   readonly aborted: readonly JsonObject[];
   readonly garbage: readonly JsonObject[];
 } {
@@ -41,9 +41,9 @@ export function foreignMessages({ polls, sender }: LogOps): {
     for (const [key, entries] of poll.logs) {
       for (const { offset, message: value } of entries) {
         const send = sender(key, value);
-        const reader = { key, value, reader: quotePoll(poll, key, value) };
+        const reader = { key, value, reader: pollExcerpt(poll, key, value) };
         if (send === undefined) garbage.push({ ...reader, offset });
-        else if (send.op.type === 'fail') aborted.push({ ...reader, writer: quoteOp(send.op) });
+        else if (send.op.type === 'fail') aborted.push({ ...reader, writer: opToJson(send.op) });
       }
     }
   }
@@ -73,10 +73,10 @@ export function lostWrites(
       .filter(({ place }) => place <= furthest.place)
       .filter(({ message }) => !ops.wasRead(key, message))
       .flatMap(({ message: value, place: index }) => {
-        const send = ops.sender(key, value);
-        if (send === undefined || !certainlySent(ops, send)) return [];
-        const maxRead = quotePoll(furthest.poll, key, furthest.message);
-        const writer = quoteOp(send.op);
+        const send = ops.findSend(key, value);
+        if (send === undefined || !wasCertainlySent(ops, send)) return [];
+        const maxRead = pollExcerpt(furthest.poll, key, furthest.message);
+        const writer = opToJson(send.op);
         return [
           { key, value, index, 'max-read-index': furthest.place, writer, 'max-read': maxRead },
         ];

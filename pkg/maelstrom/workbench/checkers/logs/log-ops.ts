@@ -1,7 +1,7 @@
 /** The sends and polls of a history, prepared for the checks of logs. Source: `jepsen.tests.kafka`. */
 import { isInteger, jsonText, type Integer, type Json } from '../../../json.ts';
 import type { OperationHistory, Op, ProcessId } from '../../history.ts';
-import { jsonKeyOf, jsonListOf, jsonObjectOf, quoteOp, type ValueKey } from '../values.ts';
+import { jsonKeyOf, jsonListOf, jsonObjectOf, opToJson, type ValueKey } from '../values.ts';
 
 /** A completed `send`. The offset is known only if it was acknowledged. */
 export interface LogSend {
@@ -26,7 +26,7 @@ export interface LogOps {
   readonly sends: readonly LogSend[];
   readonly polls: readonly Poll[];
   /** The send of a message. */
-  readonly sender: (key: string, message: Json) => LogSend | undefined;
+  readonly findSend: (key: string, message: Json) => LogSend | undefined;
   /** Whether any poll returned the message. */
   readonly wasRead: (key: string, message: Json) => boolean;
 }
@@ -35,22 +35,26 @@ export function logOpsOf(history: OperationHistory): LogOps {
   const clients = history.filter(({ process, type }) => process !== 'nemesis' && type !== 'invoke');
   const sends = clients.filter(({ f }) => f === 'send').map(sendOf);
   const polls = clients.filter(({ f, type }) => f === 'poll' && type === 'ok').map(pollOf);
-  const senders = new Map(sends.map((send) => [nameOf(send.key, send.message), send] as const));
+  const senders = new Map(
+    sends.map((send) => [messageKeyOf(send.key, send.message), send] as const),
+  );
   const read = new Set(
     polls.flatMap(({ logs }) =>
-      [...logs].flatMap(([key, entries]) => entries.map(({ message }) => nameOf(key, message))),
+      [...logs].flatMap(([key, entries]) =>
+        entries.map(({ message }) => messageKeyOf(key, message)),
+      ),
     ),
   );
   return {
     sends,
     polls,
-    sender: (key, message) => senders.get(nameOf(key, message)),
-    wasRead: (key, message) => read.has(nameOf(key, message)),
+    findSend: (key, message) => senders.get(messageKeyOf(key, message)),
+    wasRead: (key, message) => read.has(messageKeyOf(key, message)),
   };
 }
 
 /** Whether the message was acknowledged, or was polled although the result of its send is unknown. */
-export function certainlySent({ wasRead }: LogOps, { op, key, message }: LogSend): boolean {
+export function wasCertainlySent({ wasRead }: LogOps, { op, key, message }: LogSend): boolean {
   return op.type === 'ok' || (op.type === 'info' && wasRead(key, message));
 }
 
@@ -78,23 +82,29 @@ function textOf(key: Json): string {
   return typeof key === 'string' ? key : jsonText(key);
 }
 
-function nameOf(key: string, message: Json): ValueKey {
+function messageKeyOf(key: string, message: Json): ValueKey {
   return `${key} ${jsonKeyOf(message)}`;
 }
 
 /** How many entries on each side of a message the excerpt of a poll contains. */
-const AROUND = 3;
+const CONTEXT_ENTRIES = 3;
 
 /** An excerpt of a poll: one key, and the entries around a message. */
-export function quotePoll({ op, logs }: Poll, key: string, message: Json): Json {
+export function pollExcerpt({ op, logs }: Poll, key: string, message: Json): Json {
   const entries = logs.get(key) ?? [];
   const at = entries.findIndex((entry) => jsonKeyOf(entry.message) === jsonKeyOf(message));
-  const shown = entries.slice(Math.max(0, at - AROUND), Math.max(0, at) + AROUND + 1);
-  return quoteOp({ ...op, value: { [key]: shown.map((entry) => [entry.offset, entry.message]) } });
+  const excerpt = entries.slice(
+    Math.max(0, at - CONTEXT_ENTRIES),
+    Math.max(0, at) + CONTEXT_ENTRIES + 1,
+  );
+  return opToJson({
+    ...op,
+    value: { [key]: excerpt.map((entry) => [entry.offset, entry.message]) },
+  });
 }
 
 /** The operations of each process, in order. */
-export function byProcess(history: OperationHistory): readonly (readonly Op[])[] {
+export function opsByProcess(history: OperationHistory): readonly (readonly Op[])[] {
   const processes = new Map<ProcessId, Op[]>();
   for (const op of history) {
     if (op.process === 'nemesis') continue;

@@ -1,11 +1,11 @@
 /** A lower bound for how far polls were behind. Source: `jepsen.tests.kafka/realtime-lag`. */
-import { greater, type Integer, type JsonObject } from '../../../json.ts';
+import { maxInteger, type Integer, type JsonObject } from '../../../json.ts';
 import { callsOf, type OperationHistory, type ProcessId } from '../../history.ts';
 import { jsonListOf } from '../values.ts';
 import type { LogEntry, LogOps } from './log-ops.ts';
 
 /** An offset of a log was known to exist from this time on, in nanoseconds. */
-interface Known {
+interface KnownOffset {
   readonly time: number;
   readonly offset: Integer;
 }
@@ -18,7 +18,7 @@ interface Known {
 export function worstRealtimeLag(history: OperationHistory, ops: LogOps): JsonObject {
   const known = knownOffsets(ops);
   const polls = new Map(ops.polls.map((poll) => [poll.op.index, poll] as const));
-  const places = new Map<ProcessId, Map<string, Integer>>();
+  const positions = new Map<ProcessId, Map<string, Integer>>();
   let worst: JsonObject = { time: 0, lag: 0 };
   let worstNs = 0;
   const byEnd = callsOf(history).toSorted(
@@ -27,20 +27,20 @@ export function worstRealtimeLag(history: OperationHistory, ops: LogOps): JsonOb
   for (const { invoke, completion } of byEnd) {
     if (completion?.type !== 'ok') continue;
     const { process } = completion;
-    const before = places.get(process) ?? new Map<string, Integer>();
+    const before = positions.get(process) ?? new Map<string, Integer>();
     if (completion.f === 'assign') {
       const keys = jsonListOf(completion.value).filter((key) => typeof key === 'string');
-      places.set(process, new Map(keys.map((key) => [key, before.get(key) ?? -1] as const)));
+      positions.set(process, new Map(keys.map((key) => [key, before.get(key) ?? -1] as const)));
     }
     const poll = polls.get(completion.index);
     if (poll === undefined) continue;
     for (const [key, entries] of poll.logs) {
-      before.set(key, greater(before.get(key) ?? -1, highestOf(entries)));
+      before.set(key, maxInteger(before.get(key) ?? -1, highestOf(entries)));
     }
-    places.set(process, before);
+    positions.set(process, before);
     for (const [key, offset] of before) {
-      const behind = firstBehind(known.get(key) ?? [], offset);
-      const lagNs = behind === undefined ? 0 : invoke.time - behind.time;
+      const unread = firstAfter(known.get(key) ?? [], offset);
+      const lagNs = unread === undefined ? 0 : invoke.time - unread.time;
       if (lagNs <= worstNs) continue;
       worstNs = lagNs;
       worst = { process, key, time: invoke.time / 1e9, lag: lagNs / 1e9 };
@@ -50,7 +50,7 @@ export function worstRealtimeLag(history: OperationHistory, ops: LogOps): JsonOb
 }
 
 /** For each log, when each new highest offset became known, in order. */
-function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly Known[]> {
+function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly KnownOffset[]> {
   const seen = [
     ...sends.flatMap(({ op, key, offset }) => (offset === undefined ? [] : [{ op, key, offset }])),
     ...polls.flatMap(({ op, logs }) =>
@@ -61,7 +61,7 @@ function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly Kn
       })),
     ),
   ].toSorted((a, b) => a.op.index - b.op.index);
-  const known = new Map<string, Known[]>();
+  const known = new Map<string, KnownOffset[]>();
   for (const { op, key, offset } of seen) {
     const list = known.get(key) ?? [];
     known.set(key, list);
@@ -74,10 +74,10 @@ function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly Kn
  * When the first offset after this one became known. Clients usually read near the end, so the search starts
  * there.
  */
-function firstBehind(known: readonly Known[], offset: Integer): Known | undefined {
+function firstAfter(known: readonly KnownOffset[], offset: Integer): KnownOffset | undefined {
   return known[known.findLastIndex((entry) => entry.offset <= offset) + 1];
 }
 
 function highestOf(entries: readonly LogEntry[]): Integer {
-  return entries.reduce<Integer>((highest, { offset }) => greater(highest, offset), -1);
+  return entries.reduce<Integer>((highest, { offset }) => maxInteger(highest, offset), -1);
 }

@@ -6,12 +6,12 @@
  */
 
 /** Cycles of dependencies, the most severe first. All reads here are of single items. */
-export const CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
+export const CYCLE_TYPES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 
-export type Cycle = (typeof CYCLES)[number];
+export type CycleType = (typeof CYCLE_TYPES)[number];
 
 /** A cycle may also include edges for the order of a process, or for real time. */
-export type CycleAnomaly = Cycle | `${Cycle}-process` | `${Cycle}-realtime`;
+export type CycleAnomaly = CycleType | `${CycleType}-process` | `${CycleType}-realtime`;
 
 export type Anomaly =
   | CycleAnomaly
@@ -28,13 +28,16 @@ export type Anomaly =
   | 'cyclic-versions';
 
 /** What models forbid: anomalies, or families of them. */
-export type Family =
+export type AnomalyFamily =
   Anomaly | `G1${'' | '-process' | '-realtime'}` | `G2${'' | '-process' | '-realtime'}`;
 
 const ORDERS = ['', '-process', '-realtime'] as const;
 
 /** Each one is a special case of those listed after it. */
-const BASE: readonly (readonly [Cycle | 'G1' | 'G2', readonly (Cycle | 'G1' | 'G2')[]])[] = [
+const BASE_IMPLICATIONS: readonly (readonly [
+  CycleType | 'G1' | 'G2',
+  readonly (CycleType | 'G1' | 'G2')[],
+])[] = [
   ['G0', ['G1c']],
   ['G1c', ['G1']],
   ['G-single', ['G-nonadjacent']],
@@ -44,14 +47,17 @@ const BASE: readonly (readonly [Cycle | 'G1' | 'G2', readonly (Cycle | 'G1' | 'G
   ['G2', []],
 ];
 
-const IMPLIES: ReadonlyMap<Family, readonly Family[]> = new Map<Family, readonly Family[]>([
-  ...BASE.flatMap(([name, implied]) =>
-    ORDERS.map((order, i): readonly [Family, readonly Family[]] => {
+const IMPLIES: ReadonlyMap<AnomalyFamily, readonly AnomalyFamily[]> = new Map<
+  AnomalyFamily,
+  readonly AnomalyFamily[]
+>([
+  ...BASE_IMPLICATIONS.flatMap(([name, implied]) =>
+    ORDERS.map((order, i): readonly [AnomalyFamily, readonly AnomalyFamily[]] => {
       const next = ORDERS[i + 1];
-      const weaker: readonly Family[] = next === undefined ? [] : [`${name}${next}`];
+      const weaker: readonly AnomalyFamily[] = next === undefined ? [] : [`${name}${next}`];
       return [
         `${name}${order}`,
-        [...implied.map((other): Family => `${other}${order}`), ...weaker],
+        [...implied.map((other): AnomalyFamily => `${other}${order}`), ...weaker],
       ];
     }),
   ),
@@ -70,8 +76,8 @@ const IMPLIES: ReadonlyMap<Family, readonly Family[]> = new Map<Family, readonly
 ]);
 
 /** The anomaly itself, and all others that it implies. */
-export function impliedBy(anomaly: Family): ReadonlySet<Family> {
-  const found = new Set<Family>([anomaly]);
+export function impliedBy(anomaly: AnomalyFamily): ReadonlySet<AnomalyFamily> {
+  const found = new Set<AnomalyFamily>([anomaly]);
   for (const next of found) {
     for (const implied of IMPLIES.get(next) ?? []) found.add(implied);
   }

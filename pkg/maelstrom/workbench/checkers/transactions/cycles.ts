@@ -3,15 +3,21 @@
  * Source: K. Kingsbury, P. Alvaro, "Elle" (2020), section 6; the specifications of the kinds are those of
  * `elle.txn`.
  */
-import { CYCLES, impliedBy, type Cycle, type CycleAnomaly, type Family } from './anomalies.ts';
+import {
+  CYCLE_TYPES,
+  impliedBy,
+  type CycleType,
+  type CycleAnomaly,
+  type AnomalyFamily,
+} from './anomalies.ts';
 import { cyclicComponents } from './components.ts';
-import type { DependencyGraph, Reason, Relation } from './dependency-graph.ts';
+import type { DependencyGraph, EdgeReason, Relation } from './dependency-graph.ts';
 
 /** One edge of a cycle. */
 export interface CycleStep {
   readonly from: number;
   readonly to: number;
-  readonly reason: Reason;
+  readonly reason: EdgeReason;
 }
 
 export interface FoundCycle {
@@ -30,16 +36,16 @@ export interface CycleSearch {
 const EDGES_MAX = 3_000_000;
 
 /** The definition of a kind of cycle. */
-interface Kind {
+interface CycleSpec {
   readonly name: CycleAnomaly;
-  readonly base: Cycle;
+  readonly base: CycleType;
   readonly order: 'process' | 'realtime' | undefined;
   readonly relations: ReadonlySet<Relation>;
   /** Every cycle of the kind has an edge with this relation. The search begins there. */
   readonly anchor: Relation;
 }
 
-const ANCHORS: Readonly<Record<Cycle, Relation>> = {
+const ANCHORS: Readonly<Record<CycleType, Relation>> = {
   G0: 'ww',
   G1c: 'wr',
   'G-single': 'rw',
@@ -48,11 +54,13 @@ const ANCHORS: Readonly<Record<Cycle, Relation>> = {
 };
 
 /** All kinds. A kind comes before those that it implies. */
-const KINDS: readonly Kind[] = [undefined, 'process' as const, 'realtime' as const].flatMap(
-  (order) => CYCLES.map((base) => kindOf(base, order)),
-);
+const CYCLE_SPECS: readonly CycleSpec[] = [
+  undefined,
+  'process' as const,
+  'realtime' as const,
+].flatMap((order) => CYCLE_TYPES.map((base) => specOf(base, order)));
 
-function kindOf(base: Cycle, order: 'process' | 'realtime' | undefined): Kind {
+function specOf(base: CycleType, order: 'process' | 'realtime' | undefined): CycleSpec {
   const data: readonly Relation[] =
     base === 'G0' ? ['ww'] : base === 'G1c' ? ['ww', 'wr'] : ['ww', 'wr', 'rw'];
   const relations = new Set<Relation>(order === undefined ? data : [...data, order]);
@@ -60,51 +68,56 @@ function kindOf(base: Cycle, order: 'process' | 'realtime' | undefined): Kind {
   return { name, base, order, relations, anchor: ANCHORS[base] };
 }
 
-/** @param wanted Tells which kinds matter. The others are not searched for. */
+/** @param isWanted Tells which kinds matter. The others are not searched for. */
 export function findCycles(
   graph: DependencyGraph,
-  wanted: (type: CycleAnomaly) => boolean,
+  isWanted: (type: CycleAnomaly) => boolean,
 ): CycleSearch {
-  const kinds = KINDS.filter(({ name }) => wanted(name));
+  const specs = CYCLE_SPECS.filter(({ name }) => isWanted(name));
   const cycles: FoundCycle[] = [];
   const gaveUp = new Set<CycleAnomaly>();
-  for (const component of cyclicComponents(graph.size, (node) => graph.from(node).keys())) {
-    const implied = new Set<Family>();
-    for (const kind of kinds) {
-      if (implied.has(kind.name)) continue;
-      const found = shortestCycle(graph, component, kind);
-      if (found === 'gave-up') gaveUp.add(kind.name);
+  for (const component of cyclicComponents(graph.size, (node) => graph.edgesFrom(node).keys())) {
+    const implied = new Set<AnomalyFamily>();
+    for (const spec of specs) {
+      if (implied.has(spec.name)) continue;
+      const found = shortestCycle(graph, component, spec);
+      if (found === 'gave-up') gaveUp.add(spec.name);
       if (found === undefined || found === 'gave-up') continue;
-      cycles.push({ type: kind.name, steps: found });
-      for (const family of impliedBy(kind.name)) implied.add(family);
+      cycles.push({ type: spec.name, steps: found });
+      for (const family of impliedBy(spec.name)) implied.add(family);
     }
   }
   return { cycles, gaveUp: [...gaveUp] };
 }
 
 /** A state of the search: a node, and properties of the path to it. */
-interface Place {
+interface SearchState {
   readonly node: number;
   /** The number of anti-dependencies on the path, including the anchor; 2 also stands for more. */
   readonly rw: number;
   readonly lastRw: boolean;
   readonly ordered: boolean;
   readonly step: CycleStep;
-  readonly before: Place | undefined;
+  readonly previous: SearchState | undefined;
 }
 
 function shortestCycle(
   graph: DependencyGraph,
   component: readonly number[],
-  kind: Kind,
+  spec: CycleSpec,
 ): readonly CycleStep[] | 'gave-up' | undefined {
-  const inside = subcomponents(graph, component, kind);
+  const componentOf = subcomponents(graph, component, spec);
   let best: readonly CycleStep[] | undefined;
   let edges = EDGES_MAX;
-  for (const node of inside.keys()) {
-    for (const anchor of stepsFrom(graph, node, kind, inside)) {
-      if (anchor.reason.relation !== kind.anchor) continue;
-      const search = cycleThrough(graph, anchor, { kind, inside, lengthMax: best?.length, edges });
+  for (const node of componentOf.keys()) {
+    for (const anchor of stepsFrom(graph, node, spec, componentOf)) {
+      if (anchor.reason.relation !== spec.anchor) continue;
+      const search = cycleThrough(graph, anchor, {
+        spec,
+        componentOf,
+        lengthMax: best?.length,
+        edges,
+      });
       edges -= search.edges;
       if (search.cycle !== undefined) best = search.cycle;
       if (best?.length === 2) return best;
@@ -118,11 +131,11 @@ function shortestCycle(
 function subcomponents(
   graph: DependencyGraph,
   component: readonly number[],
-  { relations }: Kind,
+  { relations }: CycleSpec,
 ): ReadonlyMap<number, number> {
   const position = new Map(component.map((node, i) => [node, i] as const));
   const found = cyclicComponents(component.length, (i) =>
-    [...graph.from(component[i] ?? 0)].flatMap(([to, reasons]) => {
+    [...graph.edgesFrom(component[i] ?? 0)].flatMap(([to, reasons]) => {
       const at = position.get(to);
       return at !== undefined && [...reasons.keys()].some((r) => relations.has(r)) ? [at] : [];
     }),
@@ -135,11 +148,11 @@ function subcomponents(
 function* stepsFrom(
   graph: DependencyGraph,
   from: number,
-  { relations }: Kind,
-  inside: ReadonlyMap<number, number>,
+  { relations }: CycleSpec,
+  componentOf: ReadonlyMap<number, number>,
 ): Generator<CycleStep> {
-  for (const [to, reasons] of graph.from(from)) {
-    if (inside.get(to) !== inside.get(from)) continue;
+  for (const [to, reasons] of graph.edgesFrom(from)) {
+    if (componentOf.get(to) !== componentOf.get(from)) continue;
     for (const reason of reasons.values()) {
       if (relations.has(reason.relation)) yield { from, to, reason };
     }
@@ -151,31 +164,31 @@ function cycleThrough(
   graph: DependencyGraph,
   anchor: CycleStep,
   options: {
-    readonly kind: Kind;
-    readonly inside: ReadonlyMap<number, number>;
+    readonly spec: CycleSpec;
+    readonly componentOf: ReadonlyMap<number, number>;
     /** Only shorter cycles are of interest. */
     readonly lengthMax: number | undefined;
     readonly edges: number;
   },
 ): { readonly cycle: readonly CycleStep[] | undefined; readonly edges: number } {
-  const { kind, inside, lengthMax = Infinity } = options;
-  const first = placeAfter(undefined, anchor);
-  const seen = new Set([nameOf(first)]);
-  let layer: readonly Place[] = [first];
+  const { spec, componentOf, lengthMax = Infinity } = options;
+  const first = stateAfter(undefined, anchor);
+  const seen = new Set([stateKeyOf(first)]);
+  let layer: readonly SearchState[] = [first];
   let edges = 0;
   for (let length = 2; length < lengthMax && layer.length > 0; length += 1) {
-    const next: Place[] = [];
-    for (const place of layer) {
-      for (const step of stepsFrom(graph, place.node, kind, inside)) {
+    const next: SearchState[] = [];
+    for (const state of layer) {
+      for (const step of stepsFrom(graph, state.node, spec, componentOf)) {
         edges += 1;
         if (edges > options.edges) return { cycle: undefined, edges };
-        const reached = placeAfter(place, step);
-        if (isDeadEnd(kind, reached)) continue;
+        const reached = stateAfter(state, step);
+        if (isDeadEnd(spec, reached)) continue;
         if (reached.node === anchor.from) {
           const steps = stepsTo(reached);
-          if (isComplete(kind, reached) && isSimple(steps)) return { cycle: steps, edges };
-        } else if (!seen.has(nameOf(reached))) {
-          seen.add(nameOf(reached));
+          if (isComplete(spec, reached) && isSimple(steps)) return { cycle: steps, edges };
+        } else if (!seen.has(stateKeyOf(reached))) {
+          seen.add(stateKeyOf(reached));
           next.push(reached);
         }
       }
@@ -185,31 +198,31 @@ function cycleThrough(
   return { cycle: undefined, edges };
 }
 
-function placeAfter(before: Place | undefined, step: CycleStep): Place {
+function stateAfter(previous: SearchState | undefined, step: CycleStep): SearchState {
   const { relation } = step.reason;
   const lastRw = relation === 'rw';
   return {
     node: step.to,
-    rw: Math.min(2, (before?.rw ?? 0) + (lastRw ? 1 : 0)),
+    rw: Math.min(2, (previous?.rw ?? 0) + (lastRw ? 1 : 0)),
     lastRw,
-    ordered: before?.ordered === true || relation === 'process' || relation === 'realtime',
+    ordered: previous?.ordered === true || relation === 'process' || relation === 'realtime',
     step,
-    before,
+    previous,
   };
 }
 
-function nameOf({ node, rw, lastRw, ordered }: Place): string {
+function stateKeyOf({ node, rw, lastRw, ordered }: SearchState): string {
   return `${node} ${rw} ${lastRw} ${ordered}`;
 }
 
 /** Whether no continuation of the path can give a cycle of the kind. */
-function isDeadEnd({ base }: Kind, { rw, lastRw, before }: Place): boolean {
+function isDeadEnd({ base }: CycleSpec, { rw, lastRw, previous }: SearchState): boolean {
   if (base === 'G-single') return rw > 1;
-  return base === 'G-nonadjacent' && lastRw && before?.lastRw === true;
+  return base === 'G-nonadjacent' && lastRw && previous?.lastRw === true;
 }
 
 /** Whether the path, which has reached the beginning of the anchor, is a cycle of the kind. */
-function isComplete({ base, order }: Kind, { rw, lastRw, ordered }: Place): boolean {
+function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchState): boolean {
   if (order !== undefined && !ordered) return false;
   // The anchor is an anti-dependency, so the edge before it must not be one.
   if (base === 'G-nonadjacent') return rw > 1 && !lastRw;
@@ -221,8 +234,9 @@ function isSimple(steps: readonly CycleStep[]): boolean {
   return new Set(steps.map(({ from }) => from)).size === steps.length;
 }
 
-function stepsTo(place: Place): readonly CycleStep[] {
+function stepsTo(state: SearchState): readonly CycleStep[] {
   const steps: CycleStep[] = [];
-  for (let at: Place | undefined = place; at !== undefined; at = at.before) steps.push(at.step);
+  for (let at: SearchState | undefined = state; at !== undefined; at = at.previous)
+    steps.push(at.step);
   return steps.toReversed();
 }

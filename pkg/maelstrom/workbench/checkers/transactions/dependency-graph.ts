@@ -11,7 +11,7 @@ import type { Json } from '../../../json.ts';
 export type Relation = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 
 /** The versions that cause an edge; `null` and absent for the two orders. */
-export interface Reason {
+export interface EdgeReason {
   readonly relation: Relation;
   readonly key?: Json;
   /** The version that T1 wrote or read; null: the initial one. */
@@ -22,7 +22,7 @@ export interface Reason {
 
 /** The edges from each node, by target node and relation. Only the first reason is stored. */
 export class DependencyGraph {
-  readonly #edges: Map<number, Map<Relation, Reason>>[];
+  readonly #edges: Map<number, Map<Relation, EdgeReason>>[];
 
   /** @param size The number of nodes, which are 0 to size - 1. */
   constructor(size: number) {
@@ -34,16 +34,16 @@ export class DependencyGraph {
   }
 
   /** Adds an edge. Edges from a node to itself are ignored. */
-  link(from: number, to: number, reason: Reason): void {
+  link(from: number, to: number, reason: EdgeReason): void {
     if (from === to) return;
     const out = this.#edges[from];
-    const reasons = out?.get(to) ?? new Map<Relation, Reason>();
+    const reasons = out?.get(to) ?? new Map<Relation, EdgeReason>();
     if (!reasons.has(reason.relation)) reasons.set(reason.relation, reason);
     out?.set(to, reasons);
   }
 
   /** The direct successors of a node, with all reasons. */
-  from(node: number): ReadonlyMap<number, ReadonlyMap<Relation, Reason>> {
+  edgesFrom(node: number): ReadonlyMap<number, ReadonlyMap<Relation, EdgeReason>> {
     return this.#edges[node] ?? new Map();
   }
 }

@@ -1,23 +1,23 @@
 /** Anomalies of both lists and registers that can be detected without a graph. Source: `elle.txn`. */
 import { jsonText, type Json, type JsonObject } from '../../../json.ts';
-import { jsonKeyOf, jsonListOf, quoteOp, type ValueKey } from '../values.ts';
-import { ByKeyValue, type MicroOp, type Transaction } from './transaction.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from '../values.ts';
+import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
 
 /** One case of an anomaly: the data for the result, and a description for people. */
-export interface Case {
-  readonly quote: JsonObject;
-  readonly words: string;
+export interface AnomalyCase {
+  readonly details: JsonObject;
+  readonly explanation: string;
 }
 
 /**
  * Several transactions that read the same version of a key and then wrote the key: all updates but one are
  * lost. Source: `elle.txn/lost-update-cases`; Adya's H-lu.
  */
-export function lostUpdates(transactions: readonly Transaction[]): readonly Case[] {
-  const updates = new ByKeyValue<{ key: Json; value: Json; by: Transaction[] }>();
+export function lostUpdates(transactions: readonly Transaction[]): readonly AnomalyCase[] {
+  const updates = new KeyValueIndex<{ key: Json; value: Json; by: Transaction[] }>();
   for (const transaction of transactions) {
     if (transaction.type !== 'ok') continue;
-    for (const { key, value } of updatedIn(transaction)) {
+    for (const { key, value } of readsBeforeWrites(transaction)) {
       const update = updates.get(key, value) ?? { key, value, by: [] };
       update.by.push(transaction);
       updates.set(key, value, update);
@@ -27,22 +27,22 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Case
     .all()
     .filter(({ by }) => by.length > 1)
     .map(({ key, value, by }) => ({
-      quote: { key, value, txns: by.map(({ op }) => quoteOp(op)) },
-      words:
-        `${by.map(nameOf).join(' and ')} all read key ${anomalyValueText(key)} = ${anomalyValueText(value)} and then wrote ` +
+      details: { key, value, txns: by.map(({ op }) => opToJson(op)) },
+      explanation:
+        `${by.map(transactionName).join(' and ')} all read key ${anomalyValueText(key)} = ${anomalyValueText(value)} and then wrote ` +
         `the key: only one of the updates can have built on the other`,
     }));
 }
 
 /** The first reads of all keys that a transaction read before it wrote them. */
-function updatedIn({ microOps }: Transaction): readonly MicroOp[] {
+function readsBeforeWrites({ microOps }: Transaction): readonly MicroOp[] {
   const read = new Map<ValueKey, MicroOp>();
   const written = new Set<ValueKey>();
   const updated: MicroOp[] = [];
   for (const microOp of microOps) {
     const key = jsonKeyOf(microOp.key);
     const first = read.get(key);
-    if (microOp.reads) {
+    if (microOp.isRead) {
       if (first === undefined && !written.has(key)) read.set(key, microOp);
     } else if (!written.has(key)) {
       written.add(key);
@@ -56,28 +56,30 @@ function updatedIn({ microOps }: Transaction): readonly MicroOp[] {
  * Answers whose steps differ from those of the request, for example a read that comes back as a write. What
  * was read is unknown then, and the other checks would ignore it.
  */
-export function unexpectedSteps(transactions: readonly Transaction[]): readonly Case[] {
+export function unexpectedSteps(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions.flatMap((transaction) => {
-    const { type, op, asked } = transaction;
+    const { type, op, requested } = transaction;
     if (type !== 'ok') return [];
     const answered = jsonListOf(op.value);
-    const at = asked.findIndex((step, i) => nameOfStep(step) !== nameOfStep(answered[i]));
-    const quote = { op: quoteOp(op), asked };
+    const at = requested.findIndex(
+      (step, i) => functionOfStep(step) !== functionOfStep(answered[i]),
+    );
+    const details = { op: opToJson(op), asked: requested };
     if (at >= 0) {
       const answer =
         answered[at] === undefined ? 'no answer' : `the answer ${anomalyValueText(answered[at])}`;
-      const words =
-        `step ${at + 1} of ${nameOf(transaction)}, ${anomalyValueText(asked[at] ?? null)}, has ${answer}: ` +
+      const explanation =
+        `step ${at + 1} of ${transactionName(transaction)}, ${anomalyValueText(requested[at] ?? null)}, has ${answer}: ` +
         'answer with the same steps, and only the null of each read replaced';
-      return [{ quote, words }];
+      return [{ details, explanation }];
     }
-    if (answered.length === asked.length) return [];
-    const words = `${nameOf(transaction)} has ${asked.length} steps, and its answer ${answered.length}`;
-    return [{ quote, words }];
+    if (answered.length === requested.length) return [];
+    const explanation = `${transactionName(transaction)} has ${requested.length} steps, and its answer ${answered.length}`;
+    return [{ details, explanation }];
   });
 }
 
-function nameOfStep(step: Json | undefined): ValueKey {
+function functionOfStep(step: Json | undefined): ValueKey {
   return jsonKeyOf(jsonListOf(step)[0] ?? null);
 }
 
@@ -85,14 +87,17 @@ function nameOfStep(step: Json | undefined): ValueKey {
 export function readCase(
   transaction: Transaction,
   { key, value }: MicroOp,
-  words: string,
+  explanation: string,
   more: JsonObject = {},
-): Case {
-  return { quote: { op: quoteOp(transaction.op), mop: ['r', key, value], ...more }, words };
+): AnomalyCase {
+  return {
+    details: { op: opToJson(transaction.op), mop: ['r', key, value], ...more },
+    explanation,
+  };
 }
 
 /** The name of a transaction in texts: its position in the history. */
-export function nameOf({ op }: Transaction): string {
+export function transactionName({ op }: Transaction): string {
   return `T${op.index}`;
 }
 

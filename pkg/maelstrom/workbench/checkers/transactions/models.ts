@@ -3,36 +3,36 @@
  * includes. Sources as in `anomalies.ts`; the graph of models is that of jepsen.io/consistency and of Elle's
  * `consistency_model`.
  */
-import { impliedBy, type Anomaly, type Family } from './anomalies.ts';
+import { impliedBy, type Anomaly, type AnomalyFamily } from './anomalies.ts';
 
 interface Model {
-  readonly contains: readonly string[];
-  readonly forbids: readonly Family[];
+  readonly implies: readonly string[];
+  readonly forbids: readonly AnomalyFamily[];
 }
 
 const MODELS: Readonly<Record<string, Model>> = {
   'read-uncommitted': {
-    contains: [],
+    implies: [],
     forbids: ['G0', 'duplicate-elements', 'cyclic-versions', 'garbage-read', 'unexpected-steps'],
   },
-  'read-committed': { contains: ['read-uncommitted'], forbids: ['G1'] },
-  'monotonic-view': { contains: ['read-committed'], forbids: [] },
-  'monotonic-snapshot-read': { contains: ['read-committed'], forbids: [] },
-  'monotonic-atomic-view': { contains: ['read-committed'], forbids: [] },
-  'cursor-stability': { contains: ['read-committed'], forbids: ['lost-update'] },
-  'consistent-view': { contains: ['cursor-stability', 'monotonic-view'], forbids: ['G-single'] },
-  'forward-consistent-view': { contains: ['consistent-view'], forbids: [] },
-  'update-serializable': { contains: ['forward-consistent-view'], forbids: [] },
+  'read-committed': { implies: ['read-uncommitted'], forbids: ['G1'] },
+  'monotonic-view': { implies: ['read-committed'], forbids: [] },
+  'monotonic-snapshot-read': { implies: ['read-committed'], forbids: [] },
+  'monotonic-atomic-view': { implies: ['read-committed'], forbids: [] },
+  'cursor-stability': { implies: ['read-committed'], forbids: ['lost-update'] },
+  'consistent-view': { implies: ['cursor-stability', 'monotonic-view'], forbids: ['G-single'] },
+  'forward-consistent-view': { implies: ['consistent-view'], forbids: [] },
+  'update-serializable': { implies: ['forward-consistent-view'], forbids: [] },
   'read-atomic': {
-    contains: ['monotonic-atomic-view'],
+    implies: ['monotonic-atomic-view'],
     forbids: ['internal', 'G1a', 'future-read'],
   },
-  'causal-cerone': { contains: ['read-atomic'], forbids: [] },
-  ROLA: { contains: ['read-atomic'], forbids: ['lost-update'] },
-  'parallel-snapshot-isolation': { contains: ['causal-cerone', 'ROLA'], forbids: [] },
-  prefix: { contains: ['causal-cerone'], forbids: [] },
+  'causal-cerone': { implies: ['read-atomic'], forbids: [] },
+  ROLA: { implies: ['read-atomic'], forbids: ['lost-update'] },
+  'parallel-snapshot-isolation': { implies: ['causal-cerone', 'ROLA'], forbids: [] },
+  prefix: { implies: ['causal-cerone'], forbids: [] },
   'snapshot-isolation': {
-    contains: [
+    implies: [
       'forward-consistent-view',
       'monotonic-snapshot-read',
       'parallel-snapshot-isolation',
@@ -41,40 +41,40 @@ const MODELS: Readonly<Record<string, Model>> = {
     forbids: ['G-nonadjacent'],
   },
   'repeatable-read': {
-    contains: ['cursor-stability', 'monotonic-atomic-view'],
+    implies: ['cursor-stability', 'monotonic-atomic-view'],
     forbids: ['G2-item', 'lost-update'],
   },
   serializable: {
-    contains: ['repeatable-read', 'snapshot-isolation', 'update-serializable'],
+    implies: ['repeatable-read', 'snapshot-isolation', 'update-serializable'],
     forbids: ['G2'],
   },
-  'strong-session-read-uncommitted': { contains: ['read-uncommitted'], forbids: ['G0-process'] },
+  'strong-session-read-uncommitted': { implies: ['read-uncommitted'], forbids: ['G0-process'] },
   'strong-session-read-committed': {
-    contains: ['read-committed', 'strong-session-read-uncommitted'],
+    implies: ['read-committed', 'strong-session-read-uncommitted'],
     forbids: ['G1c-process'],
   },
   'strong-session-snapshot-isolation': {
-    contains: ['snapshot-isolation', 'strong-session-read-committed'],
+    implies: ['snapshot-isolation', 'strong-session-read-committed'],
     forbids: ['G1-process', 'G-nonadjacent-process'],
   },
   'strong-session-serializable': {
-    contains: ['serializable', 'strong-session-snapshot-isolation'],
+    implies: ['serializable', 'strong-session-snapshot-isolation'],
     forbids: ['G2-process'],
   },
   'strong-read-uncommitted': {
-    contains: ['strong-session-read-uncommitted'],
+    implies: ['strong-session-read-uncommitted'],
     forbids: ['G0-realtime'],
   },
   'strong-read-committed': {
-    contains: ['strong-session-read-committed', 'strong-read-uncommitted'],
+    implies: ['strong-session-read-committed', 'strong-read-uncommitted'],
     forbids: ['G1c-realtime'],
   },
   'strong-snapshot-isolation': {
-    contains: ['strong-session-snapshot-isolation', 'strong-read-committed'],
+    implies: ['strong-session-snapshot-isolation', 'strong-read-committed'],
     forbids: ['G1-realtime', 'G-nonadjacent-realtime'],
   },
   'strict-serializable': {
-    contains: ['strong-session-serializable', 'strong-snapshot-isolation'],
+    implies: ['strong-session-serializable', 'strong-snapshot-isolation'],
     forbids: ['G2-realtime'],
   },
 };
@@ -104,10 +104,10 @@ export const CONSISTENCY_MODELS: readonly string[] = [
 ];
 
 /** The model itself, and all weaker models that it implies. Empty for unknown names. */
-function containedIn(name: string): ReadonlySet<string> {
+function impliedModels(name: string): ReadonlySet<string> {
   const found = new Set([SYNONYMS[name] ?? name]);
   for (const model of found) {
-    for (const weaker of MODELS[model]?.contains ?? []) found.add(weaker);
+    for (const weaker of MODELS[model]?.implies ?? []) found.add(weaker);
   }
   return found;
 }
@@ -116,20 +116,20 @@ function containedIn(name: string): ReadonlySet<string> {
 export function isForbidden(anomaly: Anomaly, models: readonly string[]): boolean {
   const implied = impliedBy(anomaly);
   return models
-    .flatMap((name) => [...containedIn(name)])
+    .flatMap((name) => [...impliedModels(name)])
     .some((model) => MODELS[model]?.forbids.some((family) => implied.has(family)));
 }
 
 /** The weakest models that the anomalies violate, and the stronger models that are therefore violated too. */
-export function ruledOut(anomalies: readonly Anomaly[]): {
+export function violatedModels(anomalies: readonly Anomaly[]): {
   readonly not: readonly string[];
   readonly alsoNot: readonly string[];
 } {
-  const out = Object.keys(MODELS).filter((model) =>
+  const violated = Object.keys(MODELS).filter((model) =>
     anomalies.some((anomaly) => isForbidden(anomaly, [model])),
   );
-  const weakest = out.filter((model) =>
-    [...containedIn(model)].every((weaker) => weaker === model || !out.includes(weaker)),
+  const weakest = violated.filter((model) =>
+    [...impliedModels(model)].every((weaker) => weaker === model || !violated.includes(weaker)),
   );
-  return { not: weakest, alsoNot: out.filter((model) => !weakest.includes(model)) };
+  return { not: weakest, alsoNot: violated.filter((model) => !weakest.includes(model)) };
 }

@@ -5,7 +5,7 @@ import { jsonKeyOf, jsonListOf, type ValueKey } from '../values.ts';
 
 /** One step of a transaction. A write is `append` or `w`. */
 export interface MicroOp {
-  readonly reads: boolean;
+  readonly isRead: boolean;
   readonly key: Json;
   /** The value written or read; null if the read has no answer. */
   readonly value: Json;
@@ -22,7 +22,7 @@ export interface Transaction {
   readonly invoked: number;
   readonly completed: number | undefined;
   /** The steps in the request. */
-  readonly asked: readonly Json[];
+  readonly requested: readonly Json[];
   readonly microOps: readonly MicroOp[];
 }
 
@@ -34,22 +34,22 @@ export function transactionsOf(history: OperationHistory): readonly Transaction[
       const type =
         completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
       const answers = type === 'ok' ? jsonListOf(op.value) : [];
-      const asked = jsonListOf(invoke.value);
-      const microOps = asked.map((step, i) => microOp(step, answers[i]));
+      const requested = jsonListOf(invoke.value);
+      const microOps = requested.map((step, i) => parseMicroOp(step, answers[i]));
       const [invoked, completed] = [invoke.index, completion?.index];
-      return { number, type, op, invoked, completed, asked, microOps };
+      return { number, type, op, invoked, completed, requested, microOps };
     });
 }
 
 /** Written values are taken from the request, and read values from the reply. */
-function microOp(asked: Json, answered: Json | undefined): MicroOp {
-  const [f, key = null, written = null] = jsonListOf(asked);
+function parseMicroOp(requested: Json, answered: Json | undefined): MicroOp {
+  const [f, key = null, written = null] = jsonListOf(requested);
   const [, , read = null] = jsonListOf(answered);
-  return { reads: f === 'r', key, value: f === 'r' ? read : written };
+  return { isRead: f === 'r', key, value: f === 'r' ? read : written };
 }
 
 /** A map by key and value, for example for the writer of a value. */
-export class ByKeyValue<T> {
+export class KeyValueIndex<T> {
   readonly #keys = new Map<ValueKey, Map<ValueKey, T>>();
 
   get(key: Json, value: Json): T | undefined {
@@ -68,11 +68,11 @@ export class ByKeyValue<T> {
 }
 
 /** The writer of each value. */
-export function writersIn(transactions: readonly Transaction[]): ByKeyValue<Transaction> {
-  const writers = new ByKeyValue<Transaction>();
+export function writersIn(transactions: readonly Transaction[]): KeyValueIndex<Transaction> {
+  const writers = new KeyValueIndex<Transaction>();
   for (const transaction of transactions) {
-    for (const { reads, key, value } of transaction.microOps) {
-      if (!reads) writers.set(key, value, transaction);
+    for (const { isRead, key, value } of transaction.microOps) {
+      if (!isRead) writers.set(key, value, transaction);
     }
   }
   return writers;
@@ -81,12 +81,12 @@ export function writersIn(transactions: readonly Transaction[]): ByKeyValue<Tran
 /** Writes that the same transaction has overwritten, which no other transaction should see. */
 export function intermediateWritesIn(
   transactions: readonly Transaction[],
-): ByKeyValue<Transaction> {
-  const intermediate = new ByKeyValue<Transaction>();
+): KeyValueIndex<Transaction> {
+  const intermediate = new KeyValueIndex<Transaction>();
   for (const transaction of transactions) {
     const last = new Map<ValueKey, Json>();
-    for (const { reads, key, value } of transaction.microOps) {
-      if (reads) continue;
+    for (const { isRead, key, value } of transaction.microOps) {
+      if (isRead) continue;
       const overwritten = last.get(jsonKeyOf(key));
       if (overwritten !== undefined) intermediate.set(key, overwritten, transaction);
       last.set(jsonKeyOf(key), value);

@@ -45,7 +45,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
 
 export function explainAnomaly({ history, results }: BlameContext): Explanation | undefined {
   const anomalies = jsonObjectOf(results['anomalies']);
-  const [name] = Object.keys(anomalies).toSorted((a, b) => rank(a) - rank(b));
+  const [name] = Object.keys(anomalies).toSorted((a, b) => severityRank(a) - severityRank(b));
   if (name === undefined) return undefined;
   const cases = jsonListOf(anomalies[name]);
   const first = jsonObjectOf(cases[0]);
@@ -70,7 +70,7 @@ export function explainWarning({ results: { warning } }: BlameContext): Explanat
   return typeof warning === 'string' ? { sentence: warning, evidence: [] } : undefined;
 }
 
-function rank(name: string): number {
+function severityRank(name: string): number {
   const base = name.replace(/-(process|realtime)$/, '');
   const order = name === base ? 0 : name.endsWith('process') ? 1 : 2;
   const at = SEVERITY.indexOf(base);

@@ -3,15 +3,15 @@ import { jsonText, type Json, type JsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
 import { callsOf, type HistoryCall } from '../../history.ts';
 import type { MessageJournal } from '../../journal.ts';
-import { nodeListText } from '../names.ts';
+import { joinWithAnd } from '../names.ts';
 import {
-  carries,
+  bodyContains,
   fatesOf,
   isBetweenServers,
   quoteFate,
   quoteCall,
   describeOp,
-  seconds,
+  formatOpTime,
   evidenceText,
   type Explanation,
   type BlameContext,
@@ -20,10 +20,10 @@ import {
 /** The most concurrent operations that are shown. */
 const CONCURRENT_MAX = 5;
 /** The most messages that are shown, the last ones. */
-const TOLD_MAX = 5;
+const MESSAGES_MAX = 5;
 
-export function explainImpossibleOperation(scene: BlameContext): Explanation | undefined {
-  const { history, journal, results } = scene;
+export function explainImpossibleOperation(context: BlameContext): Explanation | undefined {
+  const { history, journal, results } = context;
   const failed = Object.values(jsonObjectOf(results['results']))
     .map(jsonObjectOf)
     .filter((result) => result['valid?'] === false)
@@ -41,7 +41,7 @@ export function explainImpossibleOperation(scene: BlameContext): Explanation | u
     (other) => jsonKeyOf(jsonListOf(other.invoke.value)[0] ?? null) === jsonKeyOf(key),
   );
   const writers = ofKey.filter(
-    (other) => leaves(other, found) && other.invoke.index < completion.index,
+    (other) => writesValue(other, found) && other.invoke.index < completion.index,
   );
   const writer = writers.findLast((other) => !hasFailed(other)) ?? writers.at(-1);
   const overwriter = ofKey.findLast(
@@ -49,25 +49,25 @@ export function explainImpossibleOperation(scene: BlameContext): Explanation | u
       other.completion?.type === 'ok' &&
       other.invoke.f !== 'read' &&
       other.completion.index < invoke.index &&
-      !leaves(other, found),
+      !writesValue(other, found),
   );
   return {
     sentence:
-      `${invoke.node ?? '?'} answered at ${seconds(completion.time)} that ${deed(invoke.f, key, found)}, ` +
-      `but by then it could only hold ${nodeListText(possible)}.${contradiction(found, writer, overwriter)}`,
+      `${invoke.node ?? '?'} answered at ${formatOpTime(completion.time)} that ${describeClaim(invoke.f, key, found)}, ` +
+      `but by then it could only hold ${joinWithAnd(possible)}.${describeContradiction(found, writer, overwriter)}`,
     evidence: [
       'The operation that fits nowhere:',
       `  ${describeOp(invoke)}`,
       ...quoteCall(journal, call).map((line) => `  ${line}`),
-      ...quoted(`What asked for ${show(found)}:`, writer),
-      ...quoted('What was written over it, and had ended before:', overwriter),
-      ...toldBetween(journal, call, overwriter, found),
-      ...underWay(result),
+      ...callSection(`What asked for ${show(found)}:`, writer),
+      ...callSection('What was written over it, and had ended before:', overwriter),
+      ...staleMessagesSection(journal, call, overwriter, found),
+      ...concurrentSection(result),
     ],
   };
 }
 
-function deed(f: string, key: Json, found: Json): string {
+function describeClaim(f: string, key: Json, found: Json): string {
   const register = `key ${show(key)}`;
   return f === 'read'
     ? `${register} is ${show(found)}`
@@ -75,7 +75,7 @@ function deed(f: string, key: Json, found: Json): string {
 }
 
 /** Another sentence that explains the contradiction, or an empty text. */
-function contradiction(
+function describeContradiction(
   found: Json,
   writer: HistoryCall | undefined,
   overwriter: HistoryCall | undefined,
@@ -92,7 +92,7 @@ function contradiction(
   if (!stale) return '';
   return (
     ` That is stale: ${overwriter.invoke.node ?? '?'} had acknowledged ` +
-    `${overwriter.invoke.f} ${show(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${seconds(overwriter.completion.time)}.`
+    `${overwriter.invoke.f} ${show(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${formatOpTime(overwriter.completion.time)}.`
   );
 }
 
@@ -101,13 +101,13 @@ function hasFailed({ completion }: HistoryCall): boolean {
 }
 
 /** Whether a value is in the register after the operation. */
-function leaves({ invoke }: HistoryCall, value: Json): boolean {
+function writesValue({ invoke }: HistoryCall, value: Json): boolean {
   const [, argument = null] = jsonListOf(invoke.value);
   if (invoke.f === 'write') return jsonKeyOf(argument) === jsonKeyOf(value);
   return invoke.f === 'cas' && jsonKeyOf(jsonListOf(argument)[1] ?? null) === jsonKeyOf(value);
 }
 
-function quoted(title: string, call: HistoryCall | undefined): readonly string[] {
+function callSection(title: string, call: HistoryCall | undefined): readonly string[] {
   if (call === undefined) return [];
   const { invoke, completion } = call;
   return [
@@ -118,26 +118,28 @@ function quoted(title: string, call: HistoryCall | undefined): readonly string[]
 }
 
 /** Messages with the old value that the node received from others after the value was overwritten. */
-function toldBetween(
+function staleMessagesSection(
   journal: MessageJournal,
   { invoke, completion }: HistoryCall,
   overwriter: HistoryCall | undefined,
   found: Json,
 ): readonly string[] {
   const [from, until] = [overwriter?.invoke.time ?? Infinity, completion?.time ?? 0];
-  const told = fatesOf(
+  const received = fatesOf(
     journal.filter(({ time }) => time <= until),
     (message) =>
-      message.dest === invoke.node && isBetweenServers(message) && carries(message.body, found),
+      message.dest === invoke.node &&
+      isBetweenServers(message) &&
+      bodyContains(message.body, found),
   ).filter(({ end }) => end?.kind === 'recv' && end.time >= from);
-  if (told.length === 0) return [];
+  if (received.length === 0) return [];
   return [
     `What ${invoke.node ?? '?'} was told of ${show(found)} in between:`,
-    ...told.slice(-TOLD_MAX).map((fate) => `  ${quoteFate(fate)}`),
+    ...received.slice(-MESSAGES_MAX).map((fate) => `  ${quoteFate(fate)}`),
   ];
 }
 
-function underWay(result: JsonObject): readonly string[] {
+function concurrentSection(result: JsonObject): readonly string[] {
   const concurrent = jsonListOf(result['concurrent']).slice(0, CONCURRENT_MAX).map(jsonObjectOf);
   if (concurrent.length === 0) return [];
   return [

@@ -1,80 +1,81 @@
 /** For kafka: describes the worst error, with the operations that show it. */
 import { jsonText, type Json, type JsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
-import { countText, nodeListText } from '../names.ts';
+import { countText, joinWithAnd } from '../names.ts';
 import { describeOp, evidenceText, type Explanation, type BlameContext } from './evidence.ts';
 
 /** The worst first. Each entry describes one type of error, with the fields of the checker. */
-const TELLERS: readonly (readonly [
+const DESCRIBERS: readonly (readonly [
   type: string,
-  tell: (error: JsonObject, scene: BlameContext) => string,
+  tell: (error: JsonObject, context: BlameContext) => string,
 ])[] = [
   [
     'inconsistent-offsets',
     (error) =>
-      `log ${show(error['key'])} has ${nodeListText(jsonListOf(error['values']).map(show))} at the same offset ${show(error['offset'])}`,
+      `log ${format(error['key'])} has ${joinWithAnd(jsonListOf(error['values']).map(format))} at the same offset ${format(error['offset'])}`,
   ],
   [
     'duplicate',
     (error) =>
-      `message ${show(error['value'])} stands in log ${show(error['key'])} at the offsets ${nodeListText(jsonListOf(error['offsets']).map(show))}`,
+      `message ${format(error['value'])} stands in log ${format(error['key'])} at the offsets ${joinWithAnd(jsonListOf(error['offsets']).map(format))}`,
   ],
   [
     'garbage-read',
     (error) =>
-      `a poll of log ${show(error['key'])} returned ${show(error['value'])}, which nobody sent`,
+      `a poll of log ${format(error['key'])} returned ${format(error['value'])}, which nobody sent`,
   ],
   [
     'G1a',
     (error) =>
-      `a poll of log ${show(error['key'])} returned ${show(error['value'])}, whose send had failed`,
+      `a poll of log ${format(error['key'])} returned ${format(error['value'])}, whose send had failed`,
   ],
   [
     'lost-write',
-    (error, scene) =>
-      `message ${show(error['value'])} in log ${show(error['key'])} was acknowledged${by(error, scene)} and no poll ever returned it, ` +
+    (error, context) =>
+      `message ${format(error['value'])} in log ${format(error['key'])} was acknowledged${describeWriter(error, context)} and no poll ever returned it, ` +
       `though polls returned what is behind it`,
   ],
   [
     'int-nonmonotonic-poll',
-    (error) => `one poll of log ${show(error['key'])} returned ${pair(error)}: that is not forward`,
+    (error) =>
+      `one poll of log ${format(error['key'])} returned ${describePair(error)}: that is not forward`,
   ],
   [
     'int-poll-skip',
     (error) =>
-      `one poll of log ${show(error['key'])} went from ${pair(error)} and left out ${skipped(error)}`,
+      `one poll of log ${format(error['key'])} went from ${describePair(error)} and left out ${describeSkipped(error)}`,
   ],
   [
     'nonmonotonic-poll',
     (error) =>
-      `a client that had read ${show(jsonListOf(error['values'])[0])} in log ${show(error['key'])} was given ${show(jsonListOf(error['values'])[1])} next, which it had passed`,
+      `a client that had read ${format(jsonListOf(error['values'])[0])} in log ${format(error['key'])} was given ${format(jsonListOf(error['values'])[1])} next, which it had passed`,
   ],
   [
     'poll-skip',
     (error) =>
-      `a client went from ${pair(error)} in log ${show(error['key'])} and was never given ${skipped(error)}`,
+      `a client went from ${describePair(error)} in log ${format(error['key'])} and was never given ${describeSkipped(error)}`,
   ],
   [
     'nonmonotonic-send',
     (error) =>
-      `a client sent ${pair(error)} in this order to log ${show(error['key'])}, and they stand there in the other`,
+      `a client sent ${describePair(error)} in this order to log ${format(error['key'])}, and they stand there in the other`,
   ],
 ];
 
-export function explainLogError(scene: BlameContext): Explanation | undefined {
-  const { results } = scene;
-  const found = TELLERS.find(([name]) => results[name] !== undefined);
-  if (found === undefined) return explainUnseen(scene);
-  const [type, tell] = found;
+export function explainLogError(context: BlameContext): Explanation | undefined {
+  const { results } = context;
+  const found = DESCRIBERS.find(([name]) => results[name] !== undefined);
+  if (found === undefined) return explainUnseen(context);
+  const [type, describe] = found;
   const { count: number, errs } = jsonObjectOf(results[type]);
   const error = jsonObjectOf(jsonListOf(errs)[0]);
   const others = jsonListOf(results['error-types']).filter((other) => other !== type);
   return {
     sentence:
-      `${type}: ${tell(error, scene)}` +
+      `${type}: ${describe(error, context)}` +
       (Number(number) > 1 ? ` (the first of ${evidenceText(number)}).` : '.') +
       (others.length === 0 ? '' : ` Also found: ${others.map(evidenceText).join(', ')}.`),
-    evidence: operationsIn(error, scene),
+    evidence: describeOperations(error, context),
   };
 }
 
@@ -89,16 +90,16 @@ function explainUnseen({ history, results }: BlameContext): Explanation | undefi
       f === 'send' &&
       type === 'ok' &&
       jsonListOf(value)[0] === key &&
-      show(jsonListOf(jsonListOf(value)[1])[1]) === show(message),
+      format(jsonListOf(jsonListOf(value)[1])[1]) === format(message),
   );
   const total = Object.values(unseen).reduce<number>((sum, n) => sum + Number(n), 0);
   return {
-    sentence: `unseen: ${countText(total, 'acknowledged message')} had not been returned by any poll when the run ended, the first ${show(message)} in log ${show(key)}.`,
+    sentence: `unseen: ${countText(total, 'acknowledged message')} had not been returned by any poll when the run ended, the first ${format(message)} in log ${format(key)}.`,
     evidence: send === undefined ? [] : [describeOp(send)],
   };
 }
 
-function operationsIn(error: JsonObject, { history }: BlameContext): readonly string[] {
+function describeOperations(error: JsonObject, { history }: BlameContext): readonly string[] {
   const quoted = [
     error['writer'],
     error['max-read'],
@@ -114,19 +115,19 @@ function operationsIn(error: JsonObject, { history }: BlameContext): readonly st
   });
 }
 
-function by(error: JsonObject, { history }: BlameContext): string {
+function describeWriter(error: JsonObject, { history }: BlameContext): string {
   const writer = history[Number(jsonObjectOf(error['writer'])['index'] ?? -1)];
   return writer?.node === undefined ? '' : ` by ${writer.node}`;
 }
 
-function pair(error: JsonObject): string {
-  return jsonListOf(error['values']).map(show).join(' to ');
+function describePair(error: JsonObject): string {
+  return jsonListOf(error['values']).map(format).join(' to ');
 }
 
-function skipped(error: JsonObject): string {
-  return nodeListText(jsonListOf(error['skipped']).slice(0, 5).map(show));
+function describeSkipped(error: JsonObject): string {
+  return joinWithAnd(jsonListOf(error['skipped']).slice(0, 5).map(format));
 }
 
-function show(value: Json | undefined): string {
+function format(value: Json | undefined): string {
   return jsonText(value ?? null);
 }

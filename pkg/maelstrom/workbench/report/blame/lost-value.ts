@@ -3,16 +3,16 @@ import { Double } from '../../../double.ts';
 import { jsonText, type Json } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf } from '../../checkers/values.ts';
 import type { Op } from '../../history.ts';
-import { compareNames, countText, nodeListText } from '../names.ts';
+import { compareNames, countText, joinWithAnd } from '../names.ts';
 import {
-  carries,
+  bodyContains,
   fatesOf,
   isBetweenServers,
   quoteFate,
   quoteMessage,
   describeOp,
-  seconds,
-  WHY_LOST,
+  formatOpTime,
+  DROP_REASON_TEXTS,
   type Explanation,
   type DeliveryFate,
   type BlameContext,
@@ -40,18 +40,22 @@ export function explainLostValue({
       jsonKeyOf(value) === jsonKeyOf(add.value),
   );
   const reads = lastReads(history);
-  const lacking = reads.filter((read) => !holds(read, add.value));
-  const way = fatesOf(
+  const lacking = reads.filter((read) => !readContains(read, add.value));
+  const deliveries = fatesOf(
     journal,
-    (message) => isBetweenServers(message) && carries(message.body, add.value),
+    (message) => isBetweenServers(message) && bodyContains(message.body, add.value),
   );
   const witness =
-    lacking.find(({ node }) => wasCutOff(way, node)) ??
+    lacking.find(({ node }) => wasCutOff(deliveries, node)) ??
     lacking.find(({ node }) => node === add.node) ??
     lacking[0];
   if (witness === undefined) return undefined;
-  const had = history.findLast(
-    (op) => op.type === 'ok' && op.f === 'read' && op.node === witness.node && holds(op, add.value),
+  const earlierRead = history.findLast(
+    (op) =>
+      op.type === 'ok' &&
+      op.f === 'read' &&
+      op.node === witness.node &&
+      readContains(op, add.value),
   );
   const text = jsonText(add.value);
   const more = lost.size === 1 ? '' : ` (the first of ${countText(lost.size, 'lost value')})`;
@@ -59,31 +63,31 @@ export function explainLostValue({
   const accepted = acknowledged === undefined ? 'was given' : 'acknowledged';
   return {
     sentence:
-      `The value ${text} was lost${more}: ${add.node ?? '?'} ${accepted} it at ${seconds((acknowledged ?? add).time)}, ` +
-      `and at the end ${nodeListText(nodes)} ${nodes.length === 1 ? 'does' : 'do'} not have it. ` +
-      (writtenAsDouble(witness, add.value) ??
-        whatHappened(
+      `The value ${text} was lost${more}: ${add.node ?? '?'} ${accepted} it at ${formatOpTime((acknowledged ?? add).time)}, ` +
+      `and at the end ${joinWithAnd(nodes)} ${nodes.length === 1 ? 'does' : 'do'} not have it. ` +
+      (describeDouble(witness, add.value) ??
+        describeLoss(
           add,
           {
             lacking: witness,
-            asked: beginOf(history, witness),
-            had,
-            why: killedSince(history, had),
+            invocation: invocationOf(history, witness),
+            earlierRead,
+            killNote: describeKillSince(history, earlierRead),
           },
-          way,
+          deliveries,
         )),
     evidence: [
       'It was given:',
       `  ${describeOp(acknowledged ?? add)}`,
       'and then it was missing:',
       ...lacking.slice(0, QUOTED_MAX).map((read) => `  ${describeOp(read)}`),
-      ...(had === undefined
+      ...(earlierRead === undefined
         ? []
-        : [`though ${had.node ?? '?'} had it before:`, `  ${describeOp(had)}`]),
-      way.length === 0
+        : [`though ${earlierRead.node ?? '?'} had it before:`, `  ${describeOp(earlierRead)}`]),
+      deliveries.length === 0
         ? 'No message between nodes carried it.'
-        : `Messages between nodes that carried ${text} (${way.length}):`,
-      ...chosen(way, new Set(nodes)).map((fate) => `  ${quoteFate(fate)}`),
+        : `Messages between nodes that carried ${text} (${deliveries.length}):`,
+      ...selectEvidence(deliveries, new Set(nodes)).map((fate) => `  ${quoteFate(fate)}`),
     ],
   };
 }
@@ -97,12 +101,12 @@ function lastReads(history: BlameContext['history']): readonly Op[] {
   return [...last.values()].toSorted((a, b) => compareNames(a.node ?? '', b.node ?? ''));
 }
 
-function holds({ value }: Op, element: Json): boolean {
+function readContains({ value }: Op, element: Json): boolean {
   return jsonListOf(value).some((other) => jsonKeyOf(other) === jsonKeyOf(element));
 }
 
 /** Tells that the node has the value, but writes it as another number. */
-function writtenAsDouble({ node, value }: Op, element: Json): string | undefined {
+function describeDouble({ node, value }: Op, element: Json): string | undefined {
   if (typeof element !== 'number') return undefined;
   const double = String(new Double(element));
   const found = jsonListOf(value).some(
@@ -113,67 +117,70 @@ function writtenAsDouble({ node, value }: Op, element: Json): string | undefined
 }
 
 /** Tells whether the node was killed after this read. */
-function killedSince(history: BlameContext['history'], read: Op | undefined): string {
+function describeKillSince(history: BlameContext['history'], read: Op | undefined): string {
   const kill = history.find(
     ({ f, index, value }) =>
       f === 'start-kill' &&
       index > (read?.index ?? Infinity) &&
       jsonText(value).includes(jsonText(read?.node)),
   );
-  return kill === undefined ? '' : `, as it was killed at ${seconds(kill.time)} and kept nothing`;
+  return kill === undefined
+    ? ''
+    : `, as it was killed at ${formatOpTime(kill.time)} and kept nothing`;
 }
 
 /** The invocation of an operation. */
-function beginOf(history: BlameContext['history'], { index, process }: Op): Op | undefined {
+function invocationOf(history: BlameContext['history'], { index, process }: Op): Op | undefined {
   return history.slice(0, index).findLast((op) => op.type === 'invoke' && op.process === process);
 }
 
 /** The last read of a node that lacks a value, and what else is known about it. */
-interface Lack {
+interface MissingValue {
   readonly lacking: Op;
   /** The invocation of that read. */
-  readonly asked: Op | undefined;
+  readonly invocation: Op | undefined;
   /** An earlier read that had the value. */
-  readonly had: Op | undefined;
-  readonly why: string;
+  readonly earlierRead: Op | undefined;
+  readonly killNote: string;
 }
 
 /** Describes where the value stopped on its way to a node that lacks it. */
-function whatHappened(
+function describeLoss(
   add: Op,
-  { lacking, asked = lacking, had, why }: Lack,
-  way: readonly DeliveryFate[],
+  { lacking, invocation = lacking, earlierRead, killNote }: MissingValue,
+  deliveries: readonly DeliveryFate[],
 ): string {
   const node = lacking.node ?? '?';
-  if (had !== undefined) return `${node} had it at ${seconds(had.time)} and forgot it${why}.`;
+  if (earlierRead !== undefined)
+    return `${node} had it at ${formatOpTime(earlierRead.time)} and forgot it${killNote}.`;
   if (node === add.node) return `${node} is the node that was given it, and did not keep it.`;
-  const toNode = way.filter(({ sent }) => sent.message.dest === node);
+  const toNode = deliveries.filter(({ sent }) => sent.message.dest === node);
   const arrived = toNode.find(({ end }) => end?.kind === 'recv');
   if (arrived !== undefined) {
     const time = arrived.end?.time ?? 0;
-    const told = `${node} was told it by ${arrived.sent.message.src}`;
-    if (time < asked.time) return `${told} at ${seconds(time)}, and did not keep it.`;
-    return `${told} too late, at ${seconds(time)}: its last read had begun at ${seconds(asked.time)}.`;
+    const receipt = `${node} was told it by ${arrived.sent.message.src}`;
+    if (time < invocation.time) return `${receipt} at ${formatOpTime(time)}, and did not keep it.`;
+    return `${receipt} too late, at ${formatOpTime(time)}: its last read had begun at ${formatOpTime(invocation.time)}.`;
   }
   const last = toNode.at(-1);
   if (last?.end?.kind === 'drop') {
     const again =
       toNode.length === 1 ? 'never sent again' : `the last of ${toNode.length} attempts`;
-    return `The message that should have told ${node} was lost, as ${WHY_LOST[last.end.reason]}, and it was ${again}: ${quoteMessage(last.sent.message)}.`;
+    return `The message that should have told ${node} was lost, as ${DROP_REASON_TEXTS[last.end.reason]}, and it was ${again}: ${quoteMessage(last.sent.message)}.`;
   }
   if (last !== undefined) return `The message to ${node} was still under way at the end.`;
   const informed = [
     ...new Set([
       add.node ?? '?',
-      ...way.flatMap(({ sent, end }) => (end?.kind === 'recv' ? [sent.message.dest] : [])),
+      ...deliveries.flatMap(({ sent, end }) => (end?.kind === 'recv' ? [sent.message.dest] : [])),
     ]),
   ];
-  return `Nobody ever sent it to ${node}: ${nodeListText(informed)} had it, and did not pass it on there.`;
+  return `Nobody ever sent it to ${node}: ${joinWithAnd(informed)} had it, and did not pass it on there.`;
 }
 
 /** Whether a message with the value to this node was lost, which explains why the node lacks it. */
-function wasCutOff(way: readonly DeliveryFate[], node: string | undefined): boolean {
-  const toNode = way.filter(({ sent }) => sent.message.dest === node);
+function wasCutOff(deliveries: readonly DeliveryFate[], node: string | undefined): boolean {
+  const toNode = deliveries.filter(({ sent }) => sent.message.dest === node);
   return (
     toNode.some(({ end }) => end?.kind === 'drop') &&
     toNode.every(({ end }) => end?.kind !== 'recv')
@@ -181,8 +188,11 @@ function wasCutOff(way: readonly DeliveryFate[], node: string | undefined): bool
 }
 
 /** Messages to these nodes first, then the others, in order of time. */
-function chosen(way: readonly DeliveryFate[], nodes: ReadonlySet<string>): readonly DeliveryFate[] {
-  const toThem = way.filter(({ sent }) => nodes.has(sent.message.dest));
-  const others = way.filter(({ sent }) => !nodes.has(sent.message.dest));
+function selectEvidence(
+  deliveries: readonly DeliveryFate[],
+  nodes: ReadonlySet<string>,
+): readonly DeliveryFate[] {
+  const toThem = deliveries.filter(({ sent }) => nodes.has(sent.message.dest));
+  const others = deliveries.filter(({ sent }) => !nodes.has(sent.message.dest));
   return [...toThem, ...others].slice(0, QUOTED_MAX).toSorted((a, b) => a.sent.time - b.sent.time);
 }

@@ -9,14 +9,14 @@ import {
   quoteCall,
   quoteMessage,
   describeOp,
-  seconds,
+  formatOpTime,
   evidenceText,
   type Explanation,
   type BlameContext,
 } from './evidence.ts';
 
 /** The number of messages shown around an event. */
-const AROUND = 6;
+const CONTEXT_MESSAGES = 6;
 
 /**
  * A node that ended by itself, or could not be started: the error of the run, and the node's last messages.
@@ -30,8 +30,8 @@ export function explainBrokenRun(
   const node = /^(n\d+|\S+) /.exec(error)?.[1];
   const last = journal
     .filter(({ message: { src, dest } }) => src === node || dest === node)
-    .slice(-AROUND)
-    .map(({ kind, time, message }) => `  ${seconds(time)}  ${kind}  ${quoteMessage(message)}`);
+    .slice(-CONTEXT_MESSAGES)
+    .map(({ kind, time, message }) => `  ${formatOpTime(time)}  ${kind}  ${quoteMessage(message)}`);
   return {
     sentence: /[.!?]$/.test(sentence) ? sentence : `${sentence}.`,
     evidence: [
@@ -71,7 +71,7 @@ export function explainUnanswered({ history, journal }: BlameContext): Explanati
   const after = end === undefined ? [] : sentAfter(journal, node, end);
   return {
     sentence:
-      `${node} did not answer ${invoke.f} at ${seconds(invoke.time)} in time${arrived ? ', though it got the request' : ''}` +
+      `${node} did not answer ${invoke.f} at ${formatOpTime(invoke.time)} in time${arrived ? ', though it got the request' : ''}` +
       (unanswered.length === 1 ? '.' : ` (the first of ${unanswered.length}).`),
     evidence: [
       ...quoteCall(journal, first),
@@ -85,8 +85,8 @@ function sentAfter(journal: MessageJournal, node: string, end: JournalEvent): re
   return journal
     .slice(journal.indexOf(end) + 1)
     .filter((event) => event.kind === 'send' && event.message.src === node)
-    .slice(0, AROUND)
-    .map((event) => `  ${seconds(event.time)}  ${quoteMessage(event.message)}`);
+    .slice(0, CONTEXT_MESSAGES)
+    .map((event) => `  ${formatOpTime(event.time)}  ${quoteMessage(event.message)}`);
 }
 
 /** A function without a successful call. */

@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
-  any,
+  anyField,
   integerField,
-  listOf,
-  mapOf,
-  text,
-  tuple,
+  listField,
+  mapField,
+  textField,
+  tupleField,
 } from '../../../../../pkg/maelstrom/workbench/clients/fields.ts';
 import {
-  replyComplaint,
+  validateReply,
   type RpcDefinition,
 } from '../../../../../pkg/maelstrom/workbench/clients/rpc.ts';
 import { expectTold } from '../../../../support/facts.ts';
@@ -18,7 +18,7 @@ const poll: RpcDefinition = {
   type: 'poll',
   doc: '',
   request: {},
-  reply: { msgs: mapOf(listOf(tuple(integerField, any))), name: text },
+  reply: { msgs: mapField(listField(tupleField(integerField, anyField))), name: textField },
 };
 
 describe('a reply', () => {
@@ -36,8 +36,8 @@ describe('a reply', () => {
   };
 
   it('may have a msg_id, and all that was asked for', () => {
-    expect(replyComplaint(poll, good)).to.equal(undefined);
-    expect(replyComplaint(poll, { ...good, msg_id: 7 })).to.equal(undefined);
+    expect(validateReply(poll, good)).to.equal(undefined);
+    expect(validateReply(poll, { ...good, msg_id: 7 })).to.equal(undefined);
   });
 
   for (const [change, ...told] of [
@@ -70,13 +70,13 @@ describe('a reply', () => {
     ],
   ] as const) {
     it(`is wrong with ${JSON.stringify(change)}`, () => {
-      expectTold(replyComplaint(poll, { ...good, ...change }) ?? '', ...told);
+      expectTold(validateReply(poll, { ...good, ...change }) ?? '', ...told);
     });
   }
 
   it('is wrong without a field', () => {
     const { name: _, ...rest } = good;
-    const complaint = replyComplaint(poll, rest) ?? '';
+    const complaint = validateReply(poll, rest) ?? '';
     expectTold(complaint, 'poll_ok');
     // All fields are named as expected, and the missing one before that.
     expect(complaint.match(/\b(name|msgs)\b/g)).to.deep.equal(['name', 'msgs', 'name']);

@@ -2,10 +2,10 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../../pkg/core/random.ts';
 import type { Invocation } from '../../../../../pkg/maelstrom/workbench/workloads/workload.ts';
-import { registersByKey } from '../../../../../pkg/maelstrom/workbench/generators/registers.ts';
+import { registerGenerator } from '../../../../../pkg/maelstrom/workbench/generators/registers.ts';
 import {
   ActiveKeys,
-  transactions,
+  transactionSource,
 } from '../../../../../pkg/maelstrom/workbench/generators/transactions.ts';
 
 describe('keys in use', () => {
@@ -44,7 +44,7 @@ describe('transactions', () => {
       maxWritesPerKey: 16,
       write: 'append',
     } as const;
-    const next = transactions(options, Random.fromSeed(3));
+    const next = transactionSource(options, Random.fromSeed(3));
     const txns = Array.from(
       { length: 2000 },
       () => next().value as readonly (readonly unknown[])[],
@@ -62,7 +62,7 @@ describe('transactions', () => {
 
 describe('operations on registers', () => {
   it('give each group of twice the nodes a key, half of it reading', () => {
-    const generator = registersByKey(2, Random.fromSeed(4));
+    const generator = registerGenerator(2, Random.fromSeed(4));
     const next = (index: number, process = index) => generator.next({ index, process, nowMs: 0 });
     const keys = Array.from({ length: 8 }, (_, index) => {
       const invocation = next(index);
@@ -78,7 +78,7 @@ describe('operations on registers', () => {
   });
 
   it('take the next key after 20 processes', () => {
-    const generator = registersByKey(1, Random.fromSeed(5));
+    const generator = registerGenerator(1, Random.fromSeed(5));
     const keys = Array.from({ length: 50 }, (_, i) => {
       const next = generator.next({ index: 0, process: 2 * i, nowMs: 0 });
       const [key] = (next as Invocation).value as [number];

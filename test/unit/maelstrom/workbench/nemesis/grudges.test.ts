@@ -3,11 +3,11 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../../pkg/core/random.ts';
 import {
-  oneWay,
-  partition,
+  oneWayGrudges,
+  partitionGrudges,
   type Grudges,
-  TARGETS,
-  targetsOf,
+  NEMESIS_TARGETS,
+  chooseTargets,
 } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { nodeNames } from '../../../../support/maelstrom-session.ts';
 
@@ -32,7 +32,9 @@ describe('a partition', () => {
     it(`of kind ${kind} leaves ${n} nodes hearing ${expected.join(', ')}`, () => {
       for (let seed = 0; seed < 50; seed++) {
         const nodes = nodeNames(n);
-        expect(heard(partition(kind, nodes, Random.fromSeed(seed)), nodes)).to.deep.equal(expected);
+        expect(heard(partitionGrudges(kind, nodes, Random.fromSeed(seed)), nodes)).to.deep.equal(
+          expected,
+        );
       }
     });
   }
@@ -44,7 +46,7 @@ describe('a partition', () => {
         fc.constantFrom('one', 'minority-third', 'majority'),
         (cluster, kind) => {
           const nodes = nodeNames(cluster.n);
-          const grudges = partition(kind, nodes, Random.fromSeed(cluster.seed));
+          const grudges = partitionGrudges(kind, nodes, Random.fromSeed(cluster.seed));
           for (const [node, unheard] of grudges) {
             for (const other of unheard) expect(grudges.get(other)?.has(node)).to.equal(true);
           }
@@ -59,7 +61,7 @@ describe('a partition', () => {
         fc.record({ ...anyCluster, n: fc.integer({ min: 6, max: 30 }) }),
         ({ n, seed }) => {
           const nodes = nodeNames(n);
-          const grudges = partition('majorities-ring', nodes, Random.fromSeed(seed));
+          const grudges = partitionGrudges('majorities-ring', nodes, Random.fromSeed(seed));
           expect(heard(grudges, nodes)[0]).to.be.at.least(Math.floor(n / 2) + 1);
           for (const [node, unheard] of grudges) {
             expect(unheard.has(node)).to.equal(false);
@@ -75,7 +77,7 @@ describe('a partition', () => {
       fc.property(
         fc.record({ ...anyCluster, n: fc.integer({ min: 2, max: 30 }) }),
         ({ n, seed }) => {
-          const grudges = oneWay(nodeNames(n), Random.fromSeed(seed));
+          const grudges = oneWayGrudges(nodeNames(n), Random.fromSeed(seed));
           expect(grudges.size).to.be.within(1, n - 1);
           for (const [node, unheard] of grudges) {
             expect(unheard.size).to.equal(n - grudges.size);
@@ -89,8 +91,8 @@ describe('a partition', () => {
 
 /** How many nodes each target but the first hits. */
 function sizes(n: number): number[] {
-  return TARGETS.slice(1).map(
-    (target) => targetsOf(target, nodeNames(n), Random.fromSeed(3)).length,
+  return NEMESIS_TARGETS.slice(1).map(
+    (target) => chooseTargets(target, nodeNames(n), Random.fromSeed(3)).length,
   );
 }
 
@@ -102,7 +104,7 @@ describe('the targets of a fault', () => {
     expect(sizes(7)).to.deep.equal([1, 2, 3, 4, 7]);
     const some = Array.from(
       { length: 100 },
-      (_, seed) => targetsOf('some', nodeNames(3), Random.fromSeed(seed)).length,
+      (_, seed) => chooseTargets('some', nodeNames(3), Random.fromSeed(seed)).length,
     );
     expect(new Set(some)).to.deep.equal(new Set([1, 2, 3]));
   });

@@ -157,7 +157,7 @@ describe('the network', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     send('n0', 'n1', 'hand');
     send('n0', 'n1', 'queue');
-    network.bury('n1');
+    network.markDead('n1');
     send('n0', 'n1', 'later');
     network.register('n1', ({ message }) =>
       arrived.push(`reborn ${evidenceText(message.body.type)}`),
@@ -178,7 +178,7 @@ describe('the recorder', () => {
       recorder.record('send', id, new RoutedMessage(id, message));
     }
     expect(recorder.journal().map(({ id }) => id)).to.deep.equal([0, 1, 7, 8, 9]);
-    expect([recorder.messages, recorder.forgotten]).to.deep.equal([10, 5]);
+    expect([recorder.messages, recorder.evicted]).to.deep.equal([10, 5]);
     expect(recorder.statistics(4)['servers']).to.deep.include({
       'msg-count': 10,
       'msgs-per-op': 2.5,

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { findExecutable } from '../../../../../pkg/maelstrom/workbench/processes/executable.ts';
-import { outputLines } from '../../../../../pkg/maelstrom/workbench/processes/node-process.ts';
+import { outputSplitter } from '../../../../../pkg/maelstrom/workbench/processes/node-process.ts';
 import { expectRefused } from '../../../../support/refusal.ts';
 import { temporaryFolders } from '../../../../support/temporary.ts';
 
@@ -61,7 +61,7 @@ describe('a stream of lines', () => {
     const text = 'a\n\nbc\r\n d \nrest';
     for (let size = 1; size <= text.length; size++) {
       const lines: string[] = [];
-      const splitter = outputLines((line) => lines.push(line));
+      const splitter = outputSplitter((line) => lines.push(line));
       for (let i = 0; i < text.length; i += size) splitter.push(text.slice(i, i + size));
       expect(lines).to.deep.equal(['a', 'bc', ' d ']);
       splitter.end();
@@ -71,7 +71,7 @@ describe('a stream of lines', () => {
 
   it('is of bounded length', () => {
     const lines: string[] = [];
-    const splitter = outputLines((line) => lines.push(line), 4);
+    const splitter = outputSplitter((line) => lines.push(line), 4);
     for (const chunk of ['123', '456']) splitter.push(chunk);
     // Who writes without an end is heard of all the same.
     expect(lines).to.deep.equal(['1234']);

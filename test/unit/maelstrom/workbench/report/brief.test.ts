@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Json } from '../../../../../pkg/maelstrom/json.ts';
-import { brief } from '../../../../../pkg/maelstrom/workbench/report/brief.ts';
+import { abbreviateJson } from '../../../../../pkg/maelstrom/workbench/report/brief.ts';
 
 describe('a brief value', () => {
   const cases: readonly (readonly [value: Json, max: number, text: string])[] = [
@@ -21,7 +21,7 @@ describe('a brief value', () => {
   ];
   for (const [value, max, text] of cases) {
     it(`of at most ${max} characters is ${text}`, () => {
-      expect(brief(value, max)).to.equal(text);
+      expect(abbreviateJson(value, max)).to.equal(text);
     });
   }
 
@@ -34,7 +34,7 @@ describe('a brief value', () => {
         return Reflect.get(target, key) as unknown;
       },
     });
-    expect(brief(watched, 50)).to.have.length(50);
+    expect(abbreviateJson(watched, 50)).to.have.length(50);
     expect(read).to.be.lessThan(10);
   });
 });

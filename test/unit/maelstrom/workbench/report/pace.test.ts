@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { HistoryWriter } from '../../../../../pkg/maelstrom/workbench/history-writer.ts';
-import { slowPace } from '../../../../../pkg/maelstrom/workbench/report/pace.ts';
+import { lowRateWarning } from '../../../../../pkg/maelstrom/workbench/report/pace.ts';
 import { expectTold } from '../../../../support/facts.ts';
 
 /** Echoes at a steady pace for 10 s, and final reads long after. */
@@ -19,12 +19,12 @@ function historyOf(perSecond: number) {
 describe('the pace of a run', () => {
   it('is told of when fewer operations began than were asked for', () => {
     const settings = { rate: 500, concurrency: 25 };
-    expectTold(slowPace(historyOf(300), settings) ?? '', 300, 500, 25, '--concurrency 50');
-    expect(slowPace(historyOf(460), settings)).to.equal(undefined);
+    expectTold(lowRateWarning(historyOf(300), settings) ?? '', 300, 500, 25, '--concurrency 50');
+    expect(lowRateWarning(historyOf(460), settings)).to.equal(undefined);
   });
 
   it('is not judged by few operations, or none', () => {
-    expect(slowPace(historyOf(20), { rate: 50, concurrency: 5 })).to.equal(undefined);
-    expect(slowPace([], { rate: 1000, concurrency: 5 })).to.equal(undefined);
+    expect(lowRateWarning(historyOf(20), { rate: 50, concurrency: 5 })).to.equal(undefined);
+    expect(lowRateWarning([], { rate: 1000, concurrency: 5 })).to.equal(undefined);
   });
 });

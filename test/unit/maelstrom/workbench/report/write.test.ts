@@ -4,15 +4,15 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { checkSetFull } from '../../../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import {
-  historyLine,
-  historyMap,
+  historyTextLine,
+  historyEdnLine,
 } from '../../../../../pkg/maelstrom/workbench/report/history-line.ts';
 import { writeTestReport } from '../../../../../pkg/maelstrom/workbench/report/write.ts';
 import {
   messagesSvg,
   MESSAGES_MAX,
 } from '../../../../../pkg/maelstrom/workbench/report/messages-svg.ts';
-import { phasesOf } from '../../../../../pkg/maelstrom/workbench/report/phases.ts';
+import { faultPhasesOf } from '../../../../../pkg/maelstrom/workbench/report/phases.ts';
 import { plotsOf } from '../../../../../pkg/maelstrom/workbench/report/plots.ts';
 import { timelineHtml } from '../../../../../pkg/maelstrom/workbench/report/timeline-html.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
@@ -99,7 +99,7 @@ describe('a report', () => {
       { process: 3, type: 'fail', f: 'txn', value: [], error: ['txn-conflict', 30, 'CAS failed!'] },
       { process: 1, type: 'info', f: 'read', value: [0, null], error: ['timeout'] },
       { process: 1, type: 'info', f: 'crash', value: null },
-    ]).map((op) => [historyLine(op), historyMap(op)]);
+    ]).map((op) => [historyTextLine(op), historyEdnLine(op)]);
     expect(invoke?.[0]).to.equal('3\t:invoke\t:txn\t[[:r 9 nil] [:append 9 18446744073709551616]]');
     expect(fail?.[0]).to.equal('3\t:fail\t:txn\t[]\t[:txn-conflict "CAS failed!"]');
     expect(info?.[0]).to.equal('1\t:info\t:read\t[0 nil]\t:net-timeout');
@@ -114,7 +114,7 @@ describe('a report', () => {
       { process: 0, type: 'ok', f: 'send', value: ['7', [0, 5]] },
       { process: 0, type: 'invoke', f: 'poll', value: null },
       { process: 0, type: 'ok', f: 'poll', value: { '7': [[0, 5]], a: [] } },
-    ]).map((op) => historyLine(op).split('\t')[3]);
+    ]).map((op) => historyTextLine(op).split('\t')[3]);
     expect(values).to.deep.equal([
       '["7"]',
       '[[:send "7" 5]]',
@@ -125,10 +125,10 @@ describe('a report', () => {
   });
 
   it('has phases of the nemesis, the last of which may end with the run', () => {
-    expect(phasesOf(history)).to.deep.equal([
+    expect(faultPhasesOf(history)).to.deep.equal([
       { fault: 'partition', detail: '{"n0":["n1"]}', from: 2e6, until: 5e6 },
     ]);
-    expect(phasesOf(history.slice(0, 4))[0]?.until).to.equal(3e6);
+    expect(faultPhasesOf(history.slice(0, 4))[0]?.until).to.equal(3e6);
   });
 });
 
@@ -141,7 +141,7 @@ const lastText = (svg: string): string =>
   [...svg.matchAll(/<text[^>]*>([^<]*)/g)].at(-1)?.[1] ?? '';
 
 describe('the diagram of messages', () => {
-  const svg = messagesSvg(journal, phasesOf(history));
+  const svg = messagesSvg(journal, faultPhasesOf(history));
 
   it('draws servers, clients, errors, what was lost and what was under way, each in its way', () => {
     expect(svg).to.include('url(#head-client)').and.include('url(#head-error)');

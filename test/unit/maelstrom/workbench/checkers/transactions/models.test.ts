@@ -4,7 +4,7 @@ import type { Anomaly } from '../../../../../../pkg/maelstrom/workbench/checkers
 import {
   CONSISTENCY_MODELS,
   isForbidden,
-  ruledOut,
+  violatedModels,
 } from '../../../../../../pkg/maelstrom/workbench/checkers/transactions/models.ts';
 
 describe('consistency models', () => {
@@ -43,13 +43,13 @@ describe('consistency models', () => {
   }
 
   it('are ruled out from the weakest on', () => {
-    expect(ruledOut(['G2-item']).not).to.deep.equal(['repeatable-read']);
-    expect(ruledOut(['G1a']).not).to.have.members(['read-committed']);
-    expect(ruledOut(['G1a']).alsoNot).to.include.members([
+    expect(violatedModels(['G2-item']).not).to.deep.equal(['repeatable-read']);
+    expect(violatedModels(['G1a']).not).to.have.members(['read-committed']);
+    expect(violatedModels(['G1a']).alsoNot).to.include.members([
       'snapshot-isolation',
       'strict-serializable',
     ]);
-    expect(ruledOut([])).to.deep.equal({ not: [], alsoNot: [] });
+    expect(violatedModels([])).to.deep.equal({ not: [], alsoNot: [] });
   });
 
   it('forbid something under each of their names', () => {
