@@ -4,7 +4,6 @@
  * has exactly one representation, so equal ones are equal by `===` and in a `Map`. Fractions are doubles, as
  * in Maelstrom.
  */
-import { Double } from './double.ts';
 
 export type Json =
   null | boolean | number | bigint | string | readonly Json[] | { readonly [key: string]: Json };
@@ -13,6 +12,24 @@ export type JsonObject = { readonly [key: string]: Json };
 
 /** An integer. It is a `bigint` exactly when it is not safe as a `number`. */
 export type Integer = number | bigint;
+
+export class Double {
+  readonly #value: number;
+
+  constructor(value: number) {
+    this.#value = value;
+  }
+
+  /** Equal numbers have equal texts, however they were written. */
+  toString(): string {
+    return `${this.#value}.0`;
+  }
+
+  /** Makes `JSON.stringify` refuse it, as it does large integers: only `jsonText` keeps the fraction. */
+  toJSON(): bigint {
+    return BigInt(this.#value);
+  }
+}
 
 /** Only a text with this many digits in a row can contain an unsafe integer. */
 const UNSAFE_DIGITS_MIN = 16;
@@ -69,6 +86,19 @@ export function jsonText(value: unknown, indent?: number): string {
       (_, number: string | undefined, text: string) => number ?? `"${text}"`,
     );
   }
+}
+
+/** JSON with sorted keys. Two values are equal exactly when their texts are. */
+export function canonicalJson(value: Json): string {
+  if (typeof value !== 'object' || value === null || value instanceof Double)
+    return jsonText(value);
+  if (isJsonList(value)) return `[${value.map(canonicalJson).join(',')}]`;
+  const entries = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  return `{${entries.map(([key, item]) => `${jsonText(key)}:${canonicalJson(item)}`).join(',')}}`;
+}
+
+export function isJsonList(value: Json): value is readonly Json[] {
+  return Array.isArray(value);
 }
 
 export function isInteger(value: unknown): value is Integer {

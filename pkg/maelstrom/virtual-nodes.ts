@@ -44,7 +44,7 @@ export function runVirtual(
   return { session, nodes };
 }
 
-export class VirtualNodes implements NodePort {
+class VirtualNodes implements NodePort {
   readonly #program: Program;
   readonly #seed: number;
   readonly #nodes = new Map<string, VirtualNode>();

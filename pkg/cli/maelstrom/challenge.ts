@@ -9,11 +9,10 @@ import { isAnswered } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
 import { plainTable } from '../table.ts';
 import { GLOMERS_CHALLENGES, type GlomersChallenge } from './challenges.ts';
-import { parseOptions, TEST_OPTIONS } from './options.ts';
+import { parseOptions, TEST_OPTIONS, positionalArgumentNotes, splitArguments } from './options.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
-import { runAndStoreTest } from './perform.ts';
+import { runAndStoreTest, problemLines, displayPath } from './perform.ts';
 import { testSettingsOf } from './settings.ts';
-import { problemLines, displayPath, positionalArgumentNotes, splitArguments } from './test.ts';
 
 const USAGE = `$0 <number>|all [--bin <program>] [-- arguments of the program]
 

@@ -6,7 +6,7 @@ import type { Json } from '../../maelstrom/json.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 
 /** One thing that must hold after a run. */
-export interface Criterion {
+interface Criterion {
   readonly name: string;
   readonly wanted: string;
   readonly measure: (results: CheckResult) => Json;

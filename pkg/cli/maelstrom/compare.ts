@@ -28,49 +28,8 @@ import { invariant } from '../../core/errors.ts';
 import { loadConfig } from '../../experiments/config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
-
-export interface LabRunOptions {
-  readonly engine: 'tcp' | 'sim';
-  readonly nodes: number;
-  readonly variant: string;
-  readonly rate: number;
-  readonly loadMs: number;
-  readonly delayMs: number;
-  readonly seed: number;
-  readonly signal: AbortSignal;
-}
-
-/**
- * One run of broadcast for its figures alone: no run folder, no view.
- * @throws {ConfigError} when no such experiment can be run.
- */
-async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
-  const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
-  const text = JSON.stringify({
-    experiment: 'broadcast',
-    engine,
-    nodes: { count: nodes },
-    broadcast: { variant, rate, loadMs },
-    network: { delayMs },
-    master: { joinMs: 120_000, runMs: loadMs + 60_000 },
-  });
-  const config = loadConfig({ file: 'broadcast', text });
-  const logFolder = mkdtempSync(join(tmpdir(), 'broadcast-'));
-  try {
-    const { result } = await runExperiment({
-      config,
-      seed,
-      engine: await engineFor(config, logFolder),
-      observe: () => {},
-      signal,
-      log: () => {},
-    });
-    invariant(result.experiment === 'broadcast', 'a broadcast experiment has a result of its kind');
-    return result.measures;
-  } finally {
-    rmSync(logFolder, { recursive: true, force: true });
-  }
-}
+import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
+import type { Json } from '../../maelstrom/json.ts';
 
 const WORLDS = ['stdio', 'virtual', 'tcp', 'sim'] as const;
 type World = (typeof WORLDS)[number];
@@ -96,6 +55,8 @@ const OPTIONS = {
   latency: { ...TEST_OPTIONS.latency, default: 100 },
   seed: { ...TEST_OPTIONS.seed, default: 1 },
 } as const;
+
+const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
 /** The numbers of one row. */
 interface Figures {
@@ -157,8 +118,6 @@ export async function compareCommand(argv: readonly string[], script: string): P
   if (interrupt.signal.aborted) return EXIT.unknown;
   return lost === 0 ? EXIT.pass : EXIT.fail;
 }
-
-const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
 function parseChoices<Name extends string>(
   option: string,
@@ -227,23 +186,60 @@ async function measureLab(
   };
 }
 
+interface LabRunOptions {
+  readonly engine: 'tcp' | 'sim';
+  readonly nodes: number;
+  readonly variant: string;
+  readonly rate: number;
+  readonly loadMs: number;
+  readonly delayMs: number;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * One run of broadcast for its figures alone: no run folder, no view.
+ * @throws {ConfigError} when no such experiment can be run.
+ */
+async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
+  const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
+  const text = JSON.stringify({
+    experiment: 'broadcast',
+    engine,
+    nodes: { count: nodes },
+    broadcast: { variant, rate, loadMs },
+    network: { delayMs },
+    master: { joinMs: 120_000, runMs: loadMs + 60_000 },
+  });
+  const config = loadConfig({ file: 'broadcast', text });
+  const logFolder = mkdtempSync(join(tmpdir(), 'broadcast-'));
+  try {
+    const { result } = await runExperiment({
+      config,
+      seed,
+      engine: await engineFor(config, logFolder),
+      observe: () => {},
+      signal,
+      log: () => {},
+    });
+    invariant(result.experiment === 'broadcast', 'a broadcast experiment has a result of its kind');
+    return result.measures;
+  } finally {
+    rmSync(logFolder, { recursive: true, force: true });
+  }
+}
+
 function figuresOf({ net, workload }: CheckResult): Figures {
-  const latencies = fieldOf(workload, 'stable-latencies');
+  const latencies = jsonObjectOf(workload)['stable-latencies'];
   return {
-    messagesPerOp: numberOf(fieldOf(net, 'servers'), 'msgs-per-op'),
+    messagesPerOp: numberOf(jsonObjectOf(net)['servers'], 'msgs-per-op'),
     medianMs: numberOf(latencies, '0.5'),
     maxMs: numberOf(latencies, '1'),
     lost: numberOf(workload, 'lost-count') + numberOf(workload, 'never-read-count'),
   };
 }
 
-function fieldOf(value: unknown, key: string): unknown {
-  return typeof value === 'object' && value !== null
-    ? new Map(Object.entries(value)).get(key)
-    : undefined;
-}
-
-function numberOf(value: unknown, key: string): number {
-  const found = fieldOf(value, key);
+function numberOf(object: Json | undefined, key: string): number {
+  const found = jsonObjectOf(object)[key];
   return typeof found === 'number' ? found : NaN;
 }

@@ -15,7 +15,7 @@ export async function docCommand(argv: readonly string[], script: string): Promi
 }
 
 /** As Markdown. */
-export function documentText(): string {
+function documentText(): string {
   return [...protocolSection(), ...WORKLOADS.flatMap(workloadSection)].join('\n');
 }
 

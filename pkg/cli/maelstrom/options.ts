@@ -1,6 +1,6 @@
 /** The options of `test`, under the names and with the defaults of Maelstrom (its `core.clj`). */
 import type { Options } from 'yargs';
-import { FAULTS } from '../../maelstrom/workbench/nemesis/faults.ts';
+import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
@@ -122,6 +122,31 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
       `Unknown option: --${unknown}${suggest(unknown, Object.keys(spec), '--')}`,
     );
   }
+}
+
+/** The arguments after `--` belong to the program. */
+export function splitArguments(argv: readonly string[]): {
+  readonly own: readonly string[];
+  readonly args: readonly string[];
+} {
+  const at = argv.indexOf('--');
+  return at < 0 ? { own: argv, args: [] } : { own: argv.slice(0, at), args: argv.slice(at + 1) };
+}
+
+/** Word processors and web pages turn two hyphens into such dashes. */
+const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
+
+/** @param words The positional arguments before `--`. */
+export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
+  if (words.length === 0) return [];
+  const dashed = words.filter((word) => LONG_DASH.test(word));
+  return [
+    `Arguments of the program: ${words.join(' ')}`,
+    ...dashed.map((word) => {
+      const meant = `--${word.replace(LONG_DASH, '')}`;
+      return `Warning: ${word} begins with a long dash, so it is no option; type ${meant} if it should be one.`;
+    }),
+  ];
 }
 
 /** yargs makes a list of what is given more than once. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { randomInt } from 'node:crypto';
 import { errorText } from '../../core/errors.ts';
 import { CONSISTENCY_MODELS } from '../../maelstrom/workbench/checkers/transactions/models.ts';
-import { FAULTS, type FaultName } from '../../maelstrom/workbench/nemesis/faults.ts';
+import { FAULTS, type FaultName } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS, workloadNamed } from '../../maelstrom/workbench/workloads/registry.ts';
@@ -12,7 +12,7 @@ import { UsageError } from '../usage-error.ts';
 import type { parseOptions, TEST_OPTIONS } from './options.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
 
-export type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
+type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
 
 const MS_PER_SECOND = 1000;
 /** Each node is a process. */

@@ -1,5 +1,4 @@
 /** `maelstrom test`: runs a workload against a program, and says whether it held. */
-import { relative } from 'node:path';
 import { jsonText } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
@@ -9,9 +8,16 @@ import { interruption } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isAnswered } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
-import { parseOptions, TEST_OPTIONS, IGNORED_OPTIONS } from './options.ts';
-import { runAndStoreTest, type StoredTest } from './perform.ts';
+import {
+  parseOptions,
+  TEST_OPTIONS,
+  IGNORED_OPTIONS,
+  splitArguments,
+  positionalArgumentNotes,
+} from './options.ts';
+import { runAndStoreTest, type StoredTest, problemLines, displayPath } from './perform.ts';
 import { testSettingsOf, integerOption } from './settings.ts';
+import { countText } from '../../maelstrom/workbench/report/names.ts';
 
 const USAGE = `$0 -w <workload> --bin <program> [-- arguments of the program]
 
@@ -42,7 +48,7 @@ export async function testCommand(argv: readonly string[], script: string): Prom
   try {
     for (let i = 0; ; i++) {
       const seed = settings.seed + i;
-      const title = `${workload.name}, ${counted(settings.nodes.length, 'node')}, seed ${seed}`;
+      const title = `${workload.name}, ${countText(settings.nodes.length, 'node')}, seed ${seed}`;
       screen.write(count === 1 ? `${title}\n` : `run ${i + 1} of ${count}: ${title}\n`);
       const stored = await runAndStoreTest({
         settings: { ...settings, seed },
@@ -79,39 +85,8 @@ function argumentNotes(
   return [...ignored, ...positionalArgumentNotes(words)];
 }
 
-/** @param words The positional arguments before `--`. */
-export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
-  if (words.length === 0) return [];
-  const dashed = words.filter((word) => LONG_DASH.test(word));
-  return [
-    `Arguments of the program: ${words.join(' ')}`,
-    ...dashed.map((word) => {
-      const meant = `--${word.replace(LONG_DASH, '')}`;
-      return `Warning: ${word} begins with a long dash, so it is no option; type ${meant} if it should be one.`;
-    }),
-  ];
-}
-
-/** Word processors and web pages turn two hyphens into such dashes. */
-const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
-
-/** The arguments after `--` belong to the program. */
-export function splitArguments(argv: readonly string[]): {
-  readonly own: readonly string[];
-  readonly args: readonly string[];
-} {
-  const at = argv.indexOf('--');
-  return at < 0 ? { own: argv, args: [] } : { own: argv.slice(0, at), args: argv.slice(at + 1) };
-}
-
-export function exitCode(valid: Validity): number {
+function exitCode(valid: Validity): number {
   return valid === 'unknown' ? EXIT.unknown : valid ? EXIT.pass : EXIT.fail;
-}
-
-/** Describes what went wrong, including problems that fail no check, such as a line that is not a message. */
-export function problemLines({ results, problems: wrong }: StoredTest): readonly string[] {
-  if (wrong.length === 0) return [];
-  return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...wrong, ''];
 }
 
 function formatSummary(stored: StoredTest): string {
@@ -141,14 +116,4 @@ function formatVerdict(results: CheckResult): string {
     case 'unknown':
       return `${verdict} Unknown: too little was seen to tell.${reason}`;
   }
-}
-
-/** A path as the user would type it. */
-export function displayPath(path: string): string {
-  const relativePath = relative(process.cwd(), path);
-  return relativePath === '' || relativePath.startsWith('..') ? path : relativePath;
-}
-
-function counted(n: number, thing: string): string {
-  return n === 1 ? `1 ${thing}` : `${n} ${thing}s`;
 }

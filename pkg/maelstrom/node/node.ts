@@ -29,7 +29,7 @@ export type Handler = (body: Body, request: Request) => Body | undefined;
 /** Defines the behaviour of a node. */
 export type Program = (node: Node) => void;
 
-export interface NodeOptions {
+interface NodeOptions {
   readonly self: NodeId;
   /** All nodes, including this one. */
   readonly ids: readonly NodeId[];

@@ -24,7 +24,7 @@ export interface CallLimits {
   readonly retryMs?: number;
 }
 
-export interface OpenCall {
+interface OpenCall {
   readonly to: NodeId;
   readonly request: Body;
   readonly endsAt: number;

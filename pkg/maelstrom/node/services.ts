@@ -8,7 +8,7 @@ import type { Body } from '../message.ts';
 import type { Answer, CallLimits } from './pending-requests.ts';
 import type { Node } from './node.ts';
 
-export type StoreName = 'lin-kv' | 'seq-kv' | 'lww-kv';
+type StoreName = 'lin-kv' | 'seq-kv' | 'lww-kv';
 
 /**
  * The client for the linearizable, the sequential and the eventually consistent store, which have the same

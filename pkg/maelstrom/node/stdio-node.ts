@@ -19,7 +19,7 @@ import { jsonText } from '../json.ts';
 /** Longer lines of stdin are skipped and reported. */
 const LINE_CHARACTERS_MAX = 16_777_216;
 
-export interface StdioNodeOptions {
+interface StdioNodeOptions {
   readonly streams: Streams;
   readonly clock: Clock;
   /** See `NodeOptions.incarnation`. */
@@ -98,7 +98,7 @@ export class StdioNode {
     this.#beforeInit = [];
   }
 
-  #start(self: IncomingLine['src'], ids: readonly IncomingLine['src'][]): RunningNode {
+  #start(self: NodeId, ids: readonly NodeId[]): RunningNode {
     const { streams, clock, incarnation, seed } = this.#options;
     const random = Random.fromSeed(seed).fork(`node:${self}`);
     const transport = new StdioTransport(self, streams);
@@ -120,7 +120,7 @@ export class StdioNode {
 }
 
 /** The input and output of lines, and the output for errors. */
-export interface Streams {
+interface Streams {
   readonly input: Readable;
   readonly output: Writable;
   readonly errors: Writable;

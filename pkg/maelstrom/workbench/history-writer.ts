@@ -4,7 +4,7 @@ import { toNanoseconds } from './network/message-recorder.ts';
 import type { OperationHistory, Op } from './history.ts';
 
 /** An operation without its index and time. */
-export type HistoryEntry = Omit<Op, 'index' | 'time'>;
+type HistoryEntry = Omit<Op, 'index' | 'time'>;
 
 /** Shorter lists are stored unchanged. */
 const LONG_READ_MIN = 32;

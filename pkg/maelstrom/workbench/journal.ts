@@ -1,6 +1,8 @@
 /** All messages of a run, for the network statistics and the diagrams. */
 import type { AnyMessage } from '../message.ts';
 
+export type DropReason = 'partition' | 'loss' | 'dead';
+
 /** `drop` tells why a message was never received, so that a diagram can show it. */
 export type JournalEvent =
   | {
@@ -16,7 +18,7 @@ export type JournalEvent =
       readonly id: number;
       readonly time: number;
       readonly message: AnyMessage;
-      readonly reason: 'partition' | 'loss' | 'dead';
+      readonly reason: DropReason;
     };
 
 export type MessageJournal = readonly JournalEvent[];

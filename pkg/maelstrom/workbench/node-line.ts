@@ -1,10 +1,9 @@
 /** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
-import { Double } from '../double.ts';
-import { parseWithDoubles, type Json } from '../json.ts';
+import { Double, parseWithDoubles, type Json } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
 
-export type NodeLine =
+type NodeLine =
   | {
       readonly kind: 'message';
       readonly message: AnyMessage;
@@ -55,7 +54,7 @@ function malformed(text: string, problem: string): NodeLine {
 }
 
 /** The beginning of a node's line, for people. */
-export function quoteLine(text: string): string {
+function quoteLine(text: string): string {
   return escapeControls(
     text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (cut)` : text,
   );

@@ -4,19 +4,23 @@
  */
 import type { Json } from '../json.ts';
 
-/** The kinds, each with its meaning and a remedy. */
-export const ODDITIES = {
-  malformed: 'lines on stdout that are no message; print diagnostics to stderr',
-  unfinished: 'messages without a line end; print a newline after each, and flush stdout',
-  'unknown-destination': 'messages to nobody that exists',
-  'foreign-source': 'messages with the src of somebody else',
-  'wrong-reply': 'replies that do not have the form of the protocol',
-  'second-reply': 'requests that were answered more than once',
-  'late-reply': 'replies that came after the client had given up',
-  unasked: 'messages to clients that answer no request of theirs',
-} as const;
-
-export type Oddity = keyof typeof ODDITIES;
+export type Oddity =
+  /** A line on stdout that is not a message. */
+  | 'malformed'
+  /** Output without a final newline, found when a request times out. */
+  | 'unfinished'
+  /** A message to an endpoint that does not exist. */
+  | 'unknown-destination'
+  /** A message whose `src` is not the node that wrote it. */
+  | 'foreign-source'
+  /** A reply that does not have the form that the workload defines. */
+  | 'wrong-reply'
+  /** Another reply to a request that was already answered. */
+  | 'second-reply'
+  /** A reply that arrived after the client had given up. */
+  | 'late-reply'
+  /** A message to a client that answers none of its requests. */
+  | 'unasked';
 
 interface OddityTally {
   count: number;

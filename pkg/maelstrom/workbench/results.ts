@@ -2,16 +2,15 @@
  * The results of a run, under the keys that Maelstrom uses, and the checks of all workloads: availability,
  * exceptions and statistics.
  */
-import { type Json, jsonText, type JsonObject } from '../json.ts';
+import type { Json, JsonObject } from '../json.ts';
 import { operationsIn } from './checkers/net.ts';
 import type { Session } from './session.ts';
 import type { SessionOutcome } from './session-events.ts';
 import type { TestSettings } from './settings.ts';
-import { worstValidity, type CheckResult, type Validity } from './verdict.ts';
+import { worstValidity, type CheckResult, type Validity, float32 } from './verdict.ts';
 import type { Workload } from './workloads/workload.ts';
 import type { OperationHistory, Op } from './history.ts';
-import { float32 } from './checkers/float32.ts';
-import { jsonListOf, opToJson } from './checkers/values.ts';
+import { jsonListOf, opToJson, textOrJson } from './checkers/values.ts';
 
 /** @param session Must have ended. */
 export function judgeTest(
@@ -53,7 +52,7 @@ function judgeOutcome(outcome: SessionOutcome | undefined): {
 }
 
 /** `total`: all operations; a number: at least that fraction; undefined: no requirement. */
-export type RequiredAvailability = 'total' | number | undefined;
+type RequiredAvailability = 'total' | number | undefined;
 
 /**
  * Checks whether enough operations succeeded. Source: Maelstrom, `checker.clj`.
@@ -99,8 +98,7 @@ export function checkExceptions(history: OperationHistory): CheckResult {
 
 /** The first name in an error. */
 function classOf(error: Json): string {
-  const first = jsonListOf(error)[0] ?? error;
-  return typeof first === 'string' ? first : jsonText(first);
+  return textOrJson(jsonListOf(error)[0] ?? error);
 }
 
 /** Functions that may always fail: the workload kafka uses them to disturb clients. */

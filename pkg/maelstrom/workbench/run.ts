@@ -7,7 +7,7 @@ import type { TestSettings } from './settings.ts';
 import type { CheckResult } from './verdict.ts';
 import type { Workload } from './workloads/workload.ts';
 
-export interface TestRunOptions {
+interface TestRunOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   /** The canonical path of the program, and its arguments. */
@@ -23,7 +23,7 @@ export interface TestRunOptions {
   readonly signal: AbortSignal;
 }
 
-export interface RunResult {
+interface RunResult {
   readonly session: Session;
   readonly results: CheckResult;
 }

@@ -2,120 +2,43 @@
  * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address
  * them by name.
  */
-import { jsonText, type Json } from '../json.ts';
+import { jsonText, type Json, canonicalJson } from '../json.ts';
 import { errorBody } from '../errors.ts';
 import type { AnyBody, Body } from '../message.ts';
-import { canonicalJson } from './canonical.ts';
 import { invariant } from '../../core/errors.ts';
 import type { Random } from '../../core/random.ts';
 import type { Network } from './network/network.ts';
 
-// The requests of all key-value services, applied to an immutable state: read, write, compare-and-set.
-// Source: Maelstrom's `service.clj`.
-
-/** Values by the canonical text of their key, as any JSON may be a key. Never changed, only replaced. */
-export type Store = ReadonlyMap<string, Json>;
-
-/** The reply and the new state, which is the same object when the request changes nothing. */
-export interface KvOutcome {
-  /** Set when the request writes: the key and its new value. */
-  readonly written?: { readonly key: string; readonly value: Json };
-  readonly reply: Body;
+/**
+ * The interface of the services that the runner offers to nodes: stores and timestamp oracles.
+ * Processes one request at a time. The reply is a body without `in_reply_to`.
+ */
+export interface WorkbenchService {
+  handle(src: string, request: AnyBody): Body;
 }
 
-/** @param options.creates Whether `create_if_not_exists` of a `cas` is supported. */
-export function applyKvRequest(
-  lookUp: (key: string) => Json | undefined,
-  request: AnyBody,
-  { creates }: { readonly creates: boolean },
-): KvOutcome {
-  const key = canonicalJson(request['key'] ?? null);
-  const current = lookUp(key);
-  const { type } = request;
-  if (typeof type !== 'string') return { reply: notSupportedError(type) };
-  switch (type) {
-    case 'read':
-      return {
-        reply: current === undefined ? keyMissingError() : { type: 'read_ok', value: current },
-      };
-    case 'write':
-      return writeAndReply('write_ok', key, request['value']);
-    case 'cas':
-      if (current === undefined) {
-        const create = creates && request['create_if_not_exists'] === true;
-        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: keyMissingError() };
-      }
-      if (canonicalJson(current) !== canonicalJson(request['from'] ?? null)) {
-        const text = `current value ${canonicalJson(current)} is not ${canonicalJson(request['from'] ?? null)}`;
-        return { reply: errorBody('precondition-failed', text) };
-      }
-      return writeAndReply('cas_ok', key, request['to']);
-    default:
-      return { reply: notSupportedError(type) };
-  }
-}
-
-function writeAndReply(type: string, key: string, value: Json | undefined): KvOutcome {
-  return { written: { key, value: value ?? null }, reply: { type } };
-}
-
-function notSupportedError(type: Json | undefined): Body {
-  return errorBody('not-supported', `this service has no ${jsonText(type)}`);
-}
-
-function keyMissingError(): Body {
-  return errorBody('key-does-not-exist', 'key does not exist');
-}
-
-/** The number in Maelstrom's code; its documentation says five. */
-const REPLICAS = 2;
-
-interface Replica {
-  clock: number;
-  readonly entries: Map<string, { readonly time: number; readonly value: Json }>;
-}
+export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
+  'lin-kv': () => new LinearizableKv(),
+  'seq-kv': (random) => new SequentialKv(random),
+  'lww-kv': (random) => new LastWriteWinsKv(random),
+  'lin-tso': () => new TimestampOracle(),
+};
 
 /**
- * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a
- * random one, where the later Lamport time wins for each key, and the request is applied to a random replica.
- * Source: Maelstrom's `service.clj`.
+ * Connects the services to the network of a run.
+ * They answer through the network like nodes, with its latency, one request at a time.
  */
-class LastWriteWinsKv implements WorkbenchService {
-  readonly #random: Random;
-  readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
-    clock: 0,
-    entries: new Map<string, { readonly time: number; readonly value: Json }>(),
-  }));
-
-  constructor(random: Random) {
-    this.#random = random;
-  }
-
-  handle(_src: string, request: AnyBody): Body {
-    this.#merge(this.#randomReplica(), this.#randomReplica());
-    const replica = this.#randomReplica();
-    const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
-    const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
-    if (written !== undefined) {
-      replica.entries.set(written.key, { time: replica.clock, value: written.value });
-      replica.clock++;
-    }
-    return reply;
-  }
-
-  #randomReplica(): Replica {
-    const replica = this.#replicas[this.#random.integer(REPLICAS)];
-    invariant(replica !== undefined, 'there are replicas');
-    return replica;
-  }
-
-  /** Of two writes with the same time, the source's wins. */
-  #merge(source: Replica, into: Replica): void {
-    into.clock = Math.max(into.clock, source.clock);
-    for (const [key, entry] of source.entries) {
-      const own = into.entries.get(key);
-      if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
-    }
+export function startServices(network: Network, random: Random): void {
+  for (const [name, create] of Object.entries(SERVICES)) {
+    const service = create(random.fork(name));
+    network.register(name, ({ message: { src, body } }) => {
+      // The node was killed in the meantime, and needs no answer.
+      if (!network.hasEndpoint(src)) return;
+      const { type, ...rest } = service.handle(src, body);
+      const { msg_id: msgId } = body;
+      const reply = msgId === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: msgId };
+      network.send({ src: name, dest: src, body: reply });
+    });
   }
 }
 
@@ -195,45 +118,115 @@ class SequentialKv implements WorkbenchService {
   }
 }
 
+/** The number in Maelstrom's code; its documentation says five. */
+const REPLICAS = 2;
+
+interface Replica {
+  clock: number;
+  readonly entries: Map<string, { readonly time: number; readonly value: Json }>;
+}
+
+/**
+ * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a
+ * random one, where the later Lamport time wins for each key, and the request is applied to a random replica.
+ * Source: Maelstrom's `service.clj`.
+ */
+class LastWriteWinsKv implements WorkbenchService {
+  readonly #random: Random;
+  readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
+    clock: 0,
+    entries: new Map<string, { readonly time: number; readonly value: Json }>(),
+  }));
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  handle(_src: string, request: AnyBody): Body {
+    this.#merge(this.#randomReplica(), this.#randomReplica());
+    const replica = this.#randomReplica();
+    const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
+    const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
+    if (written !== undefined) {
+      replica.entries.set(written.key, { time: replica.clock, value: written.value });
+      replica.clock++;
+    }
+    return reply;
+  }
+
+  #randomReplica(): Replica {
+    const replica = this.#replicas[this.#random.integer(REPLICAS)];
+    invariant(replica !== undefined, 'there are replicas');
+    return replica;
+  }
+
+  /** Of two writes with the same time, the source's wins. */
+  #merge(source: Replica, into: Replica): void {
+    into.clock = Math.max(into.clock, source.clock);
+    for (const [key, entry] of source.entries) {
+      const own = into.entries.get(key);
+      if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
+    }
+  }
+}
+
 /** `lin-tso`: returns 0, 1, 2, ..., a new number for each request. */
 class TimestampOracle implements WorkbenchService {
   #next = 0;
 
   handle(_src: string, { type }: AnyBody): Body {
-    if (type !== 'ts') return errorBody('not-supported', `this service has no ${jsonText(type)}`);
+    if (type !== 'ts') return notSupportedError(type);
     return { type: 'ts_ok', ts: this.#next++ };
   }
 }
 
-export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
-  'lin-kv': () => new LinearizableKv(),
-  'seq-kv': (random) => new SequentialKv(random),
-  'lww-kv': (random) => new LastWriteWinsKv(random),
-  'lin-tso': () => new TimestampOracle(),
-};
-
-/**
- * The interface of the services that the runner offers to nodes: stores and timestamp oracles.
- * Processes one request at a time. The reply is a body without `in_reply_to`.
- */
-export interface WorkbenchService {
-  handle(src: string, request: AnyBody): Body;
+/** The reply and the new state, which is the same object when the request changes nothing. */
+interface KvOutcome {
+  /** Set when the request writes: the key and its new value. */
+  readonly written?: { readonly key: string; readonly value: Json };
+  readonly reply: Body;
 }
 
-/**
- * Connects the services to the network of a run.
- * They answer through the network like nodes, with its latency, one request at a time.
- */
-export function startServices(network: Network, random: Random): void {
-  for (const [name, create] of Object.entries(SERVICES)) {
-    const service = create(random.fork(name));
-    network.register(name, ({ message: { src, body } }) => {
-      // The node was killed in the meantime, and needs no answer.
-      if (!network.hasEndpoint(src)) return;
-      const { type, ...rest } = service.handle(src, body);
-      const { msg_id: msgId } = body;
-      const reply = msgId === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: msgId };
-      network.send({ src: name, dest: src, body: reply });
-    });
+/** @param options.creates Whether `create_if_not_exists` of a `cas` is supported. */
+function applyKvRequest(
+  lookUp: (key: string) => Json | undefined,
+  request: AnyBody,
+  { creates }: { readonly creates: boolean },
+): KvOutcome {
+  const key = canonicalJson(request['key'] ?? null);
+  const current = lookUp(key);
+  const { type } = request;
+  if (typeof type !== 'string') return { reply: notSupportedError(type) };
+  switch (type) {
+    case 'read':
+      return {
+        reply: current === undefined ? keyMissingError() : { type: 'read_ok', value: current },
+      };
+    case 'write':
+      return writeAndReply('write_ok', key, request['value']);
+    case 'cas':
+      if (current === undefined) {
+        const create = creates && request['create_if_not_exists'] === true;
+        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: keyMissingError() };
+      }
+      if (canonicalJson(current) !== canonicalJson(request['from'] ?? null)) {
+        const text = `current value ${canonicalJson(current)} is not ${canonicalJson(request['from'] ?? null)}`;
+        return { reply: errorBody('precondition-failed', text) };
+      }
+      return writeAndReply('cas_ok', key, request['to']);
+    default:
+      return { reply: notSupportedError(type) };
   }
+}
+
+function writeAndReply(type: string, key: string, value: Json | undefined): KvOutcome {
+  return { written: { key, value: value ?? null }, reply: { type } };
+}
+
+function notSupportedError(type: Json | undefined): Body {
+  return errorBody('not-supported', `this service has no ${jsonText(type)}`);
+}
+
+function keyMissingError(): Body {
+  return errorBody('key-does-not-exist', 'key does not exist');
 }

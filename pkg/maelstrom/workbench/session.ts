@@ -6,9 +6,8 @@
 import { jsonText } from '../json.ts';
 import { Random } from '../../core/random.ts';
 import type { Body } from '../message.ts';
-import { initFailure } from './clients/refusal.ts';
-import { RpcClient } from './clients/rpc-client.ts';
-import type { RpcDefinition } from './clients/rpc.ts';
+import { RpcClient, type RpcAnswer } from './clients/rpc-client.ts';
+import { type RpcDefinition, validateReply } from './clients/rpc.ts';
 import { HistoryWriter } from './history-writer.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
 import type { RoutedMessage } from './network/envelope.ts';
@@ -23,7 +22,7 @@ import type { TestSettings } from './settings.ts';
 import { Workers } from './workers.ts';
 import type { WorkloadPlan, Workload } from './workloads/workload.ts';
 
-export interface SessionOptions {
+interface SessionOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   readonly port: NodePort;
@@ -224,7 +223,10 @@ export class Session {
     client.request({ dest: node, body, timeoutMs }, (answer) => {
       client.close();
       if (this.#outcome !== undefined || this.#incarnations.get(node) !== incarnation) return;
-      const reason = initFailure(rpc, answer, { timeoutMs, unfinished: this.#unfinished(node) });
+      const reason = describeSetupFailure(rpc, answer, {
+        timeoutMs,
+        unfinished: this.#unfinished(node),
+      });
       if (reason === undefined) then();
       else this.#end({ kind: 'broken', reason: `${node} ${reason}` });
     });
@@ -287,4 +289,25 @@ export class Session {
       },
     });
   }
+}
+
+/**
+ * Why an answer is not the expected one; undefined when it is.
+ * @param unfinished The output of the node after its last complete line.
+ */
+function describeSetupFailure(
+  rpc: RpcDefinition,
+  answer: RpcAnswer,
+  { timeoutMs, unfinished }: { readonly timeoutMs: number; readonly unfinished: string },
+): string | undefined {
+  if ('failure' in answer) {
+    const timeout = `did not answer ${rpc.type} within ${timeoutMs} ms`;
+    return unfinished === ''
+      ? `${timeout}; does it read stdin line by line, and flush stdout?`
+      : `${timeout}: it wrote ${quoteUnfinished(unfinished)}; print a newline after each message`;
+  }
+  const { body } = answer.reply.message;
+  if (body.type === 'error') return `answered ${rpc.type} with ${jsonText(body)}`;
+  const problem = validateReply(rpc, body);
+  return problem === undefined ? undefined : `answered wrongly: ${problem}`;
 }

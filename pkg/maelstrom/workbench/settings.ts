@@ -2,7 +2,7 @@
  * The settings of a run: the resolved options of `test`. The defaults are those of Maelstrom's `core.clj`.
  */
 import type { Latency } from './network/latency.ts';
-import type { FaultName } from './nemesis/faults.ts';
+import type { FaultName } from './nemesis/nemesis.ts';
 
 export const MAELSTROM_TOPOLOGIES = [
   'line',

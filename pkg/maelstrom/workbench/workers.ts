@@ -23,7 +23,7 @@ import type {
   WorkloadClient,
 } from './workloads/workload.ts';
 
-export interface WorkersOptions {
+interface WorkersOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   readonly random: Random;

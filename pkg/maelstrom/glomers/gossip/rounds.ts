@@ -21,7 +21,7 @@ import { LaggardDetector } from './laggards.ts';
 import type { GossipBatch } from './letter.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
-export interface RoundSettings {
+interface RoundSettings {
   /**
    * The time from hearing the hub to the next letter to it. 0: nothing waits. A round takes two hops longer.
    */

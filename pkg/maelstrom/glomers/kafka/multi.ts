@@ -128,7 +128,7 @@ const ATTEMPTS_MAX = 100;
  * node was faster. The last value is cached, so a change takes a single request as long as no other node
  * changes it.
  */
-export class Cell {
+class Cell {
   readonly #store: KeyValue;
   readonly #key: string;
   /** The last known value; undefined: it does not exist. */

@@ -17,7 +17,7 @@ import { isPayload } from '../../../gossip/payload.ts';
 import { GLOMERS } from '../registry.ts';
 import type { BroadcastPlan, ClientOperation } from './plan.ts';
 
-export interface LoadedNodeOptions {
+interface LoadedNodeOptions {
   readonly self: NodeId;
   readonly plan: BroadcastPlan;
   readonly random: Random;

@@ -3,12 +3,12 @@
  * linearizability is local (Herlihy, Wing 1990, theorem 1). Source: `jepsen.tests.linearizable-register`
  * (cas-register, initially nil).
  */
-import { jsonText, type Json, type JsonObject } from '../../json.ts';
+import type { Json, JsonObject } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory, type Op } from '../history.ts';
 import { worstValidity, type CheckResult } from '../verdict.ts';
 import { searchRegister, type RegisterCall } from './register-search.ts';
 import { Numbering } from './numbering.ts';
-import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, textOrJson } from './values.ts';
 
 /** The most concurrent operations that a failure lists. */
 const LISTED_MAX = 10;
@@ -21,7 +21,7 @@ export function checkLinearizable(history: OperationHistory): CheckResult {
   const failed = results.filter(([, result]) => result['valid?'] === false);
   return {
     'valid?': worstValidity(results.map(([, result]) => result['valid?'])),
-    results: Object.fromEntries(results.map(([key, result]) => [textOf(key), result])),
+    results: Object.fromEntries(results.map(([key, result]) => [textOrJson(key), result])),
     failures: failed.map(([key]) => key),
   };
 }
@@ -105,8 +105,4 @@ function previousOk(calls: readonly HistoryCall[], op: Op | undefined): Op | und
 
 function opOrNull(op: Op | undefined): JsonObject | null {
   return op === undefined ? null : opToJson(op);
-}
-
-function textOf(key: Json): string {
-  return typeof key === 'string' ? key : jsonText(key);
 }

@@ -12,7 +12,6 @@ import {
   type AnomalyCase,
   transactionName,
   readCase,
-  anomalyValueText,
 } from './transactions/lone-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
 import {
@@ -24,7 +23,7 @@ import {
   KeyValueIndex,
 } from './transactions/transaction.ts';
 import { type Json, jsonText } from '../../json.ts';
-import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
 /** Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. */
@@ -91,7 +90,7 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
     const { key } = microOp;
     for (const element of list) {
       const writer = writers.get(key, element);
-      const saw = `${transactionName(transaction)} read ${anomalyValueText(element)} in key ${anomalyValueText(key)}`;
+      const saw = `${transactionName(transaction)} read ${nilOrJson(element)} in key ${nilOrJson(key)}`;
       if (writer === undefined) {
         garbage.push(readCase(transaction, microOp, `${saw}, which nobody appended`, { element }));
       } else if (writer.type === 'fail') {
@@ -114,8 +113,8 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     const writer = intermediate.get(microOp.key, element);
     if (writer === undefined || writer === transaction) return [];
     const explanation =
-      `${transactionName(transaction)} read key ${anomalyValueText(microOp.key)} as ${transactionName(writer)} had it in the middle: ` +
-      `it ends with ${anomalyValueText(element)}, and ${transactionName(writer)} appended more`;
+      `${transactionName(transaction)} read key ${nilOrJson(microOp.key)} as ${transactionName(writer)} had it in the middle: ` +
+      `it ends with ${nilOrJson(element)}, and ${transactionName(writer)} appended more`;
     return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
   });
 }
@@ -137,8 +136,8 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         const list = jsonListOf(microOp.value);
         if (before !== undefined && !matchesExpected(list, before)) {
           const explanation =
-            `${transactionName(transaction)} read key ${anomalyValueText(microOp.key)} = ${anomalyValueText(list)}, ` +
-            `but by its own steps before it should ${before.whole ? 'be' : 'end with'} ${anomalyValueText(before.list)}`;
+            `${transactionName(transaction)} read key ${nilOrJson(microOp.key)} = ${nilOrJson(list)}, ` +
+            `but by its own steps before it should ${before.whole ? 'be' : 'end with'} ${nilOrJson(before.list)}`;
           return [readCase(transaction, microOp, explanation, { expected: before.list })];
         }
         expected.set(key, { whole: true, list });
@@ -169,7 +168,7 @@ function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase
         !isRead && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
     );
     if (append === undefined) return [];
-    const explanation = `${transactionName(transaction)} read its own append of ${anomalyValueText(append.value)} to key ${anomalyValueText(append.key)} before it made it`;
+    const explanation = `${transactionName(transaction)} read its own append of ${nilOrJson(append.value)} to key ${nilOrJson(append.key)} before it made it`;
     return [readCase(transaction, microOp, explanation, { element: append.value })];
   });
 }
@@ -181,7 +180,7 @@ function duplicateElements(transactions: readonly Transaction[]): readonly Anoma
       (element, i) => list.findIndex((e) => jsonKeyOf(e) === jsonKeyOf(element)) < i,
     );
     if (duplicate === undefined) return [];
-    const explanation = `${transactionName(transaction)} read ${anomalyValueText(duplicate)} twice in key ${anomalyValueText(microOp.key)}, though it was appended once`;
+    const explanation = `${transactionName(transaction)} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, though it was appended once`;
     return [readCase(transaction, microOp, explanation, { duplicates: [duplicate] })];
   });
 }
@@ -191,7 +190,7 @@ function incompatibleOrders(versions: Iterable<ListVersions>): readonly AnomalyC
   return [...versions].flatMap(({ key, incompatible }) => {
     if (incompatible === undefined) return [];
     const [a, b] = incompatible;
-    const explanation = `key ${anomalyValueText(key)} was read as ${anomalyValueText(a)} and as ${anomalyValueText(b)}: neither is the beginning of the other`;
+    const explanation = `key ${nilOrJson(key)} was read as ${nilOrJson(a)} and as ${nilOrJson(b)}: neither is the beginning of the other`;
     return [{ details: { key, values: [a, b] }, explanation }];
   });
 }
@@ -211,8 +210,8 @@ function dirtyUpdates(
       if (writer.type === 'fail') failed ??= { writer, element };
       else if (failed !== undefined) {
         const explanation =
-          `${transactionName(writer)} appended ${anomalyValueText(element)} to key ${anomalyValueText(key)} after the ` +
-          `${anomalyValueText(failed.element)} of ${transactionName(failed.writer)}, which failed`;
+          `${transactionName(writer)} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after the ` +
+          `${nilOrJson(failed.element)} of ${transactionName(failed.writer)}, which failed`;
         const txns = [opToJson(failed.writer.op), opToJson(writer.op)];
         cases.push({ details: { key, values: [failed.element, element], txns }, explanation });
         failed = undefined;
@@ -266,11 +265,11 @@ function explainListEdge(
   to: string,
 ): string {
   if (relation === 'wr')
-    return `${to} saw the ${anomalyValueText(value)} that ${from} appended to key ${anomalyValueText(key)}`;
+    return `${to} saw the ${nilOrJson(value)} that ${from} appended to key ${nilOrJson(key)}`;
   if (relation === 'rw') {
-    return `${from} did not see the ${anomalyValueText(next)} that ${to} appended to key ${anomalyValueText(key)}`;
+    return `${from} did not see the ${nilOrJson(next)} that ${to} appended to key ${nilOrJson(key)}`;
   }
-  return `${from} appended ${anomalyValueText(value)} to key ${anomalyValueText(key)} before ${to} appended ${anomalyValueText(next)}`;
+  return `${from} appended ${nilOrJson(value)} to key ${nilOrJson(key)} before ${to} appended ${nilOrJson(next)}`;
 }
 
 /** By last element: the transactions that read this state. */
@@ -299,7 +298,7 @@ function elementBefore(versions: ListVersions | undefined, element: Json): Json 
 // `elle.list-append`.
 
 /** What is known of one key. */
-export interface ListVersions {
+interface ListVersions {
   readonly key: Json;
   /** The longest list that was read, without duplicates: the order of appends. */
   readonly elements: readonly Json[];

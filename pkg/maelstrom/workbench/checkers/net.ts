@@ -2,8 +2,7 @@
 import { isClient } from '../../message.ts';
 import type { OperationHistory } from '../history.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';
-import type { CheckResult } from '../verdict.ts';
-import { float32 } from './float32.ts';
+import { type CheckResult, float32 } from '../verdict.ts';
 
 interface Traffic {
   sends: number;

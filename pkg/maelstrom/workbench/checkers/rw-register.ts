@@ -13,7 +13,6 @@ import {
   type AnomalyCase,
   transactionName,
   readCase,
-  anomalyValueText,
 } from './transactions/lone-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
 import {
@@ -25,7 +24,7 @@ import {
   KeyValueIndex,
 } from './transactions/transaction.ts';
 import type { Json } from '../../json.ts';
-import { jsonKeyOf, opToJson, type ValueKey } from './values.ts';
+import { jsonKeyOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { cyclicComponents } from './transactions/components.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
@@ -94,7 +93,7 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
     const { key, value } = microOp;
     if (value === null) continue;
     const writer = writers.get(key, value);
-    const saw = `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}`;
+    const saw = `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}`;
     if (writer === undefined) {
       garbage.push(readCase(transaction, microOp, `${saw}, which nobody wrote`));
     } else if (writer.type === 'fail') {
@@ -113,7 +112,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     const writer = intermediate.get(key, value);
     if (writer === undefined || writer === transaction) return [];
     const explanation =
-      `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
+      `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
       `which ${transactionName(writer)} wrote and then wrote over`;
     return [readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) })];
   });
@@ -130,8 +129,8 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         const before = expected.get(jsonKeyOf(key)) ?? null;
         if (isRead && before !== null && jsonKeyOf(before) !== jsonKeyOf(value)) {
           const explanation =
-            `${transactionName(transaction)} read key ${anomalyValueText(key)} = ${anomalyValueText(value)}, ` +
-            `but by its own steps before it should be ${anomalyValueText(before)}`;
+            `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
+            `but by its own steps before it should be ${nilOrJson(before)}`;
           return [readCase(transaction, microOp, explanation, { expected: before })];
         }
         expected.set(jsonKeyOf(key), value);
@@ -144,7 +143,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 // comes before what it then writes (writes follow reads). Source: `elle.rw-register`.
 
 /** One key: its values by number, with 0 for nil, and the known direct successors of each. */
-export interface RegisterVersions {
+interface RegisterVersions {
   readonly key: Json;
   readonly values: readonly Json[];
   /** For each value, the numbers of the values written by transactions that had read it. */
@@ -231,7 +230,7 @@ function cyclicVersions(versions: readonly RegisterVersions[]): readonly Anomaly
   return versions.flatMap(({ key, cyclic }) =>
     cyclic.map((values) => ({
       details: { key, scc: values },
-      explanation: `the values ${values.map(anomalyValueText).join(', ')} of key ${anomalyValueText(key)} would have to come before themselves, by who read what and then wrote`,
+      explanation: `the values ${values.map(nilOrJson).join(', ')} of key ${nilOrJson(key)} would have to come before themselves, by who read what and then wrote`,
     })),
   );
 }
@@ -280,9 +279,9 @@ function explainRegisterEdge(
   to: string,
 ): string {
   if (relation === 'wr')
-    return `${from} wrote key ${anomalyValueText(key)} = ${anomalyValueText(value)}, which ${to} read`;
+    return `${from} wrote key ${nilOrJson(key)} = ${nilOrJson(value)}, which ${to} read`;
   const verb = relation === 'ww' ? 'wrote' : 'read';
-  return `${from} ${verb} key ${anomalyValueText(key)} = ${anomalyValueText(value)}, which came before the ${anomalyValueText(next)} that ${to} wrote`;
+  return `${from} ${verb} key ${nilOrJson(key)} = ${nilOrJson(value)}, which came before the ${nilOrJson(next)} that ${to} wrote`;
 }
 
 function indexByKeyValue(

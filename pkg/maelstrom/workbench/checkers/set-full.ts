@@ -7,7 +7,7 @@ import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
 import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
 
-export interface SetFullOptions {
+interface SetFullOptions {
   /** The function that adds an element. The other function is `read`. */
   readonly add: 'broadcast' | 'add';
   /** Finds duplicate elements in reads. Jepsen intends to, but never does, as it tests `multiplicity < 1`. */

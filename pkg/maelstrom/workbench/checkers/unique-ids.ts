@@ -1,8 +1,8 @@
 /** Checks that no id was generated twice. Source: `jepsen.checker/unique-ids`. */
-import { jsonText, type Json } from '../../json.ts';
+import type { Json } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
-import { compareValues, jsonKeyOf, type ValueKey } from './values.ts';
+import { compareValues, jsonKeyOf, type ValueKey, textOrJson } from './values.ts';
 
 /** The most duplicates that the result lists, the most frequent first. */
 const LISTED_MAX = 48;
@@ -27,13 +27,9 @@ export function checkUniqueIds(history: OperationHistory): CheckResult {
     'attempted-count': generates.filter(({ type }) => type === 'invoke').length,
     'acknowledged-count': ids.length,
     'duplicated-count': duplicates.length,
-    duplicated: Object.fromEntries(listed.map(({ id, times }) => [textOf(id), times])),
+    duplicated: Object.fromEntries(listed.map(({ id, times }) => [textOrJson(id), times])),
     range: rangeOf(ids),
   };
-}
-
-function textOf(id: Json): string {
-  return typeof id === 'string' ? id : jsonText(id);
 }
 
 function rangeOf(ids: readonly Json[]): readonly Json[] {

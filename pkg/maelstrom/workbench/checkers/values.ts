@@ -1,6 +1,12 @@
 /** Equality and order of the values in histories, which may be any JSON. */
-import { compareNumbers, jsonText, type Integer, type Json, type JsonObject } from '../../json.ts';
-import { canonicalJson } from '../canonical.ts';
+import {
+  compareNumbers,
+  jsonText,
+  type Integer,
+  type Json,
+  type JsonObject,
+  canonicalJson,
+} from '../../json.ts';
 import type { Op } from '../history.ts';
 
 /** The key of a value in a Map: equal values have equal keys. A number is its own key. */
@@ -39,6 +45,16 @@ export function opToJson(op: Op): JsonObject {
     ...(final === undefined ? {} : { 'final?': true }),
     ...(node === undefined ? {} : { node }),
   };
+}
+
+/** Formats a string without quotes, and any other value as JSON. */
+export function textOrJson(value: Json | undefined): string {
+  return typeof value === 'string' ? value : jsonText(value ?? null);
+}
+
+/** Formats null as Jepsen's `nil`, and any other value as JSON. */
+export function nilOrJson(value: Json): string {
+  return value === null ? 'nil' : jsonText(value);
 }
 
 /**

@@ -1,6 +1,5 @@
 /** The types of fields in requests and replies, for checks and for the documents. */
-import { Double } from '../../double.ts';
-import { isInteger, jsonText, type Json, type JsonObject } from '../../json.ts';
+import { Double, isInteger, jsonText, type Json, type JsonObject } from '../../json.ts';
 
 /** A type of value. */
 export interface FieldType {

@@ -10,7 +10,7 @@ import { RequestFailure } from './failure.ts';
 import { fieldText } from './fields.ts';
 import type { Oddity } from '../oddities.ts';
 
-export interface RpcClientOptions {
+interface RpcClientOptions {
   readonly endpoint: string;
   readonly network: Network;
   readonly scheduler: TaskScheduler;
@@ -20,7 +20,7 @@ export interface RpcClientOptions {
   readonly onTimeout: (node: string) => void;
 }
 
-export interface RpcRequest {
+interface RpcRequest {
   readonly dest: string;
   /** Without `msg_id`. */
   readonly body: Body;

@@ -11,7 +11,7 @@ import type { Invocation, WorkloadPlan } from '../workloads/workload.ts';
 import type { Generator, NextAction, WorkerThread } from './generator.ts';
 import { ActiveKeys } from './transactions.ts';
 
-export interface LogGeneratorOptions {
+interface LogGeneratorOptions {
   readonly keyCount: number;
   readonly maxWritesPerKey: number;
 }

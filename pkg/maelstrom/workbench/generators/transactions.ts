@@ -6,7 +6,7 @@ import type { Json } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
-export interface TransactionOptions {
+interface TransactionOptions {
   /** The number of keys in use at a time. */
   readonly keyCount: number;
   readonly maxTxnLength: number;
@@ -25,7 +25,7 @@ const KEY_BASE = 2;
 const POSITIONS_MAX = 1000;
 
 /** What is done with a key: `value` is written, or undefined for a read. */
-export interface TransactionStep {
+interface TransactionStep {
   readonly key: number;
   readonly value: number | undefined;
 }

@@ -3,13 +3,11 @@
  * diagrams and explanations, so that memory is bounded however long the run is.
  */
 import { NetCounter } from '../checkers/net.ts';
-import type { MessageJournal, JournalEvent } from '../journal.ts';
+import type { MessageJournal, JournalEvent, DropReason } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
 import type { RoutedMessage } from './envelope.ts';
 import { parseWithDoubles } from '../../json.ts';
 import type { AnyMessage } from '../../message.ts';
-
-export type DropReason = 'partition' | 'loss' | 'dead';
 
 const NS_PER_MS = 1e6;
 
@@ -75,7 +73,7 @@ export function toNanoseconds(ms: number): number {
  * The number of pages kept from the start and from the end of a run, and their size in bytes. An event takes
  * about 200 bytes.
  */
-export interface EventLogLimits {
+interface EventLogLimits {
   readonly pageBytes: number;
   readonly first: number;
   readonly last: number;

@@ -16,10 +16,12 @@ import type { TaskScheduler } from '../scheduler.ts';
 import { RoutedMessage, type SourceLine } from './envelope.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import type { MessageRecorder } from './message-recorder.ts';
+import type { DropReason } from '../journal.ts';
+import type { Grudges } from '../nemesis/grudges.ts';
 
-export type Receive = (envelope: RoutedMessage) => void;
+type Receive = (envelope: RoutedMessage) => void;
 
-export interface NetworkOptions {
+interface NetworkOptions {
   readonly scheduler: TaskScheduler;
   readonly latency: Latency;
   readonly random: Random;
@@ -50,7 +52,7 @@ export class Network {
   readonly #endpoints = new Map<string, Endpoint>();
   #nextId = 0;
   /** For each active fault: recipient -> senders that it does not hear. */
-  readonly #cuts = new Map<string, ReadonlyMap<string, ReadonlySet<string>>>();
+  readonly #cuts = new Map<string, Grudges>();
   /** The probabilities of loss and duplication for messages between nodes. */
   loss = 0;
   duplication = 0;
@@ -87,7 +89,7 @@ export class Network {
   }
 
   /** Cuts links in the name of a fault: each recipient does not hear the senders listed for it. */
-  cut(fault: string, grudges: ReadonlyMap<string, ReadonlySet<string>>): void {
+  cut(fault: string, grudges: Grudges): void {
     this.#cuts.set(fault, grudges);
   }
 
@@ -160,7 +162,7 @@ export class Network {
     return false;
   }
 
-  #drop(envelope: RoutedMessage, reason: 'partition' | 'loss' | 'dead'): void {
+  #drop(envelope: RoutedMessage, reason: DropReason): void {
     this.#options.recorder.drop(reason, this.#options.scheduler.now, envelope);
   }
 }

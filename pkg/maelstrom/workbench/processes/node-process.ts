@@ -9,7 +9,7 @@ import { LineSplitter } from '../../../core/line-splitter.ts';
 import type { RoutedMessage } from '../network/envelope.ts';
 import { LINE_MAX } from '../node-line.ts';
 
-export interface NodeProcessOptions {
+interface NodeProcessOptions {
   readonly bin: string;
   readonly args: readonly string[];
   readonly onLine: (line: string) => void;

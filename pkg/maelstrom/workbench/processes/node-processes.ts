@@ -9,7 +9,7 @@ import type { RoutedMessage } from '../network/envelope.ts';
 import type { NodePort } from '../session-events.ts';
 import { NodeProcess } from './node-process.ts';
 
-export interface NodeProcessesOptions {
+interface NodeProcessesOptions {
   /** The canonical path of the program. */
   readonly bin: string;
   readonly args: readonly string[];

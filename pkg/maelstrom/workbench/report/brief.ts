@@ -1,6 +1,5 @@
 /** Formats values for people: short ones completely, and only both ends of long ones. */
-import { Double } from '../../double.ts';
-import { jsonText, type Json } from '../../json.ts';
+import { Double, jsonText, type Json, isJsonList } from '../../json.ts';
 import { ellipsize } from '../../../report/markup.ts';
 
 /** Longer lists are shown by their first and last few elements. */
@@ -14,7 +13,7 @@ export function abbreviateJson(value: Json, max: number): string {
 
 /** @param budget After this many characters the rest is left out. */
 function format(value: Json, budget: number): string {
-  if (isList(value)) return `[${joinParts(listParts(value), budget)}]`;
+  if (isJsonList(value)) return `[${joinParts(listParts(value), budget)}]`;
   if (typeof value === 'string') return jsonText(ellipsize(value, budget + 1));
   if (typeof value !== 'object' || value === null || value instanceof Double)
     return jsonText(value);
@@ -49,8 +48,4 @@ function joinParts(parts: readonly Part[], budget: number): string {
     text += `${i === 0 ? '' : ','}${part(budget - text.length)}`;
   }
   return text;
-}
-
-function isList(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

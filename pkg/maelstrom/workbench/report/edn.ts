@@ -2,8 +2,7 @@
  * Writes results and histories in a form similar to EDN, the notation of Maelstrom's own files, as people and
  * scripts search for it (`:valid? true`). It is not meant to be parsed again.
  */
-import { Double } from '../../double.ts';
-import { jsonText, type Json, type JsonObject } from '../../json.ts';
+import { Double, jsonText, type Json, type JsonObject, isJsonList } from '../../json.ts';
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { CheckResult } from '../verdict.ts';
 
@@ -11,7 +10,7 @@ import type { CheckResult } from '../verdict.ts';
 const COLUMNS = 70;
 
 /** How many entries of a long list of numbers or keywords share a line: one, or as many as fit. */
-export type LongLists = 'lines' | 'filled';
+type LongLists = 'lines' | 'filled';
 
 /** Maps whose keys are data of the workload, not keywords. */
 const DATA_MAPS = new Set(['duplicated', 'duplicates']);
@@ -59,6 +58,18 @@ interface PrintContext {
   readonly longLists: LongLists;
 }
 
+/** The results of checkers that only draw pictures. */
+const VALID: JsonObject = { 'valid?': true };
+const PERF: JsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
+
+export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
+  const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
+  const { dropped: _, ...traffic } = jsonObjectOf(net);
+  const checks = { exceptions, stats, availability, net: traffic, workload };
+  const all = { perf: PERF, timeline: VALID, ...checks, 'valid?': results['valid?'] };
+  return printEdn(all, longLists);
+}
+
 /** Several lines. Keys are keywords in their original order; maps by number are sorted. */
 export function printEdn(value: Json, longLists: LongLists = 'filled'): string {
   return print(value, { indent: 0, parentKey: undefined, longLists });
@@ -73,7 +84,7 @@ function print(value: Json, context: PrintContext): string {
   const { indent, parentKey, longLists } = context;
   const line = printInline(value, parentKey, context.inList);
   if (indent + line.length <= COLUMNS) return line;
-  if (isList(value)) {
+  if (isJsonList(value)) {
     const [open, close] = bracketsOf(parentKey, context.inList);
     const inner = { ...context, indent: indent + 1, inList: true } as const;
     const fills = longLists === 'filled' && value.every(isScalar);
@@ -115,7 +126,7 @@ function printInline(value: Json, parentKey: string | undefined, inList?: true):
   if (typeof value === 'number' && Number.isInteger(value) && FRACTION_KEYS.has(parentKey)) {
     return `${value}.0`;
   }
-  if (isList(value)) {
+  if (isJsonList(value)) {
     const [open, close] = bracketsOf(parentKey, inList);
     return `${open}${value.map((entry) => printInline(entry, parentKey, true)).join(' ')}${close}`;
   }
@@ -146,27 +157,8 @@ function isNumericKey(key: string): boolean {
   return /^-?\d+(\.\d+)?$/.test(key);
 }
 
-function isList(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
-}
-
 function isMap(value: Json): value is JsonObject {
   return (
-    typeof value === 'object' && value !== null && !isList(value) && !(value instanceof Double)
+    typeof value === 'object' && value !== null && !isJsonList(value) && !(value instanceof Double)
   );
-}
-
-// The results of a run as Maelstrom prints them, since scripts read them line by line. What only this runner
-// knows is left out here. `results.json` contains everything.
-
-/** The results of checkers that only draw pictures. */
-const VALID: JsonObject = { 'valid?': true };
-const PERF: JsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
-
-export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
-  const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
-  const { dropped: _, ...traffic } = jsonObjectOf(net);
-  const checks = { exceptions, stats, availability, net: traffic, workload };
-  const all = { perf: PERF, timeline: VALID, ...checks, 'valid?': results['valid?'] };
-  return printEdn(all, longLists);
 }

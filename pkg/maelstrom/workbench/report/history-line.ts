@@ -3,7 +3,7 @@
  * of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
  */
 import { jsonText, type Json } from '../../json.ts';
-import { jsonListOf, jsonObjectOf, opToJson } from '../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { Op } from '../history.ts';
 import { printEdnLine } from './edn.ts';
 
@@ -38,17 +38,13 @@ function valueText({ f, value }: Op): string {
 
 function stepText(step: Json): string {
   const [name = null, ...rest] = jsonListOf(step);
-  return `[${[`:${textOf(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
+  return `[${[`:${textOrJson(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
 }
 
 /** The names of logs are texts, even if they consist of digits. */
 function logsText(logs: Json): string {
   const entries = Object.entries(jsonObjectOf(logs));
   return `{${entries.map(([key, log]) => `${jsonText(key)} ${printEdnLine(log)}`).join(', ')}}`;
-}
-
-function textOf(name: Json): string {
-  return typeof name === 'string' ? name : jsonText(name);
 }
 
 /** A protocol error consists of its name and its text. Its number is in `history.jsonl`. */

@@ -16,7 +16,7 @@ const MESSAGES_MAX = 200_000;
 /** This many messages in view can still be told apart. */
 const IN_VIEW = 150;
 
-export interface PageOptions {
+interface PageOptions {
   readonly run: FinishedRun;
   /** What went wrong, in sentences. */
   readonly problems: readonly string[];

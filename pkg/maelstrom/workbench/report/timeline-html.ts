@@ -7,7 +7,7 @@ import { paint, paletteCss } from '../../../report/draw/palette.ts';
 import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
 
 /** The most operations that are drawn. */
-export const TIMELINE_OPERATIONS_MAX = 10_000;
+const TIMELINE_OPERATIONS_MAX = 10_000;
 
 const PX_PER_MS = 1;
 const BOX_MIN_PX = 16;

@@ -1,8 +1,8 @@
 /** Writes the results of a run into its folder. The file names are those of Maelstrom's store. */
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { jsonText, type Json, type JsonObject } from '../../json.ts';
-import { jsonListOf, jsonObjectOf, opToJson } from '../checkers/values.ts';
+import { jsonText, type JsonObject } from '../../json.ts';
+import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { MessageJournal } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
@@ -113,8 +113,8 @@ function writeFailedKeys(folder: string, { workload, history, results }: Finishe
   if (workload !== 'lin-kv') return;
   const { results: byKey, failures } = jsonObjectOf(results['workload']);
   for (const failed of jsonListOf(failures)) {
-    const key = textOf(failed);
-    const ops = history.filter(({ value }) => textOf(jsonListOf(value)[0]) === key);
+    const key = textOrJson(failed);
+    const ops = history.filter(({ value }) => textOrJson(jsonListOf(value)[0]) === key);
     const path = join(folder, 'independent', safeName(key));
     mkdirSync(path, { recursive: true });
     writeFileSync(join(path, 'results.edn'), `${printEdn(jsonObjectOf(byKey)[key] ?? null)}\n`);
@@ -132,14 +132,10 @@ function writeAnomalies(folder: string, results: CheckResult): void {
   for (const [name, cases] of anomalies) {
     const texts = jsonListOf(cases).map((found) => {
       const { explanation: text, ...details } = jsonObjectOf(found);
-      return `${textOf(text)}\n\n${printEdn(details)}\n`;
+      return `${textOrJson(text)}\n\n${printEdn(details)}\n`;
     });
     writeFileSync(join(path, `${safeName(name)}.txt`), texts.join('\n'));
   }
-}
-
-function textOf(key: Json | undefined): string {
-  return typeof key === 'string' ? key : jsonText(key ?? null);
 }
 
 /** A key as a file name: characters with a meaning in paths are replaced. */

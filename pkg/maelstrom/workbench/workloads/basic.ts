@@ -2,14 +2,14 @@
 import { jsonText, parseWithDoubles } from '../../json.ts';
 import { checkEcho } from '../checkers/echo.ts';
 import { anyField, listField, mapField, textField, integerField } from '../clients/fields.ts';
-import { repeat } from '../generators/generator.ts';
+import { repeat, eachThread, mix } from '../generators/generator.ts';
 import { singleRequest, statelessClient, replyField } from './operations.ts';
-import type { Workload, Invocation } from './workload.ts';
+import type { Workload, Invocation, WorkloadPlan } from './workload.ts';
 import { checkUniqueIds } from '../checkers/unique-ids.ts';
 import { checkSetFull } from '../checkers/set-full.ts';
-import { addAndRead } from '../generators/add-and-read.ts';
 import { namedTopology } from './topology.ts';
 import { checkCounter } from '../checkers/counter.ts';
+import type { Random } from '../../../core/random.ts';
 
 /** The number of different texts. */
 const TEXTS = 128;
@@ -156,5 +156,12 @@ function counterWorkload(options: { name: string; doc: string; lowest: number })
       return addAndRead(add, random);
     },
     check: (history) => checkCounter(history),
+  };
+}
+
+function addAndRead(add: () => Invocation, random: Random): WorkloadPlan {
+  return {
+    main: mix([add, () => ({ f: 'read', value: null })], random),
+    final: eachThread({ f: 'read', value: null, final: true }),
   };
 }

@@ -7,7 +7,9 @@ import {
   gSetWorkload,
   uniqueIdsWorkload,
 } from './basic.ts';
-import { kafkaWorkload, linKvWorkload, listAppendWorkload, rwRegisterWorkload } from './stores.ts';
+import { kafkaWorkload } from './stores.ts';
+import { linKvWorkload } from './lin-kv.ts';
+import { listAppendWorkload, rwRegisterWorkload } from './txn.ts';
 import type { Workload } from './workload.ts';
 
 export const WORKLOADS: readonly Workload[] = [

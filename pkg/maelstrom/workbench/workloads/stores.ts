@@ -1,5 +1,4 @@
-/** The workloads with keys: registers, transactions and logs. */
-import { checkLinearizable } from '../checkers/linearizable.ts';
+/** The workload `kafka`: logs by key, to which clients append and from which they poll, with committed offsets. */
 import {
   anyField,
   listField,
@@ -8,9 +7,8 @@ import {
   mapField,
   textField,
 } from '../clients/fields.ts';
-import { registerGenerator } from '../generators/registers.ts';
-import { type Json, jsonText, parseJson, maxInteger, successor, type Integer } from '../../json.ts';
-import { replyField, completeOk, statelessClient, singleRequest } from './operations.ts';
+import { type Json, maxInteger, successor, type Integer } from '../../json.ts';
+import { replyField, completeOk } from './operations.ts';
 import type {
   OperationProgram,
   Workload,
@@ -18,146 +16,12 @@ import type {
   Invocation,
   WorkloadClient,
 } from './workload.ts';
-import { checkListAppend } from '../checkers/list-append.ts';
-import { checkRwRegister } from '../checkers/rw-register.ts';
-import { repeat } from '../generators/generator.ts';
-import { transactionSource } from '../generators/transactions.ts';
 import { asArray, asString } from '../../../wire/shape.ts';
 import { checkKafka } from '../checkers/kafka.ts';
 import { highestOffsets, kafkaPlan } from '../generators/logs.ts';
 
-const TIMEOUT_MIN_MS = 1000;
-
-/** `lin-kv`: a linearizable key-value store, checked key by key. */
-export const linKvWorkload: Workload = {
-  name: 'lin-kv',
-  doc: 'Keep values by key so that every operation seems to happen at one instant.',
-  rpcs: [
-    {
-      type: 'read',
-      doc: 'Asks for the value of a key; error 20 when there is none.',
-      request: { key: anyField },
-      reply: { value: anyField },
-    },
-    {
-      type: 'write',
-      doc: 'Sets the value of a key.',
-      request: { key: anyField, value: anyField },
-      reply: {},
-    },
-    {
-      type: 'cas',
-      doc:
-        'Sets the value of a key to `to` if it is `from`; ' +
-        'error 20 when there is none, 22 when it is another.',
-      request: { key: anyField, from: anyField, to: anyField },
-      reply: {},
-    },
-  ],
-  idempotent: ['read'],
-  reusable: true,
-  timeoutMs: ({ latency }) => Math.max(10 * latency.mean, TIMEOUT_MIN_MS),
-  validate: ({ concurrency, nodes }) => {
-    const group = 2 * nodes.length;
-    if (concurrency % group === 0) return undefined;
-    return (
-      `lin-kv works with groups of ${group} workers (twice the nodes): ` +
-      `--concurrency ${concurrency} is no multiple of it; say --concurrency 2n`
-    );
-  },
-  client: statelessClient({ read, write, cas }),
-  plan: ({ nodes }, random) => ({ main: registerGenerator(nodes.length, random) }),
-  check: (history) => checkLinearizable(history),
-};
-
-function* read(value: Json): OperationProgram {
-  const [key] = pairOf(value);
-  return completeOk([key, replyField(yield { type: 'read', key }, 'value')]);
-}
-
-function* write(value: Json): OperationProgram {
-  const [key, written] = pairOf(value);
-  yield { type: 'write', key, value: written };
-  return completeOk(value);
-}
-
-function* cas(value: Json): OperationProgram {
-  const [key, change] = pairOf(value);
-  const [from, to] = pairOf(change);
-  yield { type: 'cas', key, from, to };
-  return completeOk(value);
-}
-
-function pairOf(value: Json): readonly [Json, Json] {
-  const [first = null, second = null]: readonly Json[] = Array.isArray(value) ? value : [];
-  return [first, second];
-}
-
-type Check = (
-  history: Parameters<Workload['check']>[0],
-  options: { readonly consistencyModels: readonly string[] },
-) => ReturnType<Workload['check']>;
-
-export const listAppendWorkload = txnWorkload({
-  name: 'txn-list-append',
-  doc:
-    'Carry out transactions of reads `["r", key, null]` and appends `["append", key, value]` in order; ' +
-    'answer with the same transaction, the lists that were read filled in (null for a key never written).',
-  write: 'append',
-  check: checkListAppend,
-});
-
-export const rwRegisterWorkload = txnWorkload({
-  name: 'txn-rw-register',
-  doc:
-    'Carry out transactions of reads `["r", key, null]` and writes `["w", key, value]` in order; ' +
-    'answer with the same transaction, the values that were read filled in (null for a key never written).',
-  write: 'w',
-  check: checkRwRegister,
-});
-
-interface TxnWorkloadOptions {
-  readonly name: string;
-  readonly doc: string;
-  readonly write: 'append' | 'w';
-  readonly check: Check;
-}
-
-/** `txn-list-append` and `txn-rw-register`: transactions over keys that contain lists, or single values. */
-function txnWorkload({ name, doc, write: verb, check }: TxnWorkloadOptions): Workload {
-  const body = { txn: listField(tupleField(anyField, anyField, anyField)) };
-  return {
-    name,
-    doc,
-    rpcs: [{ type: 'txn', doc: 'A transaction to be carried out.', request: body, reply: body }],
-    idempotent: [],
-    reusable: true,
-    client: statelessClient({
-      txn: (value) =>
-        singleRequest({ type: 'txn', txn: value }, (reply) =>
-          doublesToIntegers(replyField(reply, 'txn')),
-        ),
-    }),
-    plan: ({ keyCount, maxTxnLength, maxWritesPerKey }, random) => ({
-      main: repeat(
-        transactionSource({ keyCount, maxTxnLength, maxWritesPerKey, write: verb }, random),
-      ),
-    }),
-    check: (history, { consistencyModels }) => check(history, { consistencyModels }),
-  };
-}
-
-/**
- * Keys and values may be written as `1.0`: Maelstrom also takes written values from the reply, so a node that
- * writes all numbers like this contradicts nothing.
- */
-function doublesToIntegers(steps: Json): Json {
-  return parseJson(jsonText(steps));
-}
-
 const offsets = mapField(integerField);
 
-/** `kafka`: logs by key, to which clients append and from which they poll, with committed offsets. */
 export const kafkaWorkload: Workload = {
   name: 'kafka',
   doc:

@@ -2,9 +2,12 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { main } from '../../../../pkg/cli/maelstrom.ts';
 import { GLOMERS_CHALLENGES } from '../../../../pkg/cli/maelstrom/challenges.ts';
-import { parseOptions, TEST_OPTIONS } from '../../../../pkg/cli/maelstrom/options.ts';
+import {
+  parseOptions,
+  TEST_OPTIONS,
+  splitArguments,
+} from '../../../../pkg/cli/maelstrom/options.ts';
 import { testSettingsOf } from '../../../../pkg/cli/maelstrom/settings.ts';
-import { splitArguments } from '../../../../pkg/cli/maelstrom/test.ts';
 import { captured } from '../../../support/capture.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';

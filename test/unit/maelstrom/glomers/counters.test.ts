@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { FaultName } from '../../../../pkg/maelstrom/workbench/nemesis/faults.ts';
+import type { FaultName } from '../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { glomer, runGlomer } from '../../../support/glomers.ts';
 
 const FAULTS: readonly FaultName[] = ['partition', 'one-way', 'loss', 'duplicate', 'pause'];

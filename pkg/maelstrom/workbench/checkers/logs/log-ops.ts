@@ -1,7 +1,14 @@
 /** The sends and polls of a history, prepared for the checks of logs. Source: `jepsen.tests.kafka`. */
-import { isInteger, jsonText, type Integer, type Json } from '../../../json.ts';
+import { isInteger, type Integer, type Json } from '../../../json.ts';
 import type { OperationHistory, Op, ProcessId } from '../../history.ts';
-import { jsonKeyOf, jsonListOf, jsonObjectOf, opToJson, type ValueKey } from '../values.ts';
+import {
+  jsonKeyOf,
+  jsonListOf,
+  jsonObjectOf,
+  opToJson,
+  type ValueKey,
+  textOrJson,
+} from '../values.ts';
 
 /** A completed `send`. The offset is known only if it was acknowledged. */
 export interface LogSend {
@@ -60,10 +67,10 @@ export function wasCertainlySent({ wasRead }: LogOps, { op, key, message }: LogS
 
 function sendOf(op: Op): LogSend {
   const [key = null, sent = null] = jsonListOf(op.value);
-  if (op.type !== 'ok') return { op, key: textOf(key), message: sent, offset: undefined };
+  if (op.type !== 'ok') return { op, key: textOrJson(key), message: sent, offset: undefined };
   const [offset, message = null] = jsonListOf(sent);
   const known = isInteger(offset) ? offset : undefined;
-  return { op, key: textOf(key), message, offset: known };
+  return { op, key: textOrJson(key), message, offset: known };
 }
 
 function pollOf(op: Op): Poll {
@@ -76,10 +83,6 @@ function pollOf(op: Op): Poll {
 function entryOf(pair: Json): readonly LogEntry[] {
   const [offset, message = null] = jsonListOf(pair);
   return isInteger(offset) ? [{ offset, message }] : [];
-}
-
-function textOf(key: Json): string {
-  return typeof key === 'string' ? key : jsonText(key);
 }
 
 function messageKeyOf(key: string, message: Json): ValueKey {

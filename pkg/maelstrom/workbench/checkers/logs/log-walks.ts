@@ -9,7 +9,7 @@ import { opsByProcess, pollExcerpt, type LogOps, type Poll, type LogSend } from 
 import type { LogOrder } from './log-order.ts';
 
 /** Steps that skip messages, and steps that do not go forward. */
-export interface OrderErrors {
+interface OrderErrors {
   readonly skips: readonly JsonObject[];
   readonly nonmonotonic: readonly JsonObject[];
 }

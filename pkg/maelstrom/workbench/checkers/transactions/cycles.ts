@@ -14,7 +14,7 @@ import { cyclicComponents } from './components.ts';
 import type { DependencyGraph, EdgeReason, Relation } from './dependency-graph.ts';
 
 /** One edge of a cycle. */
-export interface CycleStep {
+interface CycleStep {
   readonly from: number;
   readonly to: number;
   readonly reason: EdgeReason;
@@ -26,7 +26,7 @@ export interface FoundCycle {
   readonly steps: readonly CycleStep[];
 }
 
-export interface CycleSearch {
+interface CycleSearch {
   readonly cycles: readonly FoundCycle[];
   /** Kinds for which the search was stopped before it found anything. */
   readonly gaveUp: readonly CycleAnomaly[];

@@ -1,6 +1,6 @@
 /** Anomalies of both lists and registers that can be detected without a graph. Source: `elle.txn`. */
-import { jsonText, type Json, type JsonObject } from '../../../json.ts';
-import { jsonKeyOf, jsonListOf, opToJson, type ValueKey } from '../values.ts';
+import type { Json, JsonObject } from '../../../json.ts';
+import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
 import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
 
 /** One case of an anomaly: the data for the result, and a description for people. */
@@ -29,7 +29,7 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Anom
     .map(({ key, value, by }) => ({
       details: { key, value, txns: by.map(({ op }) => opToJson(op)) },
       explanation:
-        `${by.map(transactionName).join(' and ')} all read key ${anomalyValueText(key)} = ${anomalyValueText(value)} and then wrote ` +
+        `${by.map(transactionName).join(' and ')} all read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
         `the key: only one of the updates can have built on the other`,
     }));
 }
@@ -67,9 +67,9 @@ export function unexpectedSteps(transactions: readonly Transaction[]): readonly 
     const details = { op: opToJson(op), asked: requested };
     if (at >= 0) {
       const answer =
-        answered[at] === undefined ? 'no answer' : `the answer ${anomalyValueText(answered[at])}`;
+        answered[at] === undefined ? 'no answer' : `the answer ${nilOrJson(answered[at])}`;
       const explanation =
-        `step ${at + 1} of ${transactionName(transaction)}, ${anomalyValueText(requested[at] ?? null)}, has ${answer}: ` +
+        `step ${at + 1} of ${transactionName(transaction)}, ${nilOrJson(requested[at] ?? null)}, has ${answer}: ` +
         'answer with the same steps, and only the null of each read replaced';
       return [{ details, explanation }];
     }
@@ -99,8 +99,4 @@ export function readCase(
 /** The name of a transaction in texts: its position in the history. */
 export function transactionName({ op }: Transaction): string {
   return `T${op.index}`;
-}
-
-export function anomalyValueText(value: Json): string {
-  return value === null ? 'nil' : jsonText(value);
 }

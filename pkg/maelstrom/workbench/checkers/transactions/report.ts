@@ -21,7 +21,7 @@ export interface TransactionCheckOptions {
 const CASES_MAX = 8;
 
 /** What a kind of store provides: its anomalies without a graph, its graph, and explanations of edges. */
-export interface Findings {
+interface Findings {
   readonly cases: ReadonlyMap<Anomaly, readonly AnomalyCase[]>;
   readonly graph: DependencyGraph;
   /** Explains why the first transaction comes before the second, for edges caused by data. */

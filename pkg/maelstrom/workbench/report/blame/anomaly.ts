@@ -1,7 +1,7 @@
 /** For transactions: describes the worst anomaly, with the transactions that cause it. */
 import type { JsonObject } from '../../../json.ts';
-import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
-import { describeOp, evidenceText, type Explanation, type BlameContext } from './evidence.ts';
+import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
+import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /** The clearest and worst first. Cycles come after errors that a single read shows. */
 const SEVERITY = [
@@ -56,7 +56,7 @@ export function explainAnomaly({ history, results }: BlameContext): Explanation 
   const others = Object.keys(anomalies).filter((other) => other !== name);
   return {
     sentence:
-      `${name}, ${meaning}${order}: ${evidenceText(first['explanation'])}.` +
+      `${name}, ${meaning}${order}: ${textOrJson(first['explanation'])}.` +
       (others.length === 0 ? '' : ` Also found: ${others.join(', ')}.`),
     evidence: indicesIn(first).flatMap((index) => {
       const op = history[index];

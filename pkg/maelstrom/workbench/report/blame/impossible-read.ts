@@ -1,6 +1,12 @@
 /** For registers: the operation that cannot be linearized, and the writes that it contradicts. */
-import { jsonText, type Json, type JsonObject } from '../../../json.ts';
-import { jsonKeyOf, jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
+import type { Json, JsonObject } from '../../../json.ts';
+import {
+  jsonKeyOf,
+  jsonListOf,
+  jsonObjectOf,
+  textOrJson,
+  nilOrJson,
+} from '../../checkers/values.ts';
 import { callsOf, type HistoryCall } from '../../history.ts';
 import type { MessageJournal } from '../../journal.ts';
 import { joinWithAnd } from '../names.ts';
@@ -12,7 +18,6 @@ import {
   quoteCall,
   describeOp,
   formatOpTime,
-  evidenceText,
   type Explanation,
   type BlameContext,
 } from './evidence.ts';
@@ -35,7 +40,7 @@ export function explainImpossibleOperation(context: BlameContext): Explanation |
   if (call?.completion === undefined) return undefined;
   const { invoke, completion } = call;
   const [key = null, value = null] = jsonListOf(completion.value);
-  const possible = jsonListOf(result['could-hold']).map(show);
+  const possible = jsonListOf(result['could-hold']).map(nilOrJson);
   const found = invoke.f === 'read' ? value : (jsonListOf(value)[0] ?? null);
   const ofKey = calls.filter(
     (other) => jsonKeyOf(jsonListOf(other.invoke.value)[0] ?? null) === jsonKeyOf(key),
@@ -59,7 +64,7 @@ export function explainImpossibleOperation(context: BlameContext): Explanation |
       'The operation that fits nowhere:',
       `  ${describeOp(invoke)}`,
       ...quoteCall(journal, call).map((line) => `  ${line}`),
-      ...callSection(`What asked for ${show(found)}:`, writer),
+      ...callSection(`What asked for ${nilOrJson(found)}:`, writer),
       ...callSection('What was written over it, and had ended before:', overwriter),
       ...staleMessagesSection(journal, call, overwriter, found),
       ...concurrentSection(result),
@@ -68,10 +73,10 @@ export function explainImpossibleOperation(context: BlameContext): Explanation |
 }
 
 function describeClaim(f: string, key: Json, found: Json): string {
-  const register = `key ${show(key)}`;
+  const register = `key ${nilOrJson(key)}`;
   return f === 'read'
-    ? `${register} is ${show(found)}`
-    : `${register} was ${show(found)} and a cas changed it`;
+    ? `${register} is ${nilOrJson(found)}`
+    : `${register} was ${nilOrJson(found)} and a cas changed it`;
 }
 
 /** Another sentence that explains the contradiction, or an empty text. */
@@ -80,11 +85,11 @@ function describeContradiction(
   writer: HistoryCall | undefined,
   overwriter: HistoryCall | undefined,
 ): string {
-  if (writer === undefined) return found === null ? '' : ` Nobody had written ${show(found)}.`;
+  if (writer === undefined) return found === null ? '' : ` Nobody had written ${nilOrJson(found)}.`;
   if (hasFailed(writer)) {
     const { node, f, value } = writer.invoke;
-    const what = `${f} ${show(jsonListOf(value)[1] ?? null)}`;
-    return ` Only ${what} would have written ${show(found)}, and ${node ?? '?'} had answered that it failed.`;
+    const what = `${f} ${nilOrJson(jsonListOf(value)[1] ?? null)}`;
+    return ` Only ${what} would have written ${nilOrJson(found)}, and ${node ?? '?'} had answered that it failed.`;
   }
   if (overwriter?.completion === undefined) return '';
   const stale =
@@ -92,7 +97,7 @@ function describeContradiction(
   if (!stale) return '';
   return (
     ` That is stale: ${overwriter.invoke.node ?? '?'} had acknowledged ` +
-    `${overwriter.invoke.f} ${show(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${formatOpTime(overwriter.completion.time)}.`
+    `${overwriter.invoke.f} ${nilOrJson(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${formatOpTime(overwriter.completion.time)}.`
   );
 }
 
@@ -134,7 +139,7 @@ function staleMessagesSection(
   ).filter(({ end }) => end?.kind === 'recv' && end.time >= from);
   if (received.length === 0) return [];
   return [
-    `What ${invoke.node ?? '?'} was told of ${show(found)} in between:`,
+    `What ${invoke.node ?? '?'} was told of ${nilOrJson(found)} in between:`,
     ...received.slice(-MESSAGES_MAX).map((fate) => `  ${quoteFate(fate)}`),
   ];
 }
@@ -146,15 +151,11 @@ function concurrentSection(result: JsonObject): readonly string[] {
     'Under way at that time:',
     ...concurrent.map(
       (op) =>
-        `  ${show(op['node'] ?? null)}: ${evidenceText(op['f'])} ${show(op['value'] ?? null)}`,
+        `  ${nilOrJson(op['node'] ?? null)}: ${textOrJson(op['f'])} ${nilOrJson(op['value'] ?? null)}`,
     ),
   ];
 }
 
 function indexOf(op: Json | undefined): number {
   return Number(jsonObjectOf(op)['index'] ?? Infinity);
-}
-
-function show(value: Json): string {
-  return value === null ? 'nil' : jsonText(value);
 }

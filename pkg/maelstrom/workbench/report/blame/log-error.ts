@@ -1,8 +1,8 @@
 /** For kafka: describes the worst error, with the operations that show it. */
 import { jsonText, type Json, type JsonObject } from '../../../json.ts';
-import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { countText, joinWithAnd } from '../names.ts';
-import { describeOp, evidenceText, type Explanation, type BlameContext } from './evidence.ts';
+import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /** The worst first. Each entry describes one type of error, with the fields of the checker. */
 const DESCRIBERS: readonly (readonly [
@@ -73,8 +73,8 @@ export function explainLogError(context: BlameContext): Explanation | undefined 
   return {
     sentence:
       `${type}: ${describe(error, context)}` +
-      (Number(number) > 1 ? ` (the first of ${evidenceText(number)}).` : '.') +
-      (others.length === 0 ? '' : ` Also found: ${others.map(evidenceText).join(', ')}.`),
+      (Number(number) > 1 ? ` (the first of ${textOrJson(number)}).` : '.') +
+      (others.length === 0 ? '' : ` Also found: ${others.map(textOrJson).join(', ')}.`),
     evidence: describeOperations(error, context),
   };
 }

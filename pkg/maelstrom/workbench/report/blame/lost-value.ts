@@ -1,6 +1,5 @@
 /** For broadcast and g-set: which value was lost, which nodes lack it, and where it stopped spreading. */
-import { Double } from '../../../double.ts';
-import { jsonText, type Json } from '../../../json.ts';
+import { Double, jsonText, type Json } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf } from '../../checkers/values.ts';
 import type { Op } from '../../history.ts';
 import { compareNames, countText, joinWithAnd } from '../names.ts';

@@ -1,6 +1,6 @@
 /** Nodes that ended unexpectedly, sent invalid messages, or did not answer. */
 import type { Json, JsonObject } from '../../../json.ts';
-import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { callsOf } from '../../history.ts';
 import type { MessageJournal, JournalEvent } from '../../journal.ts';
 import { countText } from '../names.ts';
@@ -10,7 +10,6 @@ import {
   quoteMessage,
   describeOp,
   formatOpTime,
-  evidenceText,
   type Explanation,
   type BlameContext,
 } from './evidence.ts';
@@ -47,10 +46,10 @@ export function explainOddities(nodes: Json | undefined): readonly Explanation[]
     Object.entries(jsonObjectOf(kinds)).map(([kind, found]): Explanation => {
       const { count: number, first }: JsonObject = jsonObjectOf(found);
       return {
-        sentence: `${node}: ${kind.replaceAll('-', ' ')}, ${countText(Number(number), 'time')}; the first: ${evidenceText(jsonListOf(first)[0])}`,
+        sentence: `${node}: ${kind.replaceAll('-', ' ')}, ${countText(Number(number), 'time')}; the first: ${textOrJson(jsonListOf(first)[0])}`,
         evidence: jsonListOf(first)
           .slice(1)
-          .map((example) => `  ${evidenceText(example)}`),
+          .map((example) => `  ${textOrJson(example)}`),
       };
     }),
   );
@@ -121,7 +120,7 @@ export function explainAvailability(
   );
   const [first] = missed;
   return {
-    sentence: `Not available enough: ${countText(missed.length, 'operation')} did not succeed (fraction of successes ${evidenceText(availability['ok-fraction'])}).`,
+    sentence: `Not available enough: ${countText(missed.length, 'operation')} did not succeed (fraction of successes ${textOrJson(availability['ok-fraction'])}).`,
     evidence: first === undefined ? [] : ['The first:', `  ${describeOp(first)}`],
   };
 }

@@ -6,7 +6,7 @@ import {
   checkStats,
 } from '../../../../../pkg/maelstrom/workbench/results.ts';
 import { checkEcho } from '../../../../../pkg/maelstrom/workbench/checkers/echo.ts';
-import { float32 } from '../../../../../pkg/maelstrom/workbench/checkers/float32.ts';
+import { float32 } from '../../../../../pkg/maelstrom/workbench/verdict.ts';
 import { quantiles } from '../../../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import { checkUniqueIds } from '../../../../../pkg/maelstrom/workbench/checkers/unique-ids.ts';
 import type { Op } from '../../../../../pkg/maelstrom/workbench/history.ts';

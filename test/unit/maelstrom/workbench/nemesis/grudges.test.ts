@@ -6,6 +6,8 @@ import {
   oneWayGrudges,
   partitionGrudges,
   type Grudges,
+} from '../../../../../pkg/maelstrom/workbench/nemesis/grudges.ts';
+import {
   NEMESIS_TARGETS,
   chooseTargets,
 } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { FAULTS, type FaultName } from '../../../../../pkg/maelstrom/workbench/nemesis/faults.ts';
+import { FAULTS, type FaultName } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { echoNode, simulate } from '../../../../support/maelstrom-session.ts';
 
 const SECONDS = 1e9;

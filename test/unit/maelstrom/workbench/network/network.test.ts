@@ -13,7 +13,7 @@ import {
 import { Network } from '../../../../../pkg/maelstrom/workbench/network/network.ts';
 import { MessageRecorder } from '../../../../../pkg/maelstrom/workbench/network/message-recorder.ts';
 import { TaskScheduler } from '../../../../../pkg/maelstrom/workbench/scheduler.ts';
-import { evidenceText } from '../../../../../pkg/maelstrom/workbench/report/blame/evidence.ts';
+import { textOrJson } from '../../../../../pkg/maelstrom/workbench/checkers/values.ts';
 
 const CONSTANT: Latency = { mean: 100, distribution: 'constant' };
 
@@ -27,7 +27,7 @@ function rig({ latency = CONSTANT, seed = 1 }: { latency?: Latency; seed?: numbe
   const arrived: string[] = [];
   for (const endpoint of ['n0', 'n1', 'c0', 'lin-kv']) {
     network.register(endpoint, ({ message: { dest, body } }) =>
-      arrived.push(`${scheduler.now} ${dest} ${evidenceText(body.type)}`),
+      arrived.push(`${scheduler.now} ${dest} ${textOrJson(body.type)}`),
     );
   }
   const send = (src: string, dest: string, type: string): void =>
@@ -160,7 +160,7 @@ describe('the network', () => {
     network.markDead('n1');
     send('n0', 'n1', 'later');
     network.register('n1', ({ message }) =>
-      arrived.push(`reborn ${evidenceText(message.body.type)}`),
+      arrived.push(`reborn ${textOrJson(message.body.type)}`),
     );
     send('n0', 'n1', 'again');
     scheduler.advance(1000);

@@ -1,0 +1,82 @@
+/**
+ * Network partitions as grudges, Jepsen's term for the peers whose messages each node drops: the four kinds of
+ * partitions, and one-way partitions. Source: Jepsen's `nemesis.clj` and `nemesis/combined.clj`.
+ */
+import type { Random } from '../../../core/random.ts';
+
+/** Recipient -> the nodes that it does not hear. */
+export type Grudges = ReadonlyMap<string, ReadonlySet<string>>;
+
+export const PARTITION_KINDS = ['one', 'minority-third', 'majority', 'majorities-ring'] as const;
+
+type PartitionKind = (typeof PARTITION_KINDS)[number];
+
+export function partitionGrudges(
+  kind: PartitionKind,
+  nodes: readonly string[],
+  random: Random,
+): Grudges {
+  const n = nodes.length;
+  switch (kind) {
+    case 'one':
+      return split(random.shuffle(nodes), 1);
+    case 'minority-third':
+      return split(random.shuffle(nodes), Math.floor((n - 1) / 3));
+    case 'majority':
+      return split(random.shuffle(nodes), Math.floor(n / 2));
+    case 'majorities-ring':
+      return n <= 5 ? perfectRing(random.shuffle(nodes)) : stochasticRing(nodes, random);
+  }
+}
+
+/** Splits the nodes at random into two halves. One half does not hear the other, but is still heard by it. */
+export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges {
+  const shuffled = random.shuffle(nodes);
+  const cutOff = shuffled.slice(0, 1 + random.integer(Math.max(1, nodes.length - 1)));
+  const others = new Set(shuffled.slice(cutOff.length));
+  return new Map(cutOff.map((node) => [node, others]));
+}
+
+/** The first `size` nodes and the others do not hear each other. */
+function split(nodes: readonly string[], size: number): Grudges {
+  const [left, right] = [new Set(nodes.slice(0, size)), new Set(nodes.slice(size))];
+  return new Map(nodes.map((node) => [node, left.has(node) ? right : left]));
+}
+
+/** The nodes form a circle. Each one hears a majority of consecutive nodes, with itself in the middle. */
+function perfectRing(circle: readonly string[]): Grudges {
+  const n = circle.length;
+  const majority = Math.floor(n / 2) + 1;
+  const windows = circle.map((_, start) =>
+    Array.from({ length: majority }, (__, i) => circle[(start + i) % n] ?? ''),
+  );
+  return new Map(
+    windows.map((window) => {
+      const middle = window[Math.floor(majority / 2)] ?? '';
+      return [middle, without(circle, new Set(window))];
+    }),
+  );
+}
+
+/**
+ * Adds links between random nodes of the lowest degree until each node hears a majority, including itself. So
+ * different nodes may hear different majorities.
+ */
+function stochasticRing(nodes: readonly string[], random: Random): Grudges {
+  const majority = Math.floor(nodes.length / 2) + 1;
+  const reachable = new Map(nodes.map((node) => [node, new Set([node])]));
+  const degree = (node: string): number => reachable.get(node)?.size ?? 0;
+  for (;;) {
+    const [least, ...others] = random.shuffle(nodes).toSorted((a, b) => degree(a) - degree(b));
+    if (least === undefined || degree(least) >= majority) break;
+    const other = others.find((node) => reachable.get(least)?.has(node) === false);
+    if (other === undefined) break;
+    reachable.get(least)?.add(other);
+    reachable.get(other)?.add(least);
+  }
+  return new Map(nodes.map((node) => [node, without(nodes, reachable.get(node) ?? new Set())]));
+}
+
+function without(nodes: readonly string[], some: ReadonlySet<string>): ReadonlySet<string> {
+  return new Set(nodes.filter((node) => !some.has(node)));
+}

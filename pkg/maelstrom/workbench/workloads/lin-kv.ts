@@ -1,0 +1,73 @@
+/** The workload `lin-kv`: a linearizable key-value store, checked key by key. */
+import { checkLinearizable } from '../checkers/linearizable.ts';
+import { anyField } from '../clients/fields.ts';
+import { registerGenerator } from '../generators/registers.ts';
+import type { Json } from '../../json.ts';
+import { replyField, completeOk, statelessClient } from './operations.ts';
+import type { OperationProgram, Workload } from './workload.ts';
+
+const TIMEOUT_MIN_MS = 1000;
+
+export const linKvWorkload: Workload = {
+  name: 'lin-kv',
+  doc: 'Keep values by key so that every operation seems to happen at one instant.',
+  rpcs: [
+    {
+      type: 'read',
+      doc: 'Asks for the value of a key; error 20 when there is none.',
+      request: { key: anyField },
+      reply: { value: anyField },
+    },
+    {
+      type: 'write',
+      doc: 'Sets the value of a key.',
+      request: { key: anyField, value: anyField },
+      reply: {},
+    },
+    {
+      type: 'cas',
+      doc:
+        'Sets the value of a key to `to` if it is `from`; ' +
+        'error 20 when there is none, 22 when it is another.',
+      request: { key: anyField, from: anyField, to: anyField },
+      reply: {},
+    },
+  ],
+  idempotent: ['read'],
+  reusable: true,
+  timeoutMs: ({ latency }) => Math.max(10 * latency.mean, TIMEOUT_MIN_MS),
+  validate: ({ concurrency, nodes }) => {
+    const group = 2 * nodes.length;
+    if (concurrency % group === 0) return undefined;
+    return (
+      `lin-kv works with groups of ${group} workers (twice the nodes): ` +
+      `--concurrency ${concurrency} is no multiple of it; say --concurrency 2n`
+    );
+  },
+  client: statelessClient({ read, write, cas }),
+  plan: ({ nodes }, random) => ({ main: registerGenerator(nodes.length, random) }),
+  check: (history) => checkLinearizable(history),
+};
+
+function* read(value: Json): OperationProgram {
+  const [key] = pairOf(value);
+  return completeOk([key, replyField(yield { type: 'read', key }, 'value')]);
+}
+
+function* write(value: Json): OperationProgram {
+  const [key, written] = pairOf(value);
+  yield { type: 'write', key, value: written };
+  return completeOk(value);
+}
+
+function* cas(value: Json): OperationProgram {
+  const [key, change] = pairOf(value);
+  const [from, to] = pairOf(change);
+  yield { type: 'cas', key, from, to };
+  return completeOk(value);
+}
+
+function pairOf(value: Json): readonly [Json, Json] {
+  const [first = null, second = null]: readonly Json[] = Array.isArray(value) ? value : [];
+  return [first, second];
+}
