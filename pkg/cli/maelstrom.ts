@@ -6,7 +6,7 @@ import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
-/** Each is loaded when it is asked for: a comparison needs the whole lab, a test does not. */
+/** Commands are loaded on demand: `compare` needs the whole lab, `test` does not. */
 const COMMANDS: Readonly<
   Record<string, (argv: readonly string[], script: string) => Promise<number>>
 > = {

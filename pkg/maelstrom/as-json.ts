@@ -1,12 +1,11 @@
-/** Parses JSON data from outside, including large integers. */
+/** Validates JSON values from outside, which may contain large integers. */
 import { LEVELS_READ_MAX, isArray, isPlainObject } from '../wire/values/plain.ts';
 import { badShape } from '../wire/shape.ts';
 import type { Json } from './json.ts';
 
 /**
- * Parses a value that is stored and passed on unchanged.
- * @throws {LabError} `ERR_BAD_SHAPE`, also when it is nested more deeply than the readers of the codec
- *   support.
+ * Validates a value that a node stores and forwards without looking into it.
+ * @throws {LabError} `ERR_BAD_SHAPE`, also when it is nested more deeply than the readers of the codec support.
  */
 export function asJson(value: unknown, path: string): Json {
   if (!isJsonAtLevel(value, 0)) throw badShape(value, path, 'data of JSON');

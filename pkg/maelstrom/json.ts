@@ -1,10 +1,11 @@
 /**
- * JSON with integers of any size. JavaScript numbers represent integers exactly only up to 2^53, but programs
- * in other languages use ids and offsets of 64 bits. So larger integers are a `bigint` here. Every integer
- * has exactly one representation, so equal ones are equal by `===` and in a `Map`. Fractions are doubles, as
- * in Maelstrom.
+ * JSON as Maelstrom reads and writes it, with integers of any size. JavaScript numbers represent integers exactly only
+ * up to 2^53, but programs in other languages use ids and offsets of 64 bits, so larger integers are a `bigint` here.
+ * Every integer has exactly one representation, so equal integers are equal by `===` and in a `Map`. Fractions are
+ * doubles, as in Maelstrom.
  */
 
+/** Like `Json` of `core/json.ts`, but an integer may be a `bigint`. */
 export type Json =
   null | boolean | number | bigint | string | readonly Json[] | { readonly [key: string]: Json };
 
@@ -13,6 +14,11 @@ export type JsonObject = { readonly [key: string]: Json };
 /** An integer. It is a `bigint` exactly when it is not safe as a `number`. */
 export type Integer = number | bigint;
 
+/**
+ * A whole number that was written with a fraction or an exponent, such as `12.0`. Like most languages, Maelstrom
+ * distinguishes it from the integer 12: it is not an integer, and never equals one. JavaScript has only one kind of
+ * number, so the runner wraps it in this class. Code that does not know the class sees an empty object.
+ */
 export class Double {
   readonly #value: number;
 
@@ -25,7 +31,7 @@ export class Double {
     return `${this.#value}.0`;
   }
 
-  /** Makes `JSON.stringify` refuse it, as it does large integers: only `jsonText` keeps the fraction. */
+  /** Makes `JSON.stringify` throw, as it does for large integers: only `jsonText` keeps the fraction. */
   toJSON(): bigint {
     return BigInt(this.#value);
   }
@@ -35,18 +41,19 @@ export class Double {
 const UNSAFE_DIGITS_MIN = 16;
 
 /**
- * While JavaScript's own parser runs, a number that it would change is replaced by a text that begins with this
- * mark. Other texts that begin with it get a second one. JSON has only one way to write it.
+ * Protects numbers from `JSON.parse` and `JSON.stringify`: a number that they would change passes through them as a
+ * string that begins with this mark. Real strings that begin with the mark get a second one. JSON has only one way to
+ * write this character, `ESCAPED_MARK`.
  */
 const MARK = '\u0001';
 const ESCAPED_MARK = '\\u0001';
 
-/** Matches texts, including keys, and numbers that JavaScript may change. */
+/** Matches strings, including keys, and numbers that JavaScript may change. */
 const STRINGS_AND_NUMBERS =
   /"(?<text>[^"\\]*(?:\\.[^"\\]*)*)"(?<key>\s*:)?|-?\d+(?:\.\d+(?:[eE][+-]?\d+)?|[eE][+-]?\d+)|-?\d{16,}/g;
 /** Only a text that matches this can contain a whole number with a fraction or an exponent. */
 const WHOLE_DOUBLE = /\d(?:\.0+(?!\d)|[eE][+-]?\d|\.\d+[eE])/;
-/** Matches the texts that replace something. A quotation mark after a backslash does not begin a text. */
+/** Matches strings that begin with the mark. A quotation mark after a backslash does not begin a string. */
 const MARKED_STRINGS =
   /(?<!\\)"\\u0001(?:(?<number>-?\d+(?:\.0)?)|(?<text>\\u0001(?:[^"\\]|\\.)*))"(?!:)/g;
 
@@ -60,7 +67,8 @@ export function parseJson(text: string): ReturnType<typeof JSON.parse> {
 }
 
 /**
- * The same, but whole numbers with a fraction or an exponent become a `Double`, so that they differ from integers.
+ * Like `parseJson`, but whole numbers with a fraction or an exponent become a `Double`, so that they differ from
+ * integers.
  * @throws {SyntaxError} when the text is not JSON.
  */
 export function parseWithDoubles(text: string): ReturnType<typeof JSON.parse> {
@@ -79,7 +87,7 @@ export function jsonText(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, null, indent);
   } catch (error) {
-    // Such numbers are rare, so usual messages are written without additional work.
+    // Such numbers are rare, so ordinary messages take the fast path above.
     if (!(error instanceof TypeError)) throw error;
     return JSON.stringify(value, markingReplacer, indent).replaceAll(
       MARKED_STRINGS,
@@ -88,7 +96,7 @@ export function jsonText(value: unknown, indent?: number): string {
   }
 }
 
-/** JSON with sorted keys. Two values are equal exactly when their texts are. */
+/** JSON with sorted keys: two values are equal exactly when their canonical texts are. */
 export function canonicalJson(value: Json): string {
   if (typeof value !== 'object' || value === null || value instanceof Double)
     return jsonText(value);
@@ -105,7 +113,7 @@ export function isInteger(value: unknown): value is Integer {
   return typeof value === 'bigint' || Number.isSafeInteger(value);
 }
 
-/** The next integer. */
+/** `value + 1`, as a `bigint` only if it is not safe as a `number`. */
 export function successor(value: Integer): Integer {
   if (typeof value === 'number' && value < Number.MAX_SAFE_INTEGER) return value + 1;
   const next = BigInt(value) + 1n;
@@ -123,8 +131,9 @@ export function compareNumbers(a: Integer, b: Integer): number {
 }
 
 /**
- * Checks only the positions at which a long number would have to end, and goes back from there. A regular
- * expression would read every digit several times, which takes as long as parsing.
+ * Whether the text has `UNSAFE_DIGITS_MIN` digits in a row. Checks only the positions at which a long number would have
+ * to end, and goes back from there. A regular expression would read every digit several times, which takes as long as
+ * parsing.
  */
 function hasLongNumber(text: string): boolean {
   for (let end = UNSAFE_DIGITS_MIN - 1; end < text.length;) {
@@ -140,7 +149,10 @@ function isDigit(code: number): boolean {
   return code >= 48 && code <= 57;
 }
 
-/** @param value The result for a text without such numbers. */
+/**
+ * Parses the text again, with the numbers protected for which `needsMark` holds.
+ * @param value The result of `JSON.parse`, which is returned if nothing needs a mark.
+ */
 function parseMarked(text: string, value: Json, needsMark: (token: string) => boolean): Json {
   const marked = text.replaceAll(STRINGS_AND_NUMBERS, (token, inner?: string, key?: string) => {
     if (inner === undefined) return needsMark(token) ? `"${ESCAPED_MARK}${token}"` : token;
@@ -150,12 +162,12 @@ function parseMarked(text: string, value: Json, needsMark: (token: string) => bo
   return marked === text ? value : JSON.parse(marked, unmarkingReviver);
 }
 
-/** Whether a number is an integer that is rounded. */
+/** Whether the token is an integer that `JSON.parse` may round. */
 function isUnsafeInteger(token: string): boolean {
   return !FRACTION.test(token) && !Number.isSafeInteger(Number(token));
 }
 
-/** Whether a number looks like an integer when it is parsed, and is none. Large ones do not look like it. */
+/** Whether the token has a fraction or an exponent, but `JSON.parse` would make a safe integer of it. */
 function isWholeDouble(token: string): boolean {
   return FRACTION.test(token) && Number.isSafeInteger(Number(token));
 }

@@ -29,7 +29,7 @@ function chooseVariant(variants: Variants, wanted: string | undefined) {
   const name = wanted ?? [...variants.keys()][0] ?? '';
   const program = variants.get(name);
   if (program !== undefined) return program;
-  throw new RangeError(`no variant "${name}"; there is ${[...variants.keys()].join(', ')}`);
+  throw new RangeError(`no variant "${name}"; the variants are ${[...variants.keys()].join(', ')}`);
 }
 
 function parseSeed(text: string): number {

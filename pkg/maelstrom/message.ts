@@ -7,9 +7,9 @@ import type { Json } from './json.ts';
 /** The payload: `type` determines the other keys. */
 export interface Body {
   readonly type: string;
-  /** Set by a sender that wants an answer; unique per sender. */
+  /** Set by a sender that wants a reply; unique per sender. */
   readonly msg_id?: number;
-  /** The `msg_id` that this body answers. */
+  /** The `msg_id` of the request to which this is the reply. */
   readonly in_reply_to?: number;
   readonly [key: string]: Json | undefined;
 }

@@ -1,7 +1,6 @@
 /**
- * Runs the project's own nodes under the runner without processes and without waiting. Each node is a process
- * object inside this program, in the virtual time of the session. A run of 30 s takes a second, and the same
- * seed gives the same run.
+ * Runs the project's own nodes under the runner in virtual time. Each node is an object in this process instead of a
+ * child process. A run of 30 s takes a second, and the same seed gives the same run.
  */
 import { jsonText } from './json.ts';
 import { millis, nodeId } from '../core/ids.ts';
@@ -106,12 +105,13 @@ interface VirtualNodeOptions {
   readonly log: (fact: unknown) => void;
 }
 
-/** One node, which replaces a process on stdin and stdout. */
+/** Stands in for the process of one node, and is the transport and the clock of its host. */
 class VirtualNode implements Transport<Envelope>, Clock {
   readonly #options: VirtualNodeOptions;
   #self = '';
   #handlers: TransportHandlers<Envelope> | undefined;
   #state: 'running' | 'paused' | 'dead' = 'running';
+  /** Messages and timers that became due while the node was paused. */
   #deferred: (() => void)[] = [];
 
   constructor(options: VirtualNodeOptions) {

@@ -1,4 +1,4 @@
-/** `maelstrom challenge`: runs challenges by their numbers and says which of their criteria hold. */
+/** `maelstrom challenge`: runs challenges by number and reports which of their criteria hold. */
 import { jsonText, type Json } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
@@ -29,7 +29,7 @@ const OPTIONS = {
   json: { type: 'boolean', default: false, describe: 'Print the table as JSON on stdout' },
 } as const;
 
-/** A criterion with its result; `holds` is absent where the challenge gives no number. */
+/** A criterion with its result. `holds` is absent if the challenge sets no limit. */
 interface Row {
   readonly challenge: string;
   readonly criterion: string;
@@ -51,7 +51,7 @@ export async function challengeCommand(argv: readonly string[], script: string):
   const { own, args: afterDashes } = splitArguments(argv);
   const begin = own[0]?.startsWith('-') === true ? 0 : 1;
   const options = own.slice(begin);
-  // Without a program of the user, a second word is probably a second challenge.
+  // Without `--bin`, a second word is probably a second challenge.
   const words = options.some((option) => /^--bin(?:=|$)/.test(option)) ? Infinity : 0;
   const args = await parseOptions(options, script, { spec: OPTIONS, usage: USAGE, words });
   if (isAnswered(args)) return EXIT.pass;

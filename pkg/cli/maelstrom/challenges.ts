@@ -1,23 +1,23 @@
 /**
- * The challenges of Gossip Glomers by number: their command lines, and what must hold.
- * Source: https://fly.io/dist-sys/.
+ * The challenges of Gossip Glomers by number: their command lines, and the criteria for passing. Source:
+ * https://fly.io/dist-sys/.
  */
 import type { Json } from '../../maelstrom/json.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 
-/** One thing that must hold after a run. */
+/** A condition on the results of a run. */
 interface Criterion {
   readonly name: string;
   readonly wanted: string;
   readonly measure: (results: CheckResult) => Json;
-  /** Absent where the challenge gives no number. */
+  /** Absent if the challenge sets no limit. */
   readonly holds?: (measured: Json) => boolean;
 }
 
 export interface GlomersChallenge {
   readonly id: string;
   readonly title: string;
-  /** Our own node: a program of `cmd/glomers` and its arguments. */
+  /** The project's solution: a program of `cmd/glomers` and its arguments. */
   readonly ours: readonly [string, ...string[]];
   /** The options of each run, as the challenge gives them, without `--bin`. */
   readonly runs: readonly string[];
@@ -191,6 +191,7 @@ function latencyLimit(name: string, quantile: string, limitMs: number): Criterio
   return upperLimit(name, ['workload', 'stable-latencies', quantile], limitMs);
 }
 
+/** A figure that is reported, but cannot fail. */
 function informational(name: string, path: readonly string[], wanted: string): Criterion {
   return { name, wanted, measure: (results) => valueAt(results, path) };
 }

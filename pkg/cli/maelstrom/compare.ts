@@ -1,7 +1,7 @@
 /**
- * `maelstrom compare`: the node of challenge 3 in all worlds, one table. The runner with processes (`stdio`) and
- * in virtual time (`virtual`), the lab over TCP (`tcp`) and simulated (`sim`): one program, one way of
- * counting.
+ * `maelstrom compare`: runs the solution of challenge 3 in four environments ("worlds") and prints one table. They are
+ * the runner with processes (`stdio`) and in virtual time (`virtual`), and the lab over TCP (`tcp`) and simulated
+ * (`sim`). All four run the same program and count messages alike.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -56,6 +56,7 @@ const OPTIONS = {
   seed: { ...TEST_OPTIONS.seed, default: 1 },
 } as const;
 
+/** The options that `compare` shares with `test`. */
 const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
 /** The numbers of one row. */
@@ -72,7 +73,9 @@ interface Comparison {
   readonly signal: AbortSignal;
 }
 
-/** @param argv The arguments after `compare`. @returns the exit code, which tells whether anything was lost. */
+/**
+ * @param argv The arguments after `compare`. @returns the exit code, which is that of a failure if a value was lost.
+ */
 export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
   if (isAnswered(args)) return EXIT.pass;
@@ -198,8 +201,8 @@ interface LabRunOptions {
 }
 
 /**
- * One run of broadcast for its figures alone: no run folder, no view.
- * @throws {ConfigError} when no such experiment can be run.
+ * Runs a broadcast experiment only for its measures, without a run folder or a view.
+ * @throws {ConfigError} when the options do not make a valid experiment.
  */
 async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
   const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
@@ -222,7 +225,10 @@ async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeas
       signal,
       log: () => {},
     });
-    invariant(result.experiment === 'broadcast', 'a broadcast experiment has a result of its kind');
+    invariant(
+      result.experiment === 'broadcast',
+      'a broadcast experiment returns a broadcast result',
+    );
     return result.measures;
   } finally {
     rmSync(logFolder, { recursive: true, force: true });

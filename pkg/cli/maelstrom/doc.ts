@@ -14,7 +14,7 @@ export async function docCommand(argv: readonly string[], script: string): Promi
   return EXIT.pass;
 }
 
-/** As Markdown. */
+/** The whole document, as Markdown. */
 function documentText(): string {
   return [...protocolSection(), ...WORKLOADS.flatMap(workloadSection)].join('\n');
 }

@@ -1,4 +1,7 @@
-/** The options of `test`, under the names and with the defaults of Maelstrom (its `core.clj`). */
+/**
+ * The options of `test`, with Maelstrom's names and defaults (its `core.clj`), and the argument parsing that all
+ * commands share.
+ */
 import type { Options } from 'yargs';
 import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
@@ -93,7 +96,7 @@ export const IGNORED_OPTIONS = {
   'ssh-private-key': 'nodes always run on this machine',
 } as const;
 
-/** How yargs says that it does not know an option: `node-cuont, nodeCuont`. */
+/** Matches the error of yargs for an unknown option, which lists both spellings: `node-cuont, nodeCuont`. */
 const UNKNOWN_OPTION = /^Unknown arguments?: ([^\s,;]+)/;
 
 /**
@@ -124,7 +127,7 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
   }
 }
 
-/** The arguments after `--` belong to the program. */
+/** Splits the arguments at `--`: those before it are the command's own, the rest belong to the node program. */
 export function splitArguments(argv: readonly string[]): {
   readonly own: readonly string[];
   readonly args: readonly string[];
@@ -136,7 +139,10 @@ export function splitArguments(argv: readonly string[]): {
 /** Word processors and web pages turn two hyphens into such dashes. */
 const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
 
-/** @param words The positional arguments before `--`. */
+/**
+ * Lists the positional arguments that go to the program, and warns of those that look like mistyped options.
+ * @param words The positional arguments before `--`.
+ */
 export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
   if (words.length === 0) return [];
   const dashed = words.filter((word) => LONG_DASH.test(word));
@@ -149,7 +155,7 @@ export function positionalArgumentNotes(words: readonly string[]): readonly stri
   ];
 }
 
-/** yargs makes a list of what is given more than once. */
+/** Keeps the last value of each repeated option, which yargs collects in a list. */
 function keepLastValues(
   given: Record<string, unknown>,
   spec: Readonly<Record<string, Options>>,
@@ -162,7 +168,7 @@ function keepLastValues(
   }
 }
 
-/** yargs turns an invalid number into NaN, which loses what was typed. */
+/** Rejects invalid numbers. yargs turns them into NaN, so the original text is looked up in `argv`. */
 function rejectInvalidNumbers(
   argv: readonly string[],
   args: Readonly<Record<string, unknown>>,

@@ -1,4 +1,4 @@
-/** What `test` and `challenge` share: one run, shown while it goes on, and kept in its folder. */
+/** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
 import type { JsonObject } from '../../maelstrom/json.ts';
 import { blame } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
@@ -30,9 +30,9 @@ interface StoredTestOptions {
 export interface StoredTest {
   readonly results: CheckResult;
   readonly folder: string;
-  /** The path of its page, if it could be written. */
+  /** The path of `report.html`, if it could be written. */
   readonly report: string | undefined;
-  /** What went wrong, in sentences. */
+  /** What went wrong: the lines of `blame`. */
   readonly problems: readonly string[];
   /** A warning if the rate of operations was lower than requested. */
   readonly rateWarning: string | undefined;
@@ -98,13 +98,13 @@ export function problemLines({ results, problems }: StoredTest): readonly string
   return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...problems, ''];
 }
 
-/** A path as the user would type it. */
+/** A path as the user would type it: relative if it is inside the current folder. */
 export function displayPath(path: string): string {
   const relativePath = relative(process.cwd(), path);
   return relativePath === '' || relativePath.startsWith('..') ? path : relativePath;
 }
 
-/** The settings as the record of the run shows them. */
+/** The settings in the form of `test.json`. */
 function settingsToJson({ availability, ...settings }: TestSettings): JsonObject {
   return { ...settings, latency: { ...settings.latency }, availability: availability ?? null };
 }

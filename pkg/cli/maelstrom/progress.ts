@@ -13,7 +13,7 @@ interface ProgressOptions {
   readonly logNetRecv: boolean;
 }
 
-/** Time between two redraws, and between two plain lines, in milliseconds. */
+/** The interval between redraws on a terminal, and between plain lines elsewhere. */
 const REDRAW_MS = 100;
 const LINE_MS = 5000;
 const MS_PER_SECOND = 1000;

@@ -1,6 +1,5 @@
 /**
- * `maelstrom serve`: Maelstrom serves the results as web pages. Here they are files, and this prints their
- * location.
+ * `maelstrom serve`: prints where the results are. Maelstrom serves them as web pages, but here they are plain files.
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -1,4 +1,4 @@
-/** Converts options to settings, or explains what is wrong and how to fix it. */
+/** Validates the options of `test` and converts them to settings. Errors explain how to fix the option. */
 import { readFileSync } from 'node:fs';
 import { randomInt } from 'node:crypto';
 import { errorText } from '../../core/errors.ts';
@@ -15,14 +15,14 @@ import { suggest } from '../../experiments/config/suggest.ts';
 type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
 
 const MS_PER_SECOND = 1000;
-/** Each node is a process. */
+/** Limited because each node is a process. */
 const NODES_MAX = 1000;
 const WORKERS_MAX = 100_000;
 const KEYS_MAX = 1_000_000;
-/** Sums of ids and counters stay exact. */
+/** Larger integers are not exact. */
 const INTEGER_MAX = Number.MAX_SAFE_INTEGER;
 
-/** @throws {UsageError} when they cannot be used. */
+/** @throws {UsageError} when an option is invalid. */
 export function testSettingsOf(args: TestArguments): {
   readonly settings: TestSettings;
   readonly workload: Workload;
@@ -138,7 +138,7 @@ function faultsOf(text: string | undefined): readonly FaultName[] {
   });
 }
 
-/** A name that the checker does not know forbids nothing, so all would be valid. */
+/** Rejects unknown models: they would forbid nothing, so every history would be valid. */
 function modelsOf(text: string): readonly string[] {
   const models = splitList(text);
   const known = `(known: ${CONSISTENCY_MODELS.join(', ')})`;

@@ -1,4 +1,4 @@
-/** `maelstrom test`: runs a workload against a program, and says whether it held. */
+/** `maelstrom test`: runs a workload against a program, and reports the verdict. */
 import { jsonText } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
@@ -74,7 +74,7 @@ export async function testCommand(argv: readonly string[], script: string): Prom
   }
 }
 
-/** Notes on how arguments were treated that the user may have meant differently. */
+/** Notes on arguments that may not do what the user intended. */
 function argumentNotes(
   args: Readonly<Record<string, unknown>>,
   words: readonly string[],

@@ -1,8 +1,8 @@
 /**
- * Challenge 3, broadcast: every value that one node receives soon reaches all. The node stores the values.
- * Gossip brings each one to the other nodes exactly once, and repeats what was lost.
+ * Challenge 3, broadcast: every value that one node receives soon reaches all nodes. The node only stores the values.
+ * Gossip delivers each value to the other nodes exactly once, and repairs losses.
  *
- * The challenges 3a to 3e differ in how values travel: see the ways in `gossip/`.
+ * The challenges 3a to 3e differ in how values travel: see the strategies in `gossip/`.
  */
 import type { Json } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';

@@ -19,7 +19,7 @@ const SIGNED = { min: Number.MIN_SAFE_INTEGER };
 export function counterNode(strategy: GossipStrategy): Program {
   return (node) => {
     let value = 0;
-    /** Added at this node, and not sent to others yet. */
+    /** The sum of the local additions that have not been published yet. */
     let unpublished = 0;
     const rumors = new Rumors(node, strategy, (delta) => {
       value += asInteger(delta, 'delta', SIGNED);

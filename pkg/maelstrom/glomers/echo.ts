@@ -1,6 +1,6 @@
 /**
- * Challenge 1, echo: the basic form of every node. A handler gets a message of some type, and returns the
- * answer. The library handles `msg_id` and `in_reply_to`.
+ * Challenge 1, echo: the basic form of every node. A handler gets a message of some type, and returns the reply. The
+ * library handles `msg_id` and `in_reply_to`.
  */
 import type { Node } from '../node/node.ts';
 

@@ -13,7 +13,7 @@ import { seqKvCounterNode } from './seq-kv-counter.ts';
 import { txnNode } from './txn.ts';
 import { uniqueIdsNode } from './unique-ids.ts';
 
-/** By name; the first variant is the default. */
+/** The programs of one challenge by variant name. The first is the default. */
 export type Variants = ReadonlyMap<string, Program>;
 
 /** For 3d: the median should be below 150 ms with a latency of 100 ms. */

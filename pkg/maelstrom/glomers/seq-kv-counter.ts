@@ -1,16 +1,16 @@
 /**
  * The usual solution of challenge 4: a grow-only counter with the service `seq-kv`.
  *
- * Each node writes its own key, which contains the sum of the additions at this node. No other node writes
- * it, so no compare-and-set is needed. A node sends one write at a time, as the network may reorder messages.
- * Additions in the meantime are included in the next write. The value of the counter is the sum of all keys.
+ * Each node writes its own key, which contains the sum of the additions at this node. No other node writes it, so no
+ * compare-and-set is needed. A node sends one write at a time, as the network may reorder messages. Additions in the
+ * meantime are included in the next write. The value of the counter is the sum of all keys.
  *
- * Reading is the difficult part. The store is sequentially consistent: it may always answer from a past
- * state, as long as that is not older than what the client has already seen. But a client that writes has
- * seen the newest state, and never reads an older one afterwards. So a node writes its own key before it
- * reads the others. Every write includes a new text, as the store ignores writes that change nothing.
+ * Reading is the difficult part. The store is sequentially consistent: it may always answer from a past state, as long
+ * as that is not older than what the client has already seen. But a client that writes has seen the newest state, and
+ * never reads an older one afterwards. So a node writes its own key before it reads the others. Every write includes a
+ * unique string, as the store may apply a write that changes nothing to a past state.
  *
- * Partitions do not affect services. If they do not answer, the node answers with what it knows.
+ * Partitions do not affect services. If the store does not reply in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/shape.ts';
 import type { Answer } from '../node/pending-requests.ts';
@@ -18,7 +18,7 @@ import type { Node, Request } from '../node/node.ts';
 import { RpcError } from '../node/rpc-error.ts';
 import { KeyValue, isMissing } from '../node/services.ts';
 
-/** Clients wait for 5 s. */
+/** Two calls in a row must end within the 5 s for which clients wait. */
 const LIMITS = { deadlineMs: 2000 };
 
 export function seqKvCounterNode(node: Node): void {
@@ -28,7 +28,7 @@ export function seqKvCounterNode(node: Node): void {
   let writing = false;
   let waiting: ((answer: Answer) => void)[] = [];
 
-  /** Writes the sum of this node, which also makes it see the newest state. */
+  /** Writes this node's subtotal, after which its reads see the newest state. */
   const write = (done: (answer: Answer) => void): void => {
     waiting.push(done);
     if (!writing) writeNext();
@@ -63,7 +63,7 @@ export function seqKvCounterNode(node: Node): void {
   });
 }
 
-/** Computes the sum of all other keys. */
+/** Reads the subtotals of all other nodes, adds the node's own, and replies. */
 function replyWithSum(node: Node, store: KeyValue, request: Request, own: number): void {
   let value = own;
   let pending = node.others.length;

@@ -1,18 +1,18 @@
 /**
- * Challenge 6, transactions over registers that are available whatever the network does. A node applies a
- * transaction to its own copy in one step, answers, and sends the writes to the others as one rumor.
+ * Challenge 6, transactions over registers that are available whatever the network does. A node applies a transaction
+ * to its own copy in one step, answers, and sends the writes to the others as one rumor.
  *
- * - Read uncommitted (no dirty write, G0). All writes of a transaction have the same timestamp: a Lamport
- *   clock, then the id of the node. The last writer wins. So if two transactions write the same keys, the
- *   same one wins for all of them, on every node, in whatever order the rumors arrive.
- * - Read committed (no G1). Nothing is ever rolled back, so no aborted value is read (G1a). Only the last
- *   write of a transaction to each key is stored and sent, and all of them at once, so no intermediate value
- *   is read (G1b). The timestamp of a transaction is above those of all that it has read or overwritten. So
- *   dependencies are ordered by timestamps, and there are no cycles (G1c).
- * - Total availability: a node asks no other node, so it never waits.
+ * - Read uncommitted (no dirty write, G0). All writes of a transaction have the same timestamp: a Lamport clock, then
+ *   the id of the node. The last writer wins. So if two transactions write the same keys, the same one wins for all of
+ *   them, on every node, in whatever order the rumors arrive.
+ * - Read committed (no G1). Nothing is ever rolled back, so no aborted value is read (G1a). Only the last write of a
+ *   transaction to each key is stored and sent, and all of them at once, so no intermediate value is read (G1b). The
+ *   timestamp of a transaction is above those of all that it has read or overwritten. So dependencies are ordered by
+ *   timestamps, and there are no cycles (G1c).
+ * - Total availability: a transaction needs no other node, so it never waits.
  *
- * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing
- * that requires agreement, and so a majority.
+ * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing that
+ * requires agreement, and so a majority.
  */
 import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/shape.ts';
 import { asJson } from '../as-json.ts';
@@ -47,7 +47,7 @@ export function txnNode(node: Node): void {
     if (known === undefined || isBefore(known.stamp, register.stamp)) registers.set(key, register);
   };
 
-  /** Another node has committed a transaction. */
+  /** Applies the transactions that other nodes have committed. */
   const rumors = new Rumors(node, directStrategy(REPLICATE_MS), (committed) => {
     const fields = asRecord(committed, 'committed');
     const stamp = {

@@ -1,6 +1,6 @@
 /**
- * A message as the host of a node transports it: the body, and its type as the kind under which it is
- * counted. The host adds the addresses.
+ * A message in the form that a node's host transports: the body, with its type as the `kind` under which the host
+ * counts it. The host adds the addresses.
  */
 import { isPayload } from '../../gossip/payload.ts';
 import type { Body } from '../message.ts';

@@ -1,11 +1,11 @@
 /**
- * The library for nodes of a challenge: handlers by message type, answers, calls with a deadline, and timers.
- * A program is a function that gets a `Node` and defines its behaviour:
+ * The library for nodes of a challenge: handlers by message type, replies, calls with a deadline, and timers. A program
+ * is a function that gets a `Node` and defines its behaviour:
  *
  *     (node) => node.on('echo', ({ echo }) => ({ type: 'echo_ok', echo }))
  *
- * A node is a pure process: effects happen only after a handler or callback has returned, and the host
- * performs them. So the same program runs on stdin and stdout, over TCP and in the simulator.
+ * A node is a pure process: effects happen only after a handler or callback has returned, and the host performs them.
+ * So the same program runs on stdin and stdout, over TCP and in the simulator.
  */
 import { millis, nodeId, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -17,13 +17,13 @@ import { PendingRequests, type Answer, type CallLimits } from './pending-request
 import { envelope, type Envelope } from './envelope.ts';
 import { RpcError, toRpcError } from './rpc-error.ts';
 
-/** The message that a handler gets. */
+/** An incoming request with its sender. */
 export interface Request {
   readonly from: NodeId;
   readonly body: Body;
 }
 
-/** @returns the body of the answer; undefined when there is none, or not yet (`Node.reply`). */
+/** @returns the body of the reply, or undefined to reply later (`Node.reply`) or not at all. */
 export type Handler = (body: Body, request: Request) => Body | undefined;
 
 /** Defines the behaviour of a node. */
@@ -33,9 +33,7 @@ interface NodeOptions {
   readonly self: NodeId;
   /** All nodes, including this one. */
   readonly ids: readonly NodeId[];
-  /**
-   * Different for each process of a node: unique values must not depend on memory that is lost in a crash.
-   */
+  /** Differs after each restart of the node, so that values can stay unique although a crash loses all memory. */
   readonly incarnation: number;
   /** The random stream of this node. */
   readonly random: Random;
@@ -72,12 +70,12 @@ export class Node implements Process<Envelope> {
     return this.#now;
   }
 
-  /** The number of calls that wait for an answer. */
+  /** The number of calls that wait for a reply. */
   get openCalls(): number {
     return this.#calls.size;
   }
 
-  /** Sets the handler for a message type. Errors that a handler throws are sent as answers. */
+  /** Sets the handler for a message type. Errors that a handler throws are sent as replies. */
   on(type: string, handler: Handler): this {
     this.#handlers.set(type, handler);
     return this;
@@ -87,19 +85,17 @@ export class Node implements Process<Envelope> {
     this.#effects.push({ kind: 'send', to: nodeId(to), body: envelope(body) });
   }
 
-  /** Answers a request, unless its sender wants no answer. */
+  /** Replies to a request, unless it has no `msg_id`. */
   reply({ from, body: { msg_id: id } }: Request, body: Body): void {
     if (id !== undefined) this.send(from, { ...body, in_reply_to: id });
   }
 
-  /** Answers a request with an error. */
+  /** Replies to a request with an error. */
   refuse(request: Request, error: RpcError): void {
     this.reply(request, error.body);
   }
 
-  /**
-   * Sends a request to another node or a service. `done` is called once, with the answer or at the deadline.
-   */
+  /** Sends a request to another node or a service. `done` is called once, with the reply or at the deadline. */
   call(to: string, body: Body, done: (answer: Answer) => void, limits: CallLimits = {}): void {
     const call = this.#calls.begin(nodeId(to), body, done, { ...limits, now: this.#now });
     this.send(to, call.request);
@@ -107,8 +103,8 @@ export class Node implements Process<Envelope> {
   }
 
   /**
-   * Calls back once, after a delay.
-   * @returns a function that cancels it.
+   * Calls `callback` once, after a delay.
+   * @returns a function that cancels the timer.
    */
   after(ms: number, callback: () => void): () => void {
     const timer = `after:${++this.#timerCount}`;
@@ -121,7 +117,7 @@ export class Node implements Process<Envelope> {
     this.#effects.push({ kind: 'emit', fact: { kind: 'log', text, ...fields } });
   }
 
-  /** Sets the summary of the state that is shown to people. */
+  /** Sets the function that summarizes the node's state for display. */
   show(view: () => JsonObject): void {
     this.#view = view;
   }
@@ -171,7 +167,7 @@ export class Node implements Process<Envelope> {
     }
   }
 
-  /** For a late or repeated answer there is no call any more. */
+  /** Completes the call. Late and repeated replies find no call, and are ignored. */
   #handleReply(id: number, body: Body): void {
     const call = this.#calls.take(id);
     if (call === undefined) return;
@@ -188,6 +184,7 @@ export class Node implements Process<Envelope> {
     }
   }
 
+  /** Fails the call if its deadline has passed; otherwise sets a timer for the next retry or the deadline. */
   #awaitReply(id: number): void {
     const call = this.#calls.get(id);
     if (call === undefined) return;

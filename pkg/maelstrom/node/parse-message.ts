@@ -45,7 +45,7 @@ function parseLine(line: string): unknown {
   }
 }
 
-/** The result of JSON.parse is JSON, so only the type and the numbers are checked. */
+/** The value comes from the JSON parser, so any object will do. The caller checks `type` and the ids. */
 function isBody(value: unknown): value is Body {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

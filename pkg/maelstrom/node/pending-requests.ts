@@ -1,24 +1,21 @@
 /**
- * The calls of a node that have no answer yet. A call ends with its first answer or at its deadline. So calls
- * to a peer that never answers do not accumulate.
+ * The calls of a node that still wait for a reply. A call ends with its first reply or at its deadline, so calls to a
+ * peer that never replies do not accumulate.
  *
- * Until then a request may be repeated with the same number. So a call with retries must be idempotent, and
- * any of its answers counts.
+ * Until then the request may be repeated with the same `msg_id`. So a call with retries must be idempotent, and a reply
+ * to any of its attempts counts.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { RequestTable } from '../../core/request-table.ts';
 import type { Body } from '../message.ts';
 
-/**
- * The result of a call: the body of the answer, or the code and text of an error. The code is 0 at the
- * deadline.
- */
+/** The result of a call: the body of the reply, or the code and text of an error. A timeout has code 0. */
 export type Answer =
   | { readonly ok: true; readonly body: Body }
   | { readonly ok: false; readonly code: number; readonly text: string };
 
 export interface CallLimits {
-  /** The call fails when no answer has arrived after this many ms. */
+  /** The call fails when no reply has arrived after this many ms. */
   readonly deadlineMs?: number;
   /** The request is repeated after this many ms; absent: never. */
   readonly retryMs?: number;
@@ -32,7 +29,7 @@ interface OpenCall {
   readonly done: (answer: Answer) => void;
 }
 
-/** The time-out of Maelstrom's own clients. */
+/** The timeout of Maelstrom's own clients. */
 const DEADLINE_MS = 5000;
 
 export class PendingRequests extends RequestTable<OpenCall> {

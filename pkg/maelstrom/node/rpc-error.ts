@@ -1,10 +1,10 @@
-/** An error as an answer: thrown by handlers, and sent with its code. */
+/** An error of the protocol. A handler throws it, and the node sends it as the reply. */
 import { LabError } from '../../core/errors.ts';
 import { ERROR_KINDS, type ErrorName } from '../errors.ts';
 import type { Body } from '../message.ts';
 
 export class RpcError extends LabError {
-  /** Codes from 1000 on are defined by the user. */
+  /** The error code of the protocol. Codes from 1000 on are defined by the user. */
   readonly number: number;
 
   constructor(name: ErrorName | number, text: string) {
@@ -19,7 +19,7 @@ export class RpcError extends LabError {
   }
 }
 
-/** The answer to a request whose handler has thrown. For an invalid request it tells what is wrong. */
+/** Converts what a handler has thrown: `malformed-request` for an invalid request, `crash` for unexpected errors. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   const text = error instanceof Error ? error.message : String(error);

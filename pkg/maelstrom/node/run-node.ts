@@ -1,4 +1,7 @@
-/** The start of a node program. A file of its own, to keep Node's types out of the package's declarations. */
+/**
+ * The entry point of a node program. It has its own file to keep the types of Node.js out of the package's
+ * declarations.
+ */
 import type { Program } from './node.ts';
 import { WallClock } from '../../net/wall-clock.ts';
 import { StdioNode } from './stdio-node.ts';

@@ -56,12 +56,12 @@ export function nextTimestamp(node: Node, done: (answer: Answer) => void): void 
   node.call('lin-tso', { type: 'ts' }, done);
 }
 
-/** The key was never written. */
+/** Whether the call failed because the key was never written. */
 export function isMissing(answer: Answer): boolean {
   return !answer.ok && answer.code === ERROR_KINDS['key-does-not-exist'].code;
 }
 
-/** The value was not the one expected. */
+/** Whether a `cas` failed because the key had another value. */
 export function isOutdated(answer: Answer): boolean {
   return !answer.ok && answer.code === ERROR_KINDS['precondition-failed'].code;
 }

@@ -1,8 +1,7 @@
 /**
- * One node under a runner, with its transport over stdin and stdout and its entry point `runNode`. It answers
- * `init` itself, and then creates the process of the node and passes messages to it. Earlier messages are
- * stored, as other nodes may have been initialized before. Invalid lines are reported on stderr, and the node
- * continues.
+ * A node that communicates with its runner over stdin and stdout. It replies to `init` itself, creates the `Node`, and
+ * passes all other messages to it. Messages that arrive before `init` are buffered, as other nodes may be initialized
+ * earlier. Invalid lines are reported on stderr and skipped.
  */
 import type { Readable, Writable } from 'node:stream';
 import type { Clock, Transport, TransportHandlers } from '../../host/transport.ts';
@@ -27,7 +26,7 @@ interface StdioNodeOptions {
   readonly seed: number;
 }
 
-/** The most messages stored before `init`. Beyond that, new ones are dropped. */
+/** The most messages buffered before `init`. Beyond that, new ones are dropped. */
 const BEFORE_INIT_MAX = 4096;
 const NO_DELAY = millis(0);
 
@@ -57,7 +56,7 @@ export class StdioNode {
     input.setEncoding('utf8');
     input.on('data', (piece: string) => lines.push(piece));
     input.on('end', () => this.#running?.host.stop());
-    // Nobody reads the output any more, so there is nothing left to do.
+    // The runner no longer reads the output, so there is nothing left to do.
     output.on('error', () => {
       this.#running?.host.stop();
       input.destroy();
@@ -74,7 +73,7 @@ export class StdioNode {
     try {
       return parseMessage(text);
     } catch (error) {
-      this.#report(`line ${number} of stdin is no message: ${errorText(error)}`);
+      this.#report(`line ${number} of stdin is not a message: ${errorText(error)}`);
       return undefined;
     }
   }
@@ -119,7 +118,7 @@ export class StdioNode {
   }
 }
 
-/** The input and output of lines, and the output for errors. */
+/** The standard streams: stdin, stdout and stderr. */
 interface Streams {
   readonly input: Readable;
   readonly output: Writable;
@@ -136,7 +135,7 @@ const CONGESTED_BYTES = 1_048_576;
 class StdioTransport implements Transport<Envelope> {
   readonly #self: NodeId;
   readonly #streams: Streams;
-  /** The lines of this turn, which are written together. */
+  /** The lines of this turn of the event loop, which are written together. */
   #lines = '';
   #handlers: TransportHandlers<Envelope> | undefined;
 

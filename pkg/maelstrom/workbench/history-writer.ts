@@ -6,7 +6,7 @@ import type { OperationHistory, Op } from './history.ts';
 /** An operation without its index and time. */
 type HistoryEntry = Omit<Op, 'index' | 'time'>;
 
-/** Shorter lists are stored unchanged. */
+/** The length from which a list in a result is stored compactly. */
 const LONG_READ_MIN = 32;
 
 export class HistoryWriter {
@@ -39,7 +39,7 @@ export class HistoryWriter {
     return this.#invoked;
   }
 
-  /** The number of those that succeeded. */
+  /** The number of client operations that succeeded. */
   get ok(): number {
     return this.#ok;
   }
@@ -50,8 +50,8 @@ function isLong(value: Json): value is readonly Json[] {
 }
 
 /**
- * A completed read with a long list, which is created again whenever it is accessed. The list is not an own
- * property, so copies by `...` and JSON do not contain it; `describeOp` does.
+ * A completed read with a long list, which is rebuilt on every access. The list is not an own property, so copies by
+ * `...` and JSON do not contain it; `opToJson` does.
  */
 class LongRead implements Op {
   readonly index: number;
@@ -81,15 +81,15 @@ class LongRead implements Op {
 const UINT32_MAX = 0xffff_ffff;
 
 /**
- * Stores the lists that nodes return for reads in little memory. The set of a node usually grows at its end,
- * so earlier answers are prefixes of later ones, and one list can represent them all. Otherwise thousands of
- * reads with thousands of values would not fit into memory.
+ * Stores the lists that nodes return for reads in little memory. The set of a node usually grows at its end, so earlier
+ * replies are prefixes of later ones, and one list can represent them all. Otherwise thousands of reads with thousands
+ * of values would not fit into memory.
  */
 class ReadStore {
-  /** The answers of each node so far, as long as each one extends the one before. */
+  /** The longest reply of each node, as long as its replies are prefixes of each other. */
   readonly #latest = new Map<string, Json[]>();
 
-  /** @returns a function that gives a new copy of the value. */
+  /** @returns a function that returns a fresh copy of the value. */
   store(node: string, value: readonly Json[]): () => Json {
     const latest = this.#latest.get(node);
     if (latest !== undefined && isPrefixEitherWay(latest, value)) {
@@ -104,8 +104,8 @@ class ReadStore {
   }
 }
 
-// Closures that are created in the same function keep alive everything that any of them uses. So each one has
-// its own function.
+// Closures that are created in the same function keep alive everything that any of them uses, so each of these two is
+// created in a function of its own.
 
 function prefixReader(list: readonly Json[], length: number): () => Json {
   return () => list.slice(0, length);

@@ -1,6 +1,6 @@
 /**
- * The actions of clients and of the nemesis, in order. The checkers of workloads use nothing else. Source:
- * Jepsen's histories.
+ * The history of a run: the operations of clients and of the nemesis, in order. The checkers of workloads read nothing
+ * else. Source: Jepsen's histories.
  */
 import type { Json } from '../json.ts';
 
@@ -25,7 +25,7 @@ export interface Op {
   readonly time: number;
   /** Why an operation did not end with `ok`: `['timeout']`, or `[name, code, text]`. */
   readonly error?: Json;
-  /** One of the reads after recovery. */
+  /** Marks the operations after recovery, such as final reads. */
   readonly final?: true;
   /** The node to which the operation was sent; absent for the nemesis. */
   readonly node?: string;
@@ -33,7 +33,7 @@ export interface Op {
 
 export type OperationHistory = readonly Op[];
 
-/** An operation with its completion. It has none if the run ended first. */
+/** An invocation with its completion, which is absent if the run ended first. */
 export interface HistoryCall {
   readonly invoke: Op;
   readonly completion?: Op;

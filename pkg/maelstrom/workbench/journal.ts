@@ -1,9 +1,9 @@
-/** All messages of a run, for the network statistics and the diagrams. */
+/** The journal: the send, receive and drop events of a run's messages, for the network statistics and the diagrams. */
 import type { AnyMessage } from '../message.ts';
 
 export type DropReason = 'partition' | 'loss' | 'dead';
 
-/** `drop` tells why a message was never received, so that a diagram can show it. */
+/** `drop` records why a message was never received, so that a diagram can show it. */
 export type JournalEvent =
   | {
       readonly kind: 'send' | 'recv';

@@ -15,13 +15,10 @@ type NodeLine =
 const KEYS = new Set(['id', 'src', 'dest', 'body']);
 const QUOTED_CHARACTERS = 120;
 
-/**
- * The longest line, in UTF-16 units. The beginning of a longer one is processed at once, as the end may never
- * come.
- */
+/** The longest line, in UTF-16 units. A longer line is cut off and processed at once, as its end may never come. */
 export const LINE_MAX = 32 * 1024 * 1024;
 
-/** @param text One line, without its end. */
+/** @param text One line, without its newline. */
 export function parseNodeLine(text: string): NodeLine {
   let value: unknown;
   try {
@@ -53,14 +50,14 @@ function malformed(text: string, problem: string): NodeLine {
   return { kind: 'malformed', reason: `${quoteLine(text)} - ${escapeControls(problem)}` };
 }
 
-/** The beginning of a node's line, for people. */
+/** The beginning of a node's line, safe to print. */
 function quoteLine(text: string): string {
   return escapeControls(
     text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (cut)` : text,
   );
 }
 
-/** The output of a node after its last complete line: its newline is missing, or still to come. */
+/** Describes a node's output after its last complete line, whose newline is missing or still to come. */
 export function quoteUnfinished(text: string): string {
   return `${quoteLine(text)} - ${text.length} characters without a line end`;
 }

@@ -1,6 +1,6 @@
 /**
- * Protocol violations and unexpected actions of nodes. They are counted by node and kind, and the first few
- * are stored with their line. They do not affect the verdict, but show where to search for errors.
+ * Oddities: protocol violations and other unexpected behaviour of nodes. They are counted by node and kind, and the
+ * first few are stored with their line number. They do not affect the verdict, but show where to look for bugs.
  */
 import type { Json } from '../json.ts';
 
@@ -24,7 +24,7 @@ export type Oddity =
 
 interface OddityTally {
   count: number;
-  /** `line 12: ...`, at most `QUOTED`. */
+  /** `line 12: ...`, at most `EXAMPLES_MAX`. */
   readonly first: string[];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The results of a run, under the keys that Maelstrom uses, and the checks of all workloads: availability,
+ * The results of a run, under the keys that Maelstrom uses, and the checkers that all workloads share: availability,
  * exceptions and statistics.
  */
 import type { Json, JsonObject } from '../json.ts';
@@ -12,7 +12,7 @@ import type { Workload } from './workloads/workload.ts';
 import type { OperationHistory, Op } from './history.ts';
 import { jsonListOf, opToJson, textOrJson } from './checkers/values.ts';
 
-/** @param session Must have ended. */
+/** Runs all checkers on a session that has ended. */
 export function judgeTest(
   session: Session,
   settings: TestSettings,
@@ -55,8 +55,8 @@ function judgeOutcome(outcome: SessionOutcome | undefined): {
 type RequiredAvailability = 'total' | number | undefined;
 
 /**
- * Checks whether enough operations succeeded. Source: Maelstrom, `checker.clj`.
- * The fraction of client invocations that ended with `ok`; 1 if there were none.
+ * Checks whether enough operations succeeded. `ok-fraction` is the fraction of client invocations that ended with `ok`,
+ * or 1 if there were none. Source: Maelstrom, `checker.clj`.
  */
 export function checkAvailability(
   history: OperationHistory,
@@ -75,8 +75,8 @@ export function checkAvailability(
 }
 
 /**
- * Operations with an unknown result, by cause. Source: `jepsen.checker/unhandled-exceptions`.
- * For information only: always valid. Causes are listed by frequency, each with one example.
+ * Lists the causes of indefinite operations by frequency, each with one example. The result is for information only,
+ * and always valid. Source: `jepsen.checker/unhandled-exceptions`.
  */
 export function checkExceptions(history: OperationHistory): CheckResult {
   const byClass = new Map<string, Op[]>();
@@ -96,7 +96,7 @@ export function checkExceptions(history: OperationHistory): CheckResult {
   return { 'valid?': true, exceptions };
 }
 
-/** The first name in an error. */
+/** The name with which an error begins, such as `timeout`. */
 function classOf(error: Json): string {
   return textOrJson(jsonListOf(error)[0] ?? error);
 }

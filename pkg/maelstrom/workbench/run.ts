@@ -29,12 +29,12 @@ interface RunResult {
 }
 
 /**
- * Tasks that are later than this, in milliseconds, count as late: after a pause of the machine, missed
- * operations are not made up by a burst.
+ * How far the time that a task sees may lag behind the clock. So after a pause of the machine, missed operations are
+ * not made up by a burst.
  */
 const LATE_MS = 10;
 
-/** The limits of Node's timers, in milliseconds. */
+/** The longest and the shortest wait between two ticks. */
 const WAIT_MAX_MS = 60_000;
 const WAIT_MIN_MS = 1;
 
@@ -103,9 +103,7 @@ class LiveRun {
     this.#scheduleTick();
   }
 
-  /**
-   * Continues after all events that have already arrived, so that messages to one node are written together.
-   */
+  /** Schedules a tick after all events that have already arrived, so that messages to one node are written together. */
   #scheduleTick(): void {
     this.#immediate ??= setImmediate(() => this.#tick());
   }
@@ -124,7 +122,7 @@ class LiveRun {
     this.#timer = setTimeout(() => this.#tick(), boundedMs);
   }
 
-  /** Once the session has ended, the remaining tasks are dropped. */
+  /** Runs the tasks that are due. Once the session has ended, the remaining tasks are dropped. */
   #catchUp(): void {
     if (this.session.outcome === undefined) this.session.scheduler.advance(this.#nowMs(), LATE_MS);
   }

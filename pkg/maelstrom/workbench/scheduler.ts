@@ -25,7 +25,7 @@ export class TaskScheduler {
     return this.#tasks.nextAt;
   }
 
-  /** A time in the past means now, after all tasks already scheduled for now. */
+  /** Schedules a task. A time in the past means now, after all tasks already scheduled for now. */
   at(ms: number, run: () => void): Cancel {
     const task = { run, cancelled: false };
     this.#tasks.push(Math.max(ms, this.#now), task);
@@ -39,8 +39,8 @@ export class TaskScheduler {
   }
 
   /**
-   * Runs all tasks that are due until `ms`. Each task sees the time at which it was due, but never one more
-   * than `lateMs` ago. So after a pause of the machine, missed tasks do not appear to be in time.
+   * Runs all tasks that are due until `ms`. Each task sees the time at which it was due, but never one more than
+   * `lateMs` ago. So after a pause of the machine, overdue tasks do not appear to be on time.
    */
   advance(ms: number, lateMs = Infinity): void {
     while (this.#tasks.nextAt <= ms) {

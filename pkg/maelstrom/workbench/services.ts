@@ -1,6 +1,6 @@
 /**
- * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address
- * them by name.
+ * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address them by
+ * name. Source: Maelstrom's `service.clj`.
  */
 import { jsonText, type Json, canonicalJson } from '../json.ts';
 import { errorBody } from '../errors.ts';
@@ -9,10 +9,7 @@ import { invariant } from '../../core/errors.ts';
 import type { Random } from '../../core/random.ts';
 import type { Network } from './network/network.ts';
 
-/**
- * The interface of the services that the runner offers to nodes: stores and timestamp oracles.
- * Processes one request at a time. The reply is a body without `in_reply_to`.
- */
+/** A service processes one request at a time. The reply is a body without `in_reply_to`. */
 export interface WorkbenchService {
   handle(src: string, request: AnyBody): Body;
 }
@@ -24,15 +21,12 @@ export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchServ
   'lin-tso': () => new TimestampOracle(),
 };
 
-/**
- * Connects the services to the network of a run.
- * They answer through the network like nodes, with its latency, one request at a time.
- */
+/** Connects the services to the network of a run. Their messages have the same latency as those of nodes. */
 export function startServices(network: Network, random: Random): void {
   for (const [name, create] of Object.entries(SERVICES)) {
     const service = create(random.fork(name));
     network.register(name, ({ message: { src, body } }) => {
-      // The node was killed in the meantime, and needs no answer.
+      // The sender does not exist, or no longer does, so the reply has no recipient.
       if (!network.hasEndpoint(src)) return;
       const { type, ...rest } = service.handle(src, body);
       const { msg_id: msgId } = body;
@@ -58,9 +52,8 @@ class LinearizableKv implements WorkbenchService {
 const STATES_KEPT = 32;
 
 /**
- * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered
- * from any of them that is not older than what its sender has seen. A request that changes something is
- * applied to the newest. Source: Maelstrom's `service.clj`.
+ * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered from any
+ * of them that is not older than what its sender has seen. A request that changes something is applied to the newest.
  */
 class SequentialKv implements WorkbenchService {
   readonly #random: Random;
@@ -127,9 +120,8 @@ interface Replica {
 }
 
 /**
- * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a
- * random one, where the later Lamport time wins for each key, and the request is applied to a random replica.
- * Source: Maelstrom's `service.clj`.
+ * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a random
+ * one, where the later Lamport time wins for each key, and the request is applied to a random replica.
  */
 class LastWriteWinsKv implements WorkbenchService {
   readonly #random: Random;
@@ -156,11 +148,11 @@ class LastWriteWinsKv implements WorkbenchService {
 
   #randomReplica(): Replica {
     const replica = this.#replicas[this.#random.integer(REPLICAS)];
-    invariant(replica !== undefined, 'there are replicas');
+    invariant(replica !== undefined, 'the random index is that of a replica');
     return replica;
   }
 
-  /** Of two writes with the same time, the source's wins. */
+  /** Merges one replica into another. Of two writes with the same time, the source's wins. */
   #merge(source: Replica, into: Replica): void {
     into.clock = Math.max(into.clock, source.clock);
     for (const [key, entry] of source.entries) {
@@ -180,14 +172,18 @@ class TimestampOracle implements WorkbenchService {
   }
 }
 
-/** The reply and the new state, which is the same object when the request changes nothing. */
+/** The reply to a request, and the write that the store has to apply. */
 interface KvOutcome {
   /** Set when the request writes: the key and its new value. */
   readonly written?: { readonly key: string; readonly value: Json };
   readonly reply: Body;
 }
 
-/** @param options.creates Whether `create_if_not_exists` of a `cas` is supported. */
+/**
+ * Evaluates a `read`, `write` or `cas` for any of the key-value stores, without changing the store.
+ * @param lookUp Returns the value for the canonical text of a key, as any JSON value may be a key.
+ * @param options.creates Whether `create_if_not_exists` of a `cas` is supported.
+ */
 function applyKvRequest(
   lookUp: (key: string) => Json | undefined,
   request: AnyBody,

@@ -3,7 +3,7 @@ import type { JournalEvent } from './journal.ts';
 import type { RoutedMessage } from './network/envelope.ts';
 import type { Oddity } from './oddities.ts';
 
-/** The programs of the nodes. */
+/** Controls the programs of the nodes, which are child processes or objects in virtual time. */
 export interface NodePort {
   /** Starts a node, also after `kill`. */
   start(node: string): void;
@@ -11,14 +11,14 @@ export interface NodePort {
   kill(node: string): void;
   pause(node: string): void;
   resume(node: string): void;
-  /** The output of a node after its last complete line. Absent for nodes without lines. */
+  /** The output of a node after its last complete line. Absent if nodes do not write to a stream. */
   unfinished?(node: string): string;
 }
 
 /** How a run ended. */
 export type SessionOutcome =
   | { readonly kind: 'completed' }
-  /** A node failed, or the network was overloaded. The sentence contains the details. */
+  /** A node failed, or the network was overloaded. `reason` has the details. */
   | { readonly kind: 'broken'; readonly reason: string }
   | { readonly kind: 'interrupted'; readonly reason: string };
 

@@ -1,6 +1,6 @@
 /**
- * One run from the start of the nodes to the last operation: a state machine over the scheduler's time. Nodes
- * are accessed through a port, so the same session runs real and simulated programs. Source of the phases:
+ * A session: one run from the start of the nodes to the last operation: a state machine over the scheduler's time.
+ * Nodes are accessed through a port, so the same session runs real and simulated programs. Source of the phases:
  * Maelstrom, `core.clj` and `db.clj`.
  */
 import { jsonText } from '../json.ts';
@@ -29,7 +29,7 @@ interface SessionOptions {
   readonly observer: SessionObserver;
 }
 
-/** Only the type of the answer is checked, as in Maelstrom. */
+/** Only the type of the reply is checked, as in Maelstrom. */
 const INIT: RpcDefinition = { type: 'init', doc: '', request: {}, reply: {}, open: true };
 const INIT_TIMEOUT_MS = 10_000;
 const SETUP_TIMEOUT_MS = 5000;
@@ -46,7 +46,7 @@ export class Session {
   readonly #plan: WorkloadPlan;
   readonly #nodes: ReadonlySet<string>;
   readonly #lineCounts = new Map<string, number>();
-  /** How often each node was started. Answers to requests from before a restart are ignored. */
+  /** Increases with every start and kill of a node, so that replies to requests from before a restart are ignored. */
   readonly #incarnations = new Map<string, number>();
   #clientCount = 0;
   #phase: SessionPhase = 'starting';
@@ -105,7 +105,7 @@ export class Session {
     }
   }
 
-  /** A node has written a line. */
+  /** Handles a line that a node has written to stdout. */
   fromNode(node: string, text: string): void {
     if (this.#outcome !== undefined) return;
     const line = (this.#lineCounts.get(node) ?? 0) + 1;
@@ -126,7 +126,7 @@ export class Session {
     }
   }
 
-  /** A node has ended unexpectedly. */
+  /** Ends the run because a node has exited unexpectedly or cannot run. */
   nodeEnded(node: string, reason: string): void {
     this.#end({ kind: 'broken', reason: `${node} ${reason}` });
   }
@@ -138,7 +138,7 @@ export class Session {
   #setUp(): void {
     const { settings, workload } = this.#options;
     const body = workload.setup?.(settings);
-    // As in Maelstrom, every node gets a separate client for this, whether or not it is used.
+    // As in Maelstrom, every node gets a separate setup client, whether or not it is used.
     if (body === undefined) {
       this.#clientCount += settings.nodes.length;
       this.#runMainPhase();
@@ -210,7 +210,7 @@ export class Session {
     if (rpc !== undefined) this.#request(node, rpc, body, SETUP_TIMEOUT_MS, then);
   }
 
-  /** Sends a request that the run depends on, from a separate client. */
+  /** Sends a request that the run depends on, from a separate client. A failure ends the run. */
   #request(
     node: string,
     rpc: RpcDefinition,
@@ -253,7 +253,7 @@ export class Session {
     return this.#options.port.unfinished?.(node) ?? '';
   }
 
-  /** Services may answer late too, which is not an error of any node. */
+  /** Records an oddity of a node. Services may reply late too, which is not the fault of any node. */
   #recordOddity(kind: Oddity, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
     if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);
@@ -292,7 +292,7 @@ export class Session {
 }
 
 /**
- * Why an answer is not the expected one; undefined when it is.
+ * Explains why the reply to `init` or to the setup request is missing or invalid; undefined if it is valid.
  * @param unfinished The output of the node after its last complete line.
  */
 function describeSetupFailure(

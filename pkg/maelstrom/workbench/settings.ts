@@ -19,7 +19,7 @@ export type MaelstromTopology = (typeof MAELSTROM_TOPOLOGIES)[number];
 export interface TestSettings {
   readonly workload: string;
   readonly nodes: readonly string[];
-  /** The number of workers. Each one is a client of one node. */
+  /** The number of workers. Each worker is a client of one node. */
   readonly concurrency: number;
   readonly timeLimitMs: number;
   /** Operations per second, of all workers together; 0 for none. */

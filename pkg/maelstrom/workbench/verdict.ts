@@ -5,13 +5,16 @@ export type Validity = true | false | 'unknown';
 
 export type CheckResult = { readonly 'valid?': Validity } & { readonly [key: string]: Json };
 
-/** The worst of several results: false before unknown before true. */
+/** The worst of several verdicts: false, then unknown, then true. */
 export function worstValidity(all: readonly Validity[]): Validity {
   if (all.includes(false)) return false;
   return all.includes('unknown') ? 'unknown' : true;
 }
 
-/** The shortest decimal number that equals the value in single precision: 26.280743, not 26.28074246. */
+/**
+ * Rounds a fraction as Maelstrom prints it, which computes in single precision: the shortest decimal number that equals
+ * the value in that precision, such as 26.280743 for 26.28074246.
+ */
 export function float32(value: number): number {
   const single = Math.fround(value);
   for (let digits = 1; digits < 9; digits += 1) {

@@ -1,7 +1,6 @@
 /**
- * The workers of a run. Each one performs one operation at a time on one node: worker w always uses node w
- * mod N. After an indefinite operation it continues as a new process. Source: Jepsen,
- * `generator/interpreter.clj`.
+ * The workers of a run. Each worker performs one operation at a time on one node: worker w always uses node w mod N.
+ * After an indefinite operation it continues as a new process. Source: Jepsen, `generator/interpreter.clj`.
  */
 import type { Json } from '../json.ts';
 import type { Random } from '../../core/random.ts';
@@ -42,7 +41,7 @@ interface Worker {
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 
-/** A phase of work: the main phase, or the final one. */
+/** The state of the main phase or of the final phase. */
 interface WorkPhase {
   readonly generator: Generator;
   /** The time between two operations is uniform in [0, this], in milliseconds; 0 means no wait. */
@@ -56,7 +55,7 @@ interface WorkPhase {
   wakeUp: { readonly atMs: number; readonly cancel: Cancel } | undefined;
 }
 
-/** The default time-out of a reply. */
+/** The default timeout of a request. */
 const TIMEOUT_MS = 5000;
 const MS_PER_SECOND = 1000;
 
@@ -78,7 +77,7 @@ export class Workers {
   }
 
   /**
-   * Performs operations at the configured rate until a time, and then waits for those in progress.
+   * Performs operations at the configured rate until `untilMs`, and then waits for those in progress.
    * @param onEnd Called once, when all workers have finished.
    */
   runMainPhase(generator: Generator, untilMs: number, onEnd: () => void): void {
@@ -87,7 +86,7 @@ export class Workers {
     this.#begin({ generator, gapMsMax, untilMs, onEnd });
   }
 
-  /** Performs operations without waiting until the generator has no more. */
+  /** Performs operations back to back until the generator is exhausted. */
   runFinalPhase(generator: Generator, onEnd: () => void): void {
     this.#begin({ generator, gapMsMax: 0, untilMs: Infinity, onEnd });
   }

@@ -1,8 +1,7 @@
 /**
- * Detects peers that lack what this node has had for a long time, because one of the two was cut off.
- * Anti-entropy would find them too, but only one peer after the other. A letter from such a peer reveals it
- * at once, as it lists what the peer has. The node then sends its own list, and the peer requests what it
- * lacks.
+ * Detects laggards: peers that lack rumors which this node has had for a long time, because one of the two was cut off.
+ * Anti-entropy would find them too, but only one peer at a time. The digest in a laggard's batch reveals it at once.
+ * The node then sends its own digest, and the peer requests the missing rumors.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
@@ -10,21 +9,21 @@ import type { Node } from '../../node/node.ts';
 import type { GossipBatch } from './letter.ts';
 import type { GossipOutbox } from './way.ts';
 
-/** What a node has had for this long has reached all other reachable nodes. */
+/** A rumor that a node has had for this long has reached all other reachable nodes. */
 const PROPAGATION_MS = 1000;
 
-/** What a node had at some time. */
+/** This node's digest at some time. */
 interface DigestSnapshot {
   readonly at: number;
   readonly digest: readonly IdSpan[];
 }
 
-/** A peer that lacked something, and got this node's list. */
+/** When a laggard last got this node's digest. */
 interface Backoff {
   readonly sentAt: number;
   /**
-   * How long the peer does not get the list again. It is doubled each time, as the peer may lack something
-   * that no node can send any more.
+   * The minimum time until the peer gets the digest again. It doubles each time, as the peer may lack a rumor that no
+   * node can send any more.
    */
   readonly delayMs: number;
 }
@@ -32,7 +31,7 @@ interface Backoff {
 export class LaggardDetector {
   readonly #node: Pick<Node, 'now'>;
   readonly #outbox: Pick<GossipOutbox, 'digest'>;
-  /** The latest two snapshots, at least `SETTLED_MS` apart. */
+  /** The latest two snapshots, at least `PROPAGATION_MS` apart. */
   #earlier: DigestSnapshot = { at: -Infinity, digest: [] };
   #later: DigestSnapshot = this.#earlier;
   readonly #backoffs = new Map<NodeId, Backoff>();
@@ -42,10 +41,7 @@ export class LaggardDetector {
     this.#outbox = outbox;
   }
 
-  /**
-   * A letter has arrived, and was not processed yet.
-   * @returns whether its sender should get this node's list.
-   */
+  /** Whether the sender of a batch should get this node's digest now. Must be called before the batch is processed. */
   shouldSendDigest(from: NodeId, { has }: GossipBatch): boolean {
     if (has.length === 0) return false;
     const { now } = this.#node;

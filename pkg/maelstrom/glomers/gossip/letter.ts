@@ -1,6 +1,6 @@
 /**
- * The messages between nodes of a challenge. A letter combines several messages of the gossip protocol, as
- * the number of messages counts, and may list what its sender has.
+ * The only kind of message between gossiping nodes. Maelstrom counts messages, so a batch combines several messages of
+ * the gossip engine. It may also carry its sender's digest.
  */
 import type { Json } from '../../json.ts';
 import { asIdSpans, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
@@ -12,20 +12,20 @@ export const GOSSIP_BATCH_TYPE = 'gossip';
 
 export interface GossipBatch {
   readonly messages: readonly ReliableMessage[];
-  /** All that the sender has, including the content of this letter; empty when it does not tell. */
+  /** The sender's digest: the ids of all its rumors, including those in this batch. Empty if it was left out. */
   readonly has: readonly IdSpan[];
-  /** The role of the letter in a round (`rounds.ts`); absent outside of rounds. */
+  /** The role of the batch in a round (`rounds.ts`); absent outside of rounds. */
   readonly round?: RoundRole | undefined;
 }
 
 /**
- * `collect`: to the hub, which forwards it. `spread`: from the hub to all. `answer`: the same, to a node
- * whose letter the hub has received.
+ * `collect`: from a node to the hub, which forwards its rumors. `spread`: from the hub to all nodes. `answer`: like
+ * `spread`, but to a node whose `collect` the hub has received.
  */
 export type RoundRole = (typeof ROUND_ROLES)[number];
 const ROUND_ROLES = ['collect', 'spread', 'answer'] as const;
 
-/** The most messages in one letter. */
+/** The most messages in one batch. */
 const MESSAGES_MAX = 100_000;
 
 export function gossipBatchBody({ messages, has, round }: GossipBatch): Body {
@@ -38,7 +38,7 @@ export function gossipBatchBody({ messages, has, round }: GossipBatch): Body {
 }
 
 /**
- * Parses an incoming letter.
+ * Parses an incoming batch.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
 export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch {
@@ -48,7 +48,8 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
       if (parsed === undefined) throw badShape(message, 'messages', 'messages of the gossip');
       return parsed;
     }),
-    // The list may be long, as ids received without a gap and the node's own ids are not read one by one.
+    // The digest may cover any number of ids: the engine does not enumerate those that it has received without a gap,
+    // or its own.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

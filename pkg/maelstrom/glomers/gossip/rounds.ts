@@ -1,16 +1,16 @@
 /**
- * Rounds through a hub. Every node collects what it was told, and sends it to the hub in one letter. The hub
- * combines the letters, and sends the result to all nodes. So a round costs 2 (n - 1) letters, however much
- * they contain: the minimum for which every node learns everything, if letters go one way at a time. Source
+ * The gossip strategy of rounds through a hub. Every node collects its new rumors and sends them to the hub in one
+ * batch. The hub merges the batches and sends the result to all nodes. So a round costs 2 (n - 1) batches, however much
+ * they contain: the minimum with which every node learns everything, if messages go in one direction at a time. Source
  * of the bound: F. Harary, A. Schwenk 1974, "The communication problem on graphs and digraphs".
  *
- * Rounds stay synchronized without a common clock, as all nodes hear from the hub at about the same time.
- * Then each node rests for `restMs` and sends what it has, so that all letters reach the hub together. The
- * hub waits for them slightly longer than their usual difference, and sends the result. A value waits for
- * half a round on average, and then takes two hops.
+ * Rounds stay synchronized without a common clock, as all nodes receive the hub's batch at about the same time. Each
+ * node then pauses for `pauseMs` and sends its rumors, so that all batches reach the hub together. After the first one
+ * the hub waits slightly longer than the others usually take, and sends the result. A value waits for half a round on
+ * average, and then takes two hops.
  *
- * Every letter of a round lists what its sender has, and nodes request what they lack. If the hub lacks
- * something that a node has, the node sends it a letter. A hub that does not answer is replaced (`Hub`).
+ * Every batch of a round carries its sender's digest, and nodes request what they lack. If the hub lags behind a node,
+ * that node sends it a batch. A hub that does not reply is replaced (`HubSelector`).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { DelayEstimate } from '../../../gossip/reliable/delay-estimate.ts';
@@ -22,13 +22,11 @@ import type { GossipBatch } from './letter.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
 interface RoundSettings {
-  /**
-   * The time from hearing the hub to the next letter to it. 0: nothing waits. A round takes two hops longer.
-   */
+  /** The time from a batch of the hub to the next batch to the hub; 0: no pause. A round takes two hops longer. */
   readonly pauseMs: number;
-  /** How long the hub waits for the other letters of a round after the first. */
+  /** How long the hub waits for the other batches of a round after the first. */
   readonly gatherMs: { readonly minMs: number; readonly maxMs: number };
-  /** A hub that has not answered for this long is silent. */
+  /** A hub that has not replied for this long is suspected. */
   readonly hubTimeoutMs: number;
 }
 
@@ -40,9 +38,9 @@ export function hubStrategy(settings: RoundSettings): GossipStrategy {
   };
 }
 
-/** The next round begins at least this many rests after the last one, as timers may fire slightly early. */
+/** The next round begins at least this many pauses after the last one, as timers may fire slightly early. */
 const IN_STEP_PAUSES = 0.95;
-/** A hub that gets no letters in step sends what it has after this many rests. */
+/** If no batch arrives in step with the rounds, the hub sends its rumors after this many pauses. */
 const FALLBACK_PAUSES = 1.5;
 
 class HubRounds implements RumorForwarder {
@@ -51,20 +49,23 @@ class HubRounds implements RumorForwarder {
   readonly #settings: RoundSettings;
   readonly #hub: HubSelector;
   readonly #laggards: LaggardDetector;
-  /** How much later than the first one the letters of a round arrive. */
+  /** How long after the first batch of a round the other batches arrive. */
   readonly #lateness: DelayEstimate;
-  /** The nodes whose letters will be answered when the hub sends the next result. */
+  /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the letter being processed has to be forwarded. */
+  /** Whether the batch being processed addresses this node as the hub, so that its rumors must be forwarded. */
   #collecting = false;
+  /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;
+  /** When this node last sent a batch to the hub. */
   #sentAt = -Infinity;
+  /** When this node, as the hub, last sent a result. */
   #spreadAt = -Infinity;
   #roundBeganAt = -Infinity;
   #cancelSend: (() => void) | undefined;
   #nextSpread: { readonly at: number; readonly cancel: () => void } | undefined;
   #cancelHubTimeout: (() => void) | undefined;
-  /** What this node had when it last sent a letter to the hub. */
+  /** This node's digest when it last sent a batch to the hub. */
   #sentDigest: readonly IdSpan[] = [];
 
   constructor(node: Node, outbox: GossipOutbox, settings: RoundSettings) {
@@ -105,12 +106,12 @@ class HubRounds implements RumorForwarder {
     this.#collecting = false;
   }
 
-  /** When this node sends what it has if no round brings more. */
+  /** When the hub sends its rumors if no round starts before. */
   get #fallbackAt(): number {
     return this.#spreadAt + FALLBACK_PAUSES * this.#settings.pauseMs;
   }
 
-  /** A node uses this one as the hub. */
+  /** Handles a batch that addresses this node as the hub. */
   #collect(from: NodeId): void {
     const { now } = this.#node;
     const { pauseMs, gatherMs } = this.#settings;
@@ -123,8 +124,8 @@ class HubRounds implements RumorForwarder {
   }
 
   /**
-   * Only a node that has everything in the last letter has answered it: the answer may be to an earlier
-   * letter, while the last one was lost.
+   * Cancels the timeout if the digest covers all that was sent. A reply alone is not enough: it may be the reply to an
+   * earlier batch, while the last one was lost.
    */
   #acknowledge(has: readonly IdSpan[]): void {
     if (!spansCover(has, this.#sentDigest)) return;
@@ -152,14 +153,14 @@ class HubRounds implements RumorForwarder {
     this.#awaitReply();
   }
 
-  /** @param afterMs The time from now until the hub is considered silent. */
+  /** @param afterMs The time from now until the hub times out. */
   #awaitReply(afterMs = this.#settings.hubTimeoutMs): void {
     const { now: since } = this.#node;
     const hub = this.#hub.id;
     this.#cancelHubTimeout ??= this.#node.after(afterMs, () => {
       this.#cancelHubTimeout = undefined;
       if (this.#hubBatchAt <= since) return this.#replaceHub(hub, since);
-      // The hub is alive. If nothing was sent for this long, the last letter was lost, and is sent again.
+      // The hub is alive. If nothing was sent for this long, the last batch was lost, and is sent again.
       const leftMs = this.#sentAt + this.#settings.hubTimeoutMs - this.#node.now;
       if (leftMs <= 0) this.#sendToHub();
       else this.#awaitReply(leftMs);
@@ -167,8 +168,8 @@ class HubRounds implements RumorForwarder {
   }
 
   /**
-   * Letters to the old hub may be lost. The receivers of the next letter notice that, and request the
-   * content.
+   * Drops the queue for the old hub. The receivers of the next batch see in its digest what they have missed, and
+   * request it.
    */
   #replaceHub(hub: NodeId, sentAt: number): void {
     this.#hub.markTimedOut(hub, sentAt);
@@ -176,6 +177,7 @@ class HubRounds implements RumorForwarder {
     this.#sendToHub();
   }
 
+  /** Makes sure that the hub sends its result no later than `at`. */
   #scheduleSpread(at: number): void {
     if (this.#nextSpread !== undefined) {
       if (this.#nextSpread.at <= at) return;
@@ -196,13 +198,12 @@ class HubRounds implements RumorForwarder {
 }
 
 /**
- * Decides which node is the hub: the first node in the list that this node does not consider silent, which
- * may be itself. Nodes need not agree: a node that is addressed as the hub forwards to all.
+ * Selects the hub: the first node in the list that this node does not suspect, which may be itself. Nodes need not
+ * agree, as any node that is addressed as the hub forwards to all.
  *
- * No node is silent until the hub does not answer. Then all nodes are silent that have sent nothing since the
- * hub was asked. So a node that is cut off from the hub becomes its own hub, and sends to all others itself.
- * The nodes that receive this soon agree on the first node among them. A node that sends a message again is
- * no longer silent.
+ * No node is suspected until the hub times out. Then all nodes are suspected that have sent nothing since the
+ * unanswered batch. So a node that is cut off from the hub becomes its own hub, and sends to all others itself. The
+ * nodes that receive its batches soon agree on the first node among them. Any message from a node clears the suspicion.
  */
 class HubSelector {
   readonly #self: NodeId;
@@ -224,7 +225,7 @@ class HubSelector {
     this.#lastSeenAt.set(from, now);
   }
 
-  /** A hub has not answered a request sent at this time. */
+  /** Records that the hub has not replied to the batch sent at `sentAt`. */
   markTimedOut(hub: NodeId, sentAt: number): void {
     this.#suspected.add(hub);
     for (const id of this.#ids) {

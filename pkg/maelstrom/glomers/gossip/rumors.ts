@@ -1,10 +1,10 @@
 /**
- * Runs the project's gossip (`pkg/gossip/reliable`) in a node of a challenge: what one node publishes, all
- * others receive exactly once. The gossip engine provides ids, storage, repair and comparisons. The way
- * (`way.ts`) decides to which nodes rumors are pushed, and when letters are sent.
+ * Runs the project's gossip engine (`pkg/gossip/reliable`) in a node of a challenge: what one node publishes, all
+ * others receive exactly once. The engine provides ids, storage, repair and anti-entropy. The strategy
+ * (`GossipStrategy`) decides to which peers rumors are pushed, and when batches are sent.
  *
- * Pushed rumors wait until the way sends them. All other messages are sent because something is wrong. So
- * they leave at once, together with everything that waits for the same node.
+ * Pushed rumors are queued until the strategy sends them. All other messages serve to detect or repair losses, so they
+ * are sent at once, together with everything queued for the same peer.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json as Payload, JsonObject } from '../../../core/json.ts';
@@ -20,11 +20,11 @@ import type { Node } from '../../node/node.ts';
 import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './letter.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
-/** The common settings of all ways: small payloads, a slow network, and a test that may last for hours. */
+/** The common settings of all strategies: small payloads, a slow network, and a test that may last for hours. */
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {
   receipts: false,
   lazyPeers: 0,
-  // One letter contains them all, so they are requested at once.
+  // All missing rumors fit into one batch, so they are requested at once.
   graftsMax: 4096,
   graftMs: 200,
   graftAgainMs: 400,
@@ -42,7 +42,7 @@ export class Rumors implements GossipOutbox {
   /** The timers of the engine, each with the function that cancels it. */
   readonly #timers = new Map<string, () => void>();
   readonly #outgoing = new Map<NodeId, ReliableMessage[]>();
-  /** The nodes for which other messages than pushed rumors wait. */
+  /** The peers whose queue holds a message that must be sent at once. */
   readonly #urgent = new Set<NodeId>();
   #neighbours: readonly NodeId[] = [];
 
@@ -80,12 +80,10 @@ export class Rumors implements GossipOutbox {
     return this.#engine.view();
   }
 
-  /** Used by the way. */
   get digest(): readonly IdSpan[] {
     return this.#engine.digest;
   }
 
-  /** Used by the way. */
   send(to: readonly NodeId[], options?: Parameters<GossipOutbox['send']>[1]): void {
     const has = this.#strategy.sendsDigests ? this.digest : [];
     for (const peer of to) {
@@ -96,7 +94,6 @@ export class Rumors implements GossipOutbox {
     }
   }
 
-  /** Used by the way. */
   discard(to: NodeId): void {
     this.#outgoing.delete(to);
   }
@@ -105,7 +102,7 @@ export class Rumors implements GossipOutbox {
     const { messages, has } = batch;
     this.#forwarder.beforeBatch(from, batch);
     for (const body of messages) this.#step({ kind: 'message', from, body });
-    // Processed after the rumors in the letter, so that only what is still missing counts as missing.
+    // Processed after the rumors in the batch, so that only what is still missing counts as missing.
     if (has.length > 0) this.#step({ kind: 'message', from, body: { kind: 'ihave', ids: has } });
     this.#forwarder.afterBatch();
   }
@@ -122,7 +119,7 @@ export class Rumors implements GossipOutbox {
     if (pushed) this.#forwarder.onRumorsQueued();
   }
 
-  /** @returns whether a rumor waits that nobody has requested. */
+  /** @returns whether the effect queued a pushed rumor. */
   #perform(effect: Effect<ReliableMessage>): boolean {
     switch (effect.kind) {
       case 'send':
@@ -168,7 +165,8 @@ export class Rumors implements GossipOutbox {
 }
 
 /**
- * A payload in the form that gossip supports. It has no large integers, so values with one are sent as text.
+ * Converts a value to a payload of the gossip engine. Payloads cannot hold large integers, so such values are sent as
+ * JSON text.
  */
 function pack(value: Json): Payload {
   return isPayload(value) && !isPacked(value) ? value : { json: jsonText(value) };

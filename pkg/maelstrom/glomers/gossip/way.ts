@@ -1,6 +1,6 @@
 /**
- * A way in which rumors travel: the nodes to which they are pushed, when they are sent, and how losses are
- * repaired.
+ * The interface of gossip strategies. A strategy decides to which peers rumors are pushed, when they are sent, and how
+ * losses are repaired.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { IdSpan } from '../../../gossip/reliable/id-spans.ts';
@@ -9,39 +9,37 @@ import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
 import type { Node } from '../../node/node.ts';
 import type { GossipBatch, RoundRole } from './letter.ts';
 
-/** The functions that a way can use to send waiting messages, to some nodes or to all. */
+/** The queued messages of a node, by peer. The strategy decides when they are sent. */
 export interface GossipOutbox {
-  /** What this node has. */
+  /** The ids of all rumors that this node has. */
   readonly digest: readonly IdSpan[];
   /**
-   * Sends everything that waits for these nodes, in one letter each.
-   * @param options `always`: also to nodes for which nothing waits. `round`: see `Letter`.
+   * Sends the queued messages for these peers, in one batch each.
+   * @param options `always`: also to peers with an empty queue. `round`: see `GossipBatch`.
    */
   send(
     to: readonly NodeId[],
     options?: { readonly always: boolean; readonly round?: RoundRole },
   ): void;
-  /** Drops everything that waits for a node. */
+  /** Drops the queued messages for a peer. */
   discard(to: NodeId): void;
 }
 
-/** The stateful part of a way: one instance per node. */
+/** The stateful part of a strategy: one instance per node. */
 export interface RumorForwarder {
   readonly routes: RumorRoutes;
-  /** Rumors wait that nobody has requested: they were published here, or were in a letter. */
+  /** Called when rumors were queued for pushing: they were published here, or arrived in a batch. */
   onRumorsQueued(): void;
-  /** A letter has arrived, and was not processed yet. */
+  /** Called when a batch has arrived, before its messages are processed. */
   beforeBatch(from: NodeId, letter: GossipBatch): void;
-  /** The letter was processed. */
+  /** Called after the messages of the batch were processed. */
   afterBatch(): void;
 }
 
 export interface GossipStrategy {
   /** The gossip settings that differ from `RUMOR_SETTINGS`. */
   readonly settings: Partial<ReliableSettings>;
-  /**
-   * Whether letters with rumors list what their sender has, so that the receiver can request what it lacks.
-   */
+  /** Whether batches of pushed rumors carry their sender's digest, so that the receiver can request what it lacks. */
   readonly sendsDigests: boolean;
   start(node: Node, outbox: GossipOutbox, neighbours: () => readonly NodeId[]): RumorForwarder;
 }

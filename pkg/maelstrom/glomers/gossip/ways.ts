@@ -1,12 +1,12 @@
 /**
- * The ways without rounds: rumors are sent at once, or after a short time in which others can join them.
+ * The gossip strategies without rounds: rumors are pushed at once, or after a short batching window.
  *
- * | way        | pushes to                                   | losses are repaired by            |
- * | ---------- | ------------------------------------------- | --------------------------------- |
- * | `flood`    | the given neighbours, except the sender     | nothing                           |
- * | `topology` | the same                                    | receipts, and asking silent nodes |
- * | `tree`     | neighbours in a tree that the nodes compute | digests                           |
- * | `direct`   | all nodes, from the origin                  | digests                           |
+ * | strategy   | pushes to                                   | losses are repaired by             |
+ * | ---------- | ------------------------------------------- | ---------------------------------- |
+ * | `flood`    | the given neighbours, except the sender     | nothing                            |
+ * | `topology` | the same                                    | receipts, and probing silent peers |
+ * | `tree`     | neighbours in a tree that the nodes compute | digests                            |
+ * | `direct`   | all nodes, from the origin                  | digests                            |
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorRoutes } from '../../../gossip/reliable/shared.ts';
@@ -62,7 +62,7 @@ function toNeighbours(neighbours: () => readonly NodeId[]): RumorRoutes {
   return (_, from) => neighbours().filter((id) => id !== from);
 }
 
-/** @param windowMs How long the first waiting rumor waits. */
+/** @param windowMs The time from the first queued rumor until all queues are sent. */
 function windowedForwarder(
   node: Node,
   outbox: GossipOutbox,

@@ -1,11 +1,11 @@
 /**
- * Challenge 5c, logs without a service: each log belongs to one node, which follows from its key. The owner
- * assigns the offsets in its memory, so there are no conflicts.
+ * Challenge 5c, logs without a service: each log belongs to one node, chosen by a hash of its key. The owner assigns
+ * the offsets in its memory, so there are no conflicts.
  *
- * - A message sent to another node is forwarded to the owner. Messages for the same owner within a short time
- *   are combined.
- * - The owner tells all others what was appended, by the gossip of challenge 3, which also combines messages
- *   and repairs losses. So every node has all logs, and answers polls immediately, up to the first gap.
+ * - A message sent to another node is forwarded to the owner. Messages for the same owner within a short time are
+ *   batched.
+ * - The owner replicates its appends with the gossip of challenge 3, which also batches messages and repairs losses. So
+ *   every node has all logs, and answers polls immediately, up to the first gap.
  * - Committed offsets spread in the same way. They only increase, so no agreement is needed.
  */
 import { murmur3 } from '../../../core/random.ts';
@@ -21,12 +21,12 @@ import { directStrategy } from '../gossip/ways.ts';
 import { CommittedOffsets, KafkaLogs } from './log.ts';
 import { asKeys, asOffsets, asSend, asOffsetMap } from './requests.ts';
 
-/** How long forwarded messages, and news of appended or committed ones, wait for others. */
+/** The batching windows for forwarding to the owner, and for replicating appends and commits. */
 const FORWARD_MS = 10;
 const REPLICATE_MS = 50;
 const APPENDS_MAX = 100_000;
 
-/** A message on its way to the owner of its log, and the request that waits for its offset. */
+/** A message that is forwarded to the owner of its log, and the request that waits for its offset. */
 interface ForwardedSend {
   readonly key: string;
   readonly message: Json;
@@ -101,7 +101,7 @@ export function efficientKafkaNode(node: Node): void {
   }));
 }
 
-/** The owner of a log. All nodes compute the same. */
+/** The owner of a log. All nodes compute the same owner. */
 export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   const codes = Array.from(key, (character) => (character.codePointAt(0) ?? 0) & 0xff);
   const owner = ids[murmur3(codes, 0) % ids.length];
@@ -109,7 +109,7 @@ export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   return owner;
 }
 
-/** The offsets by position. Empty when the owner has not answered: it is unknown then what was appended. */
+/** The offsets of the forwarded messages, in order. Empty if the call failed: it is then unknown what was appended. */
 function offsetsOf(answer: Answer): readonly number[] {
   if (!answer.ok) return [];
   return asArray(answer.body['offsets'], 'offsets', APPENDS_MAX).map((offset) =>

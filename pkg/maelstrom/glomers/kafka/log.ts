@@ -4,7 +4,7 @@ import type { Json } from '../../json.ts';
 /** An entry in the form in which it is polled. */
 export type KafkaEntry = readonly [offset: number, message: Json];
 
-/** The most entries of one log in an answer. The next poll continues after them. */
+/** The most entries of one log in a reply. The next poll continues after them. */
 export const POLL_ENTRIES_MAX = 500;
 
 export class KafkaLog {
@@ -17,9 +17,7 @@ export class KafkaLog {
     return this.#messages.push(message) - 1;
   }
 
-  /**
-   * Stores a message whose offset another node has assigned. It can be read once all earlier ones are there.
-   */
+  /** Stores a message whose offset another node has assigned. It can be read once all earlier messages have arrived. */
   put(offset: number, message: Json): void {
     if (offset < this.#messages.length) return;
     this.#outOfOrder.set(offset, message);

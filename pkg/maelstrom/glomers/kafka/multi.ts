@@ -100,7 +100,7 @@ function forEachKey(
   }
 }
 
-/** A service request has failed: it is unknown whether it took effect. */
+/** Replies with an indefinite error, as the failed request to `lin-kv` may have taken effect. */
 function refuseAsIndefinite(node: Node, request: Request, failure: Answer): void {
   const reason = failure.ok ? '' : failure.text;
   node.refuse(request, new RpcError('crash', `lin-kv: ${reason}`));
@@ -120,7 +120,7 @@ function messagesOf(log: Json | undefined): readonly Json[] {
   return Array.isArray(log) ? log : [];
 }
 
-/** After this many conflicts in a row the update fails: then something else is wrong. */
+/** After this many conflicts in a row an update fails, as contention alone does not explain so many. */
 const ATTEMPTS_MAX = 100;
 
 /**
@@ -131,7 +131,7 @@ const ATTEMPTS_MAX = 100;
 class Cell {
   readonly #store: KeyValue;
   readonly #key: string;
-  /** The last known value; undefined: it does not exist. */
+  /** The last known value; undefined if the key does not exist. */
   #cached: Json | undefined;
 
   constructor(store: KeyValue, key: string) {
@@ -139,7 +139,7 @@ class Cell {
     this.#key = key;
   }
 
-  /** @param done Called with the value; undefined while there is none. */
+  /** @param done Called with the value; undefined if the key does not exist. */
   read(done: (value: Json | undefined, failure?: Answer) => void): void {
     this.#store.read(this.#key, (answer) => {
       if (!answer.ok && !isMissing(answer)) {

@@ -1,4 +1,4 @@
-/** Parses the requests of log clients. All functions throw `ERR_BAD_SHAPE`. */
+/** Parses the requests of the workload `kafka`. All functions throw `ERR_BAD_SHAPE`. */
 import type { Json } from '../../json.ts';
 import { asArray, asInteger, asRecord, asString, badShape } from '../../../wire/shape.ts';
 import type { Body } from '../../message.ts';

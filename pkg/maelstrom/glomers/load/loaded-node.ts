@@ -1,6 +1,6 @@
 /**
- * A node of challenge 3 together with its clients, as the process of a node of the lab. The clients are on
- * the same machine, so their requests are answered in the same step. Each one becomes a fact,
+ * A node of challenge 3 together with its clients, as the process of a node of the lab. The clients are on the same
+ * machine, so their requests are answered in the same step. Each operation becomes a fact,
  *
  *     {kind: 'operation', f: 'broadcast' | 'read', value}
  *
@@ -53,7 +53,7 @@ export class LoadedNode implements Process<Envelope> {
     return this.#node?.view() ?? {};
   }
 
-  /** A restarted process only gets the operations that are due from now on. */
+  /** Creates the node. A restarted process skips the operations that were due before now. */
   #start(now: Millis): Effect<Envelope>[] {
     const { self, plan, random } = this.#options;
     const program = GLOMERS.get('broadcast')?.get(plan.variant) ?? (() => {});
@@ -88,7 +88,7 @@ export class LoadedNode implements Process<Envelope> {
     return effects;
   }
 
-  /** Sends a client request to the node, and separates the answer from its other effects. */
+  /** Sends a client request to the node, and separates the reply from the node's other effects. */
   #request(body: Body, now: Millis): { reply: Body | undefined; effects: Effect<Envelope>[] } {
     const request = envelope({ ...body, msg_id: 1 });
     const all = this.#node?.step({ kind: 'message', from: CLIENT, body: request }, now) ?? [];

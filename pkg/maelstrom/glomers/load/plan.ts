@@ -10,7 +10,7 @@ export interface BroadcastPlan {
   /** All nodes, in id order. */
   readonly ids: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
-  /** The run ends after this time, whatever has been answered. */
+  /** The run ends after this time, even if operations are still pending. */
   readonly forMs: Millis;
   /** The longest delay that the lab adds to a message. Absent: none. */
   readonly delayMs?: Millis;
@@ -18,7 +18,7 @@ export interface BroadcastPlan {
   readonly loss?: number;
   /** The variant of the node of challenge 3, as in `cmd/glomers/broadcast.js`. */
   readonly variant: string;
-  /** The neighbours that the nodes are told. */
+  /** The neighbours of each node, as sent in the `topology` request. */
   readonly topology: Readonly<Record<string, readonly string[]>>;
   /** In order of time. */
   readonly operations: readonly ClientOperation[];

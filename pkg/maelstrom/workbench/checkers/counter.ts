@@ -40,12 +40,12 @@ function acceptableSums(history: OperationHistory): readonly Range[] {
   return sums;
 }
 
-/** The number that an add adds. The workload sends only integers. */
+/** The delta of an add. The workload sends only integers. */
 function deltaOf({ value }: Op): number {
   return typeof value === 'number' ? value : 0;
 }
 
-/** The same integers as the smallest number of ascending ranges. */
+/** Merges overlapping and adjacent ranges, and sorts them. */
 function mergeRanges(ranges: readonly Range[]): readonly Range[] {
   const result: Range[] = [];
   for (const [least, greatest] of ranges.toSorted(([a], [b]) => a - b)) {

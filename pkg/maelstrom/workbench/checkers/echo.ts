@@ -4,7 +4,7 @@ import { callsOf, type OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { jsonKeyOf, jsonObjectOf, opToJson } from './values.ts';
 
-/** A call without an answer is an error too, as nothing equals what was sent. */
+/** A call without a reply is an error too. */
 export function checkEcho(history: OperationHistory): CheckResult {
   const errors: Json[] = [];
   for (const { invoke, completion } of callsOf(history)) {

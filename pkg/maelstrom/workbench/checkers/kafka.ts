@@ -63,12 +63,12 @@ function summarizeErrors(errors: readonly JsonObject[]): JsonObject {
   return { count: errors.length, errs: worst.slice(0, LISTED_MAX) };
 }
 
-/** The distance between the two messages of an error, if it is about a step. */
+/** How far apart the two messages of an order error are in their log; 0 for other errors. */
 function stepSizeOf({ delta }: JsonObject): number {
   return Math.abs(Number(delta ?? 0));
 }
 
-/** Why the results of operations are unknown, each cause once. */
+/** The distinct errors of indefinite sends and polls. */
 function indefiniteCauses(history: OperationHistory): readonly Json[] {
   const causes = history
     .filter(({ type, f }) => type === 'info' && (f === 'send' || f === 'poll'))

@@ -94,7 +94,7 @@ function finalOp(call: HistoryCall | undefined): Op | undefined {
   return call?.completion ?? call?.invoke;
 }
 
-/** The last operation that had returned when this one did. */
+/** The last operation that completed with `ok` before this one. */
 function previousOk(calls: readonly HistoryCall[], op: Op | undefined): Op | undefined {
   return calls
     .flatMap(({ completion }) => (completion?.type === 'ok' ? [completion] : []))

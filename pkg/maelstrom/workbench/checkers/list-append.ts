@@ -58,8 +58,7 @@ export function checkListAppend(
   );
 }
 
-// Anomalies of lists that can be detected without a graph. Source: `elle.list-append`, functions of these
-// names.
+// Anomalies of lists that can be detected without a graph. Source: `elle.list-append`.
 
 /** One read by a successful transaction. */
 interface Read {
@@ -78,7 +77,7 @@ function readsIn(transactions: readonly Transaction[]): readonly Read[] {
     );
 }
 
-/** G1a: reads of an element of a failed transaction; garbage: reads of an element that nobody appended. */
+/** G1a: reads of an element of a failed transaction; garbage: reads of an element that was never appended. */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   readonly aborted: readonly AnomalyCase[];
   readonly garbage: readonly AnomalyCase[];
@@ -173,7 +172,7 @@ function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase
   });
 }
 
-/** Elements that are twice in one list, although they were appended once. */
+/** Elements that occur twice in one list, although they were appended once. */
 function duplicateElements(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
     const duplicate = list.find(
@@ -258,7 +257,7 @@ function listGraph(
   return graph;
 }
 
-/** Why the first transaction comes before the second. */
+/** Explains an edge: why `from` comes before `to`. */
 function explainListEdge(
   { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,
@@ -272,11 +271,11 @@ function explainListEdge(
   return `${from} appended ${nilOrJson(value)} to key ${nilOrJson(key)} before ${to} appended ${nilOrJson(next)}`;
 }
 
-/** By last element: the transactions that read this state. */
+/** Indexes transactions by the list states that they read, each identified by its key and last element. */
 function readersIn(transactions: readonly Transaction[]): KeyValueIndex<readonly Transaction[]> {
   const readers = new KeyValueIndex<readonly Transaction[]>();
   for (const transaction of transactions) {
-    // If the result of a transaction is unknown, so is what it has read.
+    // The reads of an indefinite transaction are unknown.
     if (transaction.type !== 'ok') continue;
     for (const { isRead, key, value } of transaction.microOps) {
       if (!isRead) continue;
@@ -287,7 +286,7 @@ function readersIn(transactions: readonly Transaction[]): KeyValueIndex<readonly
   return readers;
 }
 
-/** The element appended directly before. An element that nobody has read comes after all that were read. */
+/** The element appended directly before. An element that was never read comes after all that were read. */
 function elementBefore(versions: ListVersions | undefined, element: Json): Json {
   if (versions === undefined) return INITIAL;
   const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;
@@ -297,7 +296,7 @@ function elementBefore(versions: ListVersions | undefined, element: Json): Json 
 // The order in which elements were appended to each key, as far as reads reveal it. Source:
 // `elle.list-append`.
 
-/** What is known of one key. */
+/** The version order of one key. */
 interface ListVersions {
   readonly key: Json;
   /** The longest list that was read, without duplicates: the order of appends. */

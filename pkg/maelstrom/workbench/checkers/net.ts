@@ -1,4 +1,7 @@
-/** The number of messages by class, and per operation. Source: Maelstrom, `net/checker.clj`. */
+/**
+ * Network statistics: the messages of clients and of servers, in total and per operation. Source: Maelstrom,
+ * `net/checker.clj`.
+ */
 import { isClient } from '../../message.ts';
 import type { OperationHistory } from '../history.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';

@@ -1,4 +1,4 @@
-/** Values as small numbers, so that a search compares numbers. */
+/** Assigns consecutive numbers to distinct values, so that a search only has to compare numbers. */
 import type { Json } from '../../json.ts';
 import { jsonKeyOf, type ValueKey } from './values.ts';
 

@@ -29,9 +29,8 @@ import { cyclicComponents } from './transactions/components.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
 /**
- * Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. Elle has no
- * rule against values that nobody wrote, such as a 0 for a key that was never written; `warning` reports
- * them.
+ * Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. Elle has no rule against
+ * values that no transaction wrote, such as a 0 for a key that was never written; `warning` reports them.
  */
 export function checkRwRegister(
   history: OperationHistory,
@@ -81,7 +80,7 @@ function readsIn(
     );
 }
 
-/** G1a: reads of a value of a failed transaction; garbage: reads of a value that nobody wrote. */
+/** G1a: reads of a value of a failed transaction; garbage: reads of a value that no transaction wrote. */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   readonly aborted: readonly AnomalyCase[];
   readonly garbage: readonly AnomalyCase[];
@@ -148,7 +147,7 @@ interface RegisterVersions {
   readonly values: readonly Json[];
   /** For each value, the numbers of the values written by transactions that had read it. */
   readonly next: readonly ReadonlySet<number>[];
-  /** Groups of values with a cyclic order, which is not used. */
+  /** Groups of values with a cyclic order, which yields no dependencies. */
   readonly cyclic: readonly (readonly Json[])[];
 }
 
@@ -193,6 +192,7 @@ function registerVersionsIn(transactions: readonly Transaction[]): readonly Regi
   return [...keys.values()].map((graph) => graph.versions());
 }
 
+/** Collects the order between the values of one key. */
 class VersionGraph {
   readonly #key: Json;
   readonly #values: Json[] = [null];
@@ -272,7 +272,7 @@ function registerGraph(
   return graph;
 }
 
-/** Why the first transaction comes before the second. */
+/** Explains an edge: why `from` comes before `to`. */
 function explainRegisterEdge(
   { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,

@@ -10,7 +10,7 @@ import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from '.
 interface SetFullOptions {
   /** The function that adds an element. The other function is `read`. */
   readonly add: 'broadcast' | 'add';
-  /** Finds duplicate elements in reads. Jepsen intends to, but never does, as it tests `multiplicity < 1`. */
+  /** Finds duplicate elements in reads. Jepsen intends to, but never finds any, as it tests `multiplicity < 1`. */
   readonly duplicates?: true;
 }
 
@@ -32,13 +32,12 @@ interface Element {
   known: Op | undefined;
   /** The latest invocation of a read that contained it. */
   lastPresent: Op | undefined;
-  /** The latest invocation of a read that lacked it, among the reads processed for it. */
+  /** The latest invocation of a read that lacked it, among the first `readsProcessed` reads. */
   lastAbsent: Op | undefined;
-  /** The number of reads processed for it, in order of completion. All later reads lacked it. */
+  /** How many reads, in order of completion, this record accounts for. All later reads lacked the element. */
   readsProcessed: number;
 }
 
-/** The check of a whole history. */
 export function checkSetFull(history: OperationHistory, options: SetFullOptions): CheckResult {
   const set = new SetFullChecker(options);
   for (const op of history) set.observe(op);
@@ -154,7 +153,7 @@ class SetFullChecker {
     element.lastPresent = laterOp(element.lastPresent, invoke);
   }
 
-  /** Processes all reads up to now as lacking the element. */
+  /** The latest invocation of a read that lacked the element, including the reads since it was last seen. */
   #lastAbsent({ readsProcessed, lastAbsent }: Element): Op | undefined {
     if (readsProcessed >= this.#reads) return lastAbsent;
     const lacking = this.#latest.find(({ read }) => read > readsProcessed);

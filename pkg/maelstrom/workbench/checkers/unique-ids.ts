@@ -7,7 +7,7 @@ import { compareValues, jsonKeyOf, type ValueKey, textOrJson } from './values.ts
 /** The most duplicates that the result lists, the most frequent first. */
 const LISTED_MAX = 48;
 
-/** `range` contains the lowest and the highest id, with numbers before texts. */
+/** `range` contains the lowest and the highest id, with numbers before strings. */
 export function checkUniqueIds(history: OperationHistory): CheckResult {
   const generates = history.filter(({ f }) => f === 'generate');
   const ids = generates.filter(({ type }) => type === 'ok').map(({ value }) => value);

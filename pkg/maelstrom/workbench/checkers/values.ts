@@ -1,4 +1,4 @@
-/** Equality and order of the values in histories, which may be any JSON. */
+/** Equality, order and formatting of the values in histories, which may be any JSON. */
 import {
   compareNumbers,
   jsonText,
@@ -57,9 +57,7 @@ export function nilOrJson(value: Json): string {
   return value === null ? 'nil' : jsonText(value);
 }
 
-/**
- * The value if it is a list, otherwise an empty list: checkers must not fail for invalid answers of nodes.
- */
+/** The value if it is a list, otherwise an empty list: checkers must not throw on invalid replies. */
 export function jsonListOf(value: Json | undefined): readonly Json[] {
   return Array.isArray(value) ? (value as readonly Json[]) : [];
 }

@@ -1,4 +1,6 @@
-/** Why a request got no valid answer. Thrown into the program of the operation that sent it. */
+/**
+ * The error of a request that got no valid reply. It is thrown into the program of the operation that sent the request.
+ */
 import type { Json } from '../../json.ts';
 import { ERROR_KINDS, isDefinite } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';

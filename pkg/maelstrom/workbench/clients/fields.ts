@@ -1,11 +1,10 @@
-/** The types of fields in requests and replies, for checks and for the documents. */
+/** The types of fields in requests and replies, for validation and for `maelstrom doc`. */
 import { Double, isInteger, jsonText, type Json, type JsonObject } from '../../json.ts';
 
-/** A type of value. */
 export interface FieldType {
-  /** Its name in the documents: `[any]`. */
+  /** The name of the type in the documentation, such as `[any, ...]`. */
   readonly text: string;
-  /** What is wrong with a value, as a sentence without its subject; undefined for a valid one. */
+  /** Returns what is wrong with a value, as a sentence without its subject; undefined if the value is valid. */
   readonly validate: (value: Json) => string | undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * An endpoint of the runner that sends one request at a time. Requests are numbered from 1. Messages that do
+ * A client: an endpoint of the runner that sends one request at a time. Requests are numbered from 1. Messages that do
  * not answer the current request are reported and dropped. Source: Maelstrom, `client.clj`.
  */
 import type { Body } from '../../message.ts';
@@ -14,9 +14,9 @@ interface RpcClientOptions {
   readonly endpoint: string;
   readonly network: Network;
   readonly scheduler: TaskScheduler;
-  /** Called for unexpected answers. */
+  /** Called for a message that is not the reply to the pending request. */
   readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
-  /** Called for a node that has not answered in time. */
+  /** Called when a node has not replied in time. */
   readonly onTimeout: (node: string) => void;
 }
 

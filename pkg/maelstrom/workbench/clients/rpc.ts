@@ -1,5 +1,5 @@
 /**
- * The requests of clients to nodes, and the expected replies. A field that is not listed is an error, as in
+ * Defines the requests of clients to nodes, and validates the replies. A field that is not listed is an error, as in
  * Maelstrom (`client.clj`).
  */
 import type { AnyBody } from '../../message.ts';
@@ -18,7 +18,7 @@ export interface RpcDefinition {
 /** Fields that every reply may have. */
 const HEADER_FIELDS = new Set(['type', 'msg_id', 'in_reply_to']);
 
-/** What is wrong with a reply that is not an error, as a sentence; undefined for a valid one. */
+/** Returns what is wrong with a reply that is not an error, as a sentence; undefined if the reply is valid. */
 export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undefined {
   const expected = `${rpc.type}_ok`;
   if (body.type !== expected) {
@@ -40,7 +40,7 @@ export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undef
   return `${expected} has a field ${extra} that does not belong there: expected ${replySchemaText(rpc)}`;
 }
 
-/** The fields of the reply as shown in the documents. */
+/** The fields of the reply as shown in the documentation. */
 export function replySchemaText({ type, reply }: Pick<RpcDefinition, 'type' | 'reply'>): string {
   const fields = Object.entries(reply).map(([name, field]) => `"${name}": ${field.text}`);
   return `{${[`"type": "${type}_ok"`, ...fields].join(', ')}}`;

@@ -1,11 +1,9 @@
-/**
- * The interface of generators of operations. Source: Jepsen's generators, as far as the workloads need them.
- */
+/** Generators of operations, and their combinators. Source: Jepsen's generators, as far as the workloads need them. */
 import type { Random } from '../../../core/random.ts';
 import type { Op } from '../history.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
-/** A free worker. */
+/** An idle worker, which Jepsen calls a thread. */
 export interface WorkerThread {
   /** From 0 to the concurrency - 1. */
   readonly index: number;
@@ -20,11 +18,11 @@ export type NextAction = Invocation | { readonly waitUntilMs: number } | undefin
 
 export interface Generator {
   next(thread: WorkerThread): NextAction;
-  /** Called for every start and end of a client operation. */
+  /** Called forevery start and end of a client operation. */
   observe?(op: Op): void;
 }
 
-/** Repeats the same operation for ever. */
+/** Repeats the same operation forever. */
 export function repeat(invocation: () => Invocation): Generator {
   return { next: invocation };
 }

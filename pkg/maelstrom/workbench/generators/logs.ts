@@ -18,11 +18,11 @@ interface LogGeneratorOptions {
 
 /** The share of operations that assign another log. */
 const ASSIGN_CHANCE = 1 / 64;
-/** The share of these that also assign the logs with unpolled messages. */
+/** The share of assignments that also assign the logs with unpolled messages. */
 const UNPOLLED_CHANCE = 1 / 3;
 /** The mean time between two crashes of one client, in milliseconds. */
 const CRASH_EVERY_MS = 30_000;
-/** The final polls end after this time, as messages may be lost for good, and are this far apart. */
+/** The time limit of the final polls, as messages may be lost for good, and the interval between them. */
 const FINAL_MS = 10_000;
 const FINAL_POLL_EVERY_MS = 200;
 
@@ -91,7 +91,7 @@ class LogOperations implements Generator {
     this.#logs.observe(op);
   }
 
-  /** One log, so that polls are as long as in Maelstrom, and message counts comparable. */
+  /** Usually assigns a single log, so that polls are as long as in Maelstrom, and message counts are comparable. */
   #assign(): Invocation {
     const key = String(this.#keys.draw());
     const unpolled = this.#random.chance(UNPOLLED_CHANCE) ? this.#logs.unpolledKeys() : [];
@@ -126,8 +126,7 @@ class FinalPolls implements Generator {
   next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
-    // A client that restarts may return to the beginning. For others this would count as an error of the
-    // node.
+    // Only a restarted client may return to the beginning. For any other, the checker would report a nonmonotonic poll.
     if (!this.#crashed.has(index)) {
       this.#crashed.add(index);
       return { f: 'crash', value: null, final: true };
@@ -150,7 +149,7 @@ class FinalPolls implements Generator {
     for (const [key, offset] of highestOffsets(op.value)) raise(reader.seen, key, offset);
   }
 
-  /** A replaced process loses its assignment. */
+  /** The state of a thread. It starts over when the process is replaced, as the new client has no assignment. */
   #reader(index: number, process: number): FinalReader {
     const found = this.#readers.get(index);
     if (found?.process === process) return found;

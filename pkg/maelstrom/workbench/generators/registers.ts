@@ -35,7 +35,7 @@ export function registerGenerator(nodes: number, random: Random): Generator {
   };
 }
 
-/** A write, or with twice the probability a compare-and-set. */
+/** Draws a write (probability 1/3) or a compare-and-set (2/3). */
 function drawUpdate(key: number, random: Random): Invocation {
   const value = random.integer(VALUES);
   if (random.integer(3) === 0) return { f: 'write', value: [key, value] };

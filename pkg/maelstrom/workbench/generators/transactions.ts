@@ -16,15 +16,12 @@ interface TransactionOptions {
   readonly write: 'append' | 'w';
 }
 
-/** In the list of active keys, each place is chosen this many times as often as the one before it. */
+/** In the list of active keys, each position is chosen this many times as often as the one before it. */
 const KEY_BASE = 2;
-/**
- * Only this many places at the end of the list can be distinguished in a number. Earlier ones are never
- * drawn.
- */
+/** Only this many positions at the end of the list are drawn, as larger powers of `KEY_BASE` soon overflow. */
 const POSITIONS_MAX = 1000;
 
-/** What is done with a key: `value` is written, or undefined for a read. */
+/** One step: a write of `value`, or a read if it is undefined. */
 interface TransactionStep {
   readonly key: number;
   readonly value: number | undefined;
@@ -55,8 +52,8 @@ export class ActiveKeys {
   }
 
   /**
-   * A read, or a write with a new value, counted from 1. Both are equally likely, but after a write to a key that
-   * was written often enough everything is drawn again. So reads are a few more, as in published runs.
+   * Draws a read, or a write of the key's next value, counted from 1. Both are equally likely, but a write to an
+   * exhausted key replaces the key and repeats the draw. So reads are slightly more frequent, as in published runs.
    */
   drawStep(): TransactionStep {
     for (;;) {
@@ -74,7 +71,7 @@ export class ActiveKeys {
     }
   }
 
-  /** Draws place i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
+  /** Draws position i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
   #drawPosition(): number {
     const n = Math.min(this.#active.length, POSITIONS_MAX);
     const drawn = this.#random.float() * (KEY_BASE ** n - 1) + 1;
@@ -83,7 +80,7 @@ export class ActiveKeys {
   }
 }
 
-/** Transactions of 1 to `maxTxnLength` steps. */
+/** Returns a function that draws transactions of 1 to `maxTxnLength` steps. */
 export function transactionSource(options: TransactionOptions, random: Random): () => Invocation {
   const keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
   const microOperation = (): Json => {

@@ -4,7 +4,7 @@
  */
 import type { Random } from '../../../core/random.ts';
 
-/** Recipient -> the nodes that it does not hear. */
+/** For each node, the senders whose messages it does not receive. */
 export type Grudges = ReadonlyMap<string, ReadonlySet<string>>;
 
 export const PARTITION_KINDS = ['one', 'minority-third', 'majority', 'majorities-ring'] as const;
@@ -29,7 +29,7 @@ export function partitionGrudges(
   }
 }
 
-/** Splits the nodes at random into two halves. One half does not hear the other, but is still heard by it. */
+/** Splits the nodes at random into two groups, and drops the messages of one direction between them. */
 export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges {
   const shuffled = random.shuffle(nodes);
   const cutOff = shuffled.slice(0, 1 + random.integer(Math.max(1, nodes.length - 1)));
@@ -37,13 +37,13 @@ export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges
   return new Map(cutOff.map((node) => [node, others]));
 }
 
-/** The first `size` nodes and the others do not hear each other. */
+/** Separates the first `size` nodes from the others, in both directions. */
 function split(nodes: readonly string[], size: number): Grudges {
   const [left, right] = [new Set(nodes.slice(0, size)), new Set(nodes.slice(size))];
   return new Map(nodes.map((node) => [node, left.has(node) ? right : left]));
 }
 
-/** The nodes form a circle. Each one hears a majority of consecutive nodes, with itself in the middle. */
+/** Arranges the nodes in a ring. Each node receives from a majority of consecutive nodes, with itself in the middle. */
 function perfectRing(circle: readonly string[]): Grudges {
   const n = circle.length;
   const majority = Math.floor(n / 2) + 1;
@@ -59,8 +59,8 @@ function perfectRing(circle: readonly string[]): Grudges {
 }
 
 /**
- * Adds links between random nodes of the lowest degree until each node hears a majority, including itself. So
- * different nodes may hear different majorities.
+ * Adds links between random nodes of the lowest degree until each node reaches a majority, including itself. So
+ * different nodes may reach different majorities.
  */
 function stochasticRing(nodes: readonly string[], random: Random): Grudges {
   const majority = Math.floor(nodes.length / 2) + 1;

@@ -1,8 +1,8 @@
 /**
- * Starts and stops the faults of a run, and chooses their partitions and target nodes. Each fault is
- * independent of the others. It begins with the first operation, so that nodes also have to find each other
- * without a working network, and the time between two of its actions is uniform in [0, 2 x interval]. Source:
- * Jepsen, `nemesis/combined.clj`.
+ * The nemesis: starts and stops the faults of a run, and chooses their partitions and target nodes. Faults are
+ * independent of each other. Each begins with the first operation, so that nodes also have to find each other without a
+ * working network. The time between two actions of a fault is uniform in [0, 2 x interval]. Source: Jepsen,
+ * `nemesis/combined.clj`.
  */
 import type { Json } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
@@ -10,11 +10,12 @@ import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
 import { type Grudges, PARTITION_KINDS, partitionGrudges, oneWayGrudges } from './grudges.ts';
 
+/** The faults that a run may have. Maelstrom itself has only `partition`. */
 export const FAULTS = ['partition', 'kill', 'pause', 'one-way', 'loss', 'duplicate'] as const;
 
 export type FaultName = (typeof FAULTS)[number];
 
-/** The actions of faults on the processes of nodes. */
+/** What the nemesis can do to the process of a node. */
 interface NodeControl {
   kill(node: string): void;
   restart(node: string): void;
@@ -55,7 +56,7 @@ export class Nemesis {
     }
   }
 
-  /** After the time limit, keeps the current faults while the last operations end. */
+  /** Cancels all scheduled actions, so that the current faults stay while the last operations of the main phase end. */
   freeze(): void {
     for (const cancel of this.#scheduled) cancel();
     this.#scheduled = [];
@@ -161,10 +162,8 @@ export const NEMESIS_TARGETS = [
 type NemesisTarget = (typeof NEMESIS_TARGETS)[number];
 
 /**
- * Chooses the nodes that are killed or paused. Source: Jepsen's node specifications in
+ * Chooses the nodes to kill or pause: at least one, in the order of `nodes`. Source: Jepsen's node specifications in
  * `nemesis/combined.clj`.
- *
- * At least one node, in the order of `nodes`.
  */
 export function chooseTargets(
   target: NemesisTarget,

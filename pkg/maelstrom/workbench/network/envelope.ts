@@ -31,17 +31,16 @@ export class RoutedMessage {
     return (this.#text ??= jsonText(this.message));
   }
 
-  /** A shortened form for the record. */
+  /** The message as JSON, shortened for the journal. */
   get excerpt(): string {
     return (this.#excerpt ??= excerptOf(this.message, () => this.text));
   }
 }
 
-// Shortens messages for storage after the run: only very long lists and texts are cut.
+// Excerpts of messages for the journal: only very long lists and texts are cut.
 
 /**
- * The most entries of a list that are stored: for messages between servers, and for those with clients, whose
- * results are in the history.
+ * The most list entries that are stored. Fewer are needed for messages of clients, whose results are in the history.
  */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
@@ -83,7 +82,7 @@ function truncateLists(message: AnyMessage): AnyMessage {
   return { ...message, body: { ...body, ...Object.fromEntries(entries) } };
 }
 
-/** A shortened list. Its last entry tells how much is missing. */
+/** A shortened list. Its last entry states how much is missing. */
 function truncateList(list: readonly Json[], max: number): readonly Json[] {
   return [...list.slice(0, max), `... ${list.length - max} more`];
 }

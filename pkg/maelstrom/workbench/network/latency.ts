@@ -11,9 +11,8 @@ export interface Latency {
 }
 
 /**
- * The latency of a message in whole milliseconds. It is 0 for messages from and to clients, as latency there
- * hides anomalies. `uniform` is one of 0, 1, ... below twice the mean. (In Maelstrom `exponential` fails with
- * mean 0.)
+ * The latency of a message in whole milliseconds. It is 0 for messages from and to clients, as their latency would hide
+ * anomalies. `uniform` is one of 0, 1, ... below twice the mean. (In Maelstrom `exponential` fails with mean 0.)
  */
 export function drawLatency(latency: Latency, src: string, dest: string, random: Random): number {
   const { mean, distribution } = latency;

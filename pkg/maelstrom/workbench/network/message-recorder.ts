@@ -37,7 +37,7 @@ export class MessageRecorder {
     this.#store({ kind: 'drop', id, time: toNanoseconds(ms), message, reason }, envelope);
   }
 
-  /** The stored events, in order: all events if none is `forgotten`. Long lists in them are shortened. */
+  /** The stored events, in order: all events if none was `evicted`. Long lists in them are shortened. */
   journal(): MessageJournal {
     return this.#events.events();
   }
@@ -64,7 +64,7 @@ export class MessageRecorder {
   }
 }
 
-/** Times in histories and journals are whole nanoseconds. */
+/** Converts milliseconds to the whole nanoseconds of histories and journals. */
 export function toNanoseconds(ms: number): number {
   return Math.round(ms * NS_PER_MS);
 }
@@ -120,7 +120,7 @@ class EventLog {
     page.events += 1;
   }
 
-  /** All stored events, in order. Events of one message share it. O(length). */
+  /** All stored events, in order. The events of one message share its object. O(length). */
   events(): readonly JournalEvent[] {
     const messages = new Map<number, AnyMessage>();
     const decoder = new TextDecoder();

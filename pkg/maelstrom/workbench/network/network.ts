@@ -1,13 +1,12 @@
 /**
- * The network between nodes, clients and services: latency, partitions in one or both directions, loss and
- * duplication. A state machine over the scheduler's time. Source: Maelstrom's `net.clj`.
+ * The network between nodes, clients and services: latency, partitions in one or both directions, loss and duplication.
+ * A state machine over the scheduler's time. Source: Maelstrom's `net.clj`.
  *
- * As in Maelstrom, each recipient has a queue ordered by deadline, and processes one message at a time. It
- * takes the first message of its queue. If the sender is cut off the message is dropped, otherwise the
- * recipient waits for its deadline and receives it. So links are not FIFO, and a message that was taken
- * before a partition begins still arrives. A message that is sent later with an earlier deadline, even by a
- * client, waits for the one that was taken. This last quirk is kept on purpose, as it affects all published
- * latencies.
+ * As in Maelstrom, each recipient has a queue ordered by deadline, and processes one message at a time. It takes the
+ * first message of its queue. If the sender is cut off the message is dropped, otherwise the recipient waits for its
+ * deadline and receives it. So links are not FIFO, and a message that was taken before a partition begins still
+ * arrives. A message that is sent later with an earlier deadline, even by a client, waits behind the message that was
+ * taken. This last quirk is kept on purpose, as it affects all published latencies.
  */
 import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';
@@ -51,7 +50,7 @@ export class Network {
   readonly #faultRandom: Random;
   readonly #endpoints = new Map<string, Endpoint>();
   #nextId = 0;
-  /** For each active fault: recipient -> senders that it does not hear. */
+  /** The grudges of each active fault. */
   readonly #cuts = new Map<string, Grudges>();
   /** The probabilities of loss and duplication for messages between nodes. */
   loss = 0;
@@ -88,7 +87,7 @@ export class Network {
     }
   }
 
-  /** Cuts links in the name of a fault: each recipient does not hear the senders listed for it. */
+  /** Cuts links on behalf of a fault, until `heal` is called for that fault. */
   cut(fault: string, grudges: Grudges): void {
     this.#cuts.set(fault, grudges);
   }
@@ -128,7 +127,7 @@ export class Network {
     if (!endpoint.busy) this.#takeNext(dest, endpoint);
   }
 
-  /** The recipient takes the first message of its queue whose sender it can hear. */
+  /** The recipient takes the first message of its queue whose sender is not cut off. */
   #takeNext(name: string, endpoint: Endpoint): void {
     for (;;) {
       const next = endpoint.queue.pop();

@@ -51,7 +51,7 @@ function canonicalPath(bin: string): string {
   }
 }
 
-/** A script needs its interpreter in the first line, or the system cannot start it. */
+/** Checks that a script names its interpreter in the first line, without which the system cannot start it. */
 function checkShebang(bin: string, path: string): void {
   const interpreter = INTERPRETERS[extname(path)];
   const head = readHead(path);

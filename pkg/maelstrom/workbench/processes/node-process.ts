@@ -13,12 +13,14 @@ interface NodeProcessOptions {
   readonly bin: string;
   readonly args: readonly string[];
   readonly onLine: (line: string) => void;
-  /** Called with its output on stderr, unchanged and by line. */
+  /** Called with the output on stderr: with the raw chunks, and with each line. */
   readonly onDiagnostics: (chunk: string) => void;
   readonly onDiagnosticLine: (line: string) => void;
-  /** The process ended without having been killed by the runner, or could not be started. */
+  /**
+   * Called when the process could not be started, ended without being killed by the runner, or does not read its input.
+   */
   readonly onFailure: (reason: string) => void;
-  /** Its process group was created, or has ended. */
+  /** Called when the process group was created, and when it has ended. */
   readonly onGroup: (group: number, exists: boolean) => void;
 }
 
@@ -71,13 +73,13 @@ export class NodeProcess {
     return this.#lines.unfinished;
   }
 
-  /** Adds a message, which is written by `flush`. */
+  /** Buffers a message until the next `flush`. */
   deliver({ id, text }: RoutedMessage): void {
-    // The number becomes the first key of the message object.
+    // The id becomes the first key of the message object.
     this.#unwritten += `{"id":${id},${text.slice(1)}\n`;
   }
 
-  /** Writes all added messages at once. */
+  /** Writes all buffered messages at once. */
   flush(): void {
     if (this.#unwritten === '') return;
     this.#child.stdin.write(this.#unwritten);
@@ -90,7 +92,7 @@ export class NodeProcess {
   kill(): void {
     this.#killed = true;
     this.#signal('SIGKILL');
-    // Earlier messages need not be written any more.
+    // Pending input and output are of no use any more.
     this.#child.stdin.destroy();
     this.#child.stdout.destroy();
     this.#child.stderr.destroy();
@@ -115,7 +117,7 @@ export class NodeProcess {
     this.#options.onFailure(reason);
   }
 
-  /** The leader has ended. Its child processes may still run, and must not survive it. */
+  /** Called when the group leader has exited. Its child processes may still run, and must not survive it. */
   #killGroup(): void {
     const { pid } = this.#child;
     if (pid === undefined) return;

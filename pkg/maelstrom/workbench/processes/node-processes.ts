@@ -60,7 +60,7 @@ export class NodeProcesses implements NodePort {
     return this.#processes.get(node)?.unfinished ?? '';
   }
 
-  /** Writes the messages added since the last call. */
+  /** Writes the messages buffered since the last call. */
   flush(): void {
     for (const waiting of this.#pending) waiting.flush();
     this.#pending.clear();
@@ -95,7 +95,8 @@ export class NodeProcesses implements NodePort {
 }
 
 /**
- * The input lists the existing groups: `add 12`, `gone 12`. If it ends without `quit`, the shell kills them.
+ * Tracks the process groups by the lines of its input: `add 12`, `gone 12`. If the input ends without `quit`, it kills
+ * the remaining groups.
  */
 const REAPER_SCRIPT = `
 groups=' '
@@ -110,8 +111,8 @@ for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
 `;
 
 /**
- * Kills the process groups of nodes when the runner has ended, even if it was killed. This is a shell that
- * waits for the end of its standard input. Nodes also get the end of theirs, but may ignore it.
+ * Kills the process groups of nodes when the runner has ended, even if it was killed. This is a shell that waits for
+ * the end of its standard input. The input of the nodes ends too, but they may ignore that.
  */
 class Reaper {
   readonly #shell: ChildProcess;
@@ -137,7 +138,7 @@ class Reaper {
     this.#write(`gone ${group}`);
   }
 
-  /** There is nothing left to kill. */
+  /** Ends the shell without killing anything. */
   quit(): void {
     this.#write('quit');
     this.#shell.stdin?.end();

@@ -1,4 +1,4 @@
-/** Formats values for people: short ones completely, and only both ends of long ones. */
+/** Abbreviates values for display: short values are shown in full, long lists by their two ends. */
 import { Double, jsonText, type Json, isJsonList } from '../../json.ts';
 import { ellipsize } from '../../../report/markup.ts';
 

@@ -15,7 +15,7 @@ type LongLists = 'lines' | 'filled';
 /** Maps whose keys are data of the workload, not keywords. */
 const DATA_MAPS = new Set(['duplicated', 'duplicates']);
 
-/** Keys whose text values Maelstrom writes as keywords. */
+/** Keys whose string values Maelstrom writes as keywords. */
 const KEYWORD_KEYS: ReadonlySet<string> = new Set([
   'type',
   'f',
@@ -24,7 +24,7 @@ const KEYWORD_KEYS: ReadonlySet<string> = new Set([
   'valid?',
 ]);
 
-/** Keys whose lists Maelstrom writes in round brackets. Lists within them have square ones, as all others. */
+/** Keys whose lists Maelstrom writes in round brackets. Nested lists have square brackets, like all other lists. */
 const SEQUENCE_KEYS: ReadonlySet<string | undefined> = new Set([
   'acceptable',
   'anomaly-types',
@@ -48,20 +48,24 @@ const FRACTION_KEYS: ReadonlySet<string | undefined> = new Set([
   'lag',
 ]);
 
-/** Where a value is. */
+/** The position of a value in the output, and how to lay it out. */
 interface PrintContext {
   readonly indent: number;
-  /** The key of the value, or of the list that contains it: it determines whether texts are keywords. */
+  /** The key of the value, or of the list that contains it: it determines whether strings are keywords. */
   readonly parentKey: string | undefined;
   /** Whether the value is the entry of a list. */
   readonly inList?: true;
   readonly longLists: LongLists;
 }
 
-/** The results of checkers that only draw pictures. */
+/** The result of checkers that cannot fail, such as those that only draw plots. */
 const VALID: JsonObject = { 'valid?': true };
 const PERF: JsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
 
+/**
+ * The results of a run as Maelstrom prints them, since scripts read them line by line. The keys that only this runner
+ * has are left out; `results.json` contains everything.
+ */
 export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
   const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
   const { dropped: _, ...traffic } = jsonObjectOf(net);
@@ -70,12 +74,12 @@ export function printResults(results: CheckResult, longLists: LongLists = 'lines
   return printEdn(all, longLists);
 }
 
-/** Several lines. Keys are keywords in their original order; maps by number are sorted. */
+/** Prints a value in several lines. Keys are keywords in their original order; numeric keys are sorted. */
 export function printEdn(value: Json, longLists: LongLists = 'filled'): string {
   return print(value, { indent: 0, parentKey: undefined, longLists });
 }
 
-/** The same in one line. */
+/** Like `printEdn`, but in one line. */
 export function printEdnLine(value: Json): string {
   return printInline(value, undefined);
 }

@@ -1,6 +1,6 @@
 /**
- * Writes an operation in the notation of Jepsen's histories, for which Maelstrom's guide searches. The steps
- * of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
+ * Writes an operation in the notation of Jepsen's histories, which the commands in Maelstrom's guide search for. The
+ * steps of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
  */
 import { jsonText, type Json } from '../../json.ts';
 import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
@@ -41,13 +41,13 @@ function stepText(step: Json): string {
   return `[${[`:${textOrJson(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
 }
 
-/** The names of logs are texts, even if they consist of digits. */
+/** The names of logs are strings, even if they consist of digits. */
 function logsText(logs: Json): string {
   const entries = Object.entries(jsonObjectOf(logs));
   return `{${entries.map(([key, log]) => `${jsonText(key)} ${printEdnLine(log)}`).join(', ')}}`;
 }
 
-/** A protocol error consists of its name and its text. Its number is in `history.jsonl`. */
+/** A protocol error consists of its name and its text. Its code is in `history.jsonl`. */
 function errorText(error: Json): string {
   const [name, ...more] = jsonListOf(error);
   if (name === 'timeout') return ':net-timeout';

@@ -17,7 +17,7 @@ export interface JepsenLogOptions {
   readonly json: boolean;
 }
 
-/** Maelstrom's final words, for which scripts search. */
+/** The last line of Maelstrom's output for each verdict, which scripts search for. */
 export const JEPSEN_VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, string>([
   [true, 'Everything looks good!'],
   [false, 'Analysis invalid!'],

@@ -41,7 +41,7 @@ const COLOURS = {
 
 type ArrowKind = keyof typeof COLOURS;
 
-/** Texts have an outline of paper, as they overlap lines. */
+/** Texts have an outline in the background colour, as they overlap lines. */
 const STYLE =
   `text { paint-order: stroke; stroke: ${paint('paper')}; stroke-width: 2px; fill: ${paint('soft')}; } ` +
   `g text { font-size: 9px; text-anchor: middle; } .name { font-weight: 600; text-anchor: middle; fill: ${paint('ink')}; } ` +

@@ -1,4 +1,4 @@
-/** Sorts and formats the names of nodes, and numbers with nouns. */
+/** Helpers for the sentences of reports: the order of node names, lists with "and", and plurals. */
 
 /** Sorts by number: n2 before n10. */
 export function compareNames(a: string, b: string): number {

@@ -2,7 +2,7 @@
 import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 
-/** A lower share of the requested operations is reported. */
+/** A warning is given if less than this share of the requested operations began. */
 const SHARE_MIN = 0.9;
 
 /** With fewer operations, random variation could explain the difference. */
@@ -25,8 +25,8 @@ export function lowRateWarning(
   const seconds = (last - first) / NS_PER_S;
   if (rate * seconds < EXPECTED_MIN || count >= SHARE_MIN * rate * seconds) return undefined;
   return (
-    `${Math.round(count / seconds)} operations a second began, of ${rate} that were asked for: each of the ` +
-    `${concurrency} clients waits for an answer before it goes on. More clients (--concurrency ` +
-    `${2 * concurrency}) or a machine with less to do make it more.`
+    `Only ${Math.round(count / seconds)} of the requested ${rate} operations per second were started: each of the ` +
+    `${concurrency} clients waits for a reply before its next request. Use more clients (--concurrency ` +
+    `${2 * concurrency}) or a less busy machine.`
   );
 }

@@ -1,4 +1,4 @@
-/** What a page says of a run against a program (`report/page.ts`). */
+/** Builds the content of `report.html` for a run, in the types of `pkg/report/page.ts`. */
 import type { CheckLine, DrawnFate, MessagesFigure, Page } from '../../../report/page.ts';
 import { jsonText, type JsonObject } from '../../json.ts';
 import { isClient } from '../../message.ts';
@@ -10,15 +10,15 @@ import { faultPhasesOf, bandRoleOf } from './phases.ts';
 import { plotFigures } from './plots.ts';
 import type { FinishedRun } from './write.ts';
 
-/** A page with more would be slow to load. */
+/** A page with more messages would be slow to load. */
 const MESSAGES_MAX = 200_000;
 
-/** This many messages in view can still be told apart. */
+/** The number of messages in the initial view: few enough to tell them apart. */
 const IN_VIEW = 150;
 
 interface PageOptions {
   readonly run: FinishedRun;
-  /** What went wrong, in sentences. */
+  /** What went wrong: the lines of `blame`. */
   readonly problems: readonly string[];
   readonly nodes: number;
   readonly seed: number;
@@ -47,10 +47,10 @@ function successOf(results: JsonObject): string {
     : `${jsonText(ok)} of ${jsonText(count)} requests of clients succeeded, and no answer was wrong`;
 }
 
-/** Shorter beginnings name a kind of error, and are no title. */
+/** A shorter text before a colon is the name of an error, such as `lost-write`, and too short for a title. */
 const TITLE_CHARS_MIN = 15;
 
-/** What went wrong comes first, and after a colon or in the next sentences how it came to that. */
+/** Splits the first explanation into a title, which ends at a colon or with the first sentence, and the reason. */
 function failureOf(problems: readonly string[]): Pick<Page, 'summary' | 'why'> {
   // Indented lines are evidence.
   const [headline = 'The run could not be judged.', next = ''] = problems.filter(
@@ -68,7 +68,7 @@ function verdictOf(valid: unknown): Page['verdict'] {
   return valid === true ? 'pass' : valid === false ? 'fail' : 'unknown';
 }
 
-/** What each part of the results demands. */
+/** What each checker requires. */
 const CHECK_DOCS: Readonly<Record<string, string>> = {
   workload: 'The answers that clients get are those that the workload allows.',
   stats: 'Each kind of operation succeeds at least once.',
@@ -77,7 +77,7 @@ const CHECK_DOCS: Readonly<Record<string, string>> = {
   net: 'Messages have valid addresses.',
 };
 
-/** What parts that are valid have counted. */
+/** The details of checkers that passed. */
 const CHECK_DETAILS: Readonly<Record<string, (results: JsonObject) => string>> = {
   stats: ({ stats }) => {
     const byF = Object.entries(jsonObjectOf(jsonObjectOf(stats)['by-f']));
@@ -92,7 +92,7 @@ const CHECK_DETAILS: Readonly<Record<string, (results: JsonObject) => string>> =
   net: () => 'All messages had valid addresses.',
 };
 
-/** The explanation is attached to the first part that is not valid. */
+/** One line per checker. The explanation is attached to the first checker that did not pass. */
 function checksOf({ results, workload }: FinishedRun, problems: readonly string[]): CheckLine[] {
   const parts = Object.entries(CHECK_DOCS).flatMap(([name, doc]) => {
     const valid = jsonObjectOf(results[name])['valid?'];

@@ -33,7 +33,7 @@ export function faultPhasesOf(history: OperationHistory): readonly FaultPhase[] 
   return phases.toSorted((a, b) => a.from - b.from);
 }
 
-/** What the faults look like in figures. */
+/** The role of each fault in figures, which determines its colour. */
 const ROLES: Readonly<Record<string, BandRole>> = {
   partition: 'partition',
   'one-way': 'partition',

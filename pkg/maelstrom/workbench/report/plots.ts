@@ -27,7 +27,7 @@ const LATENCY_MIN_MS = 0.01;
 interface Point {
   readonly f: string;
   readonly type: keyof typeof ROLES;
-  /** The seconds at which it began and ended. */
+  /** The times of its invocation and completion, in seconds. */
   readonly began: number;
   readonly ended: number;
   readonly latencyMs: number;
@@ -102,7 +102,7 @@ function pointOf({ invoke, completion }: HistoryCall): readonly Point[] {
   ];
 }
 
-/** Groups by function and result, in the order of names. */
+/** Groups the points by function, sorted by name. */
 function groupByFunction(
   points: readonly Point[],
 ): readonly (readonly [f: string, readonly Point[]])[] {

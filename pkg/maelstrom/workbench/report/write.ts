@@ -18,7 +18,7 @@ import { timelineHtml } from './timeline-html.ts';
 /** A completed run with its results. */
 export interface FinishedRun {
   readonly workload: string;
-  /** The options of the run, for the record. */
+  /** The options of the run, for `test.json`. */
   readonly options: JsonObject;
   readonly history: OperationHistory;
   /** The whole journal, or the beginning and the end for a long run. */
@@ -28,7 +28,7 @@ export interface FinishedRun {
   readonly log: JepsenLogOptions;
 }
 
-/** The largest size of a history file. A shortened file tells where it stops. */
+/** The largest size of a history file. A truncated file ends with a note. */
 const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 const WRITE_BYTES = 256 * 1024;
 

@@ -11,7 +11,7 @@ import { namedTopology } from './topology.ts';
 import { checkCounter } from '../checkers/counter.ts';
 import type { Random } from '../../../core/random.ts';
 
-/** The number of different texts. */
+/** The number of different texts that `echo` sends. */
 const TEXTS = 128;
 
 /** `echo`: nodes return what they receive. */
@@ -159,6 +159,7 @@ function counterWorkload(options: { name: string; doc: string; lowest: number })
   };
 }
 
+/** Generates adds and reads in equal shares, and after recovery one final read per thread. */
 function addAndRead(add: () => Invocation, random: Random): WorkloadPlan {
   return {
     main: mix([add, () => ({ f: 'read', value: null })], random),

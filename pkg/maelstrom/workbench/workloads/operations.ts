@@ -1,4 +1,4 @@
-/** Common forms of operations and clients. */
+/** Building blocks for the clients of workloads. */
 import type { Json } from '../../json.ts';
 import type { AnyBody, Body } from '../../message.ts';
 import type { OperationResult, OperationProgram, WorkloadClient } from './workload.ts';

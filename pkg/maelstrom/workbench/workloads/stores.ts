@@ -60,7 +60,7 @@ export const kafkaWorkload: Workload = {
   check: (history) => checkKafka(history),
 };
 
-/** Polls the logs assigned to it. Its replacement starts without any state. */
+/** Polls the logs assigned to it. After a crash, its replacement starts without any state. */
 class KafkaClient implements WorkloadClient {
   /** The next offset to read, by key. */
   #next = new Map<string, Integer>();
@@ -79,9 +79,9 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Keeps its place in logs that stay assigned, and begins the others at offset 0. The committed offsets are
-   * requested, but not used: Maelstrom looks for them in the wrong part of the reply, and published message
-   * counts depend on it.
+   * Keeps its position in logs that stay assigned, and begins the others at offset 0. The committed offsets are
+   * requested, but not used: Maelstrom looks for them in the wrong part of the reply, and published message counts
+   * depend on it.
    */
   *#assign(keys: readonly string[], seekToBeginning: boolean): OperationProgram {
     if (!seekToBeginning) yield { type: 'list_committed_offsets', keys };
@@ -91,8 +91,8 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Only moves on when the offsets are committed: after an error the poll counts as failed, so its messages
-   * would be missing between the polls before and after it.
+   * Advances only after the offsets are committed: after an error the poll counts as failed, so its messages would be
+   * missing between the polls before and after it.
    */
   *#poll(): OperationProgram {
     const reply = yield { type: 'poll', offsets: Object.fromEntries(this.#next) };
@@ -112,7 +112,7 @@ function* send(value: Json): OperationProgram {
   return completeOk([key, [replyField(reply, 'offset'), msg]]);
 }
 
-/** The client is thrown away, and with it what it knew of its place in the logs. */
+/** Ends as `info`, so that the worker replaces the client and its positions in the logs are lost. */
 // oxlint-disable-next-line require-yield
 function* crash(value: Json): OperationProgram {
   const completed: OperationResult = { type: 'info', value };

@@ -1,4 +1,4 @@
-/** The neighbours of each node, by name. Source: Maelstrom, `workload/broadcast.clj`. */
+/** The topologies that the workload `broadcast` proposes to the nodes. Source: Maelstrom, `workload/broadcast.clj`. */
 import { grid, line, total, tree } from '../../../topology/classic.ts';
 import type { Graph } from '../../../topology/graph.ts';
 import type { MaelstromTopology } from '../settings.ts';

@@ -60,8 +60,8 @@ function txnWorkload({ name, doc, write: verb, check }: TxnWorkloadOptions): Wor
 }
 
 /**
- * Keys and values may be written as `1.0`: Maelstrom also takes written values from the reply, so a node that
- * writes all numbers like this contradicts nothing.
+ * Reads `1.0` in a reply as the integer 1. Maelstrom takes written values from the reply too, so it accepts a node that
+ * writes all numbers with a fraction.
  */
 function doublesToIntegers(steps: Json): Json {
   return parseJson(jsonText(steps));

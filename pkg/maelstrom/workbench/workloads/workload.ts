@@ -1,6 +1,6 @@
 /**
- * The interface of workloads. Each one has its own file, and `registry.ts` lists them. Source: Maelstrom,
- * `doc/workloads.md`.
+ * The interface of workloads, each of which has a client, generators and a checker. `registry.ts` lists them. Source:
+ * Maelstrom, `doc/workloads.md`.
  */
 import type { Json } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
@@ -38,7 +38,7 @@ export interface WorkloadClient {
   invoke(invocation: Invocation): OperationProgram;
 }
 
-/** The operations of the workers. */
+/** The generators of the main phase and of the final phase. */
 export interface WorkloadPlan {
   readonly main: Generator;
   /** The operations after all faults have ended, without waits in between. */
@@ -59,9 +59,9 @@ export interface Workload {
   readonly reusable: boolean;
   /** The request that prepares each node before the run begins. */
   readonly setup?: (settings: TestSettings) => Body;
-  /** The time-out of a reply in milliseconds; absent: the default of the protocol. */
+  /** The timeout of a request; absent: the default of 5 s. */
   readonly timeoutMs?: (settings: TestSettings) => number;
-  /** What is wrong with the settings for this workload, with a remedy; undefined for valid settings. */
+  /** Returns what is wrong with the settings for this workload, with a remedy; undefined for valid settings. */
   readonly validate?: (settings: TestSettings) => string | undefined;
   readonly client: () => WorkloadClient;
   readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;

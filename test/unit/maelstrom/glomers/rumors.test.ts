@@ -29,9 +29,9 @@ describe('a rumor', () => {
 });
 
 describe('a loss', () => {
-  it('is noticed with the next letter, and mended with one request and one answer', () => {
+  it('is noticed with the next batch, and mended with one request and one answer', () => {
     const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
-    // Three letters are lost, and then one comes.
+    // Three batches are lost, and then one comes.
     for (const value of [1, 2, 3]) tell(a, value);
     bring(tell(a, 4), 'n0', b);
     expect(read(b)).to.deep.equal([4]);
@@ -45,7 +45,7 @@ describe('a loss', () => {
     expect(read(b)).to.have.members([1, 2, 3, 4]);
   });
 
-  it('is none when a letter is merely late', () => {
+  it('is none when a batch is merely late', () => {
     const [a, b] = [new LoneNode(direct, ['n0', 'n1']), new LoneNode(direct, ['n1', 'n0'])];
     const late = tell(a, 1);
     bring(tell(a, 2), 'n0', b);
@@ -55,7 +55,7 @@ describe('a loss', () => {
     expect(read(b)).to.have.members([1, 2]);
   });
 
-  it('of a letter that another has got is mended by that one', () => {
+  it('of a batch that another has got is mended by that one', () => {
     const ids = ['n0', 'n1', 'n2'];
     const [a, b, c] = ids.map((id) => new LoneNode(direct, [id, ...ids.filter((o) => o !== id)]));
     if (a === undefined || b === undefined || c === undefined) throw new Error('three nodes');
@@ -67,7 +67,7 @@ describe('a loss', () => {
   });
 });
 
-describe('a letter of another shape', () => {
+describe('a batch of another shape', () => {
   it('is refused, and harms nobody', () => {
     const node = new LoneNode(direct, ['n0', 'n1']);
     for (const messages of [undefined, 'x', [{ kind: 'rumor' }], [{ kind: 'graft', ids: [1] }]]) {

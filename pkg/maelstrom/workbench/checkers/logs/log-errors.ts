@@ -1,4 +1,4 @@
-/** Errors that concern whole logs. Source: `jepsen.tests.kafka`, functions of these names. */
+/** The errors of the workload `kafka` that concern whole logs. Source: `jepsen.tests.kafka`. */
 import type { Integer, Json, JsonObject } from '../../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
 import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
@@ -30,8 +30,8 @@ export function duplicateMessages(orders: Iterable<LogOrder>): readonly JsonObje
   });
 }
 
-/** Messages that were polled although their send certainly failed; `garbage`: although nobody sent them. */
-export function abortedAndGarbagePolls({ polls, findSend: sender }: LogOps): {
+/** Polled messages whose send certainly failed (`aborted`), or that were never sent (`garbage`). */
+export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
   readonly aborted: readonly JsonObject[];
   readonly garbage: readonly JsonObject[];
 } {
@@ -40,7 +40,7 @@ export function abortedAndGarbagePolls({ polls, findSend: sender }: LogOps): {
   for (const poll of polls) {
     for (const [key, entries] of poll.logs) {
       for (const { offset, message: value } of entries) {
-        const send = sender(key, value);
+        const send = findSend(key, value);
         const reader = { key, value, reader: pollExcerpt(poll, key, value) };
         if (send === undefined) garbage.push({ ...reader, offset });
         else if (send.op.type === 'fail') aborted.push({ ...reader, writer: opToJson(send.op) });
@@ -60,25 +60,25 @@ export function lostWrites(
 ): readonly JsonObject[] {
   return [...orders.values()].flatMap(({ key, slots }) => {
     const first = new Map<ValueKey, number>();
-    const last = new Map<ValueKey, { readonly message: Json; readonly place: number }>();
-    for (const [place, { messages }] of slots.entries()) {
+    const last = new Map<ValueKey, { readonly message: Json; readonly index: number }>();
+    for (const [index, { messages }] of slots.entries()) {
       for (const message of messages) {
-        if (!first.has(jsonKeyOf(message))) first.set(jsonKeyOf(message), place);
-        last.set(jsonKeyOf(message), { message, place });
+        if (!first.has(jsonKeyOf(message))) first.set(jsonKeyOf(message), index);
+        last.set(jsonKeyOf(message), { message, index });
       }
     }
     const furthest = furthestRead(ops, key, first);
     if (furthest === undefined) return [];
     return [...last.values()]
-      .filter(({ place }) => place <= furthest.place)
+      .filter(({ index }) => index <= furthest.index)
       .filter(({ message }) => !ops.wasRead(key, message))
-      .flatMap(({ message: value, place: index }) => {
+      .flatMap(({ message: value, index }) => {
         const send = ops.findSend(key, value);
         if (send === undefined || !wasCertainlySent(ops, send)) return [];
         const maxRead = pollExcerpt(furthest.poll, key, furthest.message);
         const writer = opToJson(send.op);
         return [
-          { key, value, index, 'max-read-index': furthest.place, writer, 'max-read': maxRead },
+          { key, value, index, 'max-read-index': furthest.index, writer, 'max-read': maxRead },
         ];
       });
   });
@@ -87,14 +87,14 @@ export function lostWrites(
 function furthestRead(
   { polls }: LogOps,
   key: string,
-  places: ReadonlyMap<ValueKey, number>,
-): { readonly place: number; readonly poll: Poll; readonly message: Json } | undefined {
-  let furthest: { place: number; poll: Poll; message: Json } | undefined;
+  indices: ReadonlyMap<ValueKey, number>,
+): { readonly index: number; readonly poll: Poll; readonly message: Json } | undefined {
+  let furthest: { index: number; poll: Poll; message: Json } | undefined;
   for (const poll of polls) {
     for (const { message } of poll.logs.get(key) ?? []) {
-      const place = places.get(jsonKeyOf(message));
-      if (place !== undefined && place > (furthest?.place ?? -1))
-        furthest = { place, poll, message };
+      const index = indices.get(jsonKeyOf(message));
+      if (index !== undefined && index > (furthest?.index ?? -1))
+        furthest = { index, poll, message };
     }
   }
   return furthest;
@@ -103,7 +103,7 @@ function furthestRead(
 /** The most messages per key that the result lists. */
 const LISTED_MAX = 32;
 
-/** Acknowledged messages that nobody has polled by the end; undefined if there are none. */
+/** Acknowledged messages that no poll has returned by the end; undefined if there are none. */
 export function unseenMessages({ sends, wasRead }: LogOps): JsonObject | undefined {
   const unseen = new Map<string, Json[]>();
   for (const { op, key, message } of sends) {

@@ -18,7 +18,7 @@ export interface LogSend {
   readonly offset: Integer | undefined;
 }
 
-/** A `poll` with an answer: messages by key, in order. */
+/** A `poll` that succeeded: messages by key, in order. */
 export interface Poll {
   readonly op: Op;
   readonly logs: ReadonlyMap<string, readonly LogEntry[]>;
@@ -32,7 +32,6 @@ export interface LogEntry {
 export interface LogOps {
   readonly sends: readonly LogSend[];
   readonly polls: readonly Poll[];
-  /** The send of a message. */
   readonly findSend: (key: string, message: Json) => LogSend | undefined;
   /** Whether any poll returned the message. */
   readonly wasRead: (key: string, message: Json) => boolean;

@@ -7,16 +7,16 @@ import { jsonKeyOf, type ValueKey } from '../values.ts';
 import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 
 /**
- * One log. A place is the position among the offsets in use, from 0: gaps between offsets are allowed and
- * have no meaning.
+ * One log. An index is the position among the offsets in use, from 0: gaps between offsets are allowed and have no
+ * meaning.
  */
 export interface LogOrder {
   readonly key: string;
-  /** For each place, the offset and all messages reported there. There should be only one. */
+  /** For each index, the offset and all messages reported there. There should be only one. */
   readonly slots: readonly { readonly offset: Integer; readonly messages: readonly Json[] }[];
-  /** The place of a message; the last one if it has several. */
+  /** The index of a message; the last one if it has several. */
   readonly indexOf: (message: Json) => number | undefined;
-  /** The message at a place. */
+  /** The message at an index. */
   readonly messageAt: (index: number) => Json;
 }
 

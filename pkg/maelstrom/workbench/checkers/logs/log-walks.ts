@@ -16,7 +16,7 @@ interface OrderErrors {
 
 type Orders = ReadonlyMap<string, LogOrder>;
 
-/** Errors within one poll. */
+/** Order errors between consecutive messages of one poll. */
 export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderErrors {
   const checker = new OrderChecker(orders);
   for (const poll of polls) {
@@ -33,7 +33,7 @@ export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderError
   return checker;
 }
 
-/** Errors from one poll of a process to its next. A newly assigned key starts over. */
+/** Order errors between consecutive polls of a process. A newly assigned key starts over. */
 export function errorsBetweenPolls(
   history: OperationHistory,
   { polls }: LogOps,
@@ -68,8 +68,7 @@ export function errorsBetweenPolls(
 }
 
 /**
- * Errors from one send of a process to its next. Other processes may send in between, so skips have no
- * meaning.
+ * Order errors between consecutive sends of a process. Other processes may send in between, so skips have no meaning.
  */
 export function nonmonotonicSends(
   history: OperationHistory,
@@ -104,7 +103,7 @@ class OrderChecker implements OrderErrors {
     this.#orders = orders;
   }
 
-  /** Checks a step between two messages of a log. Messages without a known place are ignored. */
+  /** Checks a step between two messages of a log. Messages without a known index are ignored. */
   checkStep(key: string, from: Json, to: Json, evidence: () => JsonObject): void {
     const order = this.#orders.get(key);
     const [before, after] = [order?.indexOf(from), order?.indexOf(to)];

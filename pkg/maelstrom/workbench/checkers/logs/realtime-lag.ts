@@ -11,9 +11,8 @@ interface KnownOffset {
 }
 
 /**
- * The poll that was furthest behind. The lag is the time in seconds between the moment at which the first
- * offset after the last one read by its process became known, and the start of the poll. All fields are 0
- * when no poll was behind.
+ * The poll that was furthest behind. Its lag is how long, in seconds, the first offset that its process has not read
+ * had been known to exist when the poll began. All fields are 0 if no poll was behind.
  */
 export function worstRealtimeLag(history: OperationHistory, ops: LogOps): JsonObject {
   const known = knownOffsets(ops);
@@ -70,10 +69,7 @@ function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly Kn
   return known;
 }
 
-/**
- * When the first offset after this one became known. Clients usually read near the end, so the search starts
- * there.
- */
+/** The first known offset after this one. Clients usually read near the end, so the search starts there. */
 function firstAfter(known: readonly KnownOffset[], offset: Integer): KnownOffset | undefined {
   return known[known.findLastIndex((entry) => entry.offset <= offset) + 1];
 }

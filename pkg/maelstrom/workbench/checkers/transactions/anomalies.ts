@@ -33,7 +33,7 @@ export type AnomalyFamily =
 
 const ORDERS = ['', '-process', '-realtime'] as const;
 
-/** Each one is a special case of those listed after it. */
+/** Each anomaly with the more general ones of which it is a special case. */
 const BASE_IMPLICATIONS: readonly (readonly [
   CycleType | 'G1' | 'G2',
   readonly (CycleType | 'G1' | 'G2')[],
@@ -65,7 +65,7 @@ const IMPLIES: ReadonlyMap<AnomalyFamily, readonly AnomalyFamily[]> = new Map<
   ['G1b', ['G1']],
   // The result of the read is unknown, so no guarantee can be confirmed.
   ['unexpected-steps', ['G1a']],
-  // Nobody wrote the value that was read.
+  // No transaction wrote the value that was read.
   ['garbage-read', ['G1a']],
   // A read of a later write in the same transaction is the smallest cycle.
   ['future-read', ['G1c']],

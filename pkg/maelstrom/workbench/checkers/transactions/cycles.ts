@@ -68,7 +68,7 @@ function specOf(base: CycleType, order: 'process' | 'realtime' | undefined): Cyc
   return { name, base, order, relations, anchor: ANCHORS[base] };
 }
 
-/** @param isWanted Tells which kinds matter. The others are not searched for. */
+/** @param isWanted Selects the kinds of cycles to search for. */
 export function findCycles(
   graph: DependencyGraph,
   isWanted: (type: CycleAnomaly) => boolean,
@@ -93,9 +93,10 @@ export function findCycles(
 /** A state of the search: a node, and properties of the path to it. */
 interface SearchState {
   readonly node: number;
-  /** The number of anti-dependencies on the path, including the anchor; 2 also stands for more. */
+  /** The number of anti-dependencies (`rw` edges) on the path, including the anchor; 2 also stands for more. */
   readonly rw: number;
   readonly lastRw: boolean;
+  /** Whether the path has a `process` or `realtime` edge. */
   readonly ordered: boolean;
   readonly step: CycleStep;
   readonly previous: SearchState | undefined;

@@ -10,7 +10,7 @@ import type { Json } from '../../../json.ts';
  */
 export type Relation = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 
-/** The versions that cause an edge; `null` and absent for the two orders. */
+/** The relation of an edge, and the versions that cause it. `process` and `realtime` edges have no versions. */
 export interface EdgeReason {
   readonly relation: Relation;
   readonly key?: Json;

@@ -3,7 +3,7 @@ import type { Json, JsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
 import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
 
-/** One case of an anomaly: the data for the result, and a description for people. */
+/** One case of an anomaly: the data for the result, and its explanation in words. */
 export interface AnomalyCase {
   readonly details: JsonObject;
   readonly explanation: string;
@@ -53,8 +53,8 @@ function readsBeforeWrites({ microOps }: Transaction): readonly MicroOp[] {
 }
 
 /**
- * Answers whose steps differ from those of the request, for example a read that comes back as a write. What
- * was read is unknown then, and the other checks would ignore it.
+ * Replies whose steps differ from those of the request, for example a read that comes back as a write. What was read is
+ * unknown then, and the other checks would ignore it.
  */
 export function unexpectedSteps(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions.flatMap((transaction) => {

@@ -1,7 +1,6 @@
 /**
- * Consistency models, and the anomalies that each one forbids in addition to the weaker models that it
- * includes. Sources as in `anomalies.ts`; the graph of models is that of jepsen.io/consistency and of Elle's
- * `consistency_model`.
+ * Consistency models, and the anomalies that each one forbids in addition to the weaker models that it implies. Sources
+ * as in `anomalies.ts`; the graph of models is that of jepsen.io/consistency and of Elle's `consistency_model`.
  */
 import { impliedBy, type Anomaly, type AnomalyFamily } from './anomalies.ts';
 
@@ -103,7 +102,7 @@ export const CONSISTENCY_MODELS: readonly string[] = [
   ...Object.keys(SYNONYMS),
 ];
 
-/** The model itself, and all weaker models that it implies. Empty for unknown names. */
+/** The model itself, and all weaker models that it implies. An unknown name implies nothing. */
 function impliedModels(name: string): ReadonlySet<string> {
   const found = new Set([SYNONYMS[name] ?? name]);
   for (const model of found) {

@@ -20,7 +20,7 @@ export interface TransactionCheckOptions {
 /** The most cases of each anomaly that the result contains. */
 const CASES_MAX = 8;
 
-/** What a kind of store provides: its anomalies without a graph, its graph, and explanations of edges. */
+/** The input from the checker of lists or registers: anomalies without cycles, the graph, and explanations of edges. */
 interface Findings {
   readonly cases: ReadonlyMap<Anomaly, readonly AnomalyCase[]>;
   readonly graph: DependencyGraph;
@@ -130,9 +130,9 @@ function linkProcesses(graph: DependencyGraph, transactions: readonly Transactio
 }
 
 /**
- * Links each transaction to those that began after its end, except where the edge follows from others. If T
- * knows that a transaction comes before it, and that one ended before the end of T, no direct edge to the
- * successors of T is needed. So the number of incoming edges is at most the concurrency.
+ * Links each successful transaction to those that began after it ended, omitting edges that follow by transitivity:
+ * when T ends, its own predecessors leave the frontier, as T's successors are reached through T. So the number of
+ * incoming edges is at most the concurrency.
  */
 function linkRealtime(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const frontier = new Set<Transaction>();

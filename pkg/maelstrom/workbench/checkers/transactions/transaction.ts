@@ -7,7 +7,7 @@ import { jsonKeyOf, jsonListOf, type ValueKey } from '../values.ts';
 export interface MicroOp {
   readonly isRead: boolean;
   readonly key: Json;
-  /** The value written or read; null if the read has no answer. */
+  /** The value written or read; null if the read has no reply. */
   readonly value: Json;
 }
 
@@ -48,7 +48,7 @@ function parseMicroOp(requested: Json, answered: Json | undefined): MicroOp {
   return { isRead: f === 'r', key, value: f === 'r' ? read : written };
 }
 
-/** A map by key and value, for example for the writer of a value. */
+/** A map whose entries are found by a key and a value, for example for the writer of a value. */
 export class KeyValueIndex<T> {
   readonly #keys = new Map<ValueKey, Map<ValueKey, T>>();
 

@@ -105,7 +105,7 @@ function hasFailed({ completion }: HistoryCall): boolean {
   return completion?.type === 'fail';
 }
 
-/** Whether a value is in the register after the operation. */
+/** Whether the operation is a write or a cas that sets the register to this value. */
 function writesValue({ invoke }: HistoryCall, value: Json): boolean {
   const [, argument = null] = jsonListOf(invoke.value);
   if (invoke.f === 'write') return jsonKeyOf(argument) === jsonKeyOf(value);

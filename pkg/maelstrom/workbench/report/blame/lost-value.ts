@@ -104,7 +104,7 @@ function readContains({ value }: Op, element: Json): boolean {
   return jsonListOf(value).some((other) => jsonKeyOf(other) === jsonKeyOf(element));
 }
 
-/** Tells that the node has the value, but writes it as another number. */
+/** A sentence if the node has the value, but writes it with a fraction (`12.0` for 12); otherwise undefined. */
 function describeDouble({ node, value }: Op, element: Json): string | undefined {
   if (typeof element !== 'number') return undefined;
   const double = String(new Double(element));
@@ -115,7 +115,7 @@ function describeDouble({ node, value }: Op, element: Json): string | undefined 
   return `${node ?? '?'} has ${double}, which is not the same: write integers without a fraction.`;
 }
 
-/** Tells whether the node was killed after this read. */
+/** A clause that blames a kill of the node after this read; empty if there was none. */
 function describeKillSince(history: BlameContext['history'], read: Op | undefined): string {
   const kill = history.find(
     ({ f, index, value }) =>
@@ -143,7 +143,7 @@ interface MissingValue {
   readonly killNote: string;
 }
 
-/** Describes where the value stopped on its way to a node that lacks it. */
+/** Describes where the value got stuck before it reached a node that lacks it. */
 function describeLoss(
   add: Op,
   { lacking, invocation = lacking, earlierRead, killNote }: MissingValue,
@@ -186,7 +186,7 @@ function wasCutOff(deliveries: readonly DeliveryFate[], node: string | undefined
   );
 }
 
-/** Messages to these nodes first, then the others, in order of time. */
+/** The messages to quote, in order of time. If there are too many, those to these nodes are preferred. */
 function selectEvidence(
   deliveries: readonly DeliveryFate[],
   nodes: ReadonlySet<string>,

@@ -1,4 +1,7 @@
-/** Nodes that ended unexpectedly, sent invalid messages, or did not answer. */
+/**
+ * Explains the errors that any workload can have: nodes that exited, sent invalid messages, did not reply, or failed
+ * too often.
+ */
 import type { Json, JsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { callsOf } from '../../history.ts';
@@ -55,7 +58,7 @@ export function explainOddities(nodes: Json | undefined): readonly Explanation[]
   );
 }
 
-/** The first operation without an answer, and whether its request had arrived. */
+/** The first operation without a reply, and whether its request had arrived. */
 export function explainUnanswered({ history, journal }: BlameContext): Explanation | undefined {
   const unanswered = callsOf(history).filter(
     ({ completion }) => jsonListOf(completion?.error)[0] === 'timeout',
@@ -79,7 +82,10 @@ export function explainUnanswered({ history, journal }: BlameContext): Explanati
   };
 }
 
-/** By position, as many events happen at the same time. */
+/**
+ * The next messages that a node sent after an event. Compares positions in the journal, as many events have the same
+ * time.
+ */
 function sentAfter(journal: MessageJournal, node: string, end: JournalEvent): readonly string[] {
   return journal
     .slice(journal.indexOf(end) + 1)
@@ -88,7 +94,7 @@ function sentAfter(journal: MessageJournal, node: string, end: JournalEvent): re
     .map((event) => `  ${formatOpTime(event.time)}  ${quoteMessage(event.message)}`);
 }
 
-/** A function without a successful call. */
+/** Explains a function (`f`) of which no call succeeded. */
 export function explainStats(
   stats: JsonObject,
   { history }: BlameContext,
@@ -109,7 +115,7 @@ export function explainStats(
   };
 }
 
-/** Too many operations failed. */
+/** Explains that too many operations failed. */
 export function explainAvailability(
   availability: JsonObject,
   { history }: BlameContext,
