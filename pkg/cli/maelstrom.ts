@@ -6,15 +6,16 @@ import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
-/** Each is loaded when it is asked for: a comparison needs the whole lab, a test does not. */
+/** Commands are loaded on demand: `compare` needs the whole lab, `test` does not. */
 const COMMANDS: Readonly<
   Record<string, (argv: readonly string[], script: string) => Promise<number>>
 > = {
-  test: async (...call) => (await import('./maelstrom/test.ts')).test(...call),
-  challenge: async (...call) => (await import('./maelstrom/challenge.ts')).challenge(...call),
-  compare: async (...call) => (await import('./maelstrom/compare.ts')).compareVariants(...call),
-  serve: async (...call) => (await import('./maelstrom/serve.ts')).serve(...call),
-  doc: async (...call) => (await import('./maelstrom/doc.ts')).documentation(...call),
+  test: async (...call) => (await import('./maelstrom/test.ts')).testCommand(...call),
+  challenge: async (...call) =>
+    (await import('./maelstrom/challenge.ts')).challengeCommand(...call),
+  compare: async (...call) => (await import('./maelstrom/compare.ts')).compareCommand(...call),
+  serve: async (...call) => (await import('./maelstrom/serve.ts')).serveCommand(...call),
+  doc: async (...call) => (await import('./maelstrom/doc.ts')).docCommand(...call),
 };
 
 const help = (script: string): string => `${script} <command>

@@ -7,9 +7,9 @@ import type { Json } from './json.ts';
 /** The payload: `type` determines the other keys. */
 export interface Body {
   readonly type: string;
-  /** Set by a sender that wants an answer; unique per sender. */
+  /** Set by a sender that wants a reply; unique per sender. */
   readonly msg_id?: number;
-  /** The `msg_id` that this body answers. */
+  /** The `msg_id` of the request to which this is the reply. */
   readonly in_reply_to?: number;
   readonly [key: string]: Json | undefined;
 }
@@ -33,11 +33,11 @@ export type AnyMessage = Message<AnyBody>;
 
 /** Whether a body has the form that the programs of this project use. */
 export function isBody(body: AnyBody): body is Body {
-  const { type, msg_id: id, in_reply_to: answers } = body;
-  return typeof type === 'string' && isNumberOrNone(id) && isNumberOrNone(answers);
+  const { type, msg_id: id, in_reply_to: inReplyTo } = body;
+  return typeof type === 'string' && isOptionalInteger(id) && isOptionalInteger(inReplyTo);
 }
 
-function isNumberOrNone(value: Json | undefined): boolean {
+function isOptionalInteger(value: Json | undefined): boolean {
   return value === undefined || Number.isSafeInteger(value);
 }
 

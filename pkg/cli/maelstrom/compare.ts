@@ -1,7 +1,7 @@
 /**
- * `maelstrom compare`: the node of challenge 3 in all worlds, one table. The runner with processes (`stdio`) and
- * in virtual time (`virtual`), the lab over TCP (`tcp`) and simulated (`sim`): one program, one way of
- * counting.
+ * `maelstrom compare`: runs the solution of challenge 3 in four environments ("worlds") and prints one table. They are
+ * the runner with processes (`stdio`) and in virtual time (`virtual`), and the lab over TCP (`tcp`) and simulated
+ * (`sim`). All four run the same program and count messages alike.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,49 +28,8 @@ import { invariant } from '../../core/errors.ts';
 import { loadConfig } from '../../experiments/config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
-
-export interface MeasuredRun {
-  readonly engine: 'tcp' | 'sim';
-  readonly nodes: number;
-  readonly variant: string;
-  readonly rate: number;
-  readonly loadMs: number;
-  readonly delayMs: number;
-  readonly seed: number;
-  readonly signal: AbortSignal;
-}
-
-/**
- * One run of broadcast for its figures alone: no run folder, no view.
- * @throws {ConfigError} when no such experiment can be run.
- */
-async function measureBroadcast(run: MeasuredRun): Promise<BroadcastMeasures> {
-  const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
-  const text = JSON.stringify({
-    experiment: 'broadcast',
-    engine,
-    nodes: { count: nodes },
-    broadcast: { variant, rate, loadMs },
-    network: { delayMs },
-    master: { joinMs: 120_000, runMs: loadMs + 60_000 },
-  });
-  const config = loadConfig({ file: 'broadcast', text });
-  const logFolder = mkdtempSync(join(tmpdir(), 'broadcast-'));
-  try {
-    const { result } = await runExperiment({
-      config,
-      seed,
-      engine: await engineFor(config, logFolder),
-      observe: () => {},
-      signal,
-      log: () => {},
-    });
-    invariant(result.experiment === 'broadcast', 'a broadcast experiment has a result of its kind');
-    return result.measures;
-  } finally {
-    rmSync(logFolder, { recursive: true, force: true });
-  }
-}
+import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
+import type { Json } from '../../maelstrom/json.ts';
 
 const WORLDS = ['stdio', 'virtual', 'tcp', 'sim'] as const;
 type World = (typeof WORLDS)[number];
@@ -97,6 +56,9 @@ const OPTIONS = {
   seed: { ...TEST_OPTIONS.seed, default: 1 },
 } as const;
 
+/** The options that `compare` shares with `test`. */
+const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
+
 /** The numbers of one row. */
 interface Figures {
   readonly messagesPerOp: number;
@@ -111,19 +73,23 @@ interface Comparison {
   readonly signal: AbortSignal;
 }
 
-/** @param argv The arguments after `compare`. @returns the exit code, which tells whether anything was lost. */
-export async function compareVariants(argv: readonly string[], script: string): Promise<number> {
+/**
+ * @param argv The arguments after `compare`. @returns the exit code, which is that of a failure if a value was lost.
+ */
+export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
   if (isAnswered(args)) return EXIT.pass;
-  const worlds = chosen('worlds', args.worlds, WORLDS);
-  const variants = chosen('variants', args.variants, [...(GLOMERS.get('broadcast')?.keys() ?? [])]);
-  const typed = OPTION_NAMES.flatMap((name) => [`--${name}`, String(args[name])]);
-  const line = await parseOptions(['-w', 'broadcast', ...typed], script, {
+  const worlds = parseChoices('worlds', args.worlds, WORLDS);
+  const variants = parseChoices('variants', args.variants, [
+    ...(GLOMERS.get('broadcast')?.keys() ?? []),
+  ]);
+  const forwarded = FORWARDED_OPTIONS.flatMap((name) => [`--${name}`, String(args[name])]);
+  const testArgs = await parseOptions(['-w', 'broadcast', ...forwarded], script, {
     spec: TEST_OPTIONS,
     usage: '',
   });
-  const { settings } = testSettingsOf(line);
-  const stopping = interruption();
+  const { settings } = testSettingsOf(testArgs);
+  const interrupt = interruption();
   const table = plainTable([
     'variant',
     'world',
@@ -136,37 +102,39 @@ export async function compareVariants(argv: readonly string[], script: string): 
   try {
     for (const variant of variants) {
       for (const world of worlds) {
-        if (stopping.signal.aborted) break;
+        if (interrupt.signal.aborted) break;
         process.stdout.write(`${variant}, ${world}\n`);
-        const figures = await measure[world]({ settings, variant, signal: stopping.signal });
+        const figures = await MEASURE_BY_WORLD[world]({
+          settings,
+          variant,
+          signal: interrupt.signal,
+        });
         lost += figures.lost;
         const { messagesPerOp, medianMs, maxMs } = figures;
         table.push([variant, world, messagesPerOp.toFixed(3), medianMs, maxMs, figures.lost]);
       }
     }
   } finally {
-    stopping.dispose();
+    interrupt.dispose();
   }
   process.stdout.write(`${table.toString()}\n`);
-  if (stopping.signal.aborted) return EXIT.unknown;
+  if (interrupt.signal.aborted) return EXIT.unknown;
   return lost === 0 ? EXIT.pass : EXIT.fail;
 }
 
-const OPTION_NAMES = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
-
-function chosen<Name extends string>(
+function parseChoices<Name extends string>(
   option: string,
-  typed: string,
+  list: string,
   known: readonly Name[],
 ): readonly Name[] {
-  return typed.split(',').map((name) => {
+  return list.split(',').map((name) => {
     const found = known.find((other) => other === name);
     if (found !== undefined) return found;
     throw new UsageError(`--${option} ${name}${suggest(name, known)} (known: ${known.join(', ')})`);
   });
 }
 
-const measure: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
+const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
   stdio: measureProcesses,
   virtual: ({ settings, variant }) => {
     const program = GLOMERS.get('broadcast')?.get(variant) ?? (() => {});
@@ -178,7 +146,12 @@ const measure: Readonly<Record<World, (comparison: Comparison) => Promise<Figure
 };
 
 const ignore = (): void => {};
-const NOBODY: SessionObserver = { phase: ignore, fault: ignore, oddity: ignore, message: ignore };
+const SILENT_OBSERVER: SessionObserver = {
+  phase: ignore,
+  fault: ignore,
+  oddity: ignore,
+  message: ignore,
+};
 
 async function measureProcesses({ settings, variant, signal }: Comparison): Promise<Figures> {
   const logs = mkdtempSync(join(tmpdir(), 'compare-'));
@@ -189,7 +162,7 @@ async function measureProcesses({ settings, variant, signal }: Comparison): Prom
       bin: packageFile('#cmd/glomers/broadcast.js'),
       args: ['--variant', variant],
       logs,
-      observer: NOBODY,
+      observer: SILENT_OBSERVER,
       onDiagnosticLine: ignore,
       onSession: ignore,
       signal,
@@ -206,7 +179,7 @@ async function measureLab(
 ): Promise<Figures> {
   const { nodes, rate, timeLimitMs: loadMs, latency, seed } = settings;
   const parameters = { nodes: nodes.length, variant, rate, loadMs, delayMs: latency.mean };
-  const measures = await measureBroadcast({ engine, ...parameters, seed, signal });
+  const measures = await runBroadcastExperiment({ engine, ...parameters, seed, signal });
   const { messagesPerOp, stableLatencies, lost, neverRead } = measures;
   return {
     messagesPerOp,
@@ -216,23 +189,63 @@ async function measureLab(
   };
 }
 
+interface LabRunOptions {
+  readonly engine: 'tcp' | 'sim';
+  readonly nodes: number;
+  readonly variant: string;
+  readonly rate: number;
+  readonly loadMs: number;
+  readonly delayMs: number;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Runs a broadcast experiment only for its measures, without a run folder or a view.
+ * @throws {ConfigError} when the options do not make a valid experiment.
+ */
+async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
+  const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
+  const text = JSON.stringify({
+    experiment: 'broadcast',
+    engine,
+    nodes: { count: nodes },
+    broadcast: { variant, rate, loadMs },
+    network: { delayMs },
+    master: { joinMs: 120_000, runMs: loadMs + 60_000 },
+  });
+  const config = loadConfig({ file: 'broadcast', text });
+  const logFolder = mkdtempSync(join(tmpdir(), 'broadcast-'));
+  try {
+    const { result } = await runExperiment({
+      config,
+      seed,
+      engine: await engineFor(config, logFolder),
+      observe: () => {},
+      signal,
+      log: () => {},
+    });
+    invariant(
+      result.experiment === 'broadcast',
+      'a broadcast experiment returns a broadcast result',
+    );
+    return result.measures;
+  } finally {
+    rmSync(logFolder, { recursive: true, force: true });
+  }
+}
+
 function figuresOf({ net, workload }: CheckResult): Figures {
-  const latencies = fieldOf(workload, 'stable-latencies');
+  const latencies = jsonObjectOf(workload)['stable-latencies'];
   return {
-    messagesPerOp: numberOf(fieldOf(net, 'servers'), 'msgs-per-op'),
+    messagesPerOp: numberOf(jsonObjectOf(net)['servers'], 'msgs-per-op'),
     medianMs: numberOf(latencies, '0.5'),
     maxMs: numberOf(latencies, '1'),
     lost: numberOf(workload, 'lost-count') + numberOf(workload, 'never-read-count'),
   };
 }
 
-function fieldOf(value: unknown, key: string): unknown {
-  return typeof value === 'object' && value !== null
-    ? new Map(Object.entries(value)).get(key)
-    : undefined;
-}
-
-function numberOf(value: unknown, key: string): number {
-  const found = fieldOf(value, key);
+function numberOf(object: Json | undefined, key: string): number {
+  const found = jsonObjectOf(object)[key];
   return typeof found === 'number' ? found : NaN;
 }

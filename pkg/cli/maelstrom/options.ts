@@ -1,6 +1,9 @@
-/** The options of `test`, under the names and with the defaults of Maelstrom (its `core.clj`). */
+/**
+ * The options of `test`, with Maelstrom's names and defaults (its `core.clj`), and the argument parsing that all
+ * commands share.
+ */
 import type { Options } from 'yargs';
-import { FAULTS } from '../../maelstrom/workbench/nemesis/faults.ts';
+import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
@@ -84,7 +87,7 @@ export const TEST_OPTIONS = {
 } as const satisfies Readonly<Record<string, Options>>;
 
 /** Options of Maelstrom that are accepted but have no effect, each with the reason. */
-export const WITHOUT_EFFECT = {
+export const IGNORED_OPTIONS = {
   'leave-db-running': 'nodes end with the run',
   'no-ssh': 'nodes always run on this machine',
   'strict-host-key-checking': 'nodes always run on this machine',
@@ -93,8 +96,8 @@ export const WITHOUT_EFFECT = {
   'ssh-private-key': 'nodes always run on this machine',
 } as const;
 
-/** How yargs says that it does not know an option: `node-cuont, nodeCuont`. */
-const UNKNOWN = /^Unknown arguments?: ([^\s,;]+)/;
+/** Matches the error of yargs for an unknown option, which lists both spellings: `node-cuont, nodeCuont`. */
+const UNKNOWN_OPTION = /^Unknown arguments?: ([^\s,;]+)/;
 
 /**
  * Parses the options of a command, and suggests the nearest one for an unknown option. If an option is
@@ -110,12 +113,12 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
     const args = await parser(argv, script, words)
       .options(spec)
       .usage(usage)
-      .middleware((typed) => takeLast(typed, spec), true)
+      .middleware((given) => keepLastValues(given, spec), true)
       .parseAsync();
-    demandNumbers(argv, args, Object.keys(spec));
+    rejectInvalidNumbers(argv, args, Object.keys(spec));
     return args;
   } catch (error) {
-    const [, unknown] = UNKNOWN.exec(error instanceof UsageError ? error.message : '') ?? [];
+    const [, unknown] = UNKNOWN_OPTION.exec(error instanceof UsageError ? error.message : '') ?? [];
     const isOption = argv.some((word) => word.startsWith('-') && word.includes(unknown ?? ''));
     if (unknown === undefined || !isOption) throw error;
     throw new UsageError(
@@ -124,18 +127,49 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
   }
 }
 
-/** yargs makes a list of what is given more than once. */
-function takeLast(typed: Record<string, unknown>, spec: Readonly<Record<string, Options>>): void {
+/** Splits the arguments at `--`: those before it are the command's own, the rest belong to the node program. */
+export function splitArguments(argv: readonly string[]): {
+  readonly own: readonly string[];
+  readonly args: readonly string[];
+} {
+  const at = argv.indexOf('--');
+  return at < 0 ? { own: argv, args: [] } : { own: argv.slice(0, at), args: argv.slice(at + 1) };
+}
+
+/** Word processors and web pages turn two hyphens into such dashes. */
+const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
+
+/**
+ * Lists the positional arguments that go to the program, and warns of those that look like mistyped options.
+ * @param words The positional arguments before `--`.
+ */
+export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
+  if (words.length === 0) return [];
+  const dashed = words.filter((word) => LONG_DASH.test(word));
+  return [
+    `Arguments of the program: ${words.join(' ')}`,
+    ...dashed.map((word) => {
+      const meant = `--${word.replace(LONG_DASH, '')}`;
+      return `Warning: ${word} begins with a long dash, so it is no option; type ${meant} if it should be one.`;
+    }),
+  ];
+}
+
+/** Keeps the last value of each repeated option, which yargs collects in a list. */
+function keepLastValues(
+  given: Record<string, unknown>,
+  spec: Readonly<Record<string, Options>>,
+): void {
   const lists = Object.values(spec).filter(({ array }) => array === true);
   const names = new Set(['_', ...lists.flatMap(({ alias }) => alias ?? [])]);
-  for (const [name, value] of Object.entries(typed)) {
+  for (const [name, value] of Object.entries(given)) {
     const isList = names.has(name) || spec[name]?.array === true;
-    if (!isList && Array.isArray(value)) typed[name] = value.at(-1);
+    if (!isList && Array.isArray(value)) given[name] = value.at(-1);
   }
 }
 
-/** yargs turns an invalid number into NaN, which loses what was typed. */
-function demandNumbers(
+/** Rejects invalid numbers. yargs turns them into NaN, so the original text is looked up in `argv`. */
+function rejectInvalidNumbers(
   argv: readonly string[],
   args: Readonly<Record<string, unknown>>,
   names: readonly string[],
@@ -143,6 +177,6 @@ function demandNumbers(
   const wrong = names.find((name) => Number.isNaN(args[name]));
   if (wrong === undefined) return;
   const at = argv.findLastIndex((word) => word.startsWith(`--${wrong}`));
-  const [, typed = argv[at + 1]] = argv[at]?.split('=') ?? [];
-  throw new UsageError(`--${wrong} ${typed ?? ''}: expected a number`);
+  const [, given = argv[at + 1]] = argv[at]?.split('=') ?? [];
+  throw new UsageError(`--${wrong} ${given ?? ''}: expected a number`);
 }

@@ -1,20 +1,16 @@
-/** What `test` and `challenge` share: one run, shown while it goes on, and kept in its folder. */
-import { createLogUpdate } from 'log-update';
-import { type JsonObject, jsonText } from '../../maelstrom/json.ts';
+/** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
+import type { JsonObject } from '../../maelstrom/json.ts';
 import { blame } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
-import { slowPace } from '../../maelstrom/workbench/report/pace.ts';
+import { lowRateWarning } from '../../maelstrom/workbench/report/pace.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { StoreFolder } from '../../maelstrom/workbench/store.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
-import type { Oddity } from '../../maelstrom/workbench/oddities.ts';
-import type { JournalEvent } from '../../maelstrom/workbench/journal.ts';
-import type { Session } from '../../maelstrom/workbench/session.ts';
-import type { SessionPhase, SessionObserver } from '../../maelstrom/workbench/session-events.ts';
-import { canRedraw } from '../view/terminal.ts';
+import { SessionProgress } from './progress.ts';
+import { relative } from 'node:path';
 
-export interface PerformOptions {
+interface StoredTestOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   /** Canonical path of the program, and its arguments. */
@@ -31,18 +27,18 @@ export interface PerformOptions {
   readonly signal: AbortSignal;
 }
 
-export interface Performed {
+export interface StoredTest {
   readonly results: CheckResult;
   readonly folder: string;
-  /** The path of its page, if it could be written. */
+  /** The path of `report.html`, if it could be written. */
   readonly report: string | undefined;
-  /** What went wrong, in sentences. */
-  readonly wrong: readonly string[];
+  /** What went wrong: the lines of `blame`. */
+  readonly problems: readonly string[];
   /** A warning if the rate of operations was lower than requested. */
-  readonly pace: string | undefined;
+  readonly rateWarning: string | undefined;
 }
 
-export async function runAndStoreTest(options: PerformOptions): Promise<Performed> {
+export async function runAndStoreTest(options: StoredTestOptions): Promise<StoredTest> {
   const { settings, workload, bin, args, screen, signal } = options;
   const startedAt = new Date();
   const folder = StoreFolder.create(workload.name, options.out, startedAt);
@@ -58,7 +54,7 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
       observer: progress,
       onSession: (started) => progress.watch(started),
       onDiagnosticLine: (node, line) => {
-        if (options.logStderr) progress.say(`${node} ${line}`);
+        if (options.logStderr) progress.print(`${node} ${line}`);
       },
     });
     const results = { ...judged, seed: settings.seed };
@@ -68,7 +64,7 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
     const { writeTestReport } = await import('../../maelstrom/workbench/report/write.ts');
     const finished = {
       workload: workload.name,
-      options: { ...asTyped(settings), bin, args },
+      options: { ...settingsToJson(settings), bin, args },
       log: { startedAt, concurrency: settings.concurrency, json: options.logJson },
       history,
       journal,
@@ -76,118 +72,39 @@ export async function runAndStoreTest(options: PerformOptions): Promise<Performe
     };
     writeTestReport(folder.path, finished);
     folder.linkLatest();
-    const wrong = blame(workload.name, history, journal, results);
+    const problems = blame(workload.name, history, journal, results);
     const [{ keepReport }, { pageOfRun }] = await Promise.all([
       import('../report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
     const report = await keepReport(folder.path, () =>
-      pageOfRun({ run: finished, wrong, nodes: settings.nodes.length, seed: settings.seed }),
+      pageOfRun({ run: finished, problems, nodes: settings.nodes.length, seed: settings.seed }),
     );
-    return { results, folder: folder.path, report, wrong, pace: slowPace(history, settings) };
+    return {
+      results,
+      folder: folder.path,
+      report,
+      problems,
+      rateWarning: lowRateWarning(history, settings),
+    };
   } finally {
     progress.end();
   }
 }
 
-/** The settings as the record of the run shows them. */
-function asTyped({ availability, ...settings }: TestSettings): JsonObject {
+/** Describes what went wrong, including problems that fail no check, such as a line that is not a message. */
+export function problemLines({ results, problems }: StoredTest): readonly string[] {
+  if (problems.length === 0) return [];
+  return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...problems, ''];
+}
+
+/** A path as the user would type it: relative if it is inside the current folder. */
+export function displayPath(path: string): string {
+  const relativePath = relative(process.cwd(), path);
+  return relativePath === '' || relativePath.startsWith('..') ? path : relativePath;
+}
+
+/** The settings in the form of `test.json`. */
+function settingsToJson({ availability, ...settings }: TestSettings): JsonObject {
   return { ...settings, latency: { ...settings.latency }, availability: availability ?? null };
-}
-
-export interface ProgressOptions {
-  readonly out: NodeJS.WriteStream;
-  readonly logNetSend: boolean;
-  readonly logNetRecv: boolean;
-}
-
-/** Time between two redraws, and between two plain lines, in milliseconds. */
-const REDRAW_MS = 100;
-const LINE_MS = 5000;
-const MS_PER_SECOND = 1000;
-
-const PHASES: Readonly<Record<SessionPhase, string>> = {
-  starting: 'starting the nodes',
-  running: 'running',
-  recovering: 'waiting for recovery',
-  finishing: 'final operations',
-  ended: 'ended',
-};
-
-/** Shows a run while it goes on: one line that is redrawn on a terminal, a few plain ones elsewhere. */
-class SessionProgress implements SessionObserver {
-  readonly #options: ProgressOptions;
-  readonly #update: ReturnType<typeof createLogUpdate> | undefined;
-  readonly #timer: NodeJS.Timeout;
-  #session: Session | undefined;
-
-  constructor(options: ProgressOptions) {
-    this.#options = options;
-    const terminal = canRedraw(options.out);
-    this.#update = terminal ? createLogUpdate(options.out) : undefined;
-    this.#timer = setInterval(() => this.#tick(), terminal ? REDRAW_MS : LINE_MS);
-  }
-
-  watch(session: Session): void {
-    this.#session = session;
-  }
-
-  phase(phase: SessionPhase): void {
-    if (phase === 'ended' || phase === 'running') return;
-    this.say(PHASES[phase]);
-  }
-
-  fault(f: string, value: string): void {
-    this.say(value === 'null' ? f : `${f} ${value}`);
-  }
-
-  oddity(node: string, kind: Oddity, example: string): void {
-    this.say(`${node} ${kind}, ${example}`);
-  }
-
-  message({ kind, message }: JournalEvent): void {
-    const wanted =
-      (kind === 'send' && this.#options.logNetSend) ||
-      (kind === 'recv' && this.#options.logNetRecv);
-    if (wanted) this.say(`${kind} ${jsonText(message)}`);
-  }
-
-  /** Prints a line that is not redrawn. */
-  say(line: string): void {
-    const text = `${this.#clock()} ${line}\n`;
-    if (this.#update === undefined) {
-      this.#options.out.write(text);
-      return;
-    }
-    this.#update.clear();
-    this.#options.out.write(text);
-    this.#tick();
-  }
-
-  /** May be called more than once. */
-  end(): void {
-    clearInterval(this.#timer);
-    this.#update?.clear();
-  }
-
-  #tick(): void {
-    if (this.#session === undefined) return;
-    if (this.#update === undefined) this.say(this.#status(this.#session));
-    else this.#update(`${this.#clock()} ${this.#status(this.#session)}`);
-  }
-
-  #status({ history, recorder, phase, scheduler }: Session): string {
-    const rate = (history.invoked / Math.max(1, scheduler.now)) * MS_PER_SECOND;
-    return [
-      PHASES[phase],
-      `${history.invoked} operations (${rate.toFixed(1)}/s)`,
-      `${history.ok} ok`,
-      `${recorder.messages} messages`,
-    ].join(', ');
-  }
-
-  #clock(): string {
-    const seconds = (this.#session?.scheduler.now ?? 0) / MS_PER_SECOND;
-    return `${seconds.toFixed(1).padStart(6)} s`;
-  }
 }

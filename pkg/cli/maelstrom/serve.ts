@@ -1,6 +1,5 @@
 /**
- * `maelstrom serve`: Maelstrom serves the results as web pages. Here they are files, and this prints their
- * location.
+ * `maelstrom serve`: prints where the results are. Maelstrom serves them as web pages, but here they are plain files.
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -13,7 +12,7 @@ const OPTIONS = {
   port: { type: 'number', alias: 'p', requiresArg: true, describe: 'No effect here', hidden: true },
 } as const;
 
-export async function serve(argv: readonly string[], script: string): Promise<number> {
+export async function serveCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nSays where the results of runs are. They are files that a browser opens.';
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage });
   if (isAnswered(args)) return EXIT.pass;

@@ -1,17 +1,23 @@
-/** `maelstrom test`: runs a workload against a program, and says whether it held. */
-import { relative } from 'node:path';
+/** `maelstrom test`: runs a workload against a program, and reports the verdict. */
 import { jsonText } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
-import { VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
+import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
 import { printResults } from '../../maelstrom/workbench/report/edn.ts';
 import type { CheckResult, Validity } from '../../maelstrom/workbench/verdict.ts';
 import { interruption } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isAnswered } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
-import { parseOptions, TEST_OPTIONS, WITHOUT_EFFECT } from './options.ts';
-import { runAndStoreTest, type Performed } from './perform.ts';
-import { testSettingsOf, wholeOption } from './settings.ts';
+import {
+  parseOptions,
+  TEST_OPTIONS,
+  IGNORED_OPTIONS,
+  splitArguments,
+  positionalArgumentNotes,
+} from './options.ts';
+import { runAndStoreTest, type StoredTest, problemLines, displayPath } from './perform.ts';
+import { testSettingsOf, integerOption } from './settings.ts';
+import { countText } from '../../maelstrom/workbench/report/names.ts';
 
 const USAGE = `$0 -w <workload> --bin <program> [-- arguments of the program]
 
@@ -20,8 +26,8 @@ Runs your program as several nodes on a simulated network and checks the answers
 const TESTS_MAX = 1_000_000;
 
 /** @param argv The arguments after `test`. @returns the exit code. */
-export async function test(argv: readonly string[], script: string): Promise<number> {
-  const { own, args: behind } = splitArguments(argv);
+export async function testCommand(argv: readonly string[], script: string): Promise<number> {
+  const { own, args: afterDashes } = splitArguments(argv);
   const args = await parseOptions(own, script, {
     spec: TEST_OPTIONS,
     usage: USAGE,
@@ -33,119 +39,81 @@ export async function test(argv: readonly string[], script: string): Promise<num
   }
   const { settings, workload } = testSettingsOf(args);
   const bin = findExecutable(args.bin);
-  const count = wholeOption('test-count', args['test-count'], 1, TESTS_MAX);
+  const count = integerOption('test-count', args['test-count'], 1, TESTS_MAX);
   const screen = args.json ? process.stderr : process.stdout;
   // As in Maelstrom, positional arguments go to the program, even without -- before them.
   const words = args._.map(String);
-  for (const note of notesOn(args, words)) screen.write(`${note}\n`);
-  const stopping = interruption();
+  for (const note of argumentNotes(args, words)) screen.write(`${note}\n`);
+  const interrupt = interruption();
   try {
     for (let i = 0; ; i++) {
       const seed = settings.seed + i;
-      const title = `${workload.name}, ${counted(settings.nodes.length, 'node')}, seed ${seed}`;
+      const title = `${workload.name}, ${countText(settings.nodes.length, 'node')}, seed ${seed}`;
       screen.write(count === 1 ? `${title}\n` : `run ${i + 1} of ${count}: ${title}\n`);
-      const performed = await runAndStoreTest({
+      const stored = await runAndStoreTest({
         settings: { ...settings, seed },
         workload,
         bin,
-        args: [...words, ...behind],
+        args: [...words, ...afterDashes],
         out: args.out === undefined || count === 1 ? args.out : `${args.out}/${i + 1}`,
         logStderr: args['log-stderr'],
         logJson: args['logging-json'],
         logNetSend: args['log-net-send'],
         logNetRecv: args['log-net-recv'],
         screen,
-        signal: stopping.signal,
+        signal: interrupt.signal,
       });
-      screen.write(ending(performed));
-      const valid = performed.results['valid?'];
+      screen.write(formatSummary(stored));
+      const valid = stored.results['valid?'];
       if (valid === true && i + 1 < count) continue;
-      if (args.json) process.stdout.write(`${jsonText(performed.results)}\n`);
+      if (args.json) process.stdout.write(`${jsonText(stored.results)}\n`);
       return exitCode(valid);
     }
   } finally {
-    stopping.dispose();
+    interrupt.dispose();
   }
 }
 
-/** Notes on how arguments were treated that the user may have meant differently. */
-function notesOn(args: Readonly<Record<string, unknown>>, words: readonly string[]): string[] {
-  const idle = Object.entries(WITHOUT_EFFECT)
+/** Notes on arguments that may not do what the user intended. */
+function argumentNotes(
+  args: Readonly<Record<string, unknown>>,
+  words: readonly string[],
+): string[] {
+  const ignored = Object.entries(IGNORED_OPTIONS)
     .filter(([name]) => args[name] !== undefined && args[name] !== false)
-    .map(([name, why]) => `--${name} has no effect here: ${why}.`);
-  return [...idle, ...notesOnWords(words)];
+    .map(([name, reason]) => `--${name} has no effect here: ${reason}.`);
+  return [...ignored, ...positionalArgumentNotes(words)];
 }
 
-/** @param words The positional arguments before `--`. */
-export function notesOnWords(words: readonly string[]): readonly string[] {
-  if (words.length === 0) return [];
-  const dashed = words.filter((word) => LONG_DASH.test(word));
-  return [
-    `Arguments of the program: ${words.join(' ')}`,
-    ...dashed.map((word) => {
-      const meant = `--${word.replace(LONG_DASH, '')}`;
-      return `Warning: ${word} begins with a long dash, so it is no option; type ${meant} if it should be one.`;
-    }),
-  ];
-}
-
-/** Word processors and web pages turn two hyphens into such dashes. */
-const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
-
-/** The arguments after `--` belong to the program. */
-export function splitArguments(argv: readonly string[]): {
-  readonly own: readonly string[];
-  readonly args: readonly string[];
-} {
-  const at = argv.indexOf('--');
-  return at < 0 ? { own: argv, args: [] } : { own: argv.slice(0, at), args: argv.slice(at + 1) };
-}
-
-export function exitCode(valid: Validity): number {
+function exitCode(valid: Validity): number {
   return valid === 'unknown' ? EXIT.unknown : valid ? EXIT.pass : EXIT.fail;
 }
 
-/** Describes what went wrong, including problems that fail no check, such as a line that is not a message. */
-export function explanation({ results, wrong }: Performed): readonly string[] {
-  if (wrong.length === 0) return [];
-  return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...wrong, ''];
-}
-
-function ending(performed: Performed): string {
-  const { results, folder, report, pace } = performed;
+function formatSummary(stored: StoredTest): string {
+  const { results, folder, report, rateWarning } = stored;
   return [
     printResults(results, 'filled'),
     '',
-    ...explanation(performed),
-    ...(pace === undefined ? [] : [pace]),
-    `Everything about this run: ${here(folder)}`,
-    ...(report === undefined ? [] : [`As a page for browsers: ${here(report)}`]),
-    closing(results),
+    ...problemLines(stored),
+    ...(rateWarning === undefined ? [] : [rateWarning]),
+    `Everything about this run: ${displayPath(folder)}`,
+    ...(report === undefined ? [] : [`As a page for browsers: ${displayPath(report)}`]),
+    formatVerdict(results),
     '',
   ].join('\n');
 }
 
-function closing(results: CheckResult): string {
+function formatVerdict(results: CheckResult): string {
   const error = results['error'];
   // The other lines of the error were printed above, in the explanation.
-  const why = typeof error === 'string' ? ` ${error.split('\n', 1).join('')}` : '';
-  const verdict = VERDICTS.get(results['valid?']) ?? '';
+  const reason = typeof error === 'string' ? ` ${error.split('\n', 1).join('')}` : '';
+  const verdict = JEPSEN_VERDICTS.get(results['valid?']) ?? '';
   switch (results['valid?']) {
     case true:
       return `${verdict} Valid: the nodes did all that was asked of them.`;
     case false:
-      return `${verdict} Not valid.${why}`;
+      return `${verdict} Not valid.${reason}`;
     case 'unknown':
-      return `${verdict} Unknown: too little was seen to tell.${why}`;
+      return `${verdict} Unknown: too little was seen to tell.${reason}`;
   }
-}
-
-/** A path as the user would type it. */
-export function here(path: string): string {
-  const way = relative(process.cwd(), path);
-  return way === '' || way.startsWith('..') ? path : way;
-}
-
-function counted(n: number, thing: string): string {
-  return n === 1 ? `1 ${thing}` : `${n} ${thing}s`;
 }

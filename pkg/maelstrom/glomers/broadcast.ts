@@ -1,19 +1,19 @@
 /**
- * Challenge 3, broadcast: every value that one node receives soon reaches all. The node stores the values.
- * Gossip brings each one to the other nodes exactly once, and repeats what was lost.
+ * Challenge 3, broadcast: every value that one node receives soon reaches all nodes. The node only stores the values.
+ * Gossip delivers each value to the other nodes exactly once, and repairs losses.
  *
- * The challenges 3a to 3e differ in how values travel: see the ways in `gossip/`.
+ * The challenges 3a to 3e differ in how values travel: see the strategies in `gossip/`.
  */
 import type { Json } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { Way } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/way.ts';
 
-export function broadcastNode(way: Way): Program {
+export function broadcastNode(strategy: GossipStrategy): Program {
   return (node) => {
     const values = new Set<Json>();
-    const rumors = new Rumors(node, way, (value) => values.add(value));
+    const rumors = new Rumors(node, strategy, (value) => values.add(value));
 
     node.on('broadcast', ({ message }) => {
       if (!['number', 'bigint', 'string'].includes(typeof message) || message === undefined) {

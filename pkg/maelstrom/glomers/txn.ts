@@ -1,35 +1,35 @@
 /**
- * Challenge 6, transactions over registers that are available whatever the network does. A node applies a
- * transaction to its own copy in one step, answers, and sends the writes to the others as one rumor.
+ * Challenge 6, transactions over registers that are available whatever the network does. A node applies a transaction
+ * to its own copy in one step, answers, and sends the writes to the others as one rumor.
  *
- * - Read uncommitted (no dirty write, G0). All writes of a transaction have the same timestamp: a Lamport
- *   clock, then the id of the node. The last writer wins. So if two transactions write the same keys, the
- *   same one wins for all of them, on every node, in whatever order the rumors arrive.
- * - Read committed (no G1). Nothing is ever rolled back, so no aborted value is read (G1a). Only the last
- *   write of a transaction to each key is stored and sent, and all of them at once, so no intermediate value
- *   is read (G1b). The timestamp of a transaction is above those of all that it has read or overwritten. So
- *   dependencies are ordered by timestamps, and there are no cycles (G1c).
- * - Total availability: a node asks no other node, so it never waits.
+ * - Read uncommitted (no dirty write, G0). All writes of a transaction have the same timestamp: a Lamport clock, then
+ *   the id of the node. The last writer wins. So if two transactions write the same keys, the same one wins for all of
+ *   them, on every node, in whatever order the rumors arrive.
+ * - Read committed (no G1). Nothing is ever rolled back, so no aborted value is read (G1a). Only the last write of a
+ *   transaction to each key is stored and sent, and all of them at once, so no intermediate value is read (G1b). The
+ *   timestamp of a transaction is above those of all that it has read or overwritten. So dependencies are ordered by
+ *   timestamps, and there are no cycles (G1c).
+ * - Total availability: a transaction needs no other node, so it never waits.
  *
- * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing
- * that requires agreement, and so a majority.
+ * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing that
+ * requires agreement, and so a majority.
  */
 import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/shape.ts';
 import { asJson } from '../as-json.ts';
 import { jsonText, type Json } from '../json.ts';
 import type { Node } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import { direct } from './gossip/ways.ts';
+import { directStrategy } from './gossip/ways.ts';
 
 /** The timestamp of a write, ordered by clock and then by node. */
-interface Stamp {
+interface Timestamp {
   readonly clock: number;
   readonly node: string;
 }
 
 interface Register {
   readonly value: Json;
-  readonly stamp: Stamp;
+  readonly stamp: Timestamp;
 }
 
 type MicroOp = readonly [f: 'r' | 'w', key: Json, value: Json];
@@ -38,7 +38,7 @@ type MicroOp = readonly [f: 'r' | 'w', key: Json, value: Json];
 const REPLICATE_MS = 20;
 const OPS_MAX = 10_000;
 
-export function txn(node: Node): void {
+export function txnNode(node: Node): void {
   const registers = new Map<string, Register>();
   let clock = 0;
 
@@ -47,8 +47,8 @@ export function txn(node: Node): void {
     if (known === undefined || isBefore(known.stamp, register.stamp)) registers.set(key, register);
   };
 
-  /** Another node has committed a transaction. */
-  const rumors = new Rumors(node, direct(REPLICATE_MS), (committed) => {
+  /** Applies the transactions that other nodes have committed. */
+  const rumors = new Rumors(node, directStrategy(REPLICATE_MS), (committed) => {
     const fields = asRecord(committed, 'committed');
     const stamp = {
       clock: asInteger(fields['clock'], 'clock'),
@@ -62,7 +62,7 @@ export function txn(node: Node): void {
 
   node.on('txn', ({ txn: ops }) => {
     const writes = new Map<string, Json>();
-    const done = asArray(ops, 'txn', OPS_MAX).map((op): MicroOp => {
+    const completed = asArray(ops, 'txn', OPS_MAX).map((op): MicroOp => {
       const [f, key, value] = asMicroOp(op);
       const name = jsonText(key);
       if (f === 'w') writes.set(name, value);
@@ -75,11 +75,11 @@ export function txn(node: Node): void {
       for (const [key, value] of writes) put(key, { value, stamp });
       rumors.publish({ ...stamp, writes: Object.fromEntries(writes) });
     }
-    return { type: 'txn_ok', txn: done };
+    return { type: 'txn_ok', txn: completed };
   });
 }
 
-function isBefore(a: Stamp, b: Stamp): boolean {
+function isBefore(a: Timestamp, b: Timestamp): boolean {
   return a.clock === b.clock ? a.node < b.node : a.clock < b.clock;
 }
 

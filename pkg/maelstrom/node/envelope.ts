@@ -1,6 +1,6 @@
 /**
- * A message as the host of a node transports it: the body, and its type as the kind under which it is
- * counted. The host adds the addresses.
+ * A message in the form that a node's host transports: the body, with its type as the `kind` under which the host
+ * counts it. The host adds the addresses.
  */
 import { isPayload } from '../../gossip/payload.ts';
 import type { Body } from '../message.ts';
@@ -21,10 +21,10 @@ export function envelope(body: Body): Envelope {
 export function parseEnvelope(message: unknown): Envelope | undefined {
   if (typeof message !== 'object' || message === null || !('body' in message)) return undefined;
   const { body } = message;
-  return isPayload(body) && isTyped(body) ? envelope(body) : undefined;
+  return isPayload(body) && hasType(body) ? envelope(body) : undefined;
 }
 
-function isTyped(body: unknown): body is Body {
+function hasType(body: unknown): body is Body {
   return (
     typeof body === 'object' && body !== null && 'type' in body && typeof body.type === 'string'
   );

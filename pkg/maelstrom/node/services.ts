@@ -8,7 +8,7 @@ import type { Body } from '../message.ts';
 import type { Answer, CallLimits } from './pending-requests.ts';
 import type { Node } from './node.ts';
 
-export type StoreName = 'lin-kv' | 'seq-kv' | 'lww-kv';
+type StoreName = 'lin-kv' | 'seq-kv' | 'lww-kv';
 
 /**
  * The client for the linearizable, the sequential and the eventually consistent store, which have the same
@@ -56,12 +56,12 @@ export function nextTimestamp(node: Node, done: (answer: Answer) => void): void 
   node.call('lin-tso', { type: 'ts' }, done);
 }
 
-/** The key was never written. */
+/** Whether the call failed because the key was never written. */
 export function isMissing(answer: Answer): boolean {
   return !answer.ok && answer.code === ERROR_KINDS['key-does-not-exist'].code;
 }
 
-/** The value was not the one expected. */
+/** Whether a `cas` failed because the key had another value. */
 export function isOutdated(answer: Answer): boolean {
   return !answer.ok && answer.code === ERROR_KINDS['precondition-failed'].code;
 }

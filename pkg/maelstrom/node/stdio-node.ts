@@ -1,8 +1,7 @@
 /**
- * One node under a runner, with its transport over stdin and stdout and its entry point `runNode`. It answers
- * `init` itself, and then creates the process of the node and passes messages to it. Earlier messages are
- * stored, as other nodes may have been initialized before. Invalid lines are reported on stderr, and the node
- * continues.
+ * A node that communicates with its runner over stdin and stdout. It replies to `init` itself, creates the `Node`, and
+ * passes all other messages to it. Messages that arrive before `init` are buffered, as other nodes may be initialized
+ * earlier. Invalid lines are reported on stderr and skipped.
  */
 import type { Readable, Writable } from 'node:stream';
 import type { Clock, Transport, TransportHandlers } from '../../host/transport.ts';
@@ -13,13 +12,13 @@ import { Random } from '../../core/random.ts';
 import { Host } from '../../host/host.ts';
 import { envelope, type Envelope } from './envelope.ts';
 import { Node, type Program } from './node.ts';
-import { parseInit, parseMessage, type Incoming } from './parse-message.ts';
+import { parseInit, parseMessage, type IncomingLine } from './parse-message.ts';
 import { jsonText } from '../json.ts';
 
 /** Longer lines of stdin are skipped and reported. */
 const LINE_CHARACTERS_MAX = 16_777_216;
 
-export interface StdioNodeOptions {
+interface StdioNodeOptions {
   readonly streams: Streams;
   readonly clock: Clock;
   /** See `NodeOptions.incarnation`. */
@@ -27,11 +26,11 @@ export interface StdioNodeOptions {
   readonly seed: number;
 }
 
-/** The most messages stored before `init`. Beyond that, new ones are dropped. */
-const EARLY_MAX = 4096;
-const NOT_HELD = millis(0);
+/** The most messages buffered before `init`. Beyond that, new ones are dropped. */
+const BEFORE_INIT_MAX = 4096;
+const NO_DELAY = millis(0);
 
-interface Running {
+interface RunningNode {
   readonly transport: StdioTransport;
   readonly host: Host<Envelope>;
 }
@@ -39,8 +38,8 @@ interface Running {
 export class StdioNode {
   readonly #options: StdioNodeOptions;
   readonly #program: Program;
-  #early: Incoming[] = [];
-  #running: Running | undefined;
+  #beforeInit: IncomingLine[] = [];
+  #running: RunningNode | undefined;
 
   constructor(program: Program, options: StdioNodeOptions) {
     this.#program = program;
@@ -50,55 +49,55 @@ export class StdioNode {
   /** Reads until the end of the input. After that nothing keeps the process alive. */
   read(): void {
     const { input, output } = this.#options.streams;
-    const lines = new LineSplitter((text, number) => this.#line(text, number), {
+    const lines = new LineSplitter((text, number) => this.#handleLine(text, number), {
       charactersMax: LINE_CHARACTERS_MAX,
       onTooLong: (_, number) => this.#report(`line ${number} of stdin is too long; it was skipped`),
     });
     input.setEncoding('utf8');
     input.on('data', (piece: string) => lines.push(piece));
     input.on('end', () => this.#running?.host.stop());
-    // Nobody reads the output any more, so there is nothing left to do.
+    // The runner no longer reads the output, so there is nothing left to do.
     output.on('error', () => {
       this.#running?.host.stop();
       input.destroy();
     });
   }
 
-  #line(text: string, number: number): void {
+  #handleLine(text: string, number: number): void {
     if (text.trim() === '') return;
     const message = this.#parse(text, number);
-    if (message !== undefined) this.#hear(message);
+    if (message !== undefined) this.#receive(message);
   }
 
-  #parse(text: string, number: number): Incoming | undefined {
+  #parse(text: string, number: number): IncomingLine | undefined {
     try {
       return parseMessage(text);
     } catch (error) {
-      this.#report(`line ${number} of stdin is no message: ${errorText(error)}`);
+      this.#report(`line ${number} of stdin is not a message: ${errorText(error)}`);
       return undefined;
     }
   }
 
-  #hear(message: Incoming): void {
+  #receive(message: IncomingLine): void {
     const { src, body } = message;
     if (body.type === 'init') this.#init(message);
-    else if (this.#running !== undefined) this.#running.transport.deliver(src, { body }, NOT_HELD);
-    else if (this.#early.length < EARLY_MAX) this.#early.push(message);
+    else if (this.#running !== undefined) this.#running.transport.deliver(src, { body }, NO_DELAY);
+    else if (this.#beforeInit.length < BEFORE_INIT_MAX) this.#beforeInit.push(message);
   }
 
   /** A second `init` is answered, but has no effect. */
-  #init({ src, body }: Incoming): void {
+  #init({ src, body }: IncomingLine): void {
     const { self, ids } = parseInit(body);
     const running = (this.#running ??= this.#start(self, ids));
     const answer = envelope({ type: 'init_ok', in_reply_to: body.msg_id ?? 0 });
-    running.transport.send(src, answer, NOT_HELD);
-    for (const early of this.#early) {
-      running.transport.deliver(early.src, { body: early.body }, NOT_HELD);
+    running.transport.send(src, answer, NO_DELAY);
+    for (const early of this.#beforeInit) {
+      running.transport.deliver(early.src, { body: early.body }, NO_DELAY);
     }
-    this.#early = [];
+    this.#beforeInit = [];
   }
 
-  #start(self: Incoming['src'], ids: readonly Incoming['src'][]): Running {
+  #start(self: NodeId, ids: readonly NodeId[]): RunningNode {
     const { streams, clock, incarnation, seed } = this.#options;
     const random = Random.fromSeed(seed).fork(`node:${self}`);
     const transport = new StdioTransport(self, streams);
@@ -119,8 +118,8 @@ export class StdioNode {
   }
 }
 
-/** The input and output of lines, and the output for errors. */
-export interface Streams {
+/** The standard streams: stdin, stdout and stderr. */
+interface Streams {
   readonly input: Readable;
   readonly output: Writable;
   readonly errors: Writable;
@@ -136,7 +135,7 @@ const CONGESTED_BYTES = 1_048_576;
 class StdioTransport implements Transport<Envelope> {
   readonly #self: NodeId;
   readonly #streams: Streams;
-  /** The lines of this turn, which are written together. */
+  /** The lines of this turn of the event loop, which are written together. */
   #lines = '';
   #handlers: TransportHandlers<Envelope> | undefined;
 

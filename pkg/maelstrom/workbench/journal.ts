@@ -1,7 +1,9 @@
-/** All messages of a run, for the network statistics and the diagrams. */
+/** The journal: the send, receive and drop events of a run's messages, for the network statistics and the diagrams. */
 import type { AnyMessage } from '../message.ts';
 
-/** `drop` tells why a message was never received, so that a diagram can show it. */
+export type DropReason = 'partition' | 'loss' | 'dead';
+
+/** `drop` records why a message was never received, so that a diagram can show it. */
 export type JournalEvent =
   | {
       readonly kind: 'send' | 'recv';
@@ -16,7 +18,7 @@ export type JournalEvent =
       readonly id: number;
       readonly time: number;
       readonly message: AnyMessage;
-      readonly reason: 'partition' | 'loss' | 'dead';
+      readonly reason: DropReason;
     };
 
 export type MessageJournal = readonly JournalEvent[];

@@ -1,28 +1,24 @@
 /** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
-import { Double } from '../double.ts';
-import { parseWithDoubles, type Json } from '../json.ts';
+import { Double, parseWithDoubles, type Json } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
 
-export type NodeLine =
+type NodeLine =
   | {
       readonly kind: 'message';
       readonly message: AnyMessage;
       /** The message as it was written, if it can be forwarded unchanged. */
       readonly text: string | undefined;
     }
-  | { readonly kind: 'malformed'; readonly why: string };
+  | { readonly kind: 'malformed'; readonly reason: string };
 
 const KEYS = new Set(['id', 'src', 'dest', 'body']);
 const QUOTED_CHARACTERS = 120;
 
-/**
- * The longest line, in UTF-16 units. The beginning of a longer one is processed at once, as the end may never
- * come.
- */
+/** The longest line, in UTF-16 units. A longer line is cut off and processed at once, as its end may never come. */
 export const LINE_MAX = 32 * 1024 * 1024;
 
-/** @param text One line, without its end. */
+/** @param text One line, without its newline. */
 export function parseNodeLine(text: string): NodeLine {
   let value: unknown;
   try {
@@ -46,28 +42,28 @@ export function parseNodeLine(text: string): NodeLine {
     return { kind: 'message', message: { src, dest, body: {} }, text: undefined };
   }
   if (!isObject(body)) return malformed(text, 'has a body that is no object');
-  const passable = value['id'] === undefined && text.startsWith('{');
-  return { kind: 'message', message: { src, dest, body }, text: passable ? text : undefined };
+  const canForward = value['id'] === undefined && text.startsWith('{');
+  return { kind: 'message', message: { src, dest, body }, text: canForward ? text : undefined };
 }
 
-function malformed(text: string, why: string): NodeLine {
-  return { kind: 'malformed', why: `${quoteLine(text)} - ${printable(why)}` };
+function malformed(text: string, problem: string): NodeLine {
+  return { kind: 'malformed', reason: `${quoteLine(text)} - ${escapeControls(problem)}` };
 }
 
-/** The beginning of a node's line, for people. */
-export function quoteLine(text: string): string {
-  return printable(
+/** The beginning of a node's line, safe to print. */
+function quoteLine(text: string): string {
+  return escapeControls(
     text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (cut)` : text,
   );
 }
 
-/** The output of a node after its last complete line: its newline is missing, or still to come. */
+/** Describes a node's output after its last complete line, whose newline is missing or still to come. */
 export function quoteUnfinished(text: string): string {
   return `${quoteLine(text)} - ${text.length} characters without a line end`;
 }
 
 /** Replaces control characters, which the user's terminal would execute. */
-function printable(text: string): string {
+function escapeControls(text: string): string {
   return text.replaceAll(
     /\p{Cc}/gu,
     (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`,

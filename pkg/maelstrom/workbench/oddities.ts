@@ -1,34 +1,38 @@
 /**
- * Protocol violations and unexpected actions of nodes. They are counted by node and kind, and the first few
- * are stored with their line. They do not affect the verdict, but show where to search for errors.
+ * Oddities: protocol violations and other unexpected behaviour of nodes. They are counted by node and kind, and the
+ * first few are stored with their line number. They do not affect the verdict, but show where to look for bugs.
  */
 import type { Json } from '../json.ts';
 
-/** The kinds, each with its meaning and a remedy. */
-export const ODDITIES = {
-  malformed: 'lines on stdout that are no message; print diagnostics to stderr',
-  unfinished: 'messages without a line end; print a newline after each, and flush stdout',
-  'unknown-destination': 'messages to nobody that exists',
-  'foreign-source': 'messages with the src of somebody else',
-  'wrong-reply': 'replies that do not have the form of the protocol',
-  'second-reply': 'requests that were answered more than once',
-  'late-reply': 'replies that came after the client had given up',
-  unasked: 'messages to clients that answer no request of theirs',
-} as const;
+export type Oddity =
+  /** A line on stdout that is not a message. */
+  | 'malformed'
+  /** Output without a final newline, found when a request times out. */
+  | 'unfinished'
+  /** A message to an endpoint that does not exist. */
+  | 'unknown-destination'
+  /** A message whose `src` is not the node that wrote it. */
+  | 'foreign-source'
+  /** A reply that does not have the form that the workload defines. */
+  | 'wrong-reply'
+  /** Another reply to a request that was already answered. */
+  | 'second-reply'
+  /** A reply that arrived after the client had given up. */
+  | 'late-reply'
+  /** A message to a client that answers none of its requests. */
+  | 'unasked';
 
-export type Oddity = keyof typeof ODDITIES;
-
-interface Kind {
+interface OddityTally {
   count: number;
-  /** `line 12: ...`, at most `QUOTED`. */
+  /** `line 12: ...`, at most `EXAMPLES_MAX`. */
   readonly first: string[];
 }
 
 /** The number of examples stored per kind and node. */
-const QUOTED = 5;
+const EXAMPLES_MAX = 5;
 
 export class Oddities {
-  readonly #nodes = new Map<string, Map<Oddity, Kind>>();
+  readonly #nodes = new Map<string, Map<Oddity, OddityTally>>();
   /** Called for each stored example. */
   readonly #observe: (node: string, kind: Oddity, example: string) => void;
 
@@ -37,14 +41,14 @@ export class Oddities {
   }
 
   /** @param line The number of the line in the node's standard output, from 1. */
-  add(node: string, kind: Oddity, line: number | undefined, what: string): void {
-    const kinds = this.#nodes.get(node) ?? new Map<Oddity, Kind>();
+  add(node: string, kind: Oddity, line: number | undefined, description: string): void {
+    const kinds = this.#nodes.get(node) ?? new Map<Oddity, OddityTally>();
     this.#nodes.set(node, kinds);
     const found = kinds.get(kind) ?? { count: 0, first: [] };
     kinds.set(kind, found);
     found.count++;
-    if (found.first.length >= QUOTED) return;
-    const example = line === undefined ? what : `line ${line}: ${what}`;
+    if (found.first.length >= EXAMPLES_MAX) return;
+    const example = line === undefined ? description : `line ${line}: ${description}`;
     found.first.push(example);
     this.#observe(node, kind, example);
   }

@@ -7,7 +7,7 @@ import type { TestSettings } from './settings.ts';
 import type { CheckResult } from './verdict.ts';
 import type { Workload } from './workloads/workload.ts';
 
-export interface TestRunOptions {
+interface TestRunOptions {
   readonly settings: TestSettings;
   readonly workload: Workload;
   /** The canonical path of the program, and its arguments. */
@@ -23,18 +23,18 @@ export interface TestRunOptions {
   readonly signal: AbortSignal;
 }
 
-export interface RunResult {
+interface RunResult {
   readonly session: Session;
   readonly results: CheckResult;
 }
 
 /**
- * Tasks that are later than this, in milliseconds, count as late: after a pause of the machine, missed
- * operations are not made up by a burst.
+ * How far the time that a task sees may lag behind the clock. So after a pause of the machine, missed operations are
+ * not made up by a burst.
  */
 const LATE_MS = 10;
 
-/** The limits of Node's timers, in milliseconds. */
+/** The longest and the shortest wait between two ticks. */
 const WAIT_MAX_MS = 60_000;
 const WAIT_MIN_MS = 1;
 
@@ -58,21 +58,21 @@ class LiveRun {
   readonly #nodes: NodeProcesses;
   readonly #startedAt = performance.now();
   readonly #ended: Promise<void>;
-  #end: () => void = nothing;
+  #resolveEnded: () => void = ignore;
   #timer: NodeJS.Timeout | undefined;
   #immediate: NodeJS.Immediate | undefined;
 
   constructor(options: TestRunOptions) {
     const { settings, workload, observer } = options;
     this.#ended = new Promise((resolve) => {
-      this.#end = resolve;
+      this.#resolveEnded = resolve;
     });
     this.#nodes = new NodeProcesses({
       ...options,
-      onLine: (node, line) => this.#heard(node, line),
-      onFailure: (node, why) => {
-        this.session.nodeEnded(node, why);
-        this.#soon();
+      onLine: (node, line) => this.#handleLine(node, line),
+      onFailure: (node, reason) => {
+        this.session.nodeEnded(node, reason);
+        this.#scheduleTick();
       },
     });
     this.session = new Session({ settings, workload, port: this.#nodes, observer });
@@ -92,21 +92,19 @@ class LiveRun {
     }
   }
 
-  interrupt(why: string): void {
-    this.session.interrupt(why);
-    this.#soon();
+  interrupt(reason: string): void {
+    this.session.interrupt(reason);
+    this.#scheduleTick();
   }
 
-  #heard(node: string, line: string): void {
+  #handleLine(node: string, line: string): void {
     this.#catchUp();
     this.session.fromNode(node, line);
-    this.#soon();
+    this.#scheduleTick();
   }
 
-  /**
-   * Continues after all events that have already arrived, so that messages to one node are written together.
-   */
-  #soon(): void {
+  /** Schedules a tick after all events that have already arrived, so that messages to one node are written together. */
+  #scheduleTick(): void {
     this.#immediate ??= setImmediate(() => this.#tick());
   }
 
@@ -116,7 +114,7 @@ class LiveRun {
     this.#catchUp();
     this.#nodes.flush();
     if (this.session.outcome !== undefined) {
-      this.#end();
+      this.#resolveEnded();
       return;
     }
     const waitMs = Math.ceil(this.session.scheduler.nextAt - this.#nowMs());
@@ -124,7 +122,7 @@ class LiveRun {
     this.#timer = setTimeout(() => this.#tick(), boundedMs);
   }
 
-  /** Once the session has ended, the remaining tasks are dropped. */
+  /** Runs the tasks that are due. Once the session has ended, the remaining tasks are dropped. */
   #catchUp(): void {
     if (this.session.outcome === undefined) this.session.scheduler.advance(this.#nowMs(), LATE_MS);
   }
@@ -134,4 +132,4 @@ class LiveRun {
   }
 }
 
-function nothing(): void {}
+function ignore(): void {}

@@ -1,139 +1,59 @@
 /**
- * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address
- * them by name.
+ * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address them by
+ * name. Source: Maelstrom's `service.clj`.
  */
-import { jsonText, type Json } from '../json.ts';
+import { jsonText, type Json, canonicalJson } from '../json.ts';
 import { errorBody } from '../errors.ts';
 import type { AnyBody, Body } from '../message.ts';
-import { canonicalJson } from './canonical.ts';
 import { invariant } from '../../core/errors.ts';
 import type { Random } from '../../core/random.ts';
 import type { Network } from './network/network.ts';
 
-// The requests of all key-value services, applied to an immutable state: read, write, compare-and-set.
-// Source: Maelstrom's `service.clj`.
-
-/** Values by the canonical text of their key, as any JSON may be a key. Never changed, only replaced. */
-export type Store = ReadonlyMap<string, Json>;
-
-/** The reply and the new state, which is the same object when the request changes nothing. */
-export interface Handled {
-  /** Set when the request writes: the key and its new value. */
-  readonly written?: { readonly key: string; readonly value: Json };
-  readonly reply: Body;
+/** A service processes one request at a time. The reply is a body without `in_reply_to`. */
+export interface WorkbenchService {
+  handle(src: string, request: AnyBody): Body;
 }
 
-/** @param options.creates Whether `create_if_not_exists` of a `cas` is supported. */
-export function handle(
-  lookUp: (key: string) => Json | undefined,
-  request: AnyBody,
-  { creates }: { readonly creates: boolean },
-): Handled {
-  const key = canonicalJson(request['key'] ?? null);
-  const current = lookUp(key);
-  const { type } = request;
-  if (typeof type !== 'string') return { reply: unsupported(type) };
-  switch (type) {
-    case 'read':
-      return { reply: current === undefined ? missing() : { type: 'read_ok', value: current } };
-    case 'write':
-      return writeAndReply('write_ok', key, request['value']);
-    case 'cas':
-      if (current === undefined) {
-        const create = creates && request['create_if_not_exists'] === true;
-        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: missing() };
-      }
-      if (canonicalJson(current) !== canonicalJson(request['from'] ?? null)) {
-        const text = `current value ${canonicalJson(current)} is not ${canonicalJson(request['from'] ?? null)}`;
-        return { reply: errorBody('precondition-failed', text) };
-      }
-      return writeAndReply('cas_ok', key, request['to']);
-    default:
-      return { reply: unsupported(type) };
-  }
-}
+export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
+  'lin-kv': () => new LinearizableKv(),
+  'seq-kv': (random) => new SequentialKv(random),
+  'lww-kv': (random) => new LastWriteWinsKv(random),
+  'lin-tso': () => new TimestampOracle(),
+};
 
-function writeAndReply(type: string, key: string, value: Json | undefined): Handled {
-  return { written: { key, value: value ?? null }, reply: { type } };
-}
-
-function unsupported(type: Json | undefined): Body {
-  return errorBody('not-supported', `this service has no ${jsonText(type)}`);
-}
-
-function missing(): Body {
-  return errorBody('key-does-not-exist', 'key does not exist');
-}
-
-/** The number in Maelstrom's code; its documentation says five. */
-const REPLICAS = 2;
-
-interface Replica {
-  clock: number;
-  readonly entries: Map<string, { readonly time: number; readonly value: Json }>;
-}
-
-/**
- * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a
- * random one, where the later Lamport time wins for each key, and the request is applied to a random replica.
- * Source: Maelstrom's `service.clj`.
- */
-class LastWriteWinsKv implements WorkbenchService {
-  readonly #random: Random;
-  readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
-    clock: 0,
-    entries: new Map<string, { readonly time: number; readonly value: Json }>(),
-  }));
-
-  constructor(random: Random) {
-    this.#random = random;
-  }
-
-  handle(_src: string, request: AnyBody): Body {
-    this.#merge(this.#any(), this.#any());
-    const replica = this.#any();
-    const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
-    const { written, reply } = handle(lookUp, request, { creates: false });
-    if (written !== undefined) {
-      replica.entries.set(written.key, { time: replica.clock, value: written.value });
-      replica.clock++;
-    }
-    return reply;
-  }
-
-  #any(): Replica {
-    const replica = this.#replicas[this.#random.integer(REPLICAS)];
-    invariant(replica !== undefined, 'there are replicas');
-    return replica;
-  }
-
-  /** Of two writes with the same time, the source's wins. */
-  #merge(source: Replica, into: Replica): void {
-    into.clock = Math.max(into.clock, source.clock);
-    for (const [key, entry] of source.entries) {
-      const own = into.entries.get(key);
-      if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
-    }
+/** Connects the services to the network of a run. Their messages have the same latency as those of nodes. */
+export function startServices(network: Network, random: Random): void {
+  for (const [name, create] of Object.entries(SERVICES)) {
+    const service = create(random.fork(name));
+    network.register(name, ({ message: { src, body } }) => {
+      // The sender does not exist, or no longer does, so the reply has no recipient.
+      if (!network.hasEndpoint(src)) return;
+      const { type, ...rest } = service.handle(src, body);
+      const { msg_id: msgId } = body;
+      const reply = msgId === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: msgId };
+      network.send({ src: name, dest: src, body: reply });
+    });
   }
 }
 
 /** `lin-kv`: linearizable. A single map that processes one request after the other. */
-class LinearKv implements WorkbenchService {
+class LinearizableKv implements WorkbenchService {
   readonly #values = new Map<string, Json>();
 
   handle(_src: string, request: AnyBody): Body {
-    const { written, reply } = handle((key) => this.#values.get(key), request, { creates: true });
+    const { written, reply } = applyKvRequest((key) => this.#values.get(key), request, {
+      creates: true,
+    });
     if (written !== undefined) this.#values.set(written.key, written.value);
     return reply;
   }
 }
 
-const STATES = 32;
+const STATES_KEPT = 32;
 
 /**
- * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered
- * from any of them that is not older than what its sender has seen. A request that changes something is
- * applied to the newest. Source: Maelstrom's `service.clj`.
+ * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered from any
+ * of them that is not older than what its sender has seen. A request that changes something is applied to the newest.
  */
 class SequentialKv implements WorkbenchService {
   readonly #random: Random;
@@ -149,7 +69,7 @@ class SequentialKv implements WorkbenchService {
   }
 
   handle(src: string, request: AnyBody): Body {
-    const oldest = Math.max(this.#seen.get(src) ?? 0, this.#newest - STATES + 1);
+    const oldest = Math.max(this.#seen.get(src) ?? 0, this.#newest - STATES_KEPT + 1);
     const state = oldest + this.#random.integer(this.#newest - oldest + 1);
     const tried = this.#handleAt(state, request);
     if (!this.#changes(tried, state)) {
@@ -164,11 +84,11 @@ class SequentialKv implements WorkbenchService {
     return reply;
   }
 
-  #handleAt(state: number, request: AnyBody): Handled {
-    return handle((key) => this.#lookUp(key, state), request, { creates: true });
+  #handleAt(state: number, request: AnyBody): KvOutcome {
+    return applyKvRequest((key) => this.#lookUp(key, state), request, { creates: true });
   }
 
-  #changes({ written }: Handled, state: number): boolean {
+  #changes({ written }: KvOutcome, state: number): boolean {
     if (written === undefined) return false;
     const before = this.#lookUp(written.key, state);
     return before === undefined || jsonText(before) !== jsonText(written.value);
@@ -181,11 +101,64 @@ class SequentialKv implements WorkbenchService {
   #write(key: string, value: Json): void {
     const versions = this.#versions.get(key) ?? [];
     // Of the versions older than all stored states, only the last can still be read.
-    const passed = versions.findLastIndex(({ state }) => state <= this.#newest - STATES + 1);
+    const oldestReadable = versions.findLastIndex(
+      ({ state }) => state <= this.#newest - STATES_KEPT + 1,
+    );
     this.#versions.set(key, [
-      ...versions.slice(Math.max(0, passed)),
+      ...versions.slice(Math.max(0, oldestReadable)),
       { state: this.#newest, value },
     ]);
+  }
+}
+
+/** The number in Maelstrom's code; its documentation says five. */
+const REPLICAS = 2;
+
+interface Replica {
+  clock: number;
+  readonly entries: Map<string, { readonly time: number; readonly value: Json }>;
+}
+
+/**
+ * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a random
+ * one, where the later Lamport time wins for each key, and the request is applied to a random replica.
+ */
+class LastWriteWinsKv implements WorkbenchService {
+  readonly #random: Random;
+  readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
+    clock: 0,
+    entries: new Map<string, { readonly time: number; readonly value: Json }>(),
+  }));
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  handle(_src: string, request: AnyBody): Body {
+    this.#merge(this.#randomReplica(), this.#randomReplica());
+    const replica = this.#randomReplica();
+    const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
+    const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
+    if (written !== undefined) {
+      replica.entries.set(written.key, { time: replica.clock, value: written.value });
+      replica.clock++;
+    }
+    return reply;
+  }
+
+  #randomReplica(): Replica {
+    const replica = this.#replicas[this.#random.integer(REPLICAS)];
+    invariant(replica !== undefined, 'the random index is that of a replica');
+    return replica;
+  }
+
+  /** Merges one replica into another. Of two writes with the same time, the source's wins. */
+  #merge(source: Replica, into: Replica): void {
+    into.clock = Math.max(into.clock, source.clock);
+    for (const [key, entry] of source.entries) {
+      const own = into.entries.get(key);
+      if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
+    }
   }
 }
 
@@ -194,40 +167,62 @@ class TimestampOracle implements WorkbenchService {
   #next = 0;
 
   handle(_src: string, { type }: AnyBody): Body {
-    if (type !== 'ts') return errorBody('not-supported', `this service has no ${jsonText(type)}`);
+    if (type !== 'ts') return notSupportedError(type);
     return { type: 'ts_ok', ts: this.#next++ };
   }
 }
 
-export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
-  'lin-kv': () => new LinearKv(),
-  'seq-kv': (random) => new SequentialKv(random),
-  'lww-kv': (random) => new LastWriteWinsKv(random),
-  'lin-tso': () => new TimestampOracle(),
-};
-
-/**
- * The interface of the services that the runner offers to nodes: stores and timestamp oracles.
- * Processes one request at a time. The reply is a body without `in_reply_to`.
- */
-export interface WorkbenchService {
-  handle(src: string, request: AnyBody): Body;
+/** The reply to a request, and the write that the store has to apply. */
+interface KvOutcome {
+  /** Set when the request writes: the key and its new value. */
+  readonly written?: { readonly key: string; readonly value: Json };
+  readonly reply: Body;
 }
 
 /**
- * Connects the services to the network of a run.
- * They answer through the network like nodes, with its latency, one request at a time.
+ * Evaluates a `read`, `write` or `cas` for any of the key-value stores, without changing the store.
+ * @param lookUp Returns the value for the canonical text of a key, as any JSON value may be a key.
+ * @param options.creates Whether `create_if_not_exists` of a `cas` is supported.
  */
-export function startServices(network: Network, random: Random): void {
-  for (const [name, create] of Object.entries(SERVICES)) {
-    const service = create(random.fork(name));
-    network.register(name, ({ message: { src, body } }) => {
-      // The node was killed in the meantime, and needs no answer.
-      if (!network.knows(src)) return;
-      const { type, ...rest } = service.handle(src, body);
-      const { msg_id: asked } = body;
-      const reply = asked === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: asked };
-      network.send({ src: name, dest: src, body: reply });
-    });
+function applyKvRequest(
+  lookUp: (key: string) => Json | undefined,
+  request: AnyBody,
+  { creates }: { readonly creates: boolean },
+): KvOutcome {
+  const key = canonicalJson(request['key'] ?? null);
+  const current = lookUp(key);
+  const { type } = request;
+  if (typeof type !== 'string') return { reply: notSupportedError(type) };
+  switch (type) {
+    case 'read':
+      return {
+        reply: current === undefined ? keyMissingError() : { type: 'read_ok', value: current },
+      };
+    case 'write':
+      return writeAndReply('write_ok', key, request['value']);
+    case 'cas':
+      if (current === undefined) {
+        const create = creates && request['create_if_not_exists'] === true;
+        return create ? writeAndReply('cas_ok', key, request['to']) : { reply: keyMissingError() };
+      }
+      if (canonicalJson(current) !== canonicalJson(request['from'] ?? null)) {
+        const text = `current value ${canonicalJson(current)} is not ${canonicalJson(request['from'] ?? null)}`;
+        return { reply: errorBody('precondition-failed', text) };
+      }
+      return writeAndReply('cas_ok', key, request['to']);
+    default:
+      return { reply: notSupportedError(type) };
   }
+}
+
+function writeAndReply(type: string, key: string, value: Json | undefined): KvOutcome {
+  return { written: { key, value: value ?? null }, reply: { type } };
+}
+
+function notSupportedError(type: Json | undefined): Body {
+  return errorBody('not-supported', `this service has no ${jsonText(type)}`);
+}
+
+function keyMissingError(): Body {
+  return errorBody('key-does-not-exist', 'key does not exist');
 }

@@ -1,78 +1,79 @@
 /**
- * Rounds through a hub. Every node collects what it was told, and sends it to the hub in one letter. The hub
- * combines the letters, and sends the result to all nodes. So a round costs 2 (n - 1) letters, however much
- * they contain: the minimum for which every node learns everything, if letters go one way at a time. Source
+ * The gossip strategy of rounds through a hub. Every node collects its new rumors and sends them to the hub in one
+ * batch. The hub merges the batches and sends the result to all nodes. So a round costs 2 (n - 1) batches, however much
+ * they contain: the minimum with which every node learns everything, if messages go in one direction at a time. Source
  * of the bound: F. Harary, A. Schwenk 1974, "The communication problem on graphs and digraphs".
  *
- * Rounds stay synchronized without a common clock, as all nodes hear from the hub at about the same time.
- * Then each node rests for `restMs` and sends what it has, so that all letters reach the hub together. The
- * hub waits for them slightly longer than their usual difference, and sends the result. A value waits for
- * half a round on average, and then takes two hops.
+ * Rounds stay synchronized without a common clock, as all nodes receive the hub's batch at about the same time. Each
+ * node then pauses for `pauseMs` and sends its rumors, so that all batches reach the hub together. After the first one
+ * the hub waits slightly longer than the others usually take, and sends the result. A value waits for half a round on
+ * average, and then takes two hops.
  *
- * Every letter of a round lists what its sender has, and nodes request what they lack. If the hub lacks
- * something that a node has, the node sends it a letter. A hub that does not answer is replaced (`Hub`).
+ * Every batch of a round carries its sender's digest, and nodes request what they lack. If the hub lags behind a node,
+ * that node sends it a batch. A hub that does not reply is replaced (`HubSelector`).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { DelayEstimate } from '../../../gossip/reliable/delay-estimate.ts';
 import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import type { StoredRumor } from '../../../gossip/reliable/store.ts';
 import type { Node } from '../../node/node.ts';
-import { Laggards } from './laggards.ts';
-import type { Letter } from './letter.ts';
-import type { Post, Traveling, Way } from './way.ts';
+import { LaggardDetector } from './laggards.ts';
+import type { GossipBatch } from './letter.ts';
+import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
 
-export interface RoundSettings {
-  /**
-   * The time from hearing the hub to the next letter to it. 0: nothing waits. A round takes two hops longer.
-   */
-  readonly restMs: number;
-  /** How long the hub waits for the other letters of a round after the first. */
+interface RoundSettings {
+  /** The time from a batch of the hub to the next batch to the hub; 0: no pause. A round takes two hops longer. */
+  readonly pauseMs: number;
+  /** How long the hub waits for the other batches of a round after the first. */
   readonly gatherMs: { readonly minMs: number; readonly maxMs: number };
-  /** A hub that has not answered for this long is silent. */
-  readonly patienceMs: number;
+  /** A hub that has not replied for this long is suspected. */
+  readonly hubTimeoutMs: number;
 }
 
-export function rounds(settings: RoundSettings): Way {
+export function hubStrategy(settings: RoundSettings): GossipStrategy {
   return {
     settings: { syncMs: 4000 },
-    digests: true,
-    start: (node, post) => new Rounds(node, post, settings),
+    sendsDigests: true,
+    start: (node, outbox) => new HubRounds(node, outbox, settings),
   };
 }
 
-/** The next round begins at least this many rests after the last one, as timers may fire slightly early. */
-const IN_STEP_RESTS = 0.95;
-/** A hub that gets no letters in step sends what it has after this many rests. */
-const ALONE_RESTS = 1.5;
+/** The next round begins at least this many pauses after the last one, as timers may fire slightly early. */
+const IN_STEP_PAUSES = 0.95;
+/** If no batch arrives in step with the rounds, the hub sends its rumors after this many pauses. */
+const FALLBACK_PAUSES = 1.5;
 
-class Rounds implements Traveling {
+class HubRounds implements RumorForwarder {
   readonly #node: Node;
-  readonly #post: Post;
+  readonly #outbox: GossipOutbox;
   readonly #settings: RoundSettings;
-  readonly #hub: Hub;
-  readonly #laggards: Laggards;
-  /** How much later than the first one the letters of a round arrive. */
+  readonly #hub: HubSelector;
+  readonly #laggards: LaggardDetector;
+  /** How long after the first batch of a round the other batches arrive. */
   readonly #lateness: DelayEstimate;
-  /** The nodes whose letters will be answered when the hub sends the next result. */
+  /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the letter being processed has to be forwarded. */
+  /** Whether the batch being processed addresses this node as the hub, so that its rumors must be forwarded. */
   #collecting = false;
-  #heardHubAt = -Infinity;
-  #askedAt = -Infinity;
+  /** When the last batch from the hub arrived. */
+  #hubBatchAt = -Infinity;
+  /** When this node last sent a batch to the hub. */
+  #sentAt = -Infinity;
+  /** When this node, as the hub, last sent a result. */
   #spreadAt = -Infinity;
   #roundBeganAt = -Infinity;
   #cancelSend: (() => void) | undefined;
-  #cancelSpread: { readonly at: number; readonly cancel: () => void } | undefined;
-  #cancelPatience: (() => void) | undefined;
-  /** What this node had when it last sent a letter to the hub. */
-  #sent: readonly IdSpan[] = [];
+  #nextSpread: { readonly at: number; readonly cancel: () => void } | undefined;
+  #cancelHubTimeout: (() => void) | undefined;
+  /** This node's digest when it last sent a batch to the hub. */
+  #sentDigest: readonly IdSpan[] = [];
 
-  constructor(node: Node, post: Post, settings: RoundSettings) {
+  constructor(node: Node, outbox: GossipOutbox, settings: RoundSettings) {
     this.#node = node;
-    this.#post = post;
+    this.#outbox = outbox;
     this.#settings = settings;
-    this.#hub = new Hub(node.id, node.ids);
-    this.#laggards = new Laggards(node, post);
+    this.#hub = new HubSelector(node.id, node.ids);
+    this.#laggards = new LaggardDetector(node, outbox);
     this.#lateness = new DelayEstimate(settings.gatherMs);
   }
 
@@ -84,131 +85,131 @@ class Rounds implements Traveling {
     return from === hub ? [] : [hub];
   }
 
-  waiting(): void {
+  onRumorsQueued(): void {
     if (this.#collecting) return;
-    if (this.#hub.id === this.#node.id) this.#spreadBy(this.#aloneAt);
-    else this.#sendToHub();
+    if (this.#hub.id === this.#node.id) this.#scheduleSpread(this.#fallbackAt);
+    else this.#scheduleSend();
   }
 
-  heard(from: NodeId, letter: Letter): void {
-    const { round, has } = letter;
-    this.#hub.heard(from, this.#node.now);
+  beforeBatch(from: NodeId, batch: GossipBatch): void {
+    const { round, has } = batch;
+    this.#hub.markAlive(from, this.#node.now);
     this.#collecting = round === 'collect';
     if (round === 'collect') return this.#collect(from);
-    const spread = round !== undefined && from === this.#hub.id;
-    if (spread) this.#heardHubAt = this.#node.now;
-    if (spread || round === 'answer') this.#answered(has);
-    if (spread && this.#laggards.heard(from, letter)) this.#sendToHub();
+    const isFromHub = round !== undefined && from === this.#hub.id;
+    if (isFromHub) this.#hubBatchAt = this.#node.now;
+    if (isFromHub || round === 'answer') this.#acknowledge(has);
+    if (isFromHub && this.#laggards.shouldSendDigest(from, batch)) this.#scheduleSend();
   }
 
-  read(): void {
+  afterBatch(): void {
     this.#collecting = false;
   }
 
-  /** When this node sends what it has if no round brings more. */
-  get #aloneAt(): number {
-    return this.#spreadAt + ALONE_RESTS * this.#settings.restMs;
+  /** When the hub sends its rumors if no round starts before. */
+  get #fallbackAt(): number {
+    return this.#spreadAt + FALLBACK_PAUSES * this.#settings.pauseMs;
   }
 
-  /** A node uses this one as the hub. */
+  /** Handles a batch that addresses this node as the hub. */
   #collect(from: NodeId): void {
     const { now } = this.#node;
-    const { restMs, gatherMs } = this.#settings;
+    const { pauseMs, gatherMs } = this.#settings;
     if (now - this.#roundBeganAt > gatherMs.maxMs) this.#roundBeganAt = now;
     else this.#lateness.sample(now - this.#roundBeganAt, now);
     this.#collected.add(from);
     // A node that is out of step waits for the others. Otherwise the hub would get out of step with them.
-    const inStep = now >= this.#spreadAt + IN_STEP_RESTS * restMs;
-    this.#spreadBy(inStep ? now + this.#lateness.waitMs(now) : this.#aloneAt);
+    const inStep = now >= this.#spreadAt + IN_STEP_PAUSES * pauseMs;
+    this.#scheduleSpread(inStep ? now + this.#lateness.waitMs(now) : this.#fallbackAt);
   }
 
   /**
-   * Only a node that has everything in the last letter has answered it: the answer may be to an earlier
-   * letter, while the last one was lost.
+   * Cancels the timeout if the digest covers all that was sent. A reply alone is not enough: it may be the reply to an
+   * earlier batch, while the last one was lost.
    */
-  #answered(has: readonly IdSpan[]): void {
-    if (!spansCover(has, this.#sent)) return;
-    this.#cancelPatience?.();
-    this.#cancelPatience = undefined;
+  #acknowledge(has: readonly IdSpan[]): void {
+    if (!spansCover(has, this.#sentDigest)) return;
+    this.#cancelHubTimeout?.();
+    this.#cancelHubTimeout = undefined;
+  }
+
+  #scheduleSend(): void {
+    if (this.#cancelSend !== undefined) return;
+    const { now } = this.#node;
+    const waitMs = Math.max(0, this.#hubBatchAt + this.#settings.pauseMs - now);
+    this.#cancelSend = this.#node.after(waitMs, () => {
+      this.#cancelSend = undefined;
+      this.#sendToHub();
+    });
   }
 
   #sendToHub(): void {
-    if (this.#cancelSend !== undefined) return;
-    const { now } = this.#node;
-    const waitMs = Math.max(0, this.#heardHubAt + this.#settings.restMs - now);
-    this.#cancelSend = this.#node.after(waitMs, () => {
-      this.#cancelSend = undefined;
-      this.#ask();
-    });
-  }
-
-  #ask(): void {
     const { now } = this.#node;
     const hub = this.#hub.id;
     if (hub === this.#node.id) return this.#spread();
-    this.#sent = this.#post.has;
-    this.#askedAt = now;
-    this.#post.send([hub], { always: true, round: 'collect' });
-    this.#awaitAnswer();
+    this.#sentDigest = this.#outbox.digest;
+    this.#sentAt = now;
+    this.#outbox.send([hub], { always: true, round: 'collect' });
+    this.#awaitReply();
   }
 
-  /** @param afterMs The time from now until the hub is considered silent. */
-  #awaitAnswer(afterMs = this.#settings.patienceMs): void {
+  /** @param afterMs The time from now until the hub times out. */
+  #awaitReply(afterMs = this.#settings.hubTimeoutMs): void {
     const { now: since } = this.#node;
     const hub = this.#hub.id;
-    this.#cancelPatience ??= this.#node.after(afterMs, () => {
-      this.#cancelPatience = undefined;
-      if (this.#heardHubAt <= since) return this.#replaceHub(hub, since);
-      // The hub is alive. If nothing was sent for this long, the last letter was lost, and is sent again.
-      const leftMs = this.#askedAt + this.#settings.patienceMs - this.#node.now;
-      if (leftMs <= 0) this.#ask();
-      else this.#awaitAnswer(leftMs);
+    this.#cancelHubTimeout ??= this.#node.after(afterMs, () => {
+      this.#cancelHubTimeout = undefined;
+      if (this.#hubBatchAt <= since) return this.#replaceHub(hub, since);
+      // The hub is alive. If nothing was sent for this long, the last batch was lost, and is sent again.
+      const leftMs = this.#sentAt + this.#settings.hubTimeoutMs - this.#node.now;
+      if (leftMs <= 0) this.#sendToHub();
+      else this.#awaitReply(leftMs);
     });
   }
 
   /**
-   * Letters to the old hub may be lost. The receivers of the next letter notice that, and request the
-   * content.
+   * Drops the queue for the old hub. The receivers of the next batch see in its digest what they have missed, and
+   * request it.
    */
-  #replaceHub(hub: NodeId, askedAt: number): void {
-    this.#hub.unanswered(hub, askedAt);
-    this.#post.discard(hub);
-    this.#ask();
+  #replaceHub(hub: NodeId, sentAt: number): void {
+    this.#hub.markTimedOut(hub, sentAt);
+    this.#outbox.discard(hub);
+    this.#sendToHub();
   }
 
-  #spreadBy(at: number): void {
-    if (this.#cancelSpread !== undefined) {
-      if (this.#cancelSpread.at <= at) return;
-      this.#cancelSpread.cancel();
+  /** Makes sure that the hub sends its result no later than `at`. */
+  #scheduleSpread(at: number): void {
+    if (this.#nextSpread !== undefined) {
+      if (this.#nextSpread.at <= at) return;
+      this.#nextSpread.cancel();
     }
     const waitMs = Math.max(0, at - this.#node.now);
-    this.#cancelSpread = { at, cancel: this.#node.after(waitMs, () => this.#spread()) };
+    this.#nextSpread = { at, cancel: this.#node.after(waitMs, () => this.#spread()) };
   }
 
   #spread(): void {
-    this.#cancelSpread?.cancel();
-    this.#cancelSpread = undefined;
+    this.#nextSpread?.cancel();
+    this.#nextSpread = undefined;
     this.#spreadAt = this.#node.now;
-    this.#post.send([...this.#collected], { always: true, round: 'answer' });
-    this.#post.send(this.#node.others, { always: this.#collected.size === 0, round: 'spread' });
+    this.#outbox.send([...this.#collected], { always: true, round: 'answer' });
+    this.#outbox.send(this.#node.others, { always: this.#collected.size === 0, round: 'spread' });
     this.#collected.clear();
   }
 }
 
 /**
- * Decides which node is the hub: the first node in the list that this node does not consider silent, which
- * may be itself. Nodes need not agree: a node that is addressed as the hub forwards to all.
+ * Selects the hub: the first node in the list that this node does not suspect, which may be itself. Nodes need not
+ * agree, as any node that is addressed as the hub forwards to all.
  *
- * No node is silent until the hub does not answer. Then all nodes are silent that have sent nothing since the
- * hub was asked. So a node that is cut off from the hub becomes its own hub, and sends to all others itself.
- * The nodes that receive this soon agree on the first node among them. A node that sends a message again is
- * no longer silent.
+ * No node is suspected until the hub times out. Then all nodes are suspected that have sent nothing since the
+ * unanswered batch. So a node that is cut off from the hub becomes its own hub, and sends to all others itself. The
+ * nodes that receive its batches soon agree on the first node among them. Any message from a node clears the suspicion.
  */
-class Hub {
+class HubSelector {
   readonly #self: NodeId;
   readonly #ids: readonly NodeId[];
-  readonly #silent = new Set<NodeId>();
-  readonly #heardAt = new Map<NodeId, number>();
+  readonly #suspected = new Set<NodeId>();
+  readonly #lastSeenAt = new Map<NodeId, number>();
 
   constructor(self: NodeId, ids: readonly NodeId[]) {
     this.#self = self;
@@ -216,19 +217,19 @@ class Hub {
   }
 
   get id(): NodeId {
-    return this.#ids.find((id) => id === this.#self || !this.#silent.has(id)) ?? this.#self;
+    return this.#ids.find((id) => id === this.#self || !this.#suspected.has(id)) ?? this.#self;
   }
 
-  heard(from: NodeId, now: number): void {
-    this.#silent.delete(from);
-    this.#heardAt.set(from, now);
+  markAlive(from: NodeId, now: number): void {
+    this.#suspected.delete(from);
+    this.#lastSeenAt.set(from, now);
   }
 
-  /** A hub has not answered a request sent at this time. */
-  unanswered(hub: NodeId, askedAt: number): void {
-    this.#silent.add(hub);
+  /** Records that the hub has not replied to the batch sent at `sentAt`. */
+  markTimedOut(hub: NodeId, sentAt: number): void {
+    this.#suspected.add(hub);
     for (const id of this.#ids) {
-      if ((this.#heardAt.get(id) ?? -Infinity) < askedAt) this.#silent.add(id);
+      if ((this.#lastSeenAt.get(id) ?? -Infinity) < sentAt) this.#suspected.add(id);
     }
   }
 }

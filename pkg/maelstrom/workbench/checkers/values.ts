@@ -1,6 +1,12 @@
-/** Equality and order of the values in histories, which may be any JSON. */
-import { compareNumbers, jsonText, type Integer, type Json, type JsonObject } from '../../json.ts';
-import { canonicalJson } from '../canonical.ts';
+/** Equality, order and formatting of the values in histories, which may be any JSON. */
+import {
+  compareNumbers,
+  jsonText,
+  type Integer,
+  type Json,
+  type JsonObject,
+  canonicalJson,
+} from '../../json.ts';
 import type { Op } from '../history.ts';
 
 /** The key of a value in a Map: equal values have equal keys. A number is its own key. */
@@ -26,7 +32,7 @@ function isNumber(value: Json): value is number | bigint {
 }
 
 /** An operation in the form that results contain. */
-export function quoteOp(op: Op): JsonObject {
+export function opToJson(op: Op): JsonObject {
   const { index, process, type, f, value, time, error, final, node } = op;
   return {
     process,
@@ -41,9 +47,17 @@ export function quoteOp(op: Op): JsonObject {
   };
 }
 
-/**
- * The value if it is a list, otherwise an empty list: checkers must not fail for invalid answers of nodes.
- */
+/** Formats a string without quotes, and any other value as JSON. */
+export function textOrJson(value: Json | undefined): string {
+  return typeof value === 'string' ? value : jsonText(value ?? null);
+}
+
+/** Formats null as Jepsen's `nil`, and any other value as JSON. */
+export function nilOrJson(value: Json): string {
+  return value === null ? 'nil' : jsonText(value);
+}
+
+/** The value if it is a list, otherwise an empty list: checkers must not throw on invalid replies. */
 export function jsonListOf(value: Json | undefined): readonly Json[] {
   return Array.isArray(value) ? (value as readonly Json[]) : [];
 }

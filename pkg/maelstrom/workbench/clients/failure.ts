@@ -1,4 +1,6 @@
-/** Why a request got no valid answer. Thrown into the program of the operation that sent it. */
+/**
+ * The error of a request that got no valid reply. It is thrown into the program of the operation that sent the request.
+ */
 import type { Json } from '../../json.ts';
 import { ERROR_KINDS, isDefinite } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';
@@ -25,7 +27,7 @@ export class RequestFailure extends Error {
   }
 
   /** @param body A body of type `error`. */
-  static answered(body: AnyBody): RequestFailure {
+  static fromErrorReply(body: AnyBody): RequestFailure {
     const { code, text } = body;
     const known = Object.entries(ERROR_KINDS).find(([, kind]) => kind.code === code);
     const definite = typeof code === 'number' && isDefinite(code);
@@ -33,7 +35,7 @@ export class RequestFailure extends Error {
   }
 
   /** The reply violates the protocol, so it is unknown what the node has done. */
-  static malformed(complaint: string): RequestFailure {
-    return new RequestFailure(['malformed-reply', complaint], { malformed: true });
+  static malformed(problem: string): RequestFailure {
+    return new RequestFailure(['malformed-reply', problem], { malformed: true });
   }
 }

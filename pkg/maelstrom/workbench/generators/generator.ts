@@ -1,12 +1,10 @@
-/**
- * The interface of generators of operations. Source: Jepsen's generators, as far as the workloads need them.
- */
+/** Generators of operations, and their combinators. Source: Jepsen's generators, as far as the workloads need them. */
 import type { Random } from '../../../core/random.ts';
 import type { Op } from '../history.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
-/** A free worker. */
-export interface Thread {
+/** An idle worker, which Jepsen calls a thread. */
+export interface WorkerThread {
   /** From 0 to the concurrency - 1. */
   readonly index: number;
   /** Its current process. After each indefinite operation it gets a new one. */
@@ -16,15 +14,15 @@ export interface Thread {
 }
 
 /** The next action of a thread: an operation, a wait, or undefined when nothing is left. */
-export type Next = Invocation | { readonly waitUntilMs: number } | undefined;
+export type NextAction = Invocation | { readonly waitUntilMs: number } | undefined;
 
 export interface Generator {
-  next(thread: Thread): Next;
-  /** Called for every start and end of a client operation. */
+  next(thread: WorkerThread): NextAction;
+  /** Called forevery start and end of a client operation. */
   observe?(op: Op): void;
 }
 
-/** Repeats the same operation for ever. */
+/** Repeats the same operation forever. */
 export function repeat(invocation: () => Invocation): Generator {
   return { next: invocation };
 }
@@ -46,6 +44,6 @@ export function eachThread(invocation: Invocation): Generator {
   };
 }
 
-export function isWait(next: Next): next is { readonly waitUntilMs: number } {
+export function isWait(next: NextAction): next is { readonly waitUntilMs: number } {
   return next !== undefined && 'waitUntilMs' in next;
 }

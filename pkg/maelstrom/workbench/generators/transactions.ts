@@ -6,7 +6,7 @@ import type { Json } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
-export interface TransactionOptions {
+interface TransactionOptions {
   /** The number of keys in use at a time. */
   readonly keyCount: number;
   readonly maxTxnLength: number;
@@ -16,16 +16,13 @@ export interface TransactionOptions {
   readonly write: 'append' | 'w';
 }
 
-/** In the list of active keys, each place is chosen this many times as often as the one before it. */
+/** In the list of active keys, each position is chosen this many times as often as the one before it. */
 const KEY_BASE = 2;
-/**
- * Only this many places at the end of the list can be distinguished in a number. Earlier ones are never
- * drawn.
- */
-const PLACES_MAX = 1000;
+/** Only this many positions at the end of the list are drawn, as larger powers of `KEY_BASE` soon overflow. */
+const POSITIONS_MAX = 1000;
 
-/** What is done with a key: `value` is written, or undefined for a read. */
-export interface TransactionStep {
+/** One step: a write of `value`, or a read if it is undefined. */
+interface TransactionStep {
   readonly key: number;
   readonly value: number | undefined;
 }
@@ -51,40 +48,40 @@ export class ActiveKeys {
   }
 
   draw(): number {
-    return this.#active[this.#place()] ?? 0;
+    return this.#active[this.#drawPosition()] ?? 0;
   }
 
   /**
-   * A read, or a write with a new value, counted from 1. Both are equally likely, but after a write to a key that
-   * was written often enough everything is drawn again. So reads are a few more, as in published runs.
+   * Draws a read, or a write of the key's next value, counted from 1. Both are equally likely, but a write to an
+   * exhausted key replaces the key and repeats the draw. So reads are slightly more frequent, as in published runs.
    */
   drawStep(): TransactionStep {
     for (;;) {
       const reads = this.#random.chance(0.5);
-      const place = this.#place();
-      const key = this.#active[place] ?? 0;
+      const position = this.#drawPosition();
+      const key = this.#active[position] ?? 0;
       if (reads) return { key, value: undefined };
       const value = (this.#writes.get(key) ?? 0) + 1;
       if (value <= this.#maxWrites) {
         this.#writes.set(key, value);
         return { key, value };
       }
-      this.#active[place] = this.#nextKey++;
+      this.#active[position] = this.#nextKey++;
       this.#writes.delete(key);
     }
   }
 
-  /** Draws place i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
-  #place(): number {
-    const n = Math.min(this.#active.length, PLACES_MAX);
+  /** Draws position i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
+  #drawPosition(): number {
+    const n = Math.min(this.#active.length, POSITIONS_MAX);
     const drawn = this.#random.float() * (KEY_BASE ** n - 1) + 1;
-    const place = Math.min(n - 1, Math.floor(Math.log(drawn) / Math.log(KEY_BASE)));
-    return this.#active.length - n + place;
+    const position = Math.min(n - 1, Math.floor(Math.log(drawn) / Math.log(KEY_BASE)));
+    return this.#active.length - n + position;
   }
 }
 
-/** Transactions of 1 to `maxTxnLength` steps. */
-export function transactions(options: TransactionOptions, random: Random): () => Invocation {
+/** Returns a function that draws transactions of 1 to `maxTxnLength` steps. */
+export function transactionSource(options: TransactionOptions, random: Random): () => Invocation {
   const keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
   const microOperation = (): Json => {
     const { key, value } = keys.drawStep();

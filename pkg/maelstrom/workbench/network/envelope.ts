@@ -3,7 +3,7 @@ import { jsonText, type Json } from '../../json.ts';
 import { type AnyMessage, isClient } from '../../message.ts';
 
 /** The original line of a message that a node has written. */
-export interface Source {
+export interface SourceLine {
   /** The number of the line in its output, from 1. */
   readonly line: number;
   /** Forwarded unchanged if possible, so that numbers such as `1.0` keep their form. */
@@ -19,7 +19,7 @@ export class RoutedMessage {
   #text: string | undefined;
   #excerpt: string | undefined;
 
-  constructor(id: number, message: AnyMessage, source?: Source) {
+  constructor(id: number, message: AnyMessage, source?: SourceLine) {
     this.id = id;
     this.message = message;
     this.line = source?.line;
@@ -31,17 +31,16 @@ export class RoutedMessage {
     return (this.#text ??= jsonText(this.message));
   }
 
-  /** A shortened form for the record. */
+  /** The message as JSON, shortened for the journal. */
   get excerpt(): string {
     return (this.#excerpt ??= excerptOf(this.message, () => this.text));
   }
 }
 
-// Shortens messages for storage after the run: only very long lists and texts are cut.
+// Excerpts of messages for the journal: only very long lists and texts are cut.
 
 /**
- * The most entries of a list that are stored: for messages between servers, and for those with clients, whose
- * results are in the history.
+ * The most list entries that are stored. Fewer are needed for messages of clients, whose results are in the history.
  */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
@@ -56,35 +55,35 @@ const FIELD_MAX = 1000;
  * @returns JSON.
  */
 function excerptOf(message: AnyMessage, text: () => string): string {
-  const short = abridged(message);
+  const short = truncateLists(message);
   const excerpt = short === message ? text() : jsonText(short);
   if (excerpt.length <= TEXT_MAX) return excerpt;
   const { src, dest, body } = short;
-  const fields = Object.entries(body).map(([key, value]) => [key, shortened(value)]);
+  const fields = Object.entries(body).map(([key, value]) => [key, omitIfLong(value)]);
   const outline = jsonText({ src, dest, body: Object.fromEntries(fields) });
   if (outline.length <= TEXT_MAX) return outline;
-  return jsonText({ src: src.slice(0, FIELD_MAX), dest, body: { type: shortened(body.type) } });
+  return jsonText({ src: src.slice(0, FIELD_MAX), dest, body: { type: omitIfLong(body.type) } });
 }
 
-function shortened(value: Json | undefined): Json {
+function omitIfLong(value: Json | undefined): Json {
   const text = jsonText(value ?? null);
   return text.length <= FIELD_MAX ? (value ?? null) : `... ${text.length} characters`;
 }
 
 /** @returns the message itself if no list is too long. */
-function abridged(message: AnyMessage): AnyMessage {
+function truncateLists(message: AnyMessage): AnyMessage {
   const { src, dest, body } = message;
   const max = isClient(src) || isClient(dest) ? LIST_MAX.clients : LIST_MAX.servers;
   if (!Object.values(body).some((value) => isLonger(value, max))) return message;
   const entries = Object.entries(body).map(([key, value]) => [
     key,
-    isLonger(value, max) ? cut(value, max) : value,
+    isLonger(value, max) ? truncateList(value, max) : value,
   ]);
   return { ...message, body: { ...body, ...Object.fromEntries(entries) } };
 }
 
-/** A shortened list. Its last entry tells how much is missing. */
-function cut(list: readonly Json[], max: number): readonly Json[] {
+/** A shortened list. Its last entry states how much is missing. */
+function truncateList(list: readonly Json[], max: number): readonly Json[] {
   return [...list.slice(0, max), `... ${list.length - max} more`];
 }
 

@@ -3,13 +3,11 @@
  * diagrams and explanations, so that memory is bounded however long the run is.
  */
 import { NetCounter } from '../checkers/net.ts';
-import type { MessageJournal, JournalEvent } from '../journal.ts';
+import type { MessageJournal, JournalEvent, DropReason } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
 import type { RoutedMessage } from './envelope.ts';
 import { parseWithDoubles } from '../../json.ts';
 import type { AnyMessage } from '../../message.ts';
-
-export type DropReason = 'partition' | 'loss' | 'dead';
 
 const NS_PER_MS = 1e6;
 
@@ -30,23 +28,23 @@ export class MessageRecorder {
   record(kind: 'send' | 'recv', ms: number, envelope: RoutedMessage): void {
     if (kind === 'send') this.#messages++;
     const { id, message } = envelope;
-    this.#keep({ kind, id, time: nanoseconds(ms), message }, envelope);
+    this.#store({ kind, id, time: toNanoseconds(ms), message }, envelope);
   }
 
   drop(reason: DropReason, ms: number, envelope: RoutedMessage): void {
     this.#dropped[reason]++;
     const { id, message } = envelope;
-    this.#keep({ kind: 'drop', id, time: nanoseconds(ms), message, reason }, envelope);
+    this.#store({ kind: 'drop', id, time: toNanoseconds(ms), message, reason }, envelope);
   }
 
-  /** The stored events, in order: all events if none is `forgotten`. Long lists in them are shortened. */
+  /** The stored events, in order: all events if none was `evicted`. Long lists in them are shortened. */
   journal(): MessageJournal {
     return this.#events.events();
   }
 
   /** The number of events that were counted but are no longer stored. */
-  get forgotten(): number {
-    return this.#events.forgotten;
+  get evicted(): number {
+    return this.#events.evicted;
   }
 
   /** The number of messages sent. */
@@ -59,15 +57,15 @@ export class MessageRecorder {
     return { ...this.#counter.result(operations), dropped: { ...this.#dropped } };
   }
 
-  #keep(event: JournalEvent, { excerpt }: RoutedMessage): void {
+  #store(event: JournalEvent, { excerpt }: RoutedMessage): void {
     this.#counter.observe(event);
     this.#observe(event);
     this.#events.add(event, excerpt);
   }
 }
 
-/** Times in histories and journals are whole nanoseconds. */
-export function nanoseconds(ms: number): number {
+/** Converts milliseconds to the whole nanoseconds of histories and journals. */
+export function toNanoseconds(ms: number): number {
   return Math.round(ms * NS_PER_MS);
 }
 
@@ -75,7 +73,7 @@ export function nanoseconds(ms: number): number {
  * The number of pages kept from the start and from the end of a run, and their size in bytes. An event takes
  * about 200 bytes.
  */
-export interface EventLogLimits {
+interface EventLogLimits {
   readonly pageBytes: number;
   readonly first: number;
   readonly last: number;
@@ -102,14 +100,14 @@ class EventLog {
   readonly #pages: Page[] = [];
   readonly #encoder = new TextEncoder();
   /** The number of events that are no longer stored. */
-  #forgotten = 0;
+  #evicted = 0;
 
   constructor(limits = LIMITS) {
     this.#limits = limits;
   }
 
-  get forgotten(): number {
-    return this.#forgotten;
+  get evicted(): number {
+    return this.#evicted;
   }
 
   /** @param message The message as JSON, shortened for storage. */
@@ -122,7 +120,7 @@ class EventLog {
     page.events += 1;
   }
 
-  /** All stored events, in order. Events of one message share it. O(length). */
+  /** All stored events, in order. The events of one message share its object. O(length). */
   events(): readonly JournalEvent[] {
     const messages = new Map<number, AnyMessage>();
     const decoder = new TextDecoder();
@@ -147,7 +145,7 @@ class EventLog {
     if (current !== undefined && current.used + bytes <= current.bytes.length) return current;
     if (this.#pages.length === first + last) {
       const [dropped] = this.#pages.splice(first, 1);
-      this.#forgotten += dropped?.events ?? 0;
+      this.#evicted += dropped?.events ?? 0;
     }
     const page = { bytes: new Uint8Array(Math.max(pageBytes, bytes)), used: 0, events: 0 };
     this.#pages.push(page);

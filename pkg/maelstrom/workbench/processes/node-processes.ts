@@ -9,14 +9,14 @@ import type { RoutedMessage } from '../network/envelope.ts';
 import type { NodePort } from '../session-events.ts';
 import { NodeProcess } from './node-process.ts';
 
-export interface NodeProcessesOptions {
+interface NodeProcessesOptions {
   /** The canonical path of the program. */
   readonly bin: string;
   readonly args: readonly string[];
   /** The folder of the logs, `<node>.log`. */
   readonly logs: string;
   readonly onLine: (node: string, line: string) => void;
-  readonly onFailure: (node: string, why: string) => void;
+  readonly onFailure: (node: string, reason: string) => void;
   readonly onDiagnosticLine: (node: string, line: string) => void;
 }
 
@@ -43,8 +43,8 @@ export class NodeProcesses implements NodePort {
       onLine: (line) => onLine(node, line),
       onDiagnostics: (chunk) => this.#log(node, chunk),
       onDiagnosticLine: (line) => onDiagnosticLine(node, line),
-      onFailure: (why) => onFailure(node, why),
-      onGroup: (group, there) => (there ? this.#reaper.add(group) : this.#reaper.gone(group)),
+      onFailure: (reason) => onFailure(node, reason),
+      onGroup: (group, exists) => (exists ? this.#reaper.add(group) : this.#reaper.remove(group)),
     });
     this.#processes.set(node, started);
   }
@@ -60,7 +60,7 @@ export class NodeProcesses implements NodePort {
     return this.#processes.get(node)?.unfinished ?? '';
   }
 
-  /** Writes the messages added since the last call. */
+  /** Writes the messages buffered since the last call. */
   flush(): void {
     for (const waiting of this.#pending) waiting.flush();
     this.#pending.clear();
@@ -81,7 +81,7 @@ export class NodeProcesses implements NodePort {
   /** Kills all processes, and waits for their end. */
   async end(): Promise<void> {
     for (const running of this.#processes.values()) running.kill();
-    await Promise.all([...this.#processes.values()].map(({ gone }) => gone));
+    await Promise.all([...this.#processes.values()].map(({ closed }) => closed));
     this.#reaper.quit();
     for (const file of this.#files.values()) closeSync(file);
     this.#files.clear();
@@ -95,9 +95,10 @@ export class NodeProcesses implements NodePort {
 }
 
 /**
- * The input lists the existing groups: `add 12`, `gone 12`. If it ends without `quit`, the shell kills them.
+ * Tracks the process groups by the lines of its input: `add 12`, `gone 12`. If the input ends without `quit`, it kills
+ * the remaining groups.
  */
-const SCRIPT = `
+const REAPER_SCRIPT = `
 groups=' '
 while read -r word group; do
   case $word in
@@ -110,14 +111,14 @@ for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
 `;
 
 /**
- * Kills the process groups of nodes when the runner has ended, even if it was killed. This is a shell that
- * waits for the end of its standard input. Nodes also get the end of theirs, but may ignore it.
+ * Kills the process groups of nodes when the runner has ended, even if it was killed. This is a shell that waits for
+ * the end of its standard input. The input of the nodes ends too, but they may ignore that.
  */
 class Reaper {
   readonly #shell: ChildProcess;
 
   constructor() {
-    this.#shell = spawn('/bin/sh', ['-c', SCRIPT], {
+    this.#shell = spawn('/bin/sh', ['-c', REAPER_SCRIPT], {
       // A separate process group, so that Ctrl-C in the terminal does not reach it.
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
@@ -130,20 +131,20 @@ class Reaper {
 
   /** @param group The id of a process group. */
   add(group: number): void {
-    this.#tell(`add ${group}`);
+    this.#write(`add ${group}`);
   }
 
-  gone(group: number): void {
-    this.#tell(`gone ${group}`);
+  remove(group: number): void {
+    this.#write(`gone ${group}`);
   }
 
-  /** There is nothing left to kill. */
+  /** Ends the shell without killing anything. */
   quit(): void {
-    this.#tell('quit');
+    this.#write('quit');
     this.#shell.stdin?.end();
   }
 
-  #tell(line: string): void {
+  #write(line: string): void {
     this.#shell.stdin?.write(`${line}\n`);
   }
 }

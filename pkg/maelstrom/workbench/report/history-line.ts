@@ -1,25 +1,25 @@
 /**
- * Writes an operation in the notation of Jepsen's histories, for which Maelstrom's guide searches. The steps
- * of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
+ * Writes an operation in the notation of Jepsen's histories, which the commands in Maelstrom's guide search for. The
+ * steps of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
  */
 import { jsonText, type Json } from '../../json.ts';
-import { jsonListOf, jsonObjectOf, quoteOp } from '../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { Op } from '../history.ts';
 import { printEdnLine } from './edn.ts';
 
 /** A line of `history.txt`: `process  type  f  value  error`. */
-export function historyLine(op: Op): string {
+export function historyTextLine(op: Op): string {
   const { process, type, f, error } = op;
-  const why = error === undefined ? '' : `\t${errorText(error)}`;
-  return `${process}\t:${type}\t:${f}\t${valueText(op)}${why}`;
+  const errorPart = error === undefined ? '' : `\t${errorText(error)}`;
+  return `${process}\t:${type}\t:${f}\t${valueText(op)}${errorPart}`;
 }
 
 /** A line of `history.edn`. */
-export function historyMap(op: Op): string {
-  const { value: _value, error, ...rest } = quoteOp(op);
+export function historyEdnLine(op: Op): string {
+  const { value: _value, error, ...rest } = opToJson(op);
   const fields = printEdnLine(rest).slice(1, -1);
-  const why = error === undefined ? '' : `, :error ${errorText(error)}`;
-  return `{${fields}, :value ${valueText(op)}${why}}`;
+  const errorPart = error === undefined ? '' : `, :error ${errorText(error)}`;
+  return `{${fields}, :value ${valueText(op)}${errorPart}}`;
 }
 
 function valueText({ f, value }: Op): string {
@@ -38,20 +38,16 @@ function valueText({ f, value }: Op): string {
 
 function stepText(step: Json): string {
   const [name = null, ...rest] = jsonListOf(step);
-  return `[${[`:${textOf(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
+  return `[${[`:${textOrJson(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
 }
 
-/** The names of logs are texts, even if they consist of digits. */
+/** The names of logs are strings, even if they consist of digits. */
 function logsText(logs: Json): string {
   const entries = Object.entries(jsonObjectOf(logs));
   return `{${entries.map(([key, log]) => `${jsonText(key)} ${printEdnLine(log)}`).join(', ')}}`;
 }
 
-function textOf(name: Json): string {
-  return typeof name === 'string' ? name : jsonText(name);
-}
-
-/** A protocol error consists of its name and its text. Its number is in `history.jsonl`. */
+/** A protocol error consists of its name and its text. Its code is in `history.jsonl`. */
 function errorText(error: Json): string {
   const [name, ...more] = jsonListOf(error);
   if (name === 'timeout') return ':net-timeout';

@@ -2,9 +2,12 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { main } from '../../../../pkg/cli/maelstrom.ts';
 import { GLOMERS_CHALLENGES } from '../../../../pkg/cli/maelstrom/challenges.ts';
-import { parseOptions, TEST_OPTIONS } from '../../../../pkg/cli/maelstrom/options.ts';
+import {
+  parseOptions,
+  TEST_OPTIONS,
+  splitArguments,
+} from '../../../../pkg/cli/maelstrom/options.ts';
 import { testSettingsOf } from '../../../../pkg/cli/maelstrom/settings.ts';
-import { splitArguments } from '../../../../pkg/cli/maelstrom/test.ts';
 import { captured } from '../../../support/capture.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';
@@ -168,10 +171,10 @@ describe('the challenges', () => {
         net: { servers: { 'msgs-per-op': perOperation } },
         workload: { 'lost-count': 0, 'stable-latencies': { 0.5: median, 1: max } },
       } as const;
-      return criteria.map(({ measured, holds }) => holds?.(measured(results)));
+      return criteria.map(({ measure, holds }) => holds?.(measure(results)));
     };
     expect(judged(29.9, 399, 599)).to.deep.equal([true, true, true, true, true]);
     expect(judged(30, 400, 600)).to.deep.equal([true, true, false, false, false]);
-    expect(criteria[2]?.holds?.(criteria[2].measured({ 'valid?': 'unknown' }))).to.equal(false);
+    expect(criteria[2]?.holds?.(criteria[2].measure({ 'valid?': 'unknown' }))).to.equal(false);
   });
 });

@@ -1,7 +1,7 @@
 /** For transactions: describes the worst anomaly, with the transactions that cause it. */
 import type { JsonObject } from '../../../json.ts';
-import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
-import { describeOp, evidenceText, type Explanation, type BlameContext } from './evidence.ts';
+import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
+import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /** The clearest and worst first. Cycles come after errors that a single read shows. */
 const SEVERITY = [
@@ -45,7 +45,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
 
 export function explainAnomaly({ history, results }: BlameContext): Explanation | undefined {
   const anomalies = jsonObjectOf(results['anomalies']);
-  const [name] = Object.keys(anomalies).toSorted((a, b) => rank(a) - rank(b));
+  const [name] = Object.keys(anomalies).toSorted((a, b) => severityRank(a) - severityRank(b));
   if (name === undefined) return undefined;
   const cases = jsonListOf(anomalies[name]);
   const first = jsonObjectOf(cases[0]);
@@ -56,7 +56,7 @@ export function explainAnomaly({ history, results }: BlameContext): Explanation 
   const others = Object.keys(anomalies).filter((other) => other !== name);
   return {
     sentence:
-      `${name}, ${meaning}${order}: ${evidenceText(first['explanation'])}.` +
+      `${name}, ${meaning}${order}: ${textOrJson(first['explanation'])}.` +
       (others.length === 0 ? '' : ` Also found: ${others.join(', ')}.`),
     evidence: indicesIn(first).flatMap((index) => {
       const op = history[index];
@@ -70,7 +70,7 @@ export function explainWarning({ results: { warning } }: BlameContext): Explanat
   return typeof warning === 'string' ? { sentence: warning, evidence: [] } : undefined;
 }
 
-function rank(name: string): number {
+function severityRank(name: string): number {
   const base = name.replace(/-(process|realtime)$/, '');
   const order = name === base ? 0 : name.endsWith('process') ? 1 : 2;
   const at = SEVERITY.indexOf(base);

@@ -1,18 +1,23 @@
 /** For registers: the operation that cannot be linearized, and the writes that it contradicts. */
-import { jsonText, type Json, type JsonObject } from '../../../json.ts';
-import { jsonKeyOf, jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
+import type { Json, JsonObject } from '../../../json.ts';
+import {
+  jsonKeyOf,
+  jsonListOf,
+  jsonObjectOf,
+  textOrJson,
+  nilOrJson,
+} from '../../checkers/values.ts';
 import { callsOf, type HistoryCall } from '../../history.ts';
 import type { MessageJournal } from '../../journal.ts';
-import { nodeListText } from '../names.ts';
+import { joinWithAnd } from '../names.ts';
 import {
-  carries,
+  bodyContains,
   fatesOf,
   isBetweenServers,
   quoteFate,
   quoteCall,
   describeOp,
-  seconds,
-  evidenceText,
+  formatOpTime,
   type Explanation,
   type BlameContext,
 } from './evidence.ts';
@@ -20,10 +25,10 @@ import {
 /** The most concurrent operations that are shown. */
 const CONCURRENT_MAX = 5;
 /** The most messages that are shown, the last ones. */
-const TOLD_MAX = 5;
+const MESSAGES_MAX = 5;
 
-export function explainImpossibleOperation(scene: BlameContext): Explanation | undefined {
-  const { history, journal, results } = scene;
+export function explainImpossibleOperation(context: BlameContext): Explanation | undefined {
+  const { history, journal, results } = context;
   const failed = Object.values(jsonObjectOf(results['results']))
     .map(jsonObjectOf)
     .filter((result) => result['valid?'] === false)
@@ -35,13 +40,13 @@ export function explainImpossibleOperation(scene: BlameContext): Explanation | u
   if (call?.completion === undefined) return undefined;
   const { invoke, completion } = call;
   const [key = null, value = null] = jsonListOf(completion.value);
-  const possible = jsonListOf(result['could-hold']).map(show);
+  const possible = jsonListOf(result['could-hold']).map(nilOrJson);
   const found = invoke.f === 'read' ? value : (jsonListOf(value)[0] ?? null);
   const ofKey = calls.filter(
     (other) => jsonKeyOf(jsonListOf(other.invoke.value)[0] ?? null) === jsonKeyOf(key),
   );
   const writers = ofKey.filter(
-    (other) => leaves(other, found) && other.invoke.index < completion.index,
+    (other) => writesValue(other, found) && other.invoke.index < completion.index,
   );
   const writer = writers.findLast((other) => !hasFailed(other)) ?? writers.at(-1);
   const overwriter = ofKey.findLast(
@@ -49,42 +54,42 @@ export function explainImpossibleOperation(scene: BlameContext): Explanation | u
       other.completion?.type === 'ok' &&
       other.invoke.f !== 'read' &&
       other.completion.index < invoke.index &&
-      !leaves(other, found),
+      !writesValue(other, found),
   );
   return {
     sentence:
-      `${invoke.node ?? '?'} answered at ${seconds(completion.time)} that ${deed(invoke.f, key, found)}, ` +
-      `but by then it could only hold ${nodeListText(possible)}.${contradiction(found, writer, overwriter)}`,
+      `${invoke.node ?? '?'} answered at ${formatOpTime(completion.time)} that ${describeClaim(invoke.f, key, found)}, ` +
+      `but by then it could only hold ${joinWithAnd(possible)}.${describeContradiction(found, writer, overwriter)}`,
     evidence: [
       'The operation that fits nowhere:',
       `  ${describeOp(invoke)}`,
       ...quoteCall(journal, call).map((line) => `  ${line}`),
-      ...quoted(`What asked for ${show(found)}:`, writer),
-      ...quoted('What was written over it, and had ended before:', overwriter),
-      ...toldBetween(journal, call, overwriter, found),
-      ...underWay(result),
+      ...callSection(`What asked for ${nilOrJson(found)}:`, writer),
+      ...callSection('What was written over it, and had ended before:', overwriter),
+      ...staleMessagesSection(journal, call, overwriter, found),
+      ...concurrentSection(result),
     ],
   };
 }
 
-function deed(f: string, key: Json, found: Json): string {
-  const register = `key ${show(key)}`;
+function describeClaim(f: string, key: Json, found: Json): string {
+  const register = `key ${nilOrJson(key)}`;
   return f === 'read'
-    ? `${register} is ${show(found)}`
-    : `${register} was ${show(found)} and a cas changed it`;
+    ? `${register} is ${nilOrJson(found)}`
+    : `${register} was ${nilOrJson(found)} and a cas changed it`;
 }
 
 /** Another sentence that explains the contradiction, or an empty text. */
-function contradiction(
+function describeContradiction(
   found: Json,
   writer: HistoryCall | undefined,
   overwriter: HistoryCall | undefined,
 ): string {
-  if (writer === undefined) return found === null ? '' : ` Nobody had written ${show(found)}.`;
+  if (writer === undefined) return found === null ? '' : ` Nobody had written ${nilOrJson(found)}.`;
   if (hasFailed(writer)) {
     const { node, f, value } = writer.invoke;
-    const what = `${f} ${show(jsonListOf(value)[1] ?? null)}`;
-    return ` Only ${what} would have written ${show(found)}, and ${node ?? '?'} had answered that it failed.`;
+    const what = `${f} ${nilOrJson(jsonListOf(value)[1] ?? null)}`;
+    return ` Only ${what} would have written ${nilOrJson(found)}, and ${node ?? '?'} had answered that it failed.`;
   }
   if (overwriter?.completion === undefined) return '';
   const stale =
@@ -92,7 +97,7 @@ function contradiction(
   if (!stale) return '';
   return (
     ` That is stale: ${overwriter.invoke.node ?? '?'} had acknowledged ` +
-    `${overwriter.invoke.f} ${show(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${seconds(overwriter.completion.time)}.`
+    `${overwriter.invoke.f} ${nilOrJson(jsonListOf(overwriter.invoke.value)[1] ?? null)} at ${formatOpTime(overwriter.completion.time)}.`
   );
 }
 
@@ -100,14 +105,14 @@ function hasFailed({ completion }: HistoryCall): boolean {
   return completion?.type === 'fail';
 }
 
-/** Whether a value is in the register after the operation. */
-function leaves({ invoke }: HistoryCall, value: Json): boolean {
+/** Whether the operation is a write or a cas that sets the register to this value. */
+function writesValue({ invoke }: HistoryCall, value: Json): boolean {
   const [, argument = null] = jsonListOf(invoke.value);
   if (invoke.f === 'write') return jsonKeyOf(argument) === jsonKeyOf(value);
   return invoke.f === 'cas' && jsonKeyOf(jsonListOf(argument)[1] ?? null) === jsonKeyOf(value);
 }
 
-function quoted(title: string, call: HistoryCall | undefined): readonly string[] {
+function callSection(title: string, call: HistoryCall | undefined): readonly string[] {
   if (call === undefined) return [];
   const { invoke, completion } = call;
   return [
@@ -118,41 +123,39 @@ function quoted(title: string, call: HistoryCall | undefined): readonly string[]
 }
 
 /** Messages with the old value that the node received from others after the value was overwritten. */
-function toldBetween(
+function staleMessagesSection(
   journal: MessageJournal,
   { invoke, completion }: HistoryCall,
   overwriter: HistoryCall | undefined,
   found: Json,
 ): readonly string[] {
   const [from, until] = [overwriter?.invoke.time ?? Infinity, completion?.time ?? 0];
-  const told = fatesOf(
+  const received = fatesOf(
     journal.filter(({ time }) => time <= until),
     (message) =>
-      message.dest === invoke.node && isBetweenServers(message) && carries(message.body, found),
+      message.dest === invoke.node &&
+      isBetweenServers(message) &&
+      bodyContains(message.body, found),
   ).filter(({ end }) => end?.kind === 'recv' && end.time >= from);
-  if (told.length === 0) return [];
+  if (received.length === 0) return [];
   return [
-    `What ${invoke.node ?? '?'} was told of ${show(found)} in between:`,
-    ...told.slice(-TOLD_MAX).map((fate) => `  ${quoteFate(fate)}`),
+    `What ${invoke.node ?? '?'} was told of ${nilOrJson(found)} in between:`,
+    ...received.slice(-MESSAGES_MAX).map((fate) => `  ${quoteFate(fate)}`),
   ];
 }
 
-function underWay(result: JsonObject): readonly string[] {
+function concurrentSection(result: JsonObject): readonly string[] {
   const concurrent = jsonListOf(result['concurrent']).slice(0, CONCURRENT_MAX).map(jsonObjectOf);
   if (concurrent.length === 0) return [];
   return [
     'Under way at that time:',
     ...concurrent.map(
       (op) =>
-        `  ${show(op['node'] ?? null)}: ${evidenceText(op['f'])} ${show(op['value'] ?? null)}`,
+        `  ${nilOrJson(op['node'] ?? null)}: ${textOrJson(op['f'])} ${nilOrJson(op['value'] ?? null)}`,
     ),
   ];
 }
 
 function indexOf(op: Json | undefined): number {
   return Number(jsonObjectOf(op)['index'] ?? Infinity);
-}
-
-function show(value: Json): string {
-  return value === null ? 'nil' : jsonText(value);
 }

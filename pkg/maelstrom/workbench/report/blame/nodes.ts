@@ -1,6 +1,9 @@
-/** Nodes that ended unexpectedly, sent invalid messages, or did not answer. */
+/**
+ * Explains the errors that any workload can have: nodes that exited, sent invalid messages, did not reply, or failed
+ * too often.
+ */
 import type { Json, JsonObject } from '../../../json.ts';
-import { jsonListOf, jsonObjectOf } from '../../checkers/values.ts';
+import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { callsOf } from '../../history.ts';
 import type { MessageJournal, JournalEvent } from '../../journal.ts';
 import { countText } from '../names.ts';
@@ -9,14 +12,13 @@ import {
   quoteCall,
   quoteMessage,
   describeOp,
-  seconds,
-  evidenceText,
+  formatOpTime,
   type Explanation,
   type BlameContext,
 } from './evidence.ts';
 
 /** The number of messages shown around an event. */
-const AROUND = 6;
+const CONTEXT_MESSAGES = 6;
 
 /**
  * A node that ended by itself, or could not be started: the error of the run, and the node's last messages.
@@ -30,8 +32,8 @@ export function explainBrokenRun(
   const node = /^(n\d+|\S+) /.exec(error)?.[1];
   const last = journal
     .filter(({ message: { src, dest } }) => src === node || dest === node)
-    .slice(-AROUND)
-    .map(({ kind, time, message }) => `  ${seconds(time)}  ${kind}  ${quoteMessage(message)}`);
+    .slice(-CONTEXT_MESSAGES)
+    .map(({ kind, time, message }) => `  ${formatOpTime(time)}  ${kind}  ${quoteMessage(message)}`);
   return {
     sentence: /[.!?]$/.test(sentence) ? sentence : `${sentence}.`,
     evidence: [
@@ -47,16 +49,16 @@ export function explainOddities(nodes: Json | undefined): readonly Explanation[]
     Object.entries(jsonObjectOf(kinds)).map(([kind, found]): Explanation => {
       const { count: number, first }: JsonObject = jsonObjectOf(found);
       return {
-        sentence: `${node}: ${kind.replaceAll('-', ' ')}, ${countText(Number(number), 'time')}; the first: ${evidenceText(jsonListOf(first)[0])}`,
+        sentence: `${node}: ${kind.replaceAll('-', ' ')}, ${countText(Number(number), 'time')}; the first: ${textOrJson(jsonListOf(first)[0])}`,
         evidence: jsonListOf(first)
           .slice(1)
-          .map((example) => `  ${evidenceText(example)}`),
+          .map((example) => `  ${textOrJson(example)}`),
       };
     }),
   );
 }
 
-/** The first operation without an answer, and whether its request had arrived. */
+/** The first operation without a reply, and whether its request had arrived. */
 export function explainUnanswered({ history, journal }: BlameContext): Explanation | undefined {
   const unanswered = callsOf(history).filter(
     ({ completion }) => jsonListOf(completion?.error)[0] === 'timeout',
@@ -71,7 +73,7 @@ export function explainUnanswered({ history, journal }: BlameContext): Explanati
   const after = end === undefined ? [] : sentAfter(journal, node, end);
   return {
     sentence:
-      `${node} did not answer ${invoke.f} at ${seconds(invoke.time)} in time${arrived ? ', though it got the request' : ''}` +
+      `${node} did not answer ${invoke.f} at ${formatOpTime(invoke.time)} in time${arrived ? ', though it got the request' : ''}` +
       (unanswered.length === 1 ? '.' : ` (the first of ${unanswered.length}).`),
     evidence: [
       ...quoteCall(journal, first),
@@ -80,16 +82,19 @@ export function explainUnanswered({ history, journal }: BlameContext): Explanati
   };
 }
 
-/** By position, as many events happen at the same time. */
+/**
+ * The next messages that a node sent after an event. Compares positions in the journal, as many events have the same
+ * time.
+ */
 function sentAfter(journal: MessageJournal, node: string, end: JournalEvent): readonly string[] {
   return journal
     .slice(journal.indexOf(end) + 1)
     .filter((event) => event.kind === 'send' && event.message.src === node)
-    .slice(0, AROUND)
-    .map((event) => `  ${seconds(event.time)}  ${quoteMessage(event.message)}`);
+    .slice(0, CONTEXT_MESSAGES)
+    .map((event) => `  ${formatOpTime(event.time)}  ${quoteMessage(event.message)}`);
 }
 
-/** A function without a successful call. */
+/** Explains a function (`f`) of which no call succeeded. */
 export function explainStats(
   stats: JsonObject,
   { history }: BlameContext,
@@ -110,7 +115,7 @@ export function explainStats(
   };
 }
 
-/** Too many operations failed. */
+/** Explains that too many operations failed. */
 export function explainAvailability(
   availability: JsonObject,
   { history }: BlameContext,
@@ -121,7 +126,7 @@ export function explainAvailability(
   );
   const [first] = missed;
   return {
-    sentence: `Not available enough: ${countText(missed.length, 'operation')} did not succeed (fraction of successes ${evidenceText(availability['ok-fraction'])}).`,
+    sentence: `Not available enough: ${countText(missed.length, 'operation')} did not succeed (fraction of successes ${textOrJson(availability['ok-fraction'])}).`,
     evidence: first === undefined ? [] : ['The first:', `  ${describeOp(first)}`],
   };
 }

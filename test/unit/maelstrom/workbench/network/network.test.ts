@@ -13,7 +13,7 @@ import {
 import { Network } from '../../../../../pkg/maelstrom/workbench/network/network.ts';
 import { MessageRecorder } from '../../../../../pkg/maelstrom/workbench/network/message-recorder.ts';
 import { TaskScheduler } from '../../../../../pkg/maelstrom/workbench/scheduler.ts';
-import { evidenceText } from '../../../../../pkg/maelstrom/workbench/report/blame/evidence.ts';
+import { textOrJson } from '../../../../../pkg/maelstrom/workbench/checkers/values.ts';
 
 const CONSTANT: Latency = { mean: 100, distribution: 'constant' };
 
@@ -27,7 +27,7 @@ function rig({ latency = CONSTANT, seed = 1 }: { latency?: Latency; seed?: numbe
   const arrived: string[] = [];
   for (const endpoint of ['n0', 'n1', 'c0', 'lin-kv']) {
     network.register(endpoint, ({ message: { dest, body } }) =>
-      arrived.push(`${scheduler.now} ${dest} ${evidenceText(body.type)}`),
+      arrived.push(`${scheduler.now} ${dest} ${textOrJson(body.type)}`),
     );
   }
   const send = (src: string, dest: string, type: string): void =>
@@ -157,10 +157,10 @@ describe('the network', () => {
     const { scheduler, network, arrived, send, recorder } = rig();
     send('n0', 'n1', 'hand');
     send('n0', 'n1', 'queue');
-    network.bury('n1');
+    network.markDead('n1');
     send('n0', 'n1', 'later');
     network.register('n1', ({ message }) =>
-      arrived.push(`reborn ${evidenceText(message.body.type)}`),
+      arrived.push(`reborn ${textOrJson(message.body.type)}`),
     );
     send('n0', 'n1', 'again');
     scheduler.advance(1000);
@@ -178,7 +178,7 @@ describe('the recorder', () => {
       recorder.record('send', id, new RoutedMessage(id, message));
     }
     expect(recorder.journal().map(({ id }) => id)).to.deep.equal([0, 1, 7, 8, 9]);
-    expect([recorder.messages, recorder.forgotten]).to.deep.equal([10, 5]);
+    expect([recorder.messages, recorder.evicted]).to.deep.equal([10, 5]);
     expect(recorder.statistics(4)['servers']).to.deep.include({
       'msg-count': 10,
       'msgs-per-op': 2.5,
