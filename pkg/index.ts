@@ -1,4 +1,4 @@
-/** The package: nodes with services, groups of them, and what they are made of. */
+/** The entry point of the package: `createDistribution`, and the types of its API. */
 export { createDistribution } from './runtime/distribution.ts';
 export type { Distribution } from './runtime/distribution.ts';
 export type { DistributionConfig } from './runtime/distribution-config.ts';

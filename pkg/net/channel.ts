@@ -17,15 +17,15 @@ export interface ChannelCounts {
 
 /** What a channel needs from its mesh. */
 export interface ChannelOwner {
-  /** The link to a peer; undefined for one that was removed. An unknown peer is a bug. */
+  /** The link to a peer; undefined if the peer was removed. An unknown peer is a bug. */
   linkTo(id: NodeId): Link | undefined;
   congested(): boolean;
-  /** A channel was opened: links deliver what they hold for it. */
-  release(): void;
+  /** A channel was opened, so the links deliver the frames that they hold for it. */
+  releaseHeld(): void;
 }
 
 /** The message format of a host. */
-interface Format<M> {
+interface MessageFormat<M> {
   readonly write: (message: M) => unknown;
   readonly parse: (body: unknown) => M;
 }
@@ -44,14 +44,14 @@ export class Channel<M> implements Transport<M> {
   #handlers: TransportHandlers<M> | undefined;
   #paused = false;
 
-  constructor(number: number, { parse, write }: Format<M>, owner: ChannelOwner) {
+  constructor(number: number, { parse, write }: MessageFormat<M>, owner: ChannelOwner) {
     this.#number = number;
     this.#parse = parse;
     this.#write = write;
     this.#owner = owner;
   }
 
-  /** Whether messages may be delivered: receivers are installed and not paused. */
+  /** Whether messages may be delivered: handlers are bound, and the channel is not paused. */
   get open(): boolean {
     return this.#handlers !== undefined && !this.#paused;
   }
@@ -69,13 +69,13 @@ export class Channel<M> implements Transport<M> {
 
   pause(paused: boolean): void {
     this.#paused = paused;
-    if (!paused) this.#owner.release();
+    if (!paused) this.#owner.releaseHeld();
   }
 
   bind(handlers: TransportHandlers<M>): void {
     invariant(this.#handlers === undefined, `channel ${this.#number} is bound twice`);
     this.#handlers = handlers;
-    this.#owner.release();
+    this.#owner.releaseHeld();
   }
 
   drained(): void {
@@ -88,7 +88,7 @@ export class Channel<M> implements Transport<M> {
    *   the receiver are bugs, and are wrapped in another type so that they are not mistaken for these.
    */
   receive(from: NodeId, holdMs: number, { buffer, start, end, frameBytes }: FrameBody): void {
-    const body = this.#parsed(readBody(buffer, start, end));
+    const body = this.#parseMessage(readBody(buffer, start, end));
     this.counts.receivedMessages += 1;
     this.counts.receivedBytes += frameBytes;
     try {
@@ -100,7 +100,7 @@ export class Channel<M> implements Transport<M> {
     }
   }
 
-  #parsed(body: unknown): M {
+  #parseMessage(body: unknown): M {
     try {
       return this.#parse(body);
     } catch (error) {

@@ -1,4 +1,4 @@
-/** Watches how many bytes wait on a link. Reports when there are too many, and when that lasts too long. */
+/** Watches how many bytes are queued on a link. Reports when there are too many, and when the link then stalls. */
 import type { MeshLimits } from './frames.ts';
 
 export interface CongestionEvents {
@@ -8,7 +8,7 @@ export interface CongestionEvents {
   readonly stalled: (quietMs: number) => void;
 }
 
-export class Congestion {
+export class CongestionMonitor {
   readonly #limits: MeshLimits;
   readonly #events: CongestionEvents;
   #active = false;
@@ -20,22 +20,22 @@ export class Congestion {
     this.#events = events;
   }
 
-  /** Starts above `congestedBytes` and ends at half of it, so that the state does not flicker. */
+  /** Congestion starts above `congestedBytes` and ends at half of that, so that the state does not flap. */
   get active(): boolean {
     return this.#active;
   }
 
-  /** @param bytes The bytes that wait now. */
-  grew(bytes: number): void {
+  /** @param bytes The size of the queue now. */
+  queueGrew(bytes: number): void {
     if (this.#active || bytes <= this.#limits.congestedBytes) return;
     this.#active = true;
     this.#progressAt = performance.now();
-    this.#watch(this.#limits.stallMs);
+    this.#watchForStall(this.#limits.stallMs);
     this.#events.changed();
   }
 
-  /** @param bytes The bytes that still wait. */
-  shrank(bytes: number): void {
+  /** @param bytes The size of the queue now. */
+  queueShrank(bytes: number): void {
     if (!this.#active) return;
     this.#progressAt = performance.now();
     if (bytes <= this.#limits.congestedBytes / 2) this.end();
@@ -48,11 +48,11 @@ export class Congestion {
     this.#events.changed();
   }
 
-  #watch(afterMs: number): void {
+  #watchForStall(afterMs: number): void {
     const { stallMs } = this.#limits;
     this.#timer = setTimeout(() => {
       const quietMs = performance.now() - this.#progressAt;
-      if (quietMs < stallMs) this.#watch(stallMs - quietMs);
+      if (quietMs < stallMs) this.#watchForStall(stallMs - quietMs);
       else this.#events.stalled(quietMs);
     }, afterMs).unref();
   }

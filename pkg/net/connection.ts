@@ -8,12 +8,12 @@ import { LabError } from '../core/errors.ts';
 import { FrameDecoder, HEADER_BYTES, writeHeader } from '../wire/frame.ts';
 import type { FrameHandler } from '../wire/frame.ts';
 import { FRAME, HANDSHAKE_BYTES_MAX } from './frames.ts';
-import { refusal } from './handshake.ts';
+import { encodeRefusal } from './handshake.ts';
 import type { LinkSocket } from './link.ts';
-import { speaksTls, wrongMode } from './sockets.ts';
+import { isTlsRecordStart, wrongModeError } from './sockets.ts';
 import type { Sockets } from './sockets.ts';
 
-const NOTHING_TO_DO = (): void => {};
+const noop = (): void => {};
 
 export interface ConnectionHandlers {
   /** Throws a `LabError` when the frame violates the protocol. */
@@ -29,9 +29,9 @@ export interface ConnectionHandlers {
 export interface ConnectionOptions {
   /** The address of the peer, for the log. */
   readonly remote: string;
-  /** An unauthenticated connection is closed after this time; after twice as long if the peer has said something. */
+  /** An unauthenticated connection is closed after this time, or after twice as long if the peer has sent a frame. */
   readonly handshakeMs: number;
-  readonly named: Sockets['named'];
+  readonly explainError: Sockets['explainError'];
   /** Wraps an incoming socket in TLS. */
   readonly secure?: Sockets['secure'];
 }
@@ -39,31 +39,33 @@ export interface ConnectionOptions {
 export class Connection implements LinkSocket {
   /** The address of the peer, for the log. */
   readonly remote: string;
-  readonly #named: Sockets['named'];
+  readonly #explainError: Sockets['explainError'];
   #socket: Socket;
   readonly #decoder = new FrameDecoder(HANDSHAKE_BYTES_MAX);
   readonly #handshakeTimer: NodeJS.Timeout;
   #handlers: ConnectionHandlers;
-  #stranger = true;
-  /** A frame has arrived. */
-  #heard = false;
-  #isLastChance = false;
+  #isUnauthenticated = true;
+  #hasReceivedFrame = false;
+  #isTimeoutExtended = false;
   #error: Error | undefined;
 
   constructor(
     socket: Socket,
-    { remote, handshakeMs, named, secure }: ConnectionOptions,
+    { remote, handshakeMs, explainError, secure }: ConnectionOptions,
     handlers: ConnectionHandlers,
   ) {
     this.#socket = socket;
-    this.#named = named;
+    this.#explainError = explainError;
     this.remote = remote;
     this.#handlers = handlers;
-    this.#handshakeTimer = setTimeout(() => this.#late(handshakeMs), handshakeMs).unref();
+    this.#handshakeTimer = setTimeout(
+      () => this.#onHandshakeTimeout(handshakeMs),
+      handshakeMs,
+    ).unref();
     socket.setNoDelay(true).setKeepAlive(true);
-    this.#watch(socket);
-    if (secure === undefined) this.#read(socket);
-    else this.#secure(socket, secure);
+    this.#watchForClose(socket);
+    if (secure === undefined) this.#startReading(socket);
+    else this.#upgradeToTls(socket, secure);
   }
 
   /** The IP address of this end. */
@@ -73,7 +75,7 @@ export class Connection implements LinkSocket {
 
   /** The peer is authenticated: from the next frame on, other handlers and limits apply. */
   establish(frameBytesMax: number, handlers: ConnectionHandlers): void {
-    this.#stranger = false;
+    this.#isUnauthenticated = false;
     clearTimeout(this.#handshakeTimer);
     this.#decoder.setLimit(frameBytesMax);
     this.#handlers = handlers;
@@ -99,7 +101,7 @@ export class Connection implements LinkSocket {
   refuse(error: LabError): void {
     this.#error ??= error;
     this.#decoder.stop();
-    this.writeFrame(FRAME.refuse, refusal(error));
+    this.writeFrame(FRAME.refuse, encodeRefusal(error));
     this.#socket.end();
   }
 
@@ -113,7 +115,7 @@ export class Connection implements LinkSocket {
   /** Closes the connection once everything is written. Further frames are ignored. */
   end(): void {
     this.#decoder.stop();
-    this.#handlers = { ...this.#handlers, drain: NOTHING_TO_DO };
+    this.#handlers = { ...this.#handlers, drain: noop };
     this.#socket.end();
   }
 
@@ -121,11 +123,11 @@ export class Connection implements LinkSocket {
    * If this process was busy, frames may be waiting behind the timer, so they are read first. A peer that has
    * sent something gets one extension of the timeout, and no more.
    */
-  #late(handshakeMs: number): void {
+  #onHandshakeTimeout(handshakeMs: number): void {
     setImmediate(() => {
-      if (!this.#stranger) return;
-      if (this.#heard && !this.#isLastChance) {
-        this.#isLastChance = true;
+      if (!this.#isUnauthenticated) return;
+      if (this.#hasReceivedFrame && !this.#isTimeoutExtended) {
+        this.#isTimeoutExtended = true;
         this.#handshakeTimer.refresh();
         return;
       }
@@ -134,34 +136,35 @@ export class Connection implements LinkSocket {
   }
 
   /** Waits for the first byte. Then continues inside TLS, or refuses a peer that does not use TLS. */
-  #secure(plain: Socket, secure: (socket: Socket) => Socket): void {
-    const look = (): void => {
+  #upgradeToTls(plain: Socket, secure: (socket: Socket) => Socket): void {
+    const peek = (): void => {
       const first: unknown = plain.read(1);
       if (!(first instanceof Uint8Array)) return;
-      plain.off('readable', look);
+      plain.off('readable', peek);
       plain.unshift(first);
-      if (speaksTls(first[0])) {
+      if (isTlsRecordStart(first[0])) {
         this.#socket = secure(plain);
-        this.#watch(this.#socket);
+        this.#watchForClose(this.#socket);
       }
-      this.#read(this.#socket);
-      if (this.#socket === plain) this.#handlers.broken(wrongMode('the caller does not speak TLS'));
+      this.#startReading(this.#socket);
+      if (this.#socket === plain)
+        this.#handlers.broken(wrongModeError('the caller does not speak TLS'));
     };
-    plain.on('readable', look);
+    plain.on('readable', peek);
   }
 
-  #read(socket: Socket): void {
+  #startReading(socket: Socket): void {
     socket.once('data', (chunk: Buffer) => {
-      if (!speaksTls(chunk[0])) return;
-      this.#handlers.broken(wrongMode('the other side speaks TLS and this process does not'));
+      if (!isTlsRecordStart(chunk[0])) return;
+      this.#handlers.broken(wrongModeError('the other side speaks TLS and this process does not'));
     });
-    socket.on('data', (chunk: Buffer) => this.#data(chunk));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('drain', () => this.#handlers.drain?.());
   }
 
-  #watch(socket: Socket): void {
+  #watchForClose(socket: Socket): void {
     socket.on('error', (error) => {
-      this.#error ??= this.#named(error);
+      this.#error ??= this.#explainError(error);
     });
     socket.on('close', () => {
       if (socket !== this.#socket) return;
@@ -171,9 +174,12 @@ export class Connection implements LinkSocket {
     });
   }
 
-  #data(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     try {
-      this.#decoder.push(chunk, this.#stranger ? this.#ofStranger : this.#handlers.frame);
+      this.#decoder.push(
+        chunk,
+        this.#isUnauthenticated ? this.#onHandshakeFrame : this.#handlers.frame,
+      );
     } catch (error) {
       // Any other error is a bug in this program, not caused by the peer.
       if (!(error instanceof LabError)) throw error;
@@ -181,9 +187,9 @@ export class Connection implements LinkSocket {
     }
   }
 
-  /** One of these frames may establish the connection, and frames after it may be in the same chunk. */
-  readonly #ofStranger: FrameHandler = (type, buffer, start, end) => {
-    this.#heard = true;
+  /** Looks up the handler for each frame: one frame may establish the connection, and the next be in the same chunk. */
+  readonly #onHandshakeFrame: FrameHandler = (type, buffer, start, end) => {
+    this.#hasReceivedFrame = true;
     this.#handlers.frame(type, buffer, start, end);
   };
 }

@@ -11,7 +11,7 @@ import { LENGTH_BYTES } from '../wire/frame.ts';
 const CHUNK_BYTES_MIN = 4096;
 const CHUNK_BYTES_MAX = 65_536;
 
-/** The number of empty chunks kept for reuse: as many as wait on one congested link. */
+/** The number of empty chunks kept for reuse: as many as are queued on one congested link. */
 const SPARE_CHUNKS_MAX = 16;
 
 /** A run of whole frames: `bytes[start, end)`, numbered `first + 1` to `last`. */
@@ -23,12 +23,12 @@ export interface Chunk {
   end: number;
   first: number;
   last: number;
-  /** Position of the owner in the chunk, `start <= cursor <= end`. */
+  /** A position that the owner of the queue may use, `start <= cursor <= end`. */
   cursor: number;
 }
 
 /** Empty chunks of all queues of this process: reusing memory is cheaper than allocating it. */
-const spare: Chunk[] = [];
+const spareChunks: Chunk[] = [];
 
 export class FrameQueue {
   /** Oldest first. */
@@ -49,7 +49,7 @@ export class FrameQueue {
     const chunk =
       newest !== undefined && newest.bytes.length - newest.end >= size
         ? newest
-        : this.#grow(size, newest?.bytes.length ?? 0);
+        : this.#addChunk(size, newest?.bytes.length ?? 0);
     chunk.end += size;
     chunk.last += 1;
     this.added += 1;
@@ -67,10 +67,10 @@ export class FrameQueue {
       oldest.first = this.dropped;
       oldest.cursor = Math.max(oldest.cursor, start);
       if (start < oldest.end) return;
-      empty(oldest);
+      resetChunk(oldest);
       if (this.chunks.length === 1) return;
       this.chunks.shift();
-      keepSpare(oldest);
+      recycle(oldest);
       oldest = this.chunks[0];
     }
   }
@@ -82,16 +82,17 @@ export class FrameQueue {
   }
 
   /** Chunk sizes double from small to large, so that an idle link costs little. */
-  #grow(size: number, previousBytes: number): Chunk {
-    const usual = Math.min(Math.max(2 * previousBytes, CHUNK_BYTES_MIN), CHUNK_BYTES_MAX);
-    const old = usual === CHUNK_BYTES_MAX && size <= usual ? spare.pop() : undefined;
-    if (old !== undefined) {
-      old.first = this.added;
-      old.last = this.added;
-      this.chunks.push(old);
-      return old;
+  #addChunk(size: number, previousBytes: number): Chunk {
+    const chunkBytes = Math.min(Math.max(2 * previousBytes, CHUNK_BYTES_MIN), CHUNK_BYTES_MAX);
+    const reused =
+      chunkBytes === CHUNK_BYTES_MAX && size <= chunkBytes ? spareChunks.pop() : undefined;
+    if (reused !== undefined) {
+      reused.first = this.added;
+      reused.last = this.added;
+      this.chunks.push(reused);
+      return reused;
     }
-    const bytes = Buffer.allocUnsafeSlow(Math.max(usual, size));
+    const bytes = Buffer.allocUnsafeSlow(Math.max(chunkBytes, size));
     const chunk: Chunk = {
       bytes,
       view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
@@ -118,16 +119,16 @@ export function frameEnd(chunk: Chunk, at: number): number {
   return at + LENGTH_BYTES + chunk.view.getUint32(at);
 }
 
-function keepSpare(chunk: Chunk): void {
-  const usual = chunk.bytes.length === CHUNK_BYTES_MAX;
-  if (usual && spare.length < SPARE_CHUNKS_MAX) spare.push(chunk);
+function recycle(chunk: Chunk): void {
+  const isFullSize = chunk.bytes.length === CHUNK_BYTES_MAX;
+  if (isFullSize && spareChunks.length < SPARE_CHUNKS_MAX) spareChunks.push(chunk);
 }
 
 /**
  * Empties a chunk in place. Its memory can be reused: all its frames were dropped, so the peer has them and
  * no socket still writes them.
  */
-function empty(chunk: Chunk): void {
+function resetChunk(chunk: Chunk): void {
   chunk.start = 0;
   chunk.end = 0;
   chunk.cursor = 0;

@@ -28,9 +28,9 @@ const MAGIC = 'murmuration';
 const VERSION = 2;
 const NONCE_BYTES = 16;
 const TEXT_MAX = 128;
-const CODE = /^ERR_[A-Z_]{1,40}$/;
-/** Text of a peer that may appear in our output: no control characters, and limited length. */
-const PLAIN_TEXT = /^[ -~]{1,300}$/;
+const ERROR_CODE = /^ERR_[A-Z_]{1,40}$/;
+/** A peer's text may appear in our output only if it is short and has no control characters. */
+const PRINTABLE_TEXT = /^[ -~]{1,300}$/;
 
 const text = string(TEXT_MAX);
 const proofFields = { received: asInteger, mac: text };
@@ -39,7 +39,7 @@ const proofFrame = object(proofFields);
 const refuseFrame = object({ code: text, why: anything });
 
 /** The identity of a process in one run. */
-export interface Identity {
+export interface ProcessIdentity {
   readonly id: NodeId;
   /** The name of the run, by which processes of another run are recognized. At most 128 characters. */
   readonly run: string;
@@ -48,28 +48,31 @@ export interface Identity {
   readonly secret: string;
 }
 
-/** The state of the link to a peer, as this process tells it. */
+/** The state of the link to a peer, as this process reports it in a handshake. */
 export interface LinkPosition {
-  /** Drawn once per process, and again after the peer was removed: then all counts start at 0. */
+  /**
+   * A random token, drawn once per process and again after the peer was removed. A new session starts all counts at
+   * 0.
+   */
   readonly session: string;
-  /** Data frames received from the peer, */
+  /** The number of data frames received from the peer. */
   readonly received: number;
-  /** and acknowledged by the peer. This is not sent. */
+  /** The number of data frames that the peer has acknowledged. Not sent. */
   readonly acked: number;
 }
 
 /** The authenticated identity of the peer, and how many frames it has received from this process. */
-export interface Greeted {
+export interface AuthenticatedPeer {
   readonly id: NodeId;
   readonly session: string;
   readonly received: number;
 }
 
-/** An authenticated peer is refused. Unlike others it is told the reason. */
-export class Refusal extends LabError {}
+/** Refuses an authenticated peer. Unlike other errors, its message is sent to the peer. */
+export class ExplainedRefusal extends LabError {}
 
-/** Another process of the run has answered than the one that was called. */
-export class WrongPeer extends LabError {
+/** The process that answered belongs to the run, but is not the one that was dialled. */
+export class WrongPeerError extends LabError {
   readonly answered: NodeId;
 
   constructor(called: NodeId, answered: NodeId) {
@@ -85,12 +88,12 @@ export function freshText(): string {
 
 /** The connecting side. One object per connection. */
 export class Dialer {
-  readonly #self: Identity;
+  readonly #self: ProcessIdentity;
   readonly #to: NodeId;
   readonly #session: string;
   readonly #nonce = freshText();
 
-  constructor(self: Identity, to: NodeId, session: string) {
+  constructor(self: ProcessIdentity, to: NodeId, session: string) {
     this.#self = self;
     this.#to = to;
     this.#session = session;
@@ -114,12 +117,12 @@ export class Dialer {
    * Checks the acceptor's welcome.
    * @param receivedFrom How many data frames have been received from a peer in a session so far.
    * @returns the proof to send, and the identity of the acceptor.
-   * @throws {LabError} `ERR_BAD_HELLO`, `ERR_WRONG_SECRET`, and `WrongPeer`.
+   * @throws {LabError} `ERR_BAD_HELLO`, `ERR_WRONG_SECRET`, `ERR_WRONG_PEER`.
    */
   prove(
     payload: Uint8Array,
     receivedFrom: (id: NodeId, session: string) => number,
-  ): { proof: Uint8Array; peer: Greeted } {
+  ): { proof: Uint8Array; peer: AuthenticatedPeer } {
     const {
       from: id,
       session,
@@ -132,7 +135,7 @@ export class Dialer {
       acceptor: { id, session, nonce },
     };
     verify(mac, sign(this.#self, 'acceptor', parties, peerReceived), id);
-    if (id !== this.#to) throw new WrongPeer(this.#to, id);
+    if (id !== this.#to) throw new WrongPeerError(this.#to, id);
     const received = receivedFrom(id, session);
     return {
       proof: toJson({ received, mac: sign(this.#self, 'dialer', parties, received) }),
@@ -142,17 +145,17 @@ export class Dialer {
 }
 
 /** The accepting side. One object per connection; `welcome` comes before `admit`. */
-export class Acceptor {
-  readonly #self: Identity;
-  readonly #isOwn: (session: string) => boolean;
+export class AcceptorHandshake {
+  readonly #self: ProcessIdentity;
+  readonly #isOwnSession: (session: string) => boolean;
   readonly #nonce = freshText();
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
-  /** @param isOwn Whether a session was drawn by this process, which may call itself by another address. */
-  constructor(self: Identity, isOwn: (session: string) => boolean) {
+  /** @param isOwnSession Whether a session belongs to this process, which may dial itself at another address. */
+  constructor(self: ProcessIdentity, isOwnSession: (session: string) => boolean) {
     this.#self = self;
-    this.#isOwn = isOwn;
+    this.#isOwnSession = isOwnSession;
   }
 
   /** The state that was sent with the welcome. It must still be the same when the proof arrives. */
@@ -161,19 +164,19 @@ export class Acceptor {
   }
 
   /**
-   * Answers a hello. The caller is not authenticated yet. If it expected another node, the answer tells it
-   * which node it has reached.
-   * @param standingWith The state of the link to a peer in this session.
-   * @throws {LabError} `ERR_BAD_HELLO`, `ERR_BAD_MAGIC`, `ERR_BAD_VERSION`, `ERR_WRONG_MODE`, `ERR_WRONG_RUN`,
-   *   or `ERR_DUPLICATE_ID` for a caller with our own id, unless that is this process itself.
+   * Answers a hello. The dialer is not authenticated yet. If it expected another node, the answer shows which node
+   * it has reached.
+   * @param positionOf The state of the link to a peer in this session.
+   * @throws {LabError} `ERR_BAD_HELLO`, `ERR_BAD_MAGIC`, `ERR_BAD_VERSION`, `ERR_WRONG_MODE`, `ERR_WRONG_RUN`, or
+   *   `ERR_DUPLICATE_ID` for a dialer with our own id, unless that is this process itself.
    */
   welcome(
     payload: Uint8Array,
-    standingWith: (id: NodeId, session: string) => LinkPosition,
+    positionOf: (id: NodeId, session: string) => LinkPosition,
   ): Uint8Array {
     const { id, session, nonce } = fromJson(payload, (hello) => this.#parseHello(hello));
     this.#dialer = { id, session, nonce };
-    this.#announced = standingWith(id, session);
+    this.#announced = positionOf(id, session);
     const { received } = this.#announced;
     return toJson({
       from: this.#self.id,
@@ -189,7 +192,7 @@ export class Acceptor {
    * @returns the identity of the dialer.
    * @throws {LabError} `ERR_BAD_HELLO`, also for a proof before the hello; `ERR_WRONG_SECRET`.
    */
-  admit(payload: Uint8Array): Greeted {
+  admit(payload: Uint8Array): AuthenticatedPeer {
     if (this.#dialer === undefined) throw new LabError('ERR_BAD_HELLO', 'a proof before the hello');
     const { received, mac } = fromJson(payload, proofFrame);
     const { id, session } = this.#dialer;
@@ -202,40 +205,44 @@ export class Acceptor {
     return { dialer, acceptor: { id: this.#self.id, session, nonce: this.#nonce } };
   }
 
-  /** Checks field by field: a caller of another version must be told so, whatever its other fields are. */
+  /** Checks field by field, so that a dialer of another version gets that error, whatever its other fields are. */
   #parseHello(hello: unknown): Party {
     const fields = asRecord(hello, 'handshake');
     const { id, mode, run } = this.#self;
     demand(fields['magic'] === MAGIC, 'ERR_BAD_MAGIC', 'the caller does not speak murmuration');
     const version = asInteger(fields['version'], 'version');
     demand(version === VERSION, 'ERR_BAD_VERSION', `the caller has version ${version}`);
-    const theirs = asString(fields['mode'], 'mode', TEXT_MAX);
-    demand(theirs === mode, 'ERR_WRONG_MODE', `security.mode: ${theirs} calls, this is ${mode}`);
+    const peerMode = asString(fields['mode'], 'mode', TEXT_MAX);
+    demand(
+      peerMode === mode,
+      'ERR_WRONG_MODE',
+      `security.mode: ${peerMode} calls, this is ${mode}`,
+    );
     const from = asNodeId(fields['from'], 'from');
-    const named = asString(fields['run'], 'run', TEXT_MAX);
-    demand(named === run, 'ERR_WRONG_RUN', `${from} belongs to the run "${named}"`);
+    const peerRun = asString(fields['run'], 'run', TEXT_MAX);
+    demand(peerRun === run, 'ERR_WRONG_RUN', `${from} belongs to the run "${peerRun}"`);
     const session = asString(fields['session'], 'session', TEXT_MAX);
-    const isKnown = from !== id || this.#isOwn(session);
-    demand(isKnown, 'ERR_DUPLICATE_ID', `another process calls itself ${id}`);
+    const isIdAllowed = from !== id || this.#isOwnSession(session);
+    demand(isIdAllowed, 'ERR_DUPLICATE_ID', `another process calls itself ${id}`);
     return { id: from, session, nonce: asString(fields['nonce'], 'nonce', TEXT_MAX) };
   }
 }
 
 /**
- * The payload of a `refuse` frame. It contains only the code, unless the error is a `Refusal`:
- * unauthenticated peers learn no more.
+ * The payload of a `refuse` frame. It contains only the code, unless the error is an `ExplainedRefusal`:
+ * unauthenticated peers learn nothing more.
  */
-export function refusal(error: LabError): Uint8Array {
+export function encodeRefusal(error: LabError): Uint8Array {
   const { code, message } = error;
-  return toJson(error instanceof Refusal ? { code, why: message } : { code });
+  return toJson(error instanceof ExplainedRefusal ? { code, why: message } : { code });
 }
 
 /** Parses a `refuse` frame. */
 export function readRefusal(payload: Uint8Array): { code: string; why: string | undefined } {
   const { code, why } = fromJson(payload, refuseFrame);
   return {
-    code: CODE.test(code) ? code : 'ERR_REFUSED',
-    why: typeof why === 'string' && PLAIN_TEXT.test(why) ? why : undefined,
+    code: ERROR_CODE.test(code) ? code : 'ERR_REFUSED',
+    why: typeof why === 'string' && PRINTABLE_TEXT.test(why) ? why : undefined,
   };
 }
 
@@ -251,7 +258,7 @@ interface Parties {
 }
 
 function sign(
-  self: Identity,
+  self: ProcessIdentity,
   role: 'dialer' | 'acceptor',
   { dialer, acceptor }: Parties,
   received: number,
@@ -265,8 +272,8 @@ function sign(
 }
 
 function verify(mac: string, expected: string, id: NodeId): void {
-  const [given, due] = [Buffer.from(mac), Buffer.from(expected)];
-  const equal = given.length === due.length && timingSafeEqual(given, due);
+  const [given, wanted] = [Buffer.from(mac), Buffer.from(expected)];
+  const equal = given.length === wanted.length && timingSafeEqual(given, wanted);
   demand(equal, 'ERR_WRONG_SECRET', `${id} does not know the secret of this run`);
 }
 

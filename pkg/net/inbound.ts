@@ -10,8 +10,8 @@ import { FrameQueue, frameEnd } from './frame-queue.ts';
 
 const HOLD_BYTES = 8;
 
-/** Acknowledges before the sender's queue is full of frames that have already arrived. */
-const QUEUE_SHARE = 1 / 4;
+/** Acknowledging after this share of the queue limit keeps delivered frames from filling the sender's queue. */
+const ACK_QUEUE_SHARE = 1 / 4;
 
 /** An encoded body: `buffer[start, end)`, valid during the call only. */
 export interface FrameBody {
@@ -35,7 +35,7 @@ export interface InboundOptions {
   readonly limits: MeshLimits;
   /** By channel. Receivers may be added later. */
   readonly receivers: readonly (Receiver | undefined)[];
-  /** An acknowledgement has to be written: see `takeCount`. */
+  /** An acknowledgement has to be written: see `takeAckCount`. */
   readonly ackDue: () => void;
 }
 
@@ -47,8 +47,8 @@ export class Inbound {
   /** The link has ended: further frames are ignored. */
   #stopped = false;
   /** The count in the last acknowledgement, and the bytes received since. */
-  #told = 0;
-  #untoldBytes = 0;
+  #ackedCount = 0;
+  #unackedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   /** When the timer was set. */
   #armedAt = 0;
@@ -64,55 +64,55 @@ export class Inbound {
 
   /**
    * Processes a data frame.
-   * @throws {LabError} when it violates the protocol, or what `deliver` throws.
+   * @throws {LabError} when it violates the protocol, or what the receiver throws.
    */
-  data(type: number, buffer: Uint8Array, start: number, end: number): void {
+  receiveData(type: number, buffer: Uint8Array, start: number, end: number): void {
     const channel = buffer[start] ?? CHANNELS_MAX;
     if (start === end || channel >= CHANNELS_MAX) {
       throw new LabError('ERR_BAD_FRAME', `a message on channel ${channel}`);
     }
     if (this.#stopped) return;
     this.#received += 1;
-    this.#untoldBytes += HEADER_BYTES + end - start;
+    this.#unackedBytes += HEADER_BYTES + end - start;
     const open = this.#isOpen(channel);
     if (!open || this.#held.count > 0) this.#hold(type, buffer.subarray(start, end), open);
     if (open) this.#deliver(type, buffer, start, end);
-    this.#announceOrArm();
+    this.#ackNowOrLater();
   }
 
   /**
    * A channel was opened: delivers the frames held for it.
-   * @throws what `deliver` throws.
+   * @throws what a receiver throws.
    */
   release(): void {
     if (this.#held.count === 0) return;
     this.#held.release(this.#isOpen, this.#deliver);
-    this.#announceOrArm();
+    this.#ackNowOrLater();
   }
 
   /** @returns how many frames were delivered, for the acknowledgement that is being written. */
-  takeCount(): number {
+  takeAckCount(): number {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#told = this.#handedOver;
-    this.#untoldBytes = 0;
-    return this.#told;
+    this.#ackedCount = this.#deliveredCount;
+    this.#unackedBytes = 0;
+    return this.#ackedCount;
   }
 
   /** Whether some delivered frames are not acknowledged. */
-  get untold(): boolean {
-    return this.#handedOver > this.#told;
+  get hasUnacked(): boolean {
+    return this.#deliveredCount > this.#ackedCount;
   }
 
-  /** Whether an acknowledgement has waited long enough to be sent with the next data, if there is any. */
-  get rides(): boolean {
-    if (this.#timer === undefined || !this.untold) return false;
-    return performance.now() - this.#armedAt >= this.#options.limits.ackRideMs;
+  /** Whether an acknowledgement has been pending long enough to be sent along with the next data. */
+  get shouldPiggyback(): boolean {
+    if (this.#timer === undefined || !this.hasUnacked) return false;
+    return performance.now() - this.#armedAt >= this.#options.limits.ackPiggybackMs;
   }
 
-  /** The peer waits for an acknowledgement. */
-  hurry(): void {
-    this.#announce();
+  /** The peer has requested an acknowledgement. */
+  ackNow(): void {
+    this.#triggerAck();
   }
 
   /** Drops the held frames and cancels acknowledgements. */
@@ -122,7 +122,7 @@ export class Inbound {
     this.#held.clear();
   }
 
-  get #handedOver(): number {
+  get #deliveredCount(): number {
     return this.#received - this.#held.count;
   }
 
@@ -134,37 +134,41 @@ export class Inbound {
   }
 
   readonly #deliver = (type: number, buffer: Uint8Array, start: number, end: number): void => {
-    const held = type === FRAME.heldData;
+    const hasHold = type === FRAME.heldData;
     const body = this.#body;
     body.buffer = buffer;
-    body.start = start + 1 + (held ? HOLD_BYTES : 0);
+    body.start = start + 1 + (hasHold ? HOLD_BYTES : 0);
     body.end = end;
     body.frameBytes = HEADER_BYTES + end - start;
     const { peer, receivers } = this.#options;
-    receivers[buffer[start] ?? 0]?.receive(peer, held ? readHold(buffer, start + 1, end) : 0, body);
+    receivers[buffer[start] ?? 0]?.receive(
+      peer,
+      hasHold ? readHold(buffer, start + 1, end) : 0,
+      body,
+    );
   };
 
   readonly #isOpen = (channel: number): boolean => this.#options.receivers[channel]?.open === true;
 
-  #announceOrArm(): void {
+  #ackNowOrLater(): void {
     const { ackBytes, ackFrames, queueBytesMax } = this.#options.limits;
-    const bytes = Math.min(ackBytes, QUEUE_SHARE * queueBytesMax);
-    const due = this.#untoldBytes >= bytes || this.#received - this.#told >= ackFrames;
-    if (due && this.#held.count === 0) this.#announce();
-    else this.#arm();
+    const bytes = Math.min(ackBytes, ACK_QUEUE_SHARE * queueBytesMax);
+    const due = this.#unackedBytes >= bytes || this.#received - this.#ackedCount >= ackFrames;
+    if (due && this.#held.count === 0) this.#triggerAck();
+    else this.#scheduleAck();
   }
 
   /** Makes sure that an acknowledgement is sent when the timer fires, or earlier. */
-  #arm(): void {
+  #scheduleAck(): void {
     if (this.#timer !== undefined) return;
     this.#armedAt = performance.now();
-    this.#timer = setTimeout(() => this.#announce(), this.#options.limits.ackDelayMs).unref();
+    this.#timer = setTimeout(() => this.#triggerAck(), this.#options.limits.ackDelayMs).unref();
   }
 
-  #announce(): void {
+  #triggerAck(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.untold) this.#options.ackDue();
+    if (this.hasUnacked) this.#options.ackDue();
   }
 }
 
@@ -176,14 +180,14 @@ function readHold(buffer: Uint8Array, start: number, end: number): number {
   return holdMs;
 }
 
-/** Replaces the type of a frame that was delivered. */
-const DONE = 0;
+/** Overwrites the type byte of a stored frame once it is delivered. */
+const DELIVERED = 0;
 
 /**
  * Data frames that were received while their channel was paused, in order of arrival.
  *
- * Channels are released independently, but acknowledgements are cumulative: `handedOver` stops before the
- * first frame that is still held.
+ * Channels are released independently, but acknowledgements are cumulative: the acknowledged count stops before
+ * the first frame that is still held.
  */
 export class HeldFrames {
   readonly #queue = new FrameQueue();
@@ -192,7 +196,7 @@ export class HeldFrames {
    * Set when `release` is called during `release`: it has to start over, or an older frame would be delivered
    * after a newer one.
    */
-  #again = false;
+  #needsPass = false;
 
   /** The number of bytes in memory. */
   get bytes(): number {
@@ -204,13 +208,16 @@ export class HeldFrames {
     return this.#queue.added - this.#queue.dropped;
   }
 
-  /** Stores a copy of a frame. `done` when it was already delivered, and is stored only to keep the count. */
-  add(type: number, payload: Uint8Array, done: boolean): void {
-    const kept = done ? payload.subarray(0, 1) : payload;
+  /**
+   * Stores a copy of a frame.
+   * @param delivered The frame is already delivered, and is stored only to keep the count.
+   */
+  add(type: number, payload: Uint8Array, delivered: boolean): void {
+    const kept = delivered ? payload.subarray(0, 1) : payload;
     const size = HEADER_BYTES + kept.length;
     const chunk = this.#queue.add(size);
     const at = chunk.end - size;
-    writeHeader(chunk.bytes, at, { type: done ? DONE : type, payloadBytes: kept.length });
+    writeHeader(chunk.bytes, at, { type: delivered ? DELIVERED : type, payloadBytes: kept.length });
     chunk.bytes.set(kept, at + HEADER_BYTES);
   }
 
@@ -219,17 +226,17 @@ export class HeldFrames {
    * @param receive May pause and resume channels, and may call `release`.
    */
   release(isOpen: (channel: number) => boolean, receive: FrameHandler): void {
-    this.#again = true;
+    this.#needsPass = true;
     if (this.#releasing) return;
     this.#releasing = true;
     try {
-      while (this.#again) {
-        this.#again = false;
-        this.#pass(isOpen, receive);
+      while (this.#needsPass) {
+        this.#needsPass = false;
+        this.#deliverOpen(isOpen, receive);
       }
     } finally {
       this.#releasing = false;
-      this.#queue.drop(this.#queue.dropped + this.#leadingDone());
+      this.#queue.drop(this.#queue.dropped + this.#countLeadingDelivered());
     }
   }
 
@@ -237,27 +244,27 @@ export class HeldFrames {
     this.#queue.clear();
   }
 
-  #pass(isOpen: (channel: number) => boolean, receive: FrameHandler): void {
+  #deliverOpen(isOpen: (channel: number) => boolean, receive: FrameHandler): void {
     for (const chunk of this.#queue.chunks) {
       for (let at = chunk.start; at < chunk.end; at = frameEnd(chunk, at)) {
-        const type = chunk.bytes[at + LENGTH_BYTES] ?? DONE;
+        const type = chunk.bytes[at + LENGTH_BYTES] ?? DELIVERED;
         const start = at + HEADER_BYTES;
-        if (type === DONE || !isOpen(chunk.bytes[start] ?? 0)) continue;
-        chunk.bytes[at + LENGTH_BYTES] = DONE;
+        if (type === DELIVERED || !isOpen(chunk.bytes[start] ?? 0)) continue;
+        chunk.bytes[at + LENGTH_BYTES] = DELIVERED;
         receive(type, chunk.bytes, start, frameEnd(chunk, at));
-        if (this.#again) return;
+        if (this.#needsPass) return;
       }
     }
   }
 
-  #leadingDone(): number {
-    let done = 0;
+  #countLeadingDelivered(): number {
+    let count = 0;
     for (const chunk of this.#queue.chunks) {
       for (let at = chunk.start; at < chunk.end; at = frameEnd(chunk, at)) {
-        if (chunk.bytes[at + LENGTH_BYTES] !== DONE) return done;
-        done += 1;
+        if (chunk.bytes[at + LENGTH_BYTES] !== DELIVERED) return count;
+        count += 1;
       }
     }
-    return done;
+    return count;
   }
 }

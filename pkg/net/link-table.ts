@@ -20,28 +20,31 @@ export interface AnyChannel extends Receiver {
 export class LinkTable implements LinkOwner, ChannelOwner {
   readonly limits: MeshLimits;
   readonly links = new Map<NodeId, Link>();
-  /** Peers that were removed for good and must not come back. */
+  /** Removed peers. They are refused until they are added again. */
   readonly removed = new Set<NodeId>();
   /** This peer's data is written before that of all others. */
-  first: NodeId | undefined;
+  priorityPeer: NodeId | undefined;
   /** By number. */
   readonly channels: (AnyChannel | undefined)[] = [];
-  readonly #failed: (link: Link, error: LabError) => void;
-  readonly #waiting = new Set<() => void>();
-  #congested = 0;
-  #dirty: Link[] = [];
-  #later: (() => void)[] = [];
+  readonly #onFailed: (link: Link, error: LabError) => void;
+  readonly #flushWaiters = new Set<() => void>();
+  #congestedCount = 0;
+  #dirtyLinks: Link[] = [];
+  #deferred: (() => void)[] = [];
   #scheduled = false;
 
   /** @param failed Called on a later turn of the event loop. */
   constructor(limits: MeshLimits, failed: (link: Link, error: LabError) => void) {
     this.limits = limits;
-    this.#failed = failed;
+    this.#onFailed = failed;
   }
 
-  plug(number: number, channel: AnyChannel): void {
-    const free = Number.isInteger(number) && number >= 0 && number < CHANNELS_MAX;
-    invariant(free && this.channels[number] === undefined, `channel ${number} cannot be had`);
+  addChannel(number: number, channel: AnyChannel): void {
+    const isValid = Number.isInteger(number) && number >= 0 && number < CHANNELS_MAX;
+    invariant(
+      isValid && this.channels[number] === undefined,
+      `channel ${number} is out of range or in use`,
+    );
     this.channels[number] = channel;
   }
 
@@ -50,96 +53,96 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   }
 
   /** Runs `call` on a later turn of the event loop, in order. */
-  later(call: () => void): void {
-    this.#later.push(call);
+  defer(call: () => void): void {
+    this.#deferred.push(call);
     this.#schedule();
   }
 
   /** Writes the waiting data of all links. */
   flush(): void {
-    if (this.first !== undefined) this.links.get(this.first)?.flush();
-    const dirty = this.#dirty;
-    this.#dirty = [];
+    if (this.priorityPeer !== undefined) this.links.get(this.priorityPeer)?.flush();
+    const dirty = this.#dirtyLinks;
+    this.#dirtyLinks = [];
     for (const link of dirty) {
       link.flush();
-      if (this.#waiting.size > 0) link.hurry();
+      if (this.#flushWaiters.size > 0) link.requestAck();
     }
   }
 
   /**
    * Whether everything sent to live peers that were ever connected has been delivered.
-   * @param connected Counts only peers that are connected now.
+   * @param connectedOnly Counts only peers that are connected now.
    */
-  idle(connected: boolean): boolean {
+  isIdle(connectedOnly: boolean): boolean {
     for (const link of this.links.values()) {
-      const counts = connected ? link.connected : link.session !== undefined;
-      if (counts && link.queuedBytes > 0) return false;
+      const matters = connectedOnly ? link.connected : link.session !== undefined;
+      if (matters && link.queuedBytes > 0) return false;
     }
     return true;
   }
 
   /**
-   * Waits until it is idle.
-   * @returns false when that took longer than the time-out.
+   * Waits until `isIdle` holds.
+   * @returns false on timeout.
    */
-  flushed(timeoutMs: number, connected: boolean): Promise<boolean> {
-    if (this.idle(connected)) return Promise.resolve(true);
+  flushed(timeoutMs: number, connectedOnly: boolean): Promise<boolean> {
+    if (this.isIdle(connectedOnly)) return Promise.resolve(true);
     return new Promise((resolve) => {
-      const finish = (idle: boolean): void => {
+      const finish = (isIdle: boolean): void => {
         clearTimeout(timer);
-        this.#waiting.delete(check);
-        resolve(idle);
+        this.#flushWaiters.delete(check);
+        resolve(isIdle);
       };
       const check = (): void => {
-        if (this.idle(connected)) finish(true);
+        if (this.isIdle(connectedOnly)) finish(true);
       };
       const timer = setTimeout(() => finish(false), timeoutMs);
-      this.#waiting.add(check);
+      this.#flushWaiters.add(check);
       this.flush();
-      for (const link of this.links.values()) link.hurry();
+      for (const link of this.links.values()) link.requestAck();
     });
   }
 
   linkTo(id: NodeId): Link | undefined {
     const link = this.links.get(id);
-    if (link === undefined) invariant(this.removed.has(id), `${id} is no peer of this process`);
+    if (link === undefined) invariant(this.removed.has(id), `${id} is not a peer of this process`);
     return link;
   }
 
   congested(): boolean {
-    return this.#congested > 0;
+    return this.#congestedCount > 0;
   }
 
-  release(): void {
+  releaseHeld(): void {
     for (const link of this.links.values()) link.release();
   }
 
-  dirty(link: Link): void {
-    this.#dirty.push(link);
+  scheduleFlush(link: Link): void {
+    this.#dirtyLinks.push(link);
     this.#schedule();
   }
 
   /** If one peer has priority, all writes wait for the end of the turn, including this one. */
-  urgent(link: Link): void {
-    if (this.first === undefined) link.write(false);
+  writeUrgently(link: Link): void {
+    if (this.priorityPeer === undefined) link.write(false);
   }
 
-  congestion(link: Link): void {
-    this.#congested += link.congested ? 1 : -1;
-    if (this.#congested > 0) return;
-    this.later(() => {
-      for (const channel of this.channels) if (this.#congested === 0) channel?.drained();
+  congestionChanged(link: Link): void {
+    this.#congestedCount += link.congested ? 1 : -1;
+    if (this.#congestedCount > 0) return;
+    this.defer(() => {
+      for (const channel of this.channels) if (this.#congestedCount === 0) channel?.drained();
     });
   }
 
-  progress(link?: Link): void {
-    for (const call of this.#waiting) call();
-    if (this.#waiting.size > 0) link?.hurry();
+  progressed(link?: Link): void {
+    for (const call of this.#flushWaiters) call();
+    if (this.#flushWaiters.size > 0) link?.requestAck();
   }
 
   failed(link: Link, error: LabError): void {
-    this.progress();
-    this.later(() => this.#failed(link, error));
+    this.progressed();
+    this.defer(() => this.#onFailed(link, error));
   }
 
   /**
@@ -152,8 +155,8 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     setImmediate(() => {
       this.#scheduled = false;
       this.flush();
-      const calls = this.#later;
-      this.#later = [];
+      const calls = this.#deferred;
+      this.#deferred = [];
       for (const call of calls) call();
     });
   }

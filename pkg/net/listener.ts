@@ -7,8 +7,8 @@ import { isIp, isLoopback } from '../core/ip.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
 import type { MeshLimits } from './frames.ts';
-import { Acceptor, readRefusal, refusal } from './handshake.ts';
-import type { Greeted, Identity, LinkPosition } from './handshake.ts';
+import { AcceptorHandshake, readRefusal, encodeRefusal } from './handshake.ts';
+import type { AuthenticatedPeer, ProcessIdentity, LinkPosition } from './handshake.ts';
 import { ANYWHERE, listenHost } from './listen-host.ts';
 import type { Address, Sockets } from './sockets.ts';
 
@@ -28,10 +28,10 @@ export async function openServer({
   port,
 }: Address): Promise<{ server: Server; address: Address }> {
   const server = createServer();
-  const host = await hostOf(ip);
+  const host = await resolveListenHost(ip);
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, ip, port)));
-    // Without a host Node listens anywhere, and does without IPv6 where the machine has none.
+    // Without a host, Node listens on all addresses, and falls back to IPv4 if the machine has no IPv6.
     const where = host === ANYWHERE ? {} : { host };
     server.listen({ ...where, port, backlog: BACKLOG }, () => {
       server.removeAllListeners('error');
@@ -47,14 +47,14 @@ export async function openServer({
   });
 }
 
-/** What to listen on for an address or a name. Loaded only for names: most nodes have none, and must start fast. */
-async function hostOf(ip: string): Promise<string> {
+/** The host to listen on. The modules are loaded only for names: most nodes have an IP address, and must start fast. */
+async function resolveListenHost(ip: string): Promise<string> {
   if (isIp(ip) || isLoopback(ip)) return ip;
   const [{ lookup }, { hostname }] = await Promise.all([
     import('node:dns/promises'),
     import('node:os'),
   ]);
-  // That there is no such name is reported when the server begins to listen.
+  // An unknown name is reported when the server begins to listen.
   const found = await lookup(ip, { all: true }).catch(() => []);
   return listenHost(
     ip,
@@ -64,99 +64,116 @@ async function hostOf(ip: string): Promise<string> {
 }
 
 export interface ListenerOptions {
-  readonly self: Identity;
+  readonly self: ProcessIdentity;
   readonly limits: MeshLimits;
   readonly sockets: Sockets;
   /** The state of the link to a peer in this session. */
-  readonly standingWith: (id: NodeId, session: string) => LinkPosition;
-  /** Whether this process has drawn the session. */
-  readonly isOwn: (session: string) => boolean;
+  readonly positionOf: (id: NodeId, session: string) => LinkPosition;
+  /** Whether the session is one of this process. */
+  readonly isOwnSession: (session: string) => boolean;
   /**
    * A peer is authenticated. Takes the connection over, or throws a `LabError` to refuse it.
-   * @param announced What `standingWith` returned when the handshake began.
+   * @param announced What `positionOf` returned when the handshake began.
    */
-  readonly admit: (connection: Connection, peer: Greeted, announced: LinkPosition) => void;
+  readonly admit: (
+    connection: Connection,
+    peer: AuthenticatedPeer,
+    announced: LinkPosition,
+  ) => void;
   /** An unauthenticated connection was refused or broke. */
-  readonly turnedAway: (remote: string, error: Error) => void;
+  readonly rejected: (remote: string, error: Error) => void;
 }
 
 export class Listener {
   readonly #options: ListenerOptions;
   readonly #server: Server;
   /** Unauthenticated connections, oldest first. */
-  readonly #strangers = new Set<Connection>();
+  readonly #unauthenticated = new Set<Connection>();
   #closed: Promise<void> | undefined;
 
   /** @param server A listening server: see `openServer`. */
   constructor(server: Server, options: ListenerOptions) {
     this.#options = options;
     this.#server = server;
-    server.on('connection', (socket) => this.#take(socket));
+    server.on('connection', (socket) => this.#accept(socket));
     // Such an error concerns one connection that could not be accepted.
-    server.on('error', (error) => options.turnedAway('unknown', error));
+    server.on('error', (error) => options.rejected('unknown', error));
   }
 
   /**
-   * Stops listening, which frees the port at once, and ends unauthenticated connections. Others do not belong
-   * to the listener. Resolves when these connections have ended.
+   * Stops listening, which frees the port at once, and ends the unauthenticated connections. The others belong to
+   * their links. Resolves when all accepted connections have ended.
    */
   close(): Promise<void> {
-    for (const stranger of this.#strangers) stranger.close(undefined);
+    for (const connection of this.#unauthenticated) connection.close(undefined);
     this.#closed ??= new Promise((resolve) => {
       this.#server.close(() => resolve());
     });
     return this.#closed;
   }
 
-  #take(socket: Socket): void {
-    const { self, isOwn, limits, sockets, turnedAway } = this.#options;
+  #accept(socket: Socket): void {
+    const { self, isOwnSession, limits, sockets, rejected } = this.#options;
     const remote = `${socket.remoteAddress ?? 'unknown'}:${socket.remotePort ?? 0}`;
-    const handshake = new Acceptor(self, isOwn);
+    const handshake = new AcceptorHandshake(self, isOwnSession);
     const connection = new Connection(
       socket,
-      { remote, handshakeMs: limits.handshakeMs, named: sockets.named, secure: sockets.secure },
+      {
+        remote,
+        handshakeMs: limits.handshakeMs,
+        explainError: sockets.explainError,
+        secure: sockets.secure,
+      },
       {
         frame: (type, buffer, start, end) => {
-          this.#answer(connection, handshake, type, buffer.subarray(start, end));
+          this.#onHandshakeFrame(connection, handshake, type, buffer.subarray(start, end));
         },
         broken: (error) => connection.refuse(error),
         closed: (error) => {
-          this.#strangers.delete(connection);
-          turnedAway(remote, error ?? new LabError('ERR_NO_HANDSHAKE', 'it left without a word'));
+          this.#unauthenticated.delete(connection);
+          rejected(
+            remote,
+            error ?? new LabError('ERR_NO_HANDSHAKE', 'it disconnected before the handshake'),
+          );
         },
       },
     );
-    this.#strangers.add(connection);
-    if (this.#strangers.size > limits.strangersMax) this.#makeRoom();
+    this.#unauthenticated.add(connection);
+    if (this.#unauthenticated.size > limits.unauthenticatedMax) this.#evictOldest();
   }
 
   /**
-   * Closes the oldest unauthenticated connection. If the newest were closed, an attacker could occupy all
-   * places and keep honest callers out, which authenticate quickly.
+   * Closes the oldest unauthenticated connection. If the newest were closed instead, an attacker could occupy all
+   * slots and lock out honest peers, which authenticate quickly.
    */
-  #makeRoom(): void {
-    const [oldest] = this.#strangers;
+  #evictOldest(): void {
+    const [oldest] = this.#unauthenticated;
     if (oldest === undefined) return;
-    this.#strangers.delete(oldest);
+    this.#unauthenticated.delete(oldest);
     // Not `refuse`: that would keep the connection open for a while, and there are too many already.
-    const { strangersMax } = this.#options.limits;
-    const many = `${strangersMax} others came and have not proved themselves yet`;
-    const busy = new LabError('ERR_BUSY', many);
+    const { unauthenticatedMax } = this.#options.limits;
+    const reason = `${unauthenticatedMax} newer connections are waiting to authenticate`;
+    const busy = new LabError('ERR_BUSY', reason);
     if (this.#options.sockets.secure === undefined) {
-      oldest.writeFrame(FRAME.refuse, refusal(busy));
+      oldest.writeFrame(FRAME.refuse, encodeRefusal(busy));
     }
     oldest.close(busy);
   }
 
-  #answer(connection: Connection, handshake: Acceptor, type: number, payload: Uint8Array): void {
-    const { standingWith, admit } = this.#options;
+  #onHandshakeFrame(
+    connection: Connection,
+    handshake: AcceptorHandshake,
+    type: number,
+    payload: Uint8Array,
+  ): void {
+    const { positionOf, admit } = this.#options;
     switch (type) {
       case FRAME.hello:
-        connection.writeFrame(FRAME.welcome, handshake.welcome(payload, standingWith));
+        connection.writeFrame(FRAME.welcome, handshake.welcome(payload, positionOf));
         return;
       case FRAME.proof:
         admit(connection, handshake.admit(payload), handshake.announced);
-        this.#strangers.delete(connection);
+        this.#unauthenticated.delete(connection);
         return;
       case FRAME.refuse:
         connection.close(

@@ -25,25 +25,29 @@ export interface MeshEvents {
   readonly peerDown?: (id: NodeId, error: Error | undefined) => void;
   /**
    * An attempt to reach the peer failed: connection refused, no route, or no answer in time. It is dialled
-   * again until it is removed. Not called when a live peer asks to try again later.
+   * again until it is removed. Not called when a live peer's refusal is transient.
    */
   readonly dialFailed?: (id: NodeId, error: Error) => void;
   /**
    * Another process has replaced the peer (see `successors`), or the peer had removed this process and starts
-   * a new link. Messages that waited for it are dropped. Comes before the `peerUp` of the new one.
+   * a new link. Messages queued for it are dropped. Comes before the `peerUp` of the new one.
    */
   readonly peerReplaced?: (id: NodeId) => void;
   /**
-   * Another process of the run has answered at the address of the peer, which was removed and has got nothing of
-   * this process before. Absent: the peer has failed.
+   * A different process of the run has answered at the peer's address. The peer was removed, and never received
+   * anything from this process. Without this handler, the peer fails instead.
    */
-  readonly otherAnswered?: (called: NodeId, answered: NodeId, unsent: readonly Unsent[]) => void;
+  readonly otherAnswered?: (
+    called: NodeId,
+    answered: NodeId,
+    unsent: readonly UnsentMessage[],
+  ) => void;
   /** The peer has failed for good: messages to it are lost from now on. */
   readonly peerFailed?: (id: NodeId, error: LabError) => void;
 }
 
 /** A message that has not left this process. */
-export interface Unsent {
+export interface UnsentMessage {
   readonly channel: number;
   readonly body: unknown;
 }
@@ -71,7 +75,7 @@ export interface MeshOptions {
   readonly limits?: Partial<MeshLimits>;
   readonly log?: MeshLog;
   readonly events?: MeshEvents;
-  /** Multiplies every wait between two attempts to connect; within (0, 1]. Default: always 1. */
+  /** A factor in (0, 1] for every backoff between two attempts to connect. Default: always 1. */
   readonly jitter?: () => number;
 }
 

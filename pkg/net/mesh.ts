@@ -15,7 +15,12 @@ import { Channel, type ChannelCounts } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { PeerDialer, dials } from './dialer.ts';
 import { DEFAULT_LIMITS, FRAME } from './frames.ts';
-import { WrongPeer, type Greeted, type Identity, type LinkPosition } from './handshake.ts';
+import {
+  WrongPeerError,
+  type AuthenticatedPeer,
+  type ProcessIdentity,
+  type LinkPosition,
+} from './handshake.ts';
 import type { Link } from './link.ts';
 import { Listener, openServer } from './listener.ts';
 import type { MeshLog, MeshEvents, MeshOptions, PeerOptions } from './mesh-options.ts';
@@ -23,19 +28,19 @@ import { demandSecurity, socketsOf, type Address, type Sockets } from './sockets
 import { LinkTable } from './link-table.ts';
 
 /** The parts of a mesh that exist once it listens. */
-interface Ground {
-  readonly self: Identity;
+interface MeshParts {
+  readonly self: ProcessIdentity;
   readonly sockets: Sockets;
   readonly server: Server;
   readonly address: Address;
 }
 
 /**
- * Expected errors. If both sides dial, one connection is given up, and a process that ends or is no longer
- * needed breaks off its attempts. An unauthenticated peer that leaves without sending anything has done no
- * harm either. A caller that meant another process reports that itself.
+ * Expected errors, logged only at the level `debug`. If both sides dial, one connection is given up, and a process
+ * that ends or is no longer needed aborts its attempts. An unauthenticated peer that leaves without sending
+ * anything has done no harm either. A dialer that wanted another process reports that itself.
  */
-const HARMLESS: readonly string[] = [
+const HARMLESS_ERRORS: readonly string[] = [
   'ERR_WRONG_PEER',
   'ERR_WRONG_DIALER',
   'ERR_STALE',
@@ -43,54 +48,54 @@ const HARMLESS: readonly string[] = [
   'ECONNRESET',
 ];
 
-/** The peer may still have the link to the process that this one replaces. */
-const SUCCEEDING: readonly string[] = ['ERR_DUPLICATE_ID'];
+/** Transient for a successor: the peer may still have a link to the process that this one replaces. */
+const SUCCESSOR_REFUSALS: readonly string[] = ['ERR_DUPLICATE_ID'];
 
 export class Mesh {
   /** Where the mesh listens. */
   readonly address: Address;
-  readonly #self: Identity;
+  readonly #self: ProcessIdentity;
   readonly #sockets: Sockets;
-  readonly #passing: readonly string[];
+  readonly #transientRefusals: readonly string[];
   readonly #log: MeshLog;
   readonly #events: MeshEvents;
   readonly #jitter: () => number;
   readonly #listener: Listener;
-  readonly #board: LinkTable;
+  readonly #table: LinkTable;
   readonly #sessions: Sessions;
   readonly #dialers = new Map<NodeId, PeerDialer>();
   readonly #connections = new OpenConnections();
   #closing = false;
 
-  private constructor(options: MeshOptions, { self, sockets, server, address }: Ground) {
+  private constructor(options: MeshOptions, { self, sockets, server, address }: MeshParts) {
     this.address = address;
     this.#self = self;
     this.#sockets = sockets;
-    this.#passing = options.successors === 'accept' ? SUCCEEDING : [];
+    this.#transientRefusals = options.successors === 'accept' ? SUCCESSOR_REFUSALS : [];
     this.#log = options.log ?? (() => {});
     this.#events = options.events ?? {};
     this.#jitter = options.jitter ?? (() => 1);
-    this.#board = new LinkTable({ ...DEFAULT_LIMITS, ...options.limits }, (link, error) => {
-      this.#failed(link, error);
+    this.#table = new LinkTable({ ...DEFAULT_LIMITS, ...options.limits }, (link, error) => {
+      this.#linkFailed(link, error);
     });
-    this.#sessions = new Sessions(this.#board, options.successors, (peer) => {
+    this.#sessions = new Sessions(this.#table, options.successors, (peer) => {
       this.#log('info', 'peer-replaced', { peer });
       this.#events.peerReplacing?.(peer);
-      this.#board.later(() => this.#events.peerReplaced?.(peer));
+      this.#table.defer(() => this.#events.peerReplaced?.(peer));
     });
     this.#listener = new Listener(server, {
       self,
       sockets,
-      limits: this.#board.limits,
-      standingWith: (peer, session) => {
-        this.#demandWelcome(peer);
-        return this.#sessions.standing(peer, session);
+      limits: this.#table.limits,
+      positionOf: (peer, session) => {
+        this.#demandAdmissible(peer);
+        return this.#sessions.positionOf(peer, session);
       },
-      isOwn: (session) => this.#sessions.isOwn(session),
+      isOwnSession: (session) => this.#sessions.isOwnSession(session),
       admit: (connection, peer, announced) => this.#admit(connection, peer, announced),
-      turnedAway: (remote, error) => {
-        const level = HARMLESS.includes(errorCode(error)) ? 'debug' : 'warn';
-        this.#log(level, 'turned-away', { remote, ...describe(error) });
+      rejected: (remote, error) => {
+        const level = HARMLESS_ERRORS.includes(errorCode(error)) ? 'debug' : 'warn';
+        this.#log(level, 'turned-away', { remote, ...errorFields(error) });
       },
     });
   }
@@ -121,16 +126,16 @@ export class Mesh {
 
   /** The IP address that this process uses towards a peer; undefined before they are connected. */
   localIpTo(id: NodeId): string | undefined {
-    return this.#board.links.get(id)?.localIp;
+    return this.#table.links.get(id)?.localIp;
   }
 
   /** The peers that are connected now, in the order in which they became known. */
   get connected(): readonly NodeId[] {
-    return [...this.#board.links.values()].filter((link) => link.connected).map(({ peer }) => peer);
+    return [...this.#table.links.values()].filter((link) => link.connected).map(({ peer }) => peer);
   }
 
   isConnected(id: NodeId): boolean {
-    return this.#board.links.get(id)?.connected ?? false;
+    return this.#table.links.get(id)?.connected ?? false;
   }
 
   /**
@@ -138,8 +143,8 @@ export class Mesh {
    * so.
    */
   addPeer(peer: PeerOptions): void {
-    this.#sessions.forgive(peer.id);
-    const link = this.#sessions.link(peer.id);
+    this.#sessions.readmit(peer.id);
+    const link = this.#sessions.ensureLink(peer.id);
     if (!peer.dial || this.#dialers.has(peer.id) || link.error !== undefined) return;
     const { id: to, ip, port } = peer;
     const dialer = new PeerDialer({
@@ -148,33 +153,34 @@ export class Mesh {
       to,
       address: { ip, port },
       sockets: this.#sockets,
-      limits: this.#board.limits,
+      limits: this.#table.limits,
       jitter: this.#jitter,
-      passing: peer.succeeding === true ? SUCCEEDING : this.#passing,
-      receivedFrom: (id, session) => this.#sessions.standing(id, session).received,
-      connected: (connection, greeted) => {
-        this.#attach(connection, this.#sessions.linkOf(greeted), greeted);
+      transientRefusals: peer.succeeding === true ? SUCCESSOR_REFUSALS : this.#transientRefusals,
+      receivedFrom: (id, session) => this.#sessions.positionOf(id, session).received,
+      connected: (connection, remotePeer) => {
+        this.#attach(connection, this.#sessions.linkToResume(remotePeer), remotePeer);
       },
-      missed: (error) => this.#board.later(() => this.#events.dialFailed?.(to, error)),
+      attemptFailed: (error) => this.#table.defer(() => this.#events.dialFailed?.(to, error)),
       retrying: (error, afterMs) => {
-        this.#log('debug', 'redial', { peer: to, afterMs, ...describe(error) });
+        this.#log('debug', 'redial', { peer: to, afterMs, ...errorFields(error) });
       },
-      failed: (error) => this.#gaveUp(to, error),
+      failed: (error) => this.#dialerGaveUp(to, error),
     });
     this.#dialers.set(to, dialer);
     if (!link.connected) dialer.dial();
   }
 
   /**
-   * The peer is dead. Messages that wait for it are dropped, and later ones are lost. It is neither dialled
-   * nor accepted again, unless it is added again: then a new link begins, on which the peer sees this process
-   * as a new one.
-   * @param forNow Another process will replace it. If that one connects too early, it is asked to try again.
+   * Removes a dead peer. Its queued messages are dropped, and later ones are lost. It is neither dialled nor
+   * accepted again, unless it is added again: then a new link begins, on which the peer sees this process as a new
+   * one.
+   * @param expectSuccessor Another process will replace the peer. If that one connects too early, it gets a
+   *   transient refusal.
    */
-  removePeer(id: NodeId, forNow = false): void {
+  removePeer(id: NodeId, expectSuccessor = false): void {
     this.#dialers.get(id)?.stop();
     this.#dialers.delete(id);
-    this.#sessions.remove(id, forNow);
+    this.#sessions.remove(id, expectSuccessor);
   }
 
   /**
@@ -187,34 +193,34 @@ export class Mesh {
     parse: (body: unknown) => M,
     write: (message: M) => unknown = (message) => message,
   ): Transport<M> {
-    const made = new Channel(channel, { parse, write }, this.#board);
-    this.#board.plug(channel, made);
-    return made;
+    const transport = new Channel(channel, { parse, write }, this.#table);
+    this.#table.addChannel(channel, transport);
+    return transport;
   }
 
   /** The traffic of a channel so far; undefined for a channel without a transport. */
   counts(channel: number): Readonly<ChannelCounts> | undefined {
-    return this.#board.counts(channel);
+    return this.#table.counts(channel);
   }
 
   /** From now on, data for this peer is written before data for others in the same turn. */
   writeFirstTo(id: NodeId): void {
-    this.#board.first = id;
+    this.#table.priorityPeer = id;
   }
 
-  /** Writes all waiting data to the sockets now, not on the next turn of the event loop. */
+  /** Writes all queued data to the sockets now, not on the next turn of the event loop. */
   flush(): void {
-    this.#board.flush();
+    this.#table.flush();
   }
 
   /**
    * Waits until everything sent to peers was delivered. Peers that were never connected, were removed or have
    * failed do not count.
-   * @param connected Also ignores peers that are not connected, or lose their connection.
-   * @returns false when it took longer than the time-out.
+   * @param connectedOnly Also ignores peers that are not connected, or lose their connection.
+   * @returns false on timeout.
    */
-  flushed(timeoutMs: number, connected = false): Promise<boolean> {
-    return this.#board.flushed(timeoutMs, connected);
+  flushed(timeoutMs: number, connectedOnly = false): Promise<boolean> {
+    return this.#table.flushed(timeoutMs, connectedOnly);
   }
 
   /** Frees the port at once. Connections stay open. */
@@ -229,47 +235,48 @@ export class Mesh {
   async close(): Promise<void> {
     this.#closing = true;
     for (const dialer of this.#dialers.values()) dialer.stop();
-    this.#board.flush();
-    const { closeMs } = this.#board.limits;
+    this.#table.flush();
+    const { closeMs } = this.#table.limits;
     await Promise.all([this.#listener.close(), this.#connections.end(closeMs)]);
-    for (const link of this.#board.links.values()) link.close();
+    for (const link of this.#table.links.values()) link.close();
   }
 
-  #demandWelcome(id: NodeId): void {
-    if (this.#closing) throw new LabError('ERR_CLOSING', `${id} calls a process that ends`);
-    this.#sessions.demandWelcome(id);
+  #demandAdmissible(id: NodeId): void {
+    if (this.#closing)
+      throw new LabError('ERR_CLOSING', `${id} connected while this process is closing`);
+    this.#sessions.demandAdmissible(id);
   }
 
   /** An authenticated peer has connected. */
-  #admit(connection: Connection, peer: Greeted, announced: LinkPosition): void {
+  #admit(connection: Connection, peer: AuthenticatedPeer, announced: LinkPosition): void {
     const { id, session } = peer;
-    this.#demandWelcome(id);
-    const link = this.#sessions.linkOf(peer);
+    this.#demandAdmissible(id);
+    const link = this.#sessions.linkToResume(peer);
     const dialer = this.#dialers.get(id);
-    if (dialer?.engaged === true && dials(this.#self.id, id)) {
-      throw new LabError('ERR_WRONG_DIALER', `${id} called while this process calls it`);
+    if (dialer?.isDialing === true && dials(this.#self.id, id)) {
+      throw new LabError('ERR_WRONG_DIALER', `${id} dialled while this process is dialling it`);
     }
-    const standing = this.#sessions.standing(id, session);
-    if (!isDeepStrictEqual(announced, standing)) {
+    const position = this.#sessions.positionOf(id, session);
+    if (!isDeepStrictEqual(announced, position)) {
       // More frames have arrived on the old connection since. It must be dead, or the peer would not connect
       // again.
       link.disconnect();
-      const told = `${announced.received} frames received and ${announced.acked} acknowledged`;
-      throw new LabError('ERR_STALE', `${id} called and was told ${told}: no longer so`);
+      const counts = `${announced.received} frames received and ${announced.acked} acknowledged`;
+      throw new LabError('ERR_STALE', `the counts sent to ${id} (${counts}) are out of date`);
     }
-    dialer?.yield();
+    dialer?.yieldToPeer();
     this.#attach(connection, link, peer);
   }
 
-  #attach(connection: Connection, link: Link, { id, session, received }: Greeted): void {
+  #attach(connection: Connection, link: Link, { id, session, received }: AuthenticatedPeer): void {
     const wasUp = link.connected;
-    connection.establish(this.#board.limits.frameBytesMax, {
+    connection.establish(this.#table.limits.frameBytesMax, {
       frame: (type, buffer, start, end) => {
         if (type !== FRAME.refuse) link.receive(type, buffer, start, end);
-        else this.#dialers.get(id)?.refused(connection, buffer.subarray(start, end));
+        else this.#dialers.get(id)?.handleRefusal(connection, buffer.subarray(start, end));
       },
       broken: (error) => link.fail(error.code, error.message, error),
-      closed: (error) => this.#lost(connection, link, error),
+      closed: (error) => this.#connectionClosed(connection, link, error),
       drain: () => link.drained(),
     });
     this.#connections.add(connection);
@@ -279,54 +286,54 @@ export class Mesh {
     link.attach(connection, received);
     if (wasUp || !link.connected) return;
     this.#log('debug', 'peer-up', { peer: id, remote: connection.remote });
-    this.#board.later(() => this.#events.peerUp?.(id));
+    this.#table.defer(() => this.#events.peerUp?.(id));
   }
 
-  #lost(connection: Connection, link: Link, error: Error | undefined): void {
+  #connectionClosed(connection: Connection, link: Link, error: Error | undefined): void {
     this.#connections.delete(connection);
     if (!link.detach(connection) || this.#closing) return;
-    this.#board.progress();
+    this.#table.progressed();
     const { peer } = link;
-    this.#log('debug', 'peer-down', { peer, ...describe(error) });
-    this.#dialers.get(peer)?.lost(error);
-    this.#board.later(() => this.#events.peerDown?.(peer, error));
+    this.#log('debug', 'peer-down', { peer, ...errorFields(error) });
+    this.#dialers.get(peer)?.connectionLost(error);
+    this.#table.defer(() => this.#events.peerDown?.(peer, error));
   }
 
   /** A peer can never be reached under this id. */
-  #gaveUp(to: NodeId, error: LabError): void {
-    const link = this.#sessions.link(to);
+  #dialerGaveUp(to: NodeId, error: LabError): void {
+    const link = this.#sessions.ensureLink(to);
     const { otherAnswered } = this.#events;
-    if (!(error instanceof WrongPeer) || otherAnswered === undefined) {
+    if (!(error instanceof WrongPeerError) || otherAnswered === undefined) {
       link.fail(error.code, error.message, error);
       return;
     }
-    this.#board.later(() => {
-      if (this.#board.links.get(to) !== link) return;
+    this.#table.defer(() => {
+      if (this.#table.links.get(to) !== link) return;
       const { unsent } = link;
       this.removePeer(to);
       otherAnswered(to, error.answered, unsent);
     });
   }
 
-  #failed(link: Link, error: LabError): void {
+  #linkFailed(link: Link, error: LabError): void {
     const { peer } = link;
     // The peer may have been removed since, and even added again.
-    if (this.#board.links.get(peer) !== link) return;
+    if (this.#table.links.get(peer) !== link) return;
     this.#dialers.get(peer)?.stop();
     this.#dialers.delete(peer);
-    this.#log('warn', 'peer-failed', { peer, ...describe(error) });
+    this.#log('warn', 'peer-failed', { peer, ...errorFields(error) });
     this.#events.peerFailed?.(peer, error);
   }
 }
 
-function describe(error: Error | undefined): Readonly<Record<string, unknown>> {
+function errorFields(error: Error | undefined): Readonly<Record<string, unknown>> {
   return error === undefined ? {} : { code: errorCode(error), message: errorText(error) };
 }
 
 /** The open connections of a process. Ends them, and waits until none is left. */
 class OpenConnections {
   readonly #open = new Set<Connection>();
-  #allGone = (): void => {};
+  #onEmpty = (): void => {};
 
   add(connection: Connection): void {
     this.#open.add(connection);
@@ -334,22 +341,22 @@ class OpenConnections {
 
   delete(connection: Connection): void {
     this.#open.delete(connection);
-    if (this.#open.size === 0) this.#allGone();
+    if (this.#open.size === 0) this.#onEmpty();
   }
 
   /**
-   * Ends all connections, and resolves when the last one is closed. After `boundMs`, the remaining ones are
+   * Ends all connections, and resolves when the last one is closed. After `timeoutMs`, the remaining ones are
    * cut off.
    */
-  async end(boundMs: number): Promise<void> {
+  async end(timeoutMs: number): Promise<void> {
     for (const connection of this.#open) connection.end();
-    const cut = setTimeout(() => {
+    const timer = setTimeout(() => {
       for (const connection of this.#open) connection.close(undefined);
-    }, boundMs);
+    }, timeoutMs);
     await new Promise<void>((resolve) => {
-      this.#allGone = resolve;
+      this.#onEmpty = resolve;
       if (this.#open.size === 0) resolve();
     });
-    clearTimeout(cut);
+    clearTimeout(timer);
   }
 }

@@ -1,14 +1,14 @@
 /**
- * Decodes the body of a frame. Native code reads text bodies at once, as used by gossip and membership.
- * Reading them with msgpackr would call a dozen more functions, and in a mostly idle process none of them is
- * in the cache.
+ * Decodes the body of a frame. A body that is a single string, as in gossip and membership, is read directly by
+ * native code. msgpackr would call a dozen more functions, and in a mostly idle process none of them is in the
+ * cache.
  */
 import { Buffer } from 'node:buffer';
-import { decode, textStart } from '../wire/codec.ts';
+import { decode, stringDataStart } from '../wire/codec.ts';
 
 /** @throws {LabError} `ERR_BAD_PAYLOAD` for anything but exactly one value. */
 export function readBody(bytes: Uint8Array, start: number, end: number): unknown {
-  const at = textStart(bytes, start, end);
+  const at = stringDataStart(bytes, start, end);
   return at > start ? asBuffer(bytes).toString('utf8', at, end) : decode(bytes, start, end);
 }
 

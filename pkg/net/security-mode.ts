@@ -4,7 +4,7 @@ import { isLoopback } from '../core/ip.ts';
 export const SECURITY_MODES = ['auth', 'tls', 'off'] as const;
 export type SecurityMode = (typeof SECURITY_MODES)[number];
 
-/** The mode where none is named: what leaves this machine is encrypted. */
-export function usualMode(ip: string): SecurityMode {
+/** Traffic that can leave this machine is encrypted by default. */
+export function defaultSecurityMode(ip: string): SecurityMode {
   return isLoopback(ip) ? 'auth' : 'tls';
 }

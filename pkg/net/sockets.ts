@@ -28,24 +28,24 @@ export interface Sockets {
   /** Wraps an incoming connection in TLS; absent in modes without TLS. */
   readonly secure?: (socket: Socket) => Socket;
   /** Gives a socket error a code that explains the cause. */
-  readonly named: (error: Error) => Error;
+  readonly explainError: (error: Error) => Error;
 }
 
 /**
  * Node reads this much at a time. Data is processed before the next read, so all sockets share one buffer.
  */
 const READ_BYTES = 65_536;
-const heard = Buffer.allocUnsafeSlow(READ_BYTES);
+const readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
 
-export const PLAIN_SOCKETS: Sockets = { connect: connectPlain, named: (error) => error };
+export const PLAIN_SOCKETS: Sockets = { connect: connectPlain, explainError: (error) => error };
 
 /**
- * Its `data` uses shared memory: in a mostly idle process, allocating memory for each read would cost more
- * than the read. Node has no such option for accepted sockets.
+ * The socket's `data` events share one buffer: in a mostly idle process, allocating memory for each read would cost
+ * more than the read. Node has no such option for accepted sockets.
  */
 function connectPlain({ ip, port }: Address): Socket {
-  const callback = (bytes: number): boolean => socket.emit('data', heard.subarray(0, bytes));
-  const socket = connect({ host: ip, port, onread: { buffer: heard, callback } });
+  const callback = (bytes: number): boolean => socket.emit('data', readBuffer.subarray(0, bytes));
+  const socket = connect({ host: ip, port, onread: { buffer: readBuffer, callback } });
   return socket;
 }
 
@@ -78,7 +78,7 @@ export function demandSecurity(mode: SecurityMode, ip: string, secret: string): 
 }
 
 /** The peer uses another mode: only one of the two sides uses TLS. */
-export function wrongMode(message: string, cause?: unknown): LabError {
+export function wrongModeError(message: string, cause?: unknown): LabError {
   return new LabError('ERR_WRONG_MODE', `${message}; security.mode must be the same`, { cause });
 }
 
@@ -86,7 +86,7 @@ export function wrongMode(message: string, cause?: unknown): LabError {
  * Whether this is the first byte of a TLS record that begins or refuses a connection. No frame of this
  * protocol begins with it.
  */
-export function speaksTls(first: number | undefined): boolean {
+export function isTlsRecordStart(first: number | undefined): boolean {
   return first === TLS_HANDSHAKE || first === TLS_ALERT;
 }
 

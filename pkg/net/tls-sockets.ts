@@ -6,11 +6,11 @@
 import { constants, hkdfSync } from 'node:crypto';
 import { TLSSocket, connect, createSecureContext } from 'node:tls';
 import { LabError, errorCode } from '../core/errors.ts';
-import { wrongMode } from './sockets.ts';
+import { wrongModeError } from './sockets.ts';
 import type { Sockets } from './sockets.ts';
 
 const CIPHER = 'ECDHE-PSK-CHACHA20-POLY1305';
-/** Node would take a curve that costs four times as much, and a large run makes thousands of connections at its start. */
+/** Node's default curve costs four times as much, and a large run opens thousands of connections at its start. */
 const CURVES = 'X25519:P-256';
 const IDENTITY = 'murmuration';
 const KEY_BYTES = 32;
@@ -42,16 +42,16 @@ export function tlsSockets(secret: string): Sockets {
   return {
     connect: ({ ip, port }) => connect({ ...client, host: ip, port }),
     secure: (socket) => new TLSSocket(socket, server),
-    named: nameTlsError,
+    explainError: explainTlsError,
   };
 }
 
-function nameTlsError(error: Error): Error {
+function explainTlsError(error: Error): Error {
   const { message } = error;
   const code = errorCode(error);
   if (code !== 'EPROTO' && !code.startsWith('ERR_SSL_')) return error;
   if (NO_TLS.test(message)) {
-    return wrongMode('this process speaks TLS and the other side does not', error);
+    return wrongModeError('this process speaks TLS and the other side does not', error);
   }
   if (WRONG_KEY.test(message)) {
     const text = 'TLS: the other side does not know the secret';

@@ -2,7 +2,7 @@
 import { millis, type Millis } from '../core/ids.ts';
 import type { Clock } from '../host/transport.ts';
 
-/** Node fires longer timers at once; in ms. */
+/** The longest delay of a timer. Node fires timers with a longer one at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Read once: the getter is slow, and every message needs the time. */

@@ -1,18 +1,18 @@
-/** The nodes that a node has started, as processes: invited into its cluster, signalled, ended. */
+/** The nodes that a node has spawned, on this machine or on others: launches, signals and ends their processes. */
 import { availableParallelism } from 'node:os';
 import { errorText } from '../core/errors.ts';
 import { isNodeId, type NodeId } from '../core/ids.ts';
 import type { NodeInfo } from '../services/node-info.ts';
 import type { Launched, SpawnOrder, SpawnPort } from '../services/ports.ts';
 import {
-  Children,
+  LocalLauncher,
   endText,
   type Child,
   type Launcher,
   type ProcessEnd,
   type Signal,
 } from './children.ts';
-import { clusterOf, type Cluster } from './cluster.ts';
+import { pickClusterSettings, type ClusterSettings } from './cluster.ts';
 import type { Log } from './log.ts';
 
 /** Machines other than this one on which nodes can be started. */
@@ -23,10 +23,10 @@ export interface OtherHosts {
 }
 
 export interface ChildNodesOptions {
-  /** Where a child runs whose `host` is given. Default: all run on this machine. */
+  /** The machines for children that have a `host`. Default: all children run on this machine. */
   readonly hosts?: OtherHosts | undefined;
   readonly log: Log;
-  /** Files of a child that is about to be started. Default: none, it writes where this one does. */
+  /** The files of a child that is about to start. Default: none, and the child shares the output of this process. */
   readonly filesOf?: ((child: NodeInfo) => ChildFiles) | undefined;
   /** A child has ended, whether or not it had booted. */
   readonly childEnded?: ((child: NodeInfo, end: ProcessEnd) => void) | undefined;
@@ -37,19 +37,19 @@ export interface ChildFiles {
   readonly memory?: string | undefined;
 }
 
-const NO_LAUNCH =
-  "the node starts on this machine: the option launch, such as 'ssh {host}', starts nodes on others";
+const HOST_IGNORED_WARNING =
+  "the node starts on this machine; to start it on its host, set the option launch, such as 'ssh {host}'";
 
-/** A node that boots waits for its parent now and then, and leaves its processor to another. */
+/** A booting node often waits for its parent, which frees its processor for another one. */
 const BOOTING_PER_PROCESSOR = 4;
 
 export class ChildNodes implements SpawnPort {
-  readonly #options: Cluster & ChildNodesOptions;
-  readonly #children = new Children();
+  readonly #options: ClusterSettings & ChildNodesOptions;
+  readonly #children = new LocalLauncher();
   /** The children that were given an id. */
-  readonly #named = new Map<NodeId, Child>();
+  readonly #byId = new Map<NodeId, Child>();
 
-  constructor(options: Cluster & ChildNodesOptions) {
+  constructor(options: ClusterSettings & ChildNodesOptions) {
     this.#options = options;
   }
 
@@ -59,22 +59,23 @@ export class ChildNodes implements SpawnPort {
     return BOOTING_PER_PROCESSOR * availableParallelism() * hosts;
   }
 
-  launch(order: SpawnOrder, ended: (how: string) => void): Launched {
+  launch(request: SpawnOrder, ended: (outcome: string) => void): Launched {
     const { filesOf, childEnded, hosts, log: write } = this.#options;
-    const { node } = order;
+    const { node } = request;
     const { host } = node;
     const { log, memory } = filesOf?.(node) ?? {};
     const invitation = {
-      ...order,
-      ...clusterOf(this.#options),
+      ...request,
+      ...pickClusterSettings(this.#options),
       launcher: process.pid,
       memoryFile: memory,
     };
     let launcher: Launcher = this.#children;
     try {
       if (typeof host === 'string') {
-        // Programs may have a field of their own with that name, so this is no error.
-        if (hosts === undefined) write('warn', 'host-ignored', { host, message: NO_LAUNCH });
+        // Programs may have a field of their own with that name, so this is not an error.
+        if (hosts === undefined)
+          write('warn', 'host-ignored', { host, message: HOST_IGNORED_WARNING });
         else launcher = hosts.on(host);
       }
     } catch (error) {
@@ -85,26 +86,29 @@ export class ChildNodes implements SpawnPort {
       childEnded?.(node, end);
       ended(endText(end));
     });
-    if (isNodeId(node['id'])) this.#named.set(node['id'], child);
+    if (isNodeId(node['id'])) this.#byId.set(node['id'], child);
     return { kill: () => void child.signal('SIGKILL') };
   }
 
-  /** Sends a signal to a node that was given an id. @returns false when it is not there. */
+  /**
+   * Sends a signal to a node that was given an id.
+   * @returns false if no such node is running.
+   */
   signal(id: NodeId, name: Signal): boolean {
-    return this.#named.get(id)?.signal(name) ?? false;
+    return this.#byId.get(id)?.signal(name) ?? false;
   }
 
   /** The process of a node that was given an id; undefined when there is none on this machine. */
   pidOf(id: NodeId): number | undefined {
-    return this.#named.get(id)?.pid;
+    return this.#byId.get(id)?.pid;
   }
 
-  /** Waits for all to end; kills those that have not after `graceMs`. */
+  /** Waits for all children to end, and kills those that are left after `graceMs`. */
   async reap(graceMs: number): Promise<void> {
     await Promise.all(this.#launchers.map((each) => each.reap(graceMs)));
   }
 
-  /** Asks all children to end, and kills those that do not. */
+  /** Sends SIGTERM to all children, and kills those that are left after `graceMs`. */
   async end(graceMs: number): Promise<void> {
     await Promise.all(this.#launchers.map((each) => each.end(graceMs)));
   }

@@ -1,8 +1,8 @@
-/** Ids of values. */
+/** Hashes values, for the ids of nodes and for `util.id.getID`. */
 import { hash } from 'node:crypto';
-import { canonical } from '../wire/values/canonical.ts';
+import { canonicalText } from '../wire/values/canonical.ts';
 
 /** SHA-256 of the canonical form of a value, as 64 hexadecimal digits. */
 export function digest(value: unknown): string {
-  return hash('sha256', canonical(value));
+  return hash('sha256', canonicalText(value));
 }

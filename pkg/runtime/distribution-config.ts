@@ -5,7 +5,7 @@ import type { NodeInfo } from '../services/node-info.ts';
 import type { LinkLimits } from './cluster.ts';
 import type { Log } from './log.ts';
 
-/** The configuration of a node. Any other fields travel with the node as data. */
+/** The configuration of a node. Any other fields are kept with the node as data. */
 export interface DistributionConfig extends NodeInfo {
   /** Runs when the node listens, before the callback of `start`. */
   readonly onStart?: (server: Server) => unknown;
@@ -20,10 +20,10 @@ export interface DistributionConfig extends NodeInfo {
      * `off` is allowed only on loopback.
      */
     readonly mode?: SecurityMode;
-    /** Whether functions may travel as source. Default: true, but never with `off`. */
+    /** Whether functions may be sent as source. Default: true, but never with `off`. */
     readonly shippedCode?: boolean;
   };
-  /** How long a call may take unless it says otherwise. Default: 5,000. */
+  /** The default timeout of calls. Default: 5,000. */
   readonly timeoutMs?: number;
   readonly limits?: Partial<LinkLimits>;
   /**
@@ -31,11 +31,11 @@ export interface DistributionConfig extends NodeInfo {
    * for all nodes that know each other. Default: true.
    */
   readonly membership?: boolean;
-  /** Called when this node has found out something about another one. */
+  /** Called when this node's view of another node changes. */
   readonly onMember?: (change: MemberChange) => void;
   /**
-   * The command that starts a program on another machine, such as `ssh {host}`: `status.spawn` then starts a node
-   * there whose `host` is given. It names `{host}`. Default: all nodes are started on this machine.
+   * The command that starts a program on another machine, such as `ssh {host}`. It must contain `{host}`.
+   * `status.spawn` uses it for nodes that have a `host`. Default: all nodes are started on this machine.
    */
   readonly launch?: unknown;
   /** Default: warnings and errors, as JSON lines on stderr. */

@@ -1,6 +1,6 @@
 /**
- * Files of the package that the program starts or reads. They are found by the `imports` of `package.json`, so
- * that the same name leads to them from a single module and from a bundle.
+ * Locates files of the package that the program starts or reads. They are resolved through `imports` in
+ * `package.json`, so that the same name works in a single module and in a bundle.
  */
 import { fileURLToPath } from 'node:url';
 

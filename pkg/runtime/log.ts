@@ -1,9 +1,9 @@
 /**
- * The log of one process: one JSON object a line on stderr. The master's local nodes have their stderr
- * in `logs/<node>.log` of the run folder.
+ * The log of one process: one JSON object per line on stderr. For the master's local nodes, stderr goes to
+ * `logs/<node>.log` in the run folder.
  *
- * A library for logs would delay the start of every node, which writes only a dozen lines. Nothing is
- * redacted: secrets must not be given to the log.
+ * A logging library would delay the start of every node, which writes only a dozen lines. Nothing is redacted, so
+ * secrets must not be logged.
  */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -15,8 +15,8 @@ export type Log = (
 ) => void;
 
 /**
- * A log that writes to a stream; `debug` lines are left out unless asked for.
- * @param source Whose log it is; a function where that is known later, as with port 0.
+ * A log that writes to a stream. `debug` lines are left out unless `options.debug` is set.
+ * @param source The name of the process, or a function if the name is known only later, as with port 0.
  */
 export function streamLog(
   source: string | (() => string),
@@ -32,7 +32,7 @@ export function streamLog(
 }
 
 /** Passes on only warnings and errors, to keep the output of a user's program clean. */
-export function warnings(log: Log): Log {
+export function warningsOnly(log: Log): Log {
   return (level, event, fields) => {
     if (level === 'warn' || level === 'error') log(level, event, fields);
   };

@@ -7,15 +7,18 @@ import { addressText } from '../services/node-info.ts';
 import { isNodeId } from '../core/ids.ts';
 import { boot, type NodeExtension } from './boot.ts';
 import { takeInvitation, type Invitation } from './invitation.ts';
-import { streamLog, warnings, type Log } from './log.ts';
+import { streamLog, warningsOnly, type Log } from './log.ts';
 import type { TcpNode } from './tcp-node.ts';
 
-/** A node that was told to stop ends by itself; what its `onStart` has left running is cut off then. */
-const END_MS = 2000;
+/** A stopped node exits by itself. If its `onStart` has left something running, it is forced to after this time. */
+const EXIT_GRACE_MS = 2000;
 
-/** @param partOf Provides the node's extension, if it has one. */
+/** @param extensionFor Provides the factory of the node's extension, if the node has one. */
 export async function main(
-  partOf: (invitation: Invitation, log: Log) => ((node: TcpNode) => NodeExtension) | undefined,
+  extensionFor: (
+    invitation: Invitation,
+    log: Log,
+  ) => ((node: TcpNode) => NodeExtension) | undefined,
 ): Promise<void> {
   const invitation = takeInvitation();
   if (invitation === undefined) {
@@ -31,20 +34,20 @@ export async function main(
   const source = (): string => (isNodeId(self['id']) ? self['id'] : addressText(self));
   const log = streamLog(source, process.stderr);
   try {
-    const part = partOf(invitation, log);
-    const begun = await boot({
+    const createExtension = extensionFor(invitation, log);
+    const extension = await boot({
       invitation,
-      log: part === undefined ? warnings(log) : log,
-      part,
-      patient: part !== undefined,
+      log: createExtension === undefined ? warningsOnly(log) : log,
+      createExtension,
+      supervised: createExtension !== undefined,
       listening: (node) => {
         self = node;
       },
     });
-    process.exitCode = await begun.ended();
+    process.exitCode = await extension.ended();
   } catch (error) {
     log('error', errorText(error));
     process.exitCode = error instanceof LabError ? 2 : 70;
   }
-  setTimeout(() => process.exit(), END_MS).unref();
+  setTimeout(() => process.exit(), EXIT_GRACE_MS).unref();
 }

@@ -1,6 +1,6 @@
 /**
- * A node as its programs see it, made of its services alone. Code that came from another node knows the
- * node on which it runs as `distribution`, and reaches all groups of it there.
+ * The API of a node, built from its services alone. Code that was shipped from another node sees it as
+ * `distribution`, with a property for each group of the node on which it runs.
  */
 import { type NodeInfo, nidOf, sidOf } from '../services/node-info.ts';
 import type { NodeServices } from '../services/node-services.ts';
@@ -9,7 +9,7 @@ import type { ValueOptions } from '../wire/values/options.ts';
 import { deserialize, serialize } from '../wire/values/serialize.ts';
 import { codePort } from './compile.ts';
 import { digest } from './digest.ts';
-import { rpcFace } from './public-types.ts';
+import { asRpcFunction } from './public-types.ts';
 
 export interface Util {
   readonly id: {
@@ -41,7 +41,7 @@ export function nodeFace(services: () => NodeServices): object {
     get node() {
       return { config: services().ports.self };
     },
-    util: utilOf(services),
+    util: createUtil(services),
   };
   const find = (key: string | symbol): unknown => {
     if (Object.hasOwn(own, key)) return Reflect.get(own, key);
@@ -53,7 +53,7 @@ export function nodeFace(services: () => NodeServices): object {
   });
 }
 
-export function utilOf(services: () => NodeServices): Util {
+export function createUtil(services: () => NodeServices): Util {
   const values = (): ValueOptions => ({
     functions: {
       referenceOf: (fn) => services().rpc.referenceOf(fn),
@@ -69,6 +69,6 @@ export function utilOf(services: () => NodeServices): Util {
     },
     serialize: (value) => serialize(value, values()),
     deserialize: (text) => deserialize(text, values()),
-    wire: { createRPC: (fn) => services().rpc.create(rpcFace(fn)) },
+    wire: { createRPC: (fn) => services().rpc.create(asRpcFunction(fn)) },
   };
 }

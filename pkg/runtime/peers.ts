@@ -1,40 +1,40 @@
-/** The peers of a node over TCP: dials them on demand, and tells the services when one is lost or replaced. */
+/** The peers of a node over TCP: dials them on demand, and notifies the services when one is lost or replaced. */
 import { LabError, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Host } from '../host/host.ts';
 import type { Mesh } from '../net/mesh.ts';
-import type { MeshEvents, Unsent } from '../net/mesh-options.ts';
+import type { MeshEvents, UnsentMessage } from '../net/mesh-options.ts';
 import { readServiceMessage, type ServiceMessage } from '../services/message.ts';
-import type { Identities } from '../services/identities.ts';
+import type { PeerIds } from '../services/identities.ts';
 import type { NodeInfo } from '../services/node-info.ts';
 import type { NodeServices } from '../services/node-services.ts';
-import { CLOSED, LOST, TOO_BIG } from '../services/commands.ts';
-import { LateTransport } from './late-transport.ts';
+import { PEER_CLOSED, LOST, MESSAGE_TOO_BIG } from '../services/commands.ts';
+import { ServiceTransport } from './late-transport.ts';
 
 /** What the peers need from their node. */
-export interface PeersOptions {
-  readonly ids: Identities;
-  /** See `TcpNodeOptions.patient`. */
-  readonly patient: boolean;
+export interface PeerTableOptions {
+  readonly ids: PeerIds;
+  /** See `TcpNodeOptions.supervised`. */
+  readonly supervised: boolean;
   /** Undefined until the node listens. */
   readonly mesh: () => Mesh | undefined;
   readonly isClosing: () => boolean;
   /** Gives a command to the services. */
   readonly command: Host<ServiceMessage>['command'];
-  /** Tells the services that two ids are the same node. */
-  readonly merge: NodeServices['merge'];
+  /** Notifies the services that two ids are the same node. */
+  readonly merge: NodeServices['mergePeers'];
 }
 
 export class PeerTable {
-  readonly transport = new LateTransport<ServiceMessage>((to, body, error) =>
-    this.#tooBig(to, body, error),
+  readonly transport = new ServiceTransport<ServiceMessage>((to, body, error) =>
+    this.#messageTooBig(to, body, error),
   );
-  readonly #options: PeersOptions;
-  /** The nodes that the mesh knows, with the address by which it calls them. */
-  readonly #met = new Map<NodeId, NodeInfo>();
+  readonly #options: PeerTableOptions;
+  /** The nodes that the mesh knows, with the address at which it dials them. */
+  readonly #dialled = new Map<NodeId, NodeInfo>();
   readonly #observers: MeshEvents[] = [];
 
-  constructor(options: PeersOptions) {
+  constructor(options: PeerTableOptions) {
     this.#options = options;
   }
 
@@ -50,59 +50,61 @@ export class PeerTable {
   }
 
   /** Makes a node known to the mesh, which connects to it. */
-  meet(node: NodeInfo): NodeId {
+  connect(node: NodeInfo): NodeId {
     if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'this node has stopped');
     const id = this.#options.ids.of(node);
-    if (this.#met.has(id) || this.mesh.isConnected(id)) return id;
-    this.#met.set(id, node);
+    if (this.#dialled.has(id) || this.mesh.isConnected(id)) return id;
+    this.#dialled.set(id, node);
     this.mesh.addPeer({ id, dial: true, ip: node.ip, port: node.port });
     return id;
   }
 
   /** A peer is dead: calls to it fail. */
-  forget(id: NodeId, why: string): void {
-    this.#met.delete(id);
+  forget(id: NodeId, reason: string): void {
+    this.#dialled.delete(id);
     this.transport.forget(id);
-    this.#options.command(LOST, { peer: id, why });
+    this.#options.command(LOST, { peer: id, why: reason });
   }
 
   /** The handlers to give to the mesh. */
   events(): MeshEvents {
-    const all = this.#observers;
+    const observers = this.#observers;
     return {
       peerUp: (id) => {
-        this.transport.met(id);
-        for (const { peerUp } of all) peerUp?.(id);
+        this.transport.peerUp(id);
+        for (const { peerUp } of observers) peerUp?.(id);
       },
       peerDown: (id, error) => {
-        this.#parted(id);
-        this.#options.command(CLOSED, { peer: id });
-        for (const { peerDown } of all) peerDown?.(id, error);
+        this.#queueCalls(id);
+        this.#options.command(PEER_CLOSED, { peer: id });
+        for (const { peerDown } of observers) peerDown?.(id, error);
       },
       peerFailed: (id, error) => {
-        this.#lost(id, error.message);
-        for (const { peerFailed } of all) peerFailed?.(id, error);
+        this.#peerUnreachable(id, error.message);
+        for (const { peerFailed } of observers) peerFailed?.(id, error);
       },
-      ...(this.#options.patient ? {} : { otherAnswered: (...news) => this.#answered(...news) }),
-      peerReplacing: (id) => this.#parted(id),
-      peerReplaced: (id) => this.#replaced(id),
+      ...(this.#options.supervised
+        ? {}
+        : { otherAnswered: (...args) => this.#otherAnswered(...args) }),
+      peerReplacing: (id) => this.#queueCalls(id),
+      peerReplaced: (id) => this.#peerReplaced(id),
       dialFailed: (id, error) => {
-        this.#lost(id, errorText(error));
-        for (const { dialFailed } of all) dialFailed?.(id, error);
+        this.#peerUnreachable(id, errorText(error));
+        for (const { dialFailed } of observers) dialFailed?.(id, error);
       },
     };
   }
 
-  /** A patient node only ever reconnects to the same process. */
-  #parted(id: NodeId): void {
-    if (!this.#options.patient) this.transport.parted(id);
+  /** A supervised node only ever reconnects to the same process. */
+  #queueCalls(id: NodeId): void {
+    if (!this.#options.supervised) this.transport.peerDown(id);
   }
 
   /** A new process has replaced a peer. Calls to the old one fail; calls made since then do not. */
-  #replaced(id: NodeId): void {
-    this.#met.delete(id);
-    const made = this.transport.waitingFor(id);
-    const spared = made.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
+  #peerReplaced(id: NodeId): void {
+    this.#dialled.delete(id);
+    const queued = this.transport.queuedFor(id);
+    const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
     this.#options.command(LOST, { peer: id, why: 'it was started anew', spared });
   }
 
@@ -110,30 +112,30 @@ export class PeerTable {
    * The node that answered was started under a different address. It is dialled again by its own id,
    * as there may be a connection already.
    */
-  #answered(called: NodeId, answered: NodeId, unsent: readonly Unsent[]): void {
-    const address = this.#met.get(called);
-    this.#options.ids.answered(called, answered);
-    if (address !== undefined && answered !== this.mesh.id) this.meet(address);
+  #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly UnsentMessage[]): void {
+    const address = this.#dialled.get(called);
+    this.#options.ids.addAlias(called, answered);
+    if (address !== undefined && answered !== this.mesh.id) this.connect(address);
     const messages = unsent.map(({ body }) => readServiceMessage(body));
     this.#options.merge(called, answered, messages);
-    this.#lost(called, 'another node is at its address now');
+    this.#peerUnreachable(called, 'another node is at its address now');
   }
 
   /** Only calls and answers fail. Gossip and membership updates are repeated, or arrive from other nodes. */
-  #tooBig(peer: NodeId, message: ServiceMessage, { code, message: why }: LabError): void {
+  #messageTooBig(peer: NodeId, message: ServiceMessage, { code, message: why }: LabError): void {
     if (message.kind !== 'call' && message.kind !== 'answer') return;
     const { kind, id } = message;
-    // Not in the step that wants to send it.
-    queueMicrotask(() => this.#options.command(TOO_BIG, { peer, kind, id, code, why }));
+    // Deferred, because the step that sent the message is still running.
+    queueMicrotask(() => this.#options.command(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
   }
 
-  /** A peer is out of reach: calls to it fail, and the next one tries to reconnect. */
-  #lost(id: NodeId, why: string): void {
-    if (this.#options.patient) return;
+  /** A peer is unreachable: calls to it fail, and the next one tries to reconnect. */
+  #peerUnreachable(id: NodeId, reason: string): void {
+    if (this.#options.supervised) return;
     this.#options.mesh()?.removePeer(id);
-    // It may come back and call.
+    // The peer may come back and dial this node.
     this.#options.mesh()?.addPeer({ id, dial: false });
     // This comes last, because a failed call may be retried at once.
-    this.forget(id, why);
+    this.forget(id, reason);
   }
 }

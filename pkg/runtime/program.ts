@@ -3,5 +3,5 @@
  */
 import { packageFile } from './files.ts';
 
-/** What the build makes of `lab/node/main.ts`. */
+/** The script that the build generates from `lab/node/start.ts`. It runs the bundle of `lab/node/main.ts`. */
 export const NODE_PROGRAM = packageFile('#lib/node.cjs');

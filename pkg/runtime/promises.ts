@@ -3,13 +3,19 @@
  * there is none. Promises exist only here, so that everything below runs in the simulator.
  */
 import { errorCode, errorText } from '../core/errors.ts';
-import { asError, cutCallback, cutSecond, type Dress, type Reply } from '../services/reply.ts';
+import {
+  asError,
+  splitCallback,
+  splitSecondCallback,
+  type ApiAdapter,
+  type Reply,
+} from '../services/reply.ts';
 import type { NodeServices } from '../services/node-services.ts';
 import type { Log } from './log.ts';
 
 /** A promise that knows whether it is awaited. */
 class Answer extends Promise<unknown> {
-  /** What `then` gives is an ordinary promise. */
+  /** `then` returns an ordinary promise. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise;
   }
@@ -28,21 +34,21 @@ class Answer extends Promise<unknown> {
 }
 
 /** @param log Receives errors that would otherwise go unreported. */
-export function withPromises(node: NodeServices, log: Log): Dress {
+export function promiseAdapter(node: NodeServices, log: Log): ApiAdapter {
   return (method) =>
     (...args) => {
-      const [rest, second] = cutSecond(method, args);
-      const [own, callback] = cutCallback(method, rest);
+      const [rest, second] = splitSecondCallback(method, args);
+      const [methodArgs, callback] = splitCallback(method, rest);
       if (callback !== undefined || second !== undefined) {
         node.invoke(
           method,
-          own,
+          methodArgs,
           (...answer) => callback?.(...answer),
           (...answer) => second?.(...answer),
         );
         return undefined;
       }
-      const [first, later] = [pending(), pending()];
+      const [first, later] = [createDeferred(), createDeferred()];
       const { promise } = first;
       const reply: Reply = (...answer) => {
         first.reply(...answer);
@@ -54,22 +60,22 @@ export function withPromises(node: NodeServices, log: Log): Dress {
             log('warn', 'unheard-error', { code: errorCode(error), message: errorText(error) });
         });
       };
-      node.invoke(method, own, reply, later.reply);
+      node.invoke(method, methodArgs, reply, later.reply);
       if (method.second === undefined) return promise;
       return Object.assign(promise, { [method.second.name]: later.promise });
     };
 }
 
 /** A promise, and the reply that settles it. */
-function pending(): { readonly promise: Answer; readonly reply: Reply } {
-  const settled: { reply?: Reply } = {};
+function createDeferred(): { readonly promise: Answer; readonly reply: Reply } {
+  const holder: { reply?: Reply } = {};
   const promise = new Answer((resolve, reject) => {
-    settled.reply = (...answer) => settle(answer, resolve, reject);
+    holder.reply = (...answer) => settle(answer, resolve, reject);
   });
-  // A callback may be left out: an ignored error does not end the program.
+  // Callers may ignore the result, so an unhandled rejection must not end the program.
   promise.catch(() => undefined);
   promise.awaited = false;
-  return { promise, reply: (...answer) => settled.reply?.(...answer) };
+  return { promise, reply: (...answer) => holder.reply?.(...answer) };
 }
 
 /** A group's errors by node are part of the value: one node's failure does not hide the others. */

@@ -1,6 +1,6 @@
 /**
- * Where services get their types. They are made from tables of methods, so the compiler cannot know
- * that a table has the methods of `api.ts`; a test goes through both.
+ * The casts that give services their public types. Services are built from tables of methods, so the compiler
+ * cannot check them against `api.ts`; a test compares the two.
  */
 import type { GroupServices, LocalServices } from '../services/api.ts';
 import type { Callable } from '../wire/values/callable.ts';
@@ -14,7 +14,7 @@ export function groupFace(services: Services | undefined): GroupServices {
   return services as unknown as GroupServices;
 }
 
-/** An object with groups as properties that come and go. */
+/** Adds the groups, which come and go at run time, to the type of an object. */
 export function withGroups<Base extends object, Gid extends string>(
   base: Base,
 ): Base & Record<Gid, GroupServices> {
@@ -22,6 +22,6 @@ export function withGroups<Base extends object, Gid extends string>(
 }
 
 /** A user's function with any parameters: the caller decides what it gets. */
-export function rpcFace(fn: (...args: never[]) => unknown): Callable {
+export function asRpcFunction(fn: (...args: never[]) => unknown): Callable {
   return fn as Callable;
 }

@@ -3,7 +3,7 @@ import { createHash, randomBytes } from 'node:crypto';
 
 const SECRET_BYTES = 32;
 
-/** Shorter ones can be guessed. */
+/** Shorter secrets can be guessed. */
 export const SECRET_CHARACTERS_MIN = 16;
 
 export function freshSecret(): string {

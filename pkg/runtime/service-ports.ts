@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { millis } from '../core/ids.ts';
 import { Random } from '../core/random.ts';
-import type { Identities } from '../services/identities.ts';
+import type { PeerIds } from '../services/identities.ts';
 import type { NodeServices } from '../services/node-services.ts';
 import type { MembershipPort, ServicePorts } from '../services/ports.ts';
 import { codePort } from './compile.ts';
@@ -10,34 +10,34 @@ import { digest } from './digest.ts';
 import { nodeFace } from './node-face.ts';
 import type { TcpNodeOptions } from './tcp-node-options.ts';
 
-/** Epochs and seeds that are drawn are below this. */
-const DRAWN_BELOW = 2 ** 32;
+/** The exclusive upper bound of random epochs and seeds. */
+const RANDOM_LIMIT = 2 ** 32;
 
 /** The ports that the node provides itself, and what the other ports need from it. */
 export interface NodePorts extends Pick<
   ServicePorts,
   'self' | 'meet' | 'launcher' | 'wake' | 'stop'
 > {
-  readonly ids: Identities;
+  readonly ids: PeerIds;
   readonly services: () => NodeServices;
 }
 
-export function servicePorts(
+export function createServicePorts(
   options: TcpNodeOptions,
   { ids, services, ...own }: NodePorts,
 ): ServicePorts {
-  const { timeoutMs, shippedCode, patient } = options;
+  const { timeoutMs, shippedCode } = options;
   return {
     ...own,
-    epoch: randomInt(DRAWN_BELOW),
-    random: Random.fromSeed(randomInt(DRAWN_BELOW)),
+    epoch: randomInt(RANDOM_LIMIT),
+    random: Random.fromSeed(randomInt(RANDOM_LIMIT)),
     wallMs: () => Date.now(),
     digest,
     timeoutMs: millis(timeoutMs),
     nameOf: (node) => ids.of(node),
-    keyOf: (node) => ids.at(node),
+    keyOf: (node) => ids.ofAddress(node),
     // Short ids derived from addresses would collide in one of 200 experiments with 100 nodes.
-    sidOf: patient === true ? (node) => ids.of(node) : undefined,
+    sidOf: options.patient === true ? (node) => ids.of(node) : undefined,
     code: shippedCode ? codePort(nodeFace(services)) : undefined,
     membership: membershipPort(options),
     usage: {
@@ -58,7 +58,7 @@ function membershipPort(options: TcpNodeOptions): MembershipPort | undefined {
   const { membership, onMember } = options;
   if (!membership) return undefined;
   return {
-    // A process that is started in place of this one begins later.
+    // A successor of this process starts later, and so has a higher incarnation.
     incarnation: Date.now(),
     changed: (change) => {
       if (onMember !== undefined) setImmediate(() => onMember(change));

@@ -1,4 +1,4 @@
-/** Which version of the lab this is. */
+/** The version of the package. */
 import { readFileSync } from 'node:fs';
 import { asRecord, asString } from '../wire/shape.ts';
 import { packageFile } from './files.ts';

@@ -1,7 +1,8 @@
 /**
- * The public API: the interface of the handout, with types. Every method takes a callback as its last
- * argument. It is called exactly once, and never before the method has returned. Without a callback the
- * method returns a promise. If nobody awaits a promise that fails, the error is logged as a warning.
+ * The types of the public API, which follows the course handout (see docs/services.md). Every method takes a
+ * callback as its last argument, which is called exactly once, and never before the method has returned. Without a
+ * callback the method returns a promise. If that promise fails and is not awaited, the error is logged as a
+ * warning.
  */
 import type { MemberState } from '../membership/record.ts';
 import type { Group } from './groups.ts';
@@ -59,7 +60,7 @@ export interface Remote {
   readonly method: string;
   /** The group to which the service belongs. Absent: it belongs to the node. */
   readonly gid?: string;
-  /** The time-out for the answer. */
+  /** The timeout for the answer. */
   readonly timeoutMs?: number;
 }
 
@@ -67,7 +68,7 @@ export interface Remote {
 export interface SpawnConfig extends NodeInfo {
   /** Runs on the new node after it has booted. Its source is sent, but not the variables of its closure. */
   readonly onStart?: (server: Server) => void;
-  /** Default: 10,000. */
+  /** How long the node may take to boot. Default: 10,000. */
   readonly bootMs?: number;
 }
 
@@ -100,13 +101,13 @@ export interface GroupOptions {
   /** The same as a formula. Default: `{ln: 3}`; for `spec` 3, the number of the handout. */
   readonly fanOut?: FanOut;
   /**
-   * How gossip spreads. `reliable` reaches all nodes that are not cut off, and the sender learns that. `spec`
+   * How gossip spreads. `reliable` reaches all nodes that are not cut off, and confirms that to the sender. `spec`
    * follows the handout exactly, and misses some nodes. Default: `reliable`.
    */
   readonly mode?: GroupGossipMode;
 }
 
-/** The answers of the nodes that were told first: whether the rumor was new to them. */
+/** The answer of a node that got a rumor directly from its origin: whether the rumor was new to that node. */
 export interface Told {
   readonly fresh: boolean;
 }
@@ -114,7 +115,7 @@ export interface Told {
 /** Starts a rumor. The origin does not deliver it to itself. */
 export interface GossipSend {
   /**
-   * @param callback Called with the answers of the nodes that were told first.
+   * @param callback Called with the answers of the nodes to which the origin sent the rumor directly.
    * @param delivered Called once all other nodes of the group have the rumor, with `true` for each. The value
    *   is an Error for nodes that died, left the group, or did not confirm it within 60 s.
    */
@@ -175,7 +176,7 @@ export interface LocalServices {
   };
   readonly gossip: {
     recv: Call<[rumor: unknown], Told>;
-    /** Sent by a node that failed to carry out a rumor of this one. `from` is its id on the links. */
+    /** Called by a node that failed to run a rumor of this node. `from` is its peer id. */
     failed: Call<[id: string, from: string, error: unknown], true>;
     del: Call<[id: string], Change>;
   };

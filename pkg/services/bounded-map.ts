@@ -1,4 +1,6 @@
-/** Adds an entry at the end of a map. Above the limit, the oldest entry is removed. */
+/** Keeps the size of a `Map` bounded. */
+
+/** Adds or moves an entry to the end of a map. Above the limit, the oldest entry is removed. */
 export function setBounded<K, V>(
   map: Map<K, V>,
   [key, value]: readonly [key: K, value: V],

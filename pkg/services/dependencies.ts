@@ -1,16 +1,15 @@
 /**
- * Adds to arguments what they need on another node. A service needs the methods of its class. A group needs
- * the templates of services that this node has in each group and others may not have.
+ * Bundles the arguments of a call with the code that they need on another node. A service needs the methods of its
+ * class. A group needs the templates that the program has added on this node, which other nodes may lack.
  */
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import type { UnknownRecord } from '../wire/shape.ts';
 import type { Serializer } from './serializer.ts';
 
-/** Functions by name. */
-type Functions = Readonly<Record<string, Callable>>;
+type FunctionsByName = Readonly<Record<string, Callable>>;
 
-export class Dependencies {
+export class ArgumentBundler {
   readonly #serializer: Serializer;
   readonly #templates: () => UnknownRecord;
 
@@ -20,13 +19,14 @@ export class Dependencies {
     this.#templates = templates;
   }
 
-  /** The arguments of a call with everything they need, serialized now as by `Serializer.hold`. */
-  hold(service: unknown, method: unknown, args: readonly unknown[]): readonly unknown[] {
+  /** Bundles the arguments, and serializes them now with `Serializer.snapshot`. */
+  snapshot(service: unknown, method: unknown, args: readonly unknown[]): readonly unknown[] {
     const [first, ...more] = args;
-    if (method !== 'put' || args.length === 0) return this.#serializer.hold(args);
-    if (service === 'routes') return this.#serializer.hold([this.#withMethods(first), ...more]);
-    if (service === 'groups') return this.#serializer.hold([this.#withTemplates(first), ...more]);
-    return this.#serializer.hold(args);
+    if (method !== 'put' || args.length === 0) return this.#serializer.snapshot(args);
+    if (service === 'routes') return this.#serializer.snapshot([this.#withMethods(first), ...more]);
+    if (service === 'groups')
+      return this.#serializer.snapshot([this.#withTemplates(first), ...more]);
+    return this.#serializer.snapshot(args);
   }
 
   /**
@@ -36,13 +36,13 @@ export class Dependencies {
    */
   #withMethods(service: unknown): unknown {
     if (Object.prototype.toString.call(service) !== '[object Object]') return service;
-    const found = Object.entries(methodsAbove(Object(service)));
+    const found = Object.entries(inheritedMethods(Object(service)));
     if (found.length === 0) return service;
     const own: UnknownRecord = { ...Object(service) };
-    const optional = Object.values(own).some((value) => isCallable(value));
+    const maySkip = Object.values(own).some((value) => isCallable(value));
     const methods = found.filter(([name, method]) => {
-      const error = this.#refusalOf(method);
-      if (error === undefined || optional) return error === undefined;
+      const error = this.#shippingError(method);
+      if (error === undefined || maySkip) return error === undefined;
       if (errorCode(error) === 'ERR_CODE_REFUSED') throw error;
       throw new LabError(
         'ERR_UNENCODABLE',
@@ -57,7 +57,7 @@ export class Dependencies {
   /** @param config The name of a group, or an object. Templates that cannot be serialized are left out. */
   #withTemplates(config: unknown): unknown {
     const added = Object.entries(this.#templates());
-    const templates = added.filter(([, make]) => this.#refusalOf(make) === undefined);
+    const templates = added.filter(([, make]) => this.#shippingError(make) === undefined);
     if (templates.length === 0) return config;
     const more = { templates: Object.fromEntries(templates) };
     if (typeof config === 'string') return { gid: config, ...more };
@@ -65,10 +65,10 @@ export class Dependencies {
     return isConfig ? { ...more, ...Object(config) } : config;
   }
 
-  /** Why a function would not work on another node, as far as that can be tested here. */
-  #refusalOf(fn: unknown): unknown {
+  /** The error that a function would cause on another node, as far as that can be tested here; undefined if none. */
+  #shippingError(fn: unknown): unknown {
     try {
-      this.#serializer.openArguments(this.#serializer.pack([fn]));
+      this.#serializer.unpackArguments(this.#serializer.pack([fn]));
       return undefined;
     } catch (error) {
       return error;
@@ -76,15 +76,15 @@ export class Dependencies {
   }
 }
 
-/** The methods that an object inherits from its class and the classes above it. */
-function methodsAbove(service: object): Functions {
+/** The methods that an object inherits from its class and its base classes. */
+function inheritedMethods(service: object): FunctionsByName {
   const methods: Record<string, Callable> = {};
-  let above: unknown = Object.getPrototypeOf(service);
-  while (typeof above === 'object' && above !== null && above !== Object.prototype) {
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(above))) {
+  let prototype: unknown = Object.getPrototypeOf(service);
+  while (typeof prototype === 'object' && prototype !== null && prototype !== Object.prototype) {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
       if (isCallable(value) && !(name in Object.prototype)) methods[name] ??= value;
     }
-    above = Object.getPrototypeOf(above);
+    prototype = Object.getPrototypeOf(prototype);
   }
   return methods;
 }

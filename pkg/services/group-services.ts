@@ -1,18 +1,18 @@
 /** The services of a group: each calls all of its members. */
 import { callEach } from './call-each.ts';
 import { type Groups, ALL } from './groups.ts';
-import { asCall } from './local/comm.ts';
-import { type Methods, type Reply, type Method, attempt } from './reply.ts';
-import type { PendingCall } from './pending-calls.ts';
+import { asCallRequest } from './local/comm.ts';
+import { type Methods, type Reply, type Method, tryOrReply } from './reply.ts';
+import type { CallRequest } from './pending-calls.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { asString } from '../wire/shape.ts';
-import type { Periodic } from './periodic.ts';
+import type { PeriodicTasks } from './periodic.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import { type Millis, millis } from '../core/ids.ts';
-import type { Target } from './message.ts';
-import type { Notes } from './notes.ts';
-import type { Dependencies } from './dependencies.ts';
+import type { CallTarget } from './message.ts';
+import type { UpdateLog } from './notes.ts';
+import type { ArgumentBundler } from './dependencies.ts';
 import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
 import type { ServicePorts } from './ports.ts';
 import type { Spawner } from './local/spawner.ts';
@@ -26,7 +26,7 @@ export interface GroupContext {
 
 /** `<gid>.comm`: calls a method on every node of a group, and collects the answers. */
 export function groupComm(context: GroupContext): Methods {
-  return { send: ([args, remote], reply) => callAll(context, asCall(args, remote), reply) };
+  return { send: ([args, remote], reply) => callAll(context, asCallRequest(args, remote), reply) };
 }
 
 /**
@@ -35,14 +35,14 @@ export function groupComm(context: GroupContext): Methods {
  * @throws {LabError} `ERR_NO_GROUP`, `ERR_EMPTY_GROUP`, or for arguments that cannot be sent: one error for
  *   all.
  */
-function callAll(context: GroupContext, call: Omit<PendingCall, 'node'>, reply: Reply): void {
+function callAll(context: GroupContext, call: Omit<CallRequest, 'node'>, reply: Reply): void {
   const { gid, groups, process } = context;
-  callEach(process, { group: groups.getMembers(gid), ...call }, reply);
+  callEach(process, { group: groups.getNonEmpty(gid), ...call }, reply);
 }
 
 export interface GroupGossipContext extends GroupContext {
   readonly rumors: GroupRumors;
-  readonly periodic: Periodic;
+  readonly periodic: PeriodicTasks;
 }
 
 /** `<gid>.gossip`: spreads a message in a group by gossip, and runs functions periodically. */
@@ -55,7 +55,7 @@ export function groupGossip({
 }: GroupGossipContext): Methods {
   const at: Method = ([ms, rpc], reply) => {
     groups.demandMembers(gid);
-    reply(null, periodic.at(ms, rpc));
+    reply(null, periodic.start(ms, rpc));
   };
   const send: Method = ([args, remote], reply, delivered) => {
     rumors.send(gid, { args, remote, reply, delivered });
@@ -64,11 +64,11 @@ export function groupGossip({
     send: Object.assign(send, { second: { name: 'delivered', at: 3 } }),
     fanOut: (_, reply) => reply(null, rumors.fanOut(gid)),
     // The callback comes after both arguments, although one of them is a function.
-    at: Object.assign(at, { leading: 2 }),
+    at: Object.assign(at, { fixedArguments: 2 }),
     del: ([id], reply) => {
       const name = asString(id, 'id');
       const sid = name.split(':')[0] ?? '';
-      // A node outside the group may have started it from here.
+      // The function may run on a node that uses the group without being a member.
       const group = { ...groups.get(ALL), ...groups.get(gid) };
       const node = Object.hasOwn(group, sid) ? group[sid] : undefined;
       if (node === undefined) {
@@ -83,59 +83,68 @@ export function groupGossip({
 }
 
 export interface RelayContext extends GroupContext {
-  readonly notes: Notes;
+  readonly updateLog: UpdateLog;
 }
 
-/** How often a group is told something again because the clocks of machines differ. */
-const TRIES_MAX = 3;
+/** How often an update is sent at most. It is repeated only if the clocks of machines differ. */
+const UPDATE_ATTEMPTS_MAX = 3;
 
-/**
- * Methods of a group that call the method of the same name on each of its nodes.
- */
-export function relay(context: RelayContext, service: string, methods: readonly string[]): Methods {
-  const relayed = (method: string): Method => {
+/** Methods of a group that call the method of the same name on each of its nodes. */
+export function relayMethods(
+  context: RelayContext,
+  service: string,
+  methods: readonly string[],
+): Methods {
+  const relayMethod = (method: string): Method => {
     return (args, reply) => {
       const target = { service, method };
       if (method === 'get') return callAll(context, { target, args }, reply);
       context.groups.demandMembers(context.gid);
-      tellAll(context, { target, args }, reply);
+      broadcastUpdate(context, { target, args }, reply);
     };
   };
-  return Object.fromEntries(methods.map((method) => [method, relayed(method)]));
+  return Object.fromEntries(methods.map((method) => [method, relayMethod(method)]));
 }
 
-/** What a group is told. */
-interface News {
-  readonly target: Target;
+/** A call that changes the services or groups of every member. */
+interface UpdateRequest {
+  readonly target: CallTarget;
   readonly args: readonly unknown[];
   readonly timeoutMs?: Millis;
 }
 
 /**
- * Tells all nodes of a group something that nodes which miss it get later: see `notes.ts`.
+ * Sends an update to all nodes of a group, and logs it for those that miss it: see `notes.ts`.
  * @throws {LabError} what `callAll` throws.
  */
-export function tellAll(context: RelayContext, news: News, reply: Reply, tries = TRIES_MAX): void {
-  const { gid, notes } = context;
-  const { target, args } = news;
-  const note = notes.write(gid, target, args);
-  callAll(context, { ...news, target: { ...target, note } }, (...answer) => {
-    if (tries === 1 || !notes.isOutdated(target.service, note)) return reply(...answer);
-    const answered: Reply = () => reply(...answer);
-    attempt(answered, () => tellAll(context, news, answered, tries - 1));
+export function broadcastUpdate(
+  context: RelayContext,
+  update: UpdateRequest,
+  reply: Reply,
+  attempts = UPDATE_ATTEMPTS_MAX,
+): void {
+  const { gid, updateLog } = context;
+  const { target, args } = update;
+  const note = updateLog.append(gid, target, args);
+  callAll(context, { ...update, target: { ...target, note } }, (...answer) => {
+    if (attempts === 1 || !updateLog.needsResend(target.service, note)) return reply(...answer);
+    const replyWithFirstAnswer: Reply = () => reply(...answer);
+    tryOrReply(replyWithFirstAnswer, () =>
+      broadcastUpdate(context, update, replyWithFirstAnswer, attempts - 1),
+    );
   });
 }
 
 /** The values that are summed over the nodes of a group. */
-const SUMMED: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
+const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 
-/** How long a new node waits for members that may refuse it, in ms. */
-const TAKE_IN_MS = millis(1000);
+/** How long `spawn` waits for members that may refuse the new node. */
+const ADMISSION_MS = millis(1000);
 
 export interface GroupStatusContext extends RelayContext {
   readonly ports: ServicePorts;
   readonly spawner: Spawner;
-  readonly dependencies: Dependencies;
+  readonly bundler: ArgumentBundler;
 }
 
 /** `<gid>.status`: the status of a group as one system; starts a node in it, and stops all its nodes. */
@@ -144,12 +153,12 @@ export function groupStatus(context: GroupStatusContext): Methods {
     get: ([key], reply) => {
       const target = { service: 'status', method: 'get' };
       callAll(context, { target, args: [key] }, (errors, values) => {
-        if (SUMMED.includes(key)) reply(errors, sum(values), values);
+        if (SUMMED_KEYS.includes(key)) reply(errors, sum(values), values);
         else reply(errors, values);
       });
     },
-    spawn: ([config], reply) => spawn(context, config, reply),
-    stop: (_, reply) => stop(context, reply),
+    spawn: ([config], reply) => spawnIntoGroup(context, config, reply),
+    stop: (_, reply) => stopGroup(context, reply),
   };
 }
 
@@ -161,33 +170,35 @@ function sum(values: unknown): number {
  * Starts a node, and adds it to the group at the new node, at this one and at all nodes of the group. If any of them
  * knows another node with its short id, the new node is stopped. Nodes that do not answer learn of it later.
  */
-function spawn(context: GroupStatusContext, config: unknown, reply: Reply): void {
-  const { gid, groups, dependencies, spawner, notes } = context;
+function spawnIntoGroup(context: GroupStatusContext, config: unknown, reply: Reply): void {
+  const { gid, groups, bundler, spawner, updateLog } = context;
   groups.get(gid);
   spawner.spawn(config, (error, value) => {
     if (error !== null) return reply(error);
     const node = asNodeInfo(value, 'node');
     const settle: Reply = (failure) => {
       if (failure === null) reply(null, node);
-      else discard(context, node, () => reply(failure));
+      else discardNode(context, node, () => reply(failure));
     };
     // The group may have been deleted in the meantime.
-    attempt(settle, () => {
+    tryOrReply(settle, () => {
       groups.add(gid, node);
-      notes.found(gid, dependencies.hold('groups', 'put', [gid, groups.get(gid)]));
+      updateLog.recordBaseline(gid, bundler.snapshot('groups', 'put', [gid, groups.get(gid)]));
       // The new node comes first: it must know the group before other nodes contact it.
-      notes.welcome(node, [gid], (failure) => {
+      updateLog.bootstrap(node, [gid], (failure) => {
         if (failure !== null) return settle(failure);
         const target = { service: 'groups', method: 'add' };
-        const news = { target, args: [gid, node], timeoutMs: TAKE_IN_MS };
-        attempt(settle, () => tellAll(context, news, (errors) => settle(refusal(errors))));
+        const update = { target, args: [gid, node], timeoutMs: ADMISSION_MS };
+        tryOrReply(settle, () =>
+          broadcastUpdate(context, update, (errors) => settle(findCollision(errors))),
+        );
       });
     });
   });
 }
 
 /** Removes the node from the group on all reachable nodes, and stops it. */
-function discard(context: GroupStatusContext, node: NodeInfo, then: () => void): void {
+function discardNode(context: GroupStatusContext, node: NodeInfo, then: () => void): void {
   const { gid, groups, process, ports } = context;
   const group = groups.has(gid) ? groups.get(gid) : {};
   const rem = { service: 'groups', method: 'rem' };
@@ -198,10 +209,10 @@ function discard(context: GroupStatusContext, node: NodeInfo, then: () => void):
 }
 
 /** Stops all other nodes of the group, and this one when they have answered. */
-function stop({ gid, groups, process, ports }: GroupStatusContext, reply: Reply): void {
+function stopGroup({ gid, groups, process, ports }: GroupStatusContext, reply: Reply): void {
   const { self, keyOf } = ports;
   const isOther = ([, node]: readonly [string, NodeInfo]): boolean => keyOf(node) !== keyOf(self);
-  const others = Object.entries(groups.getMembers(gid)).filter(isOther);
+  const others = Object.entries(groups.getNonEmpty(gid)).filter(isOther);
   const target = { service: 'status', method: 'stop' };
   callEach(process, { group: Object.fromEntries(others), target, args: [] }, (errors, values) => {
     reply(errors, { ...Object(values), [sidOf(self, ports.digest)]: self });
@@ -209,8 +220,8 @@ function stop({ gid, groups, process, ports }: GroupStatusContext, reply: Reply)
   });
 }
 
-/** The first refusal among the errors of several nodes; null when there is none. */
-function refusal(errors: unknown): LabError | null {
+/** An error for the first node that reported a collision of short ids; null if none did. */
+function findCollision(errors: unknown): LabError | null {
   const all = Object.entries(Object(errors));
   const [first] = all.filter(([, error]) => errorCode(error) === 'ERR_SID_COLLISION');
   if (first === undefined) return null;

@@ -1,66 +1,67 @@
 /**
- * The ids of nodes on the links. They follow from the address under which a node was started. One that is called by
- * another address, such as an IP address in place of a host name, answers with its own id, which is remembered here.
+ * Maps nodes to their peer ids, by which the links know them. A peer id is derived from the address at which the
+ * node was started. A node that is dialled at another address, such as an IP address instead of a host name,
+ * answers with its own id, and that alias is remembered here.
  *
- * Also a cache, as computing the hash takes longer than the rest of a call.
+ * Ids are cached, as computing the hash takes longer than the rest of a call.
  */
 import { isNodeId, type NodeId } from '../core/ids.ts';
 import { linkIdOf, type Digest, type NodeInfo } from './node-info.ts';
 import { setBounded } from './bounded-map.ts';
 
-/** The most addresses in the cache. Beyond that it is cleared, and filled again when they are used. */
+/** The most addresses in the cache. Beyond that, the cache is cleared. */
 const ADDRESSES_MAX = 10_000;
 
-export class Identities {
+export class PeerIds {
   readonly #digest: Digest;
-  readonly #named: boolean;
+  readonly #useGivenIds: boolean;
   /** By IP address and port. */
-  readonly #known = new Map<string, Map<number, NodeId>>();
-  #size = 0;
-  /** By the id that an address stands for: the id of the node that has answered there. */
-  readonly #answered = new Map<NodeId, NodeId>();
+  readonly #cache = new Map<string, Map<number, NodeId>>();
+  #cacheSize = 0;
+  /** Maps the id derived from an address to the id of the node that answered there. */
+  readonly #aliases = new Map<NodeId, NodeId>();
 
-  /** @param named Nodes with a given `id` keep it, as in experiments. */
-  constructor(digest: Digest, named: boolean) {
+  /** @param useGivenIds Nodes with a given `id` keep it, as in experiments. */
+  constructor(digest: Digest, useGivenIds: boolean) {
     this.#digest = digest;
-    this.#named = named;
+    this.#useGivenIds = useGivenIds;
   }
 
   of(node: NodeInfo): NodeId {
     const { id } = node;
-    return this.#named && isNodeId(id) ? id : this.at(node);
+    return this.#useGivenIds && isNodeId(id) ? id : this.ofAddress(node);
   }
 
-  /** The same for all addresses that are known to be those of one node. */
-  at(address: NodeInfo): NodeId {
+  /** The id for an address, ignoring any given `id`. All known addresses of one node give the same result. */
+  ofAddress(address: NodeInfo): NodeId {
     const { ip, port } = address;
-    let id = this.#known.get(ip)?.get(port) ?? this.#compute(address);
-    for (let next = this.#answered.get(id); next !== undefined; next = this.#answered.get(id)) {
+    let id = this.#cache.get(ip)?.get(port) ?? this.#compute(address);
+    for (let next = this.#aliases.get(id); next !== undefined; next = this.#aliases.get(id)) {
       id = next;
     }
     return id;
   }
 
-  /** A node was called under one id, and answered with another one. */
-  answered(called: NodeId, answered: NodeId): void {
-    // It goes by its own id. So no id leads back to itself.
-    this.#answered.delete(answered);
-    setBounded(this.#answered, [called, answered], ADDRESSES_MAX);
+  /** Records that the node dialled as `called` answered as `answered`. */
+  addAlias(called: NodeId, answered: NodeId): void {
+    // `answered` is a real id, not an alias. Removing it also rules out cycles.
+    this.#aliases.delete(answered);
+    setBounded(this.#aliases, [called, answered], ADDRESSES_MAX);
   }
 
   #compute(node: NodeInfo): NodeId {
     const id = linkIdOf(node, this.#digest);
-    if (this.#size >= ADDRESSES_MAX) {
-      this.#known.clear();
-      this.#size = 0;
+    if (this.#cacheSize >= ADDRESSES_MAX) {
+      this.#cache.clear();
+      this.#cacheSize = 0;
     }
-    let ports = this.#known.get(node.ip);
+    let ports = this.#cache.get(node.ip);
     if (ports === undefined) {
       ports = new Map();
-      this.#known.set(node.ip, ports);
+      this.#cache.set(node.ip, ports);
     }
     ports.set(node.port, id);
-    this.#size += 1;
+    this.#cacheSize += 1;
     return id;
   }
 }

@@ -1,6 +1,6 @@
-/** The services `gossip`, `routes` and `status` of a single node. */
+/** The services `comm`, `gossip`, `routes` and `status` of a single node. */
 import { asString } from '../wire/shape.ts';
-import type { Periodic } from './periodic.ts';
+import type { PeriodicTasks } from './periodic.ts';
 import type { Methods } from './reply.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import { LabError } from '../core/errors.ts';
@@ -11,15 +11,15 @@ import type { ServiceProcess } from './service-process.ts';
 import type { Spawner } from './local/spawner.ts';
 
 /** `local.gossip`: the receiving side of gossip, and periodic functions on this node. */
-export function localGossip(rumors: GroupRumors, periodic: Periodic): Methods {
+export function localGossip(rumors: GroupRumors, periodic: PeriodicTasks): Methods {
   return {
-    recv: ([rumor], reply) => reply(null, { fresh: rumors.hearLocally(rumor) }),
-    // Called by nodes that received a rumor of this one and failed to carry it out.
+    recv: ([rumor], reply) => reply(null, { fresh: rumors.receiveLocally(rumor) }),
+    // Called by nodes that received a rumor of this node and failed to run it.
     failed: ([id, from, error], reply) => {
-      rumors.failed(id, from, error);
+      rumors.reportFailure(id, from, error);
       reply(null, true);
     },
-    del: ([id], reply) => reply(null, periodic.del(asString(id, 'id'))),
+    del: ([id], reply) => reply(null, periodic.cancel(asString(id, 'id'))),
   };
 }
 
@@ -29,9 +29,9 @@ const NAME_MAX = 256;
 export function localRoutes(routes: Routes): Methods {
   return {
     // Returns the object itself, not a copy.
-    get: ([name], reply) => reply(null, routes.get(asName(name))),
+    get: ([name], reply) => reply(null, routes.get(asServiceName(name))),
     put: ([service, name], reply) => {
-      const route = asName(name);
+      const route = asServiceName(name);
       if (typeof service !== 'object' || service === null) {
         throw new LabError(
           'ERR_BAD_SHAPE',
@@ -42,13 +42,13 @@ export function localRoutes(routes: Routes): Methods {
       reply(null, route);
     },
     rem: ([name], reply) => {
-      const route = asName(name);
+      const route = asServiceName(name);
       reply(null, { changed: routes.rem(route) !== undefined });
     },
   };
 }
 
-function asName(value: unknown): string {
+function asServiceName(value: unknown): string {
   const name = asString(value, 'name', NAME_MAX);
   if (name !== '') return name;
   throw new LabError('ERR_BAD_SHAPE', 'name: expected the name of a service, found an empty text');
@@ -66,19 +66,19 @@ export interface LocalStatusOptions {
 export function localStatus({ ports, spawner, process, exposed }: LocalStatusOptions): Methods {
   const { self, digest } = ports;
   const [nid, sid] = [nidOf(self, digest), sidOf(self, digest)];
-  const built: Readonly<Record<string, () => unknown>> = {
+  const builtIn: Readonly<Record<string, () => unknown>> = {
     ...Object.fromEntries(Object.entries(self).map(([key, value]) => [key, () => value])),
     ...ports.usage,
     nid: () => nid,
     sid: () => sid,
-    counts: () => process.counts,
+    counts: () => process.callCount,
   };
   return {
     get: ([key], reply) => {
       const name = asString(key, 'key', 256);
-      const read = exposed.get(name) ?? (Object.hasOwn(built, name) ? built[name] : undefined);
+      const read = exposed.get(name) ?? (Object.hasOwn(builtIn, name) ? builtIn[name] : undefined);
       if (read !== undefined) return reply(null, read());
-      const known = [...Object.keys(built), ...exposed.keys()].join(', ');
+      const known = [...Object.keys(builtIn), ...exposed.keys()].join(', ');
       throw new LabError('ERR_UNKNOWN_KEY', `status has no "${name}"; it has ${known}`);
     },
     spawn: ([config], reply) => spawner.spawn(config, reply),

@@ -12,7 +12,7 @@ export interface NodeInfo {
   readonly [extra: string]: unknown;
 }
 
-/** A node has the same key by all its addresses. */
+/** Gives a node's key, which is the same for all of its known addresses. */
 export type KeyOf = (node: NodeInfo) => string;
 
 /** The SHA-256 hash of a value's canonical form, in lower-case hexadecimal digits. */
@@ -26,7 +26,7 @@ const IP_MAX = 255;
 const PORT_MAX = 65_535;
 
 /** Enough digits that two nodes never have the same id. */
-const LINK_ID_DIGITS = 24;
+const PEER_ID_DIGITS = 24;
 
 /** The id of a node. It depends only on the address, not on further fields. */
 export function nidOf({ ip, port }: NodeInfo, digest: Digest): string {
@@ -38,10 +38,10 @@ export function sidOf(node: NodeInfo, digest: Digest): string {
   return nidOf(node, digest).slice(0, SID_DIGITS);
 }
 
-/** The id of a node on the links. It follows from the address, however that is written. */
+/** The peer id of a node, by which the links know it. It is derived from the address; `localhost` is 127.0.0.1. */
 export function linkIdOf({ ip, port }: NodeInfo, digest: Digest): NodeId {
-  const nid = nidOf({ ip: numeric(ip), port }, digest);
-  return nodeId(`s${nid.slice(0, LINK_ID_DIGITS)}`);
+  const nid = nidOf({ ip: resolveLocalhost(ip), port }, digest);
+  return nodeId(`s${nid.slice(0, PEER_ID_DIGITS)}`);
 }
 
 /** @throws {LabError} `ERR_BAD_SHAPE`. */
@@ -72,20 +72,20 @@ export function addressText({ ip, port }: NodeInfo): string {
   return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
-/** The IP address of `localhost`. Other names may mean something else on each machine, and are unchanged. */
-function numeric(ip: string): string {
+/** Other names are left unchanged, as they may resolve differently on each machine. */
+function resolveLocalhost(ip: string): string {
   return ip === 'localhost' ? '127.0.0.1' : ip;
 }
 
 /**
- * The address on which a node listens: that by which it is known, unless its field `listen` has another one, such as
- * 0.0.0.0 for all that its host has.
+ * The address on which a node listens: its `ip`, unless its field `listen` has another one, such as 0.0.0.0 for all
+ * addresses of the machine.
  */
 export function listenIpOf({ ip, listen }: NodeInfo): string {
   return typeof listen === 'string' && isIp(listen) ? listen : ip;
 }
 
-/** What others need to reach a node: its address, and its id on the links if it was given one. */
-export function nodeReachOf({ ip, port, id }: NodeInfo): JsonObject {
+/** What others need to reach a node: its address, and its peer id if it was given one. */
+export function contactInfoOf({ ip, port, id }: NodeInfo): JsonObject {
   return isNodeId(id) ? { ip, port, id } : { ip, port };
 }

@@ -1,33 +1,33 @@
 /**
- * Calls that wait for an answer. Each ends exactly once: with the answer, a time-out, or the death of the
+ * Calls that wait for an answer. Each ends exactly once: with the answer, a timeout, or the death of the
  * peer.
  */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { RequestTable } from '../core/request-table.ts';
-import type { Target } from './message.ts';
+import type { CallTarget } from './message.ts';
 import { addressText, type NodeInfo } from './node-info.ts';
 import type { Reply } from './reply.ts';
 
 /** A call to a node. */
-export interface PendingCall {
+export interface CallRequest {
   readonly node: NodeInfo;
-  readonly target: Target;
+  readonly target: CallTarget;
   readonly args: readonly unknown[];
-  /** Default: the time-out of the node. */
+  /** Default: the timeout of the calling node. */
   readonly timeoutMs?: Millis | undefined;
 }
 
-interface Pending {
+interface OpenCall {
   readonly node: NodeInfo;
-  readonly target: Target;
+  readonly target: CallTarget;
   readonly timeoutMs: Millis;
   readonly deadline: Millis;
   readonly reply: Reply;
 }
 
 export class PendingCalls {
-  readonly #peers = new Map<NodeId, RequestTable<Pending>>();
+  readonly #peers = new Map<NodeId, RequestTable<OpenCall>>();
 
   /** The number of calls that wait for an answer. O(peers). */
   get size(): number {
@@ -45,8 +45,8 @@ export class PendingCalls {
     return next === Infinity ? undefined : millis(next);
   }
 
-  /** The last deadline of the waiting calls to a peer; 0 when there are none. O(calls). */
-  awaitsUntil(peer: NodeId): number {
+  /** The last deadline of the pending calls to a peer; 0 when there are none. O(calls). */
+  lastDeadline(peer: NodeId): number {
     let last = 0;
     for (const { deadline } of this.#peers.get(peer)?.values() ?? []) {
       last = Math.max(last, deadline);
@@ -55,13 +55,13 @@ export class PendingCalls {
   }
 
   /** The number of the next call to a peer, starting at 1. */
-  number(to: NodeId): number {
-    return this.#of(to).nextId();
+  nextId(to: NodeId): number {
+    return this.#tableOf(to).nextId();
   }
 
   /** Waits for the answer to call `id` of that peer. */
-  open(to: NodeId, id: number, call: Pending): void {
-    this.#of(to).open(id, call);
+  open(to: NodeId, id: number, call: OpenCall): void {
+    this.#tableOf(to).open(id, call);
   }
 
   /**
@@ -75,8 +75,11 @@ export class PendingCalls {
     return true;
   }
 
-  /** Waits no more for the answer to a call. @returns the call; undefined when it has ended. */
-  take(to: NodeId, id: number): Pending | undefined {
+  /**
+   * Stops waiting for the answer to a call.
+   * @returns the call; undefined if it has already ended.
+   */
+  take(to: NodeId, id: number): OpenCall | undefined {
     return this.#peers.get(to)?.take(id);
   }
 
@@ -86,32 +89,32 @@ export class PendingCalls {
       for (const [id, call] of pending.entries()) {
         const { deadline, timeoutMs } = call;
         if (deadline > now) continue;
-        const text = `${nameOf(call)} gave no answer within ${timeoutMs} ms; a method answers by its callback, or by what it returns`;
+        const text = `${describeCall(call)} gave no answer within ${timeoutMs} ms; a method answers by its callback, or by what it returns`;
         this.settle(to, id, [new LabError('ERR_TIMEOUT', text)]);
       }
     }
   }
 
   /** A peer will not answer any more: fails all calls to it, except those with the numbers in `spared`. */
-  lost(peer: NodeId, why: string, spared: readonly unknown[] = []): void {
-    const others = new Set(spared);
+  failPeer(peer: NodeId, reason: string, spared: readonly unknown[] = []): void {
+    const sparedIds = new Set(spared);
     for (const [id, call] of this.#peers.get(peer)?.entries() ?? []) {
-      if (others.has(id)) continue;
-      this.settle(peer, id, [new LabError('ERR_UNREACHABLE', `${nameOf(call)}: ${why}`)]);
+      if (sparedIds.has(id)) continue;
+      this.settle(peer, id, [new LabError('ERR_UNREACHABLE', `${describeCall(call)}: ${reason}`)]);
     }
   }
 
   /** This node has stopped: fails all calls. */
-  stopped(): void {
+  failAll(): void {
     for (const [to, pending] of this.#peers) {
       for (const [id, call] of pending.entries()) {
-        const text = `${nameOf(call)}: this node has stopped`;
+        const text = `${describeCall(call)}: this node has stopped`;
         this.settle(to, id, [new LabError('ERR_STOPPED', text)]);
       }
     }
   }
 
-  #of(peer: NodeId): RequestTable<Pending> {
+  #tableOf(peer: NodeId): RequestTable<OpenCall> {
     let calls = this.#peers.get(peer);
     if (calls === undefined) {
       calls = new RequestTable();
@@ -122,6 +125,6 @@ export class PendingCalls {
 }
 
 /** The call as text, for messages: `status.get on 127.0.0.1:8080`. */
-function nameOf({ target: { service, method }, node }: Pending): string {
+function describeCall({ target: { service, method }, node }: OpenCall): string {
   return `${service}.${method} on ${addressText(node)}`;
 }

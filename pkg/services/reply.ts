@@ -1,7 +1,7 @@
 /**
- * Services answer through callbacks, `(error, value)`, exactly once. Inside this folder all methods have the
- * same form, `Method`. `NodeServices` converts them to the functions of the public API (`api.ts`). This file
- * also reads the parameters of a function from its source.
+ * The methods of built-in services, and their answers. A method answers exactly once, through a callback `(error,
+ * value)`. Inside this folder all methods have the same form, `Method`. `NodeServices` converts them to the
+ * functions of the public API (`api.ts`).
  */
 import { errorText } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
@@ -17,11 +17,11 @@ export interface Method {
   (args: readonly unknown[], reply: Reply, second: Reply): void;
   /**
    * Copies the arguments at the time of the call: the method runs later, and the caller may change them in
-   * the meantime. Default: `copied`.
+   * the meantime. Default: `copyPlainArguments`.
    */
-  readonly take?: (args: readonly unknown[]) => readonly unknown[];
-  /** The first `leading` arguments are never the callback, even if they are functions. Default: 0. */
-  readonly leading?: number;
+  readonly copyArguments?: (args: readonly unknown[]) => readonly unknown[];
+  /** This many leading arguments are never the callback, even if they are functions. Default: 0. */
+  readonly fixedArguments?: number;
   /**
    * The method has a second, later answer. It goes to a callback at this position of the arguments. With
    * promises, the promise of the first answer has a second promise under this name.
@@ -30,13 +30,13 @@ export interface Method {
 }
 
 /** Converts a method to a function of the public API. */
-export type Dress = (method: Method) => Callable;
+export type ApiAdapter = (method: Method) => Callable;
 
 /** A built-in service. */
 export type Methods = Readonly<Record<string, Method>>;
 
 /** Separates the callback of the second answer from a list of arguments, if there is one. */
-export function cutSecond(
+export function splitSecondCallback(
   { second }: Method,
   args: readonly unknown[],
 ): readonly [args: readonly unknown[], callback: Callable | undefined] {
@@ -45,11 +45,11 @@ export function cutSecond(
 }
 
 /** Separates the callback from the arguments before it, if there is one. */
-export function cutCallback(
-  { leading = 0 }: Method,
+export function splitCallback(
+  { fixedArguments = 0 }: Method,
   args: readonly unknown[],
 ): readonly [args: readonly unknown[], callback: Callable | undefined] {
-  const last = args.length > leading ? args.at(-1) : undefined;
+  const last = args.length > fixedArguments ? args.at(-1) : undefined;
   return isCallable(last) ? [args.slice(0, -1), last] : [args, undefined];
 }
 
@@ -58,10 +58,13 @@ export function asError(thrown: unknown): Error {
   if (thrown instanceof Error) return thrown;
   if (typeof thrown !== 'object' || thrown === null) return new Error(errorText(thrown));
   const { message, ...data }: { readonly message?: unknown } = thrown;
-  return Object.assign(new Error(typeof message === 'string' ? message : textOf(thrown)), data);
+  return Object.assign(
+    new Error(typeof message === 'string' ? message : describeObject(thrown)),
+    data,
+  );
 }
 
-function textOf(thrown: object): string {
+function describeObject(thrown: object): string {
   try {
     return JSON.stringify(thrown);
   } catch {
@@ -91,16 +94,16 @@ export function runMethod(
   reply: Reply,
   second: Reply = () => undefined,
 ): void {
-  const [answer, later] = [replyOnce(reply), replyOnce(second)];
-  const failed: Reply = (error) => {
+  const [answer, secondAnswer] = [replyOnce(reply), replyOnce(second)];
+  const failBoth: Reply = (error) => {
     answer(error);
-    later(error);
+    secondAnswer(error);
   };
-  attempt(failed, () => method(args, answer, later));
+  tryOrReply(failBoth, () => method(args, answer, secondAnswer));
 }
 
 /** Runs a part of a call, for example after an answer. Errors that it throws are passed to `reply`. */
-export function attempt(reply: Reply, work: () => void): void {
+export function tryOrReply(reply: Reply, work: () => void): void {
   try {
     work();
   } catch (error) {
@@ -109,11 +112,10 @@ export function attempt(reply: Reply, work: () => void): void {
 }
 
 /**
- * Calls a user-defined function with its arguments and a callback. It also answers by settling a returned
- * promise, by returning a value if it does not use its callback, and by returning nothing if it has no
- * parameters at all.
+ * Calls a user-defined function with its arguments and a callback. Instead of using the callback, the function may
+ * answer by settling a returned promise, by returning a value, or, if it has no parameters, by returning nothing.
  */
-export function call(
+export function callUserFunction(
   fn: Callable,
   self: unknown,
   { args, reply }: { readonly args: readonly unknown[]; readonly reply: Reply },
@@ -126,7 +128,7 @@ export function call(
         (value) => answer(null, value),
         (error) => answer(asError(error)),
       );
-    } else if (takesNothing(fn) || (result !== undefined && !usesCallback(fn, args.length))) {
+    } else if (hasNoParameters(fn) || (result !== undefined && !usesCallback(fn, args.length))) {
       answer(null, result);
     }
   } catch (error) {
@@ -163,8 +165,7 @@ const BARE_PARAMETER = /^(?:async\s+)?([\p{ID_Continue}$]+)\s*=>/u;
 const WORDS = /[\p{ID_Continue}$]+/gu;
 const QUOTED = /'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/g;
 
-/** Whether a function has an empty parameter list. */
-export function takesNothing(fn: Callable): boolean {
+export function hasNoParameters(fn: Callable): boolean {
   return fn.length === 0 && NO_PARAMETERS.test(String(fn));
 }
 

@@ -1,7 +1,7 @@
 /** The names under which the services of this node can be called. */
 import { LabError } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
-import type { Target } from './message.ts';
+import type { CallTarget } from './message.ts';
 
 /** An object whose functions are methods. */
 export type Service = object;
@@ -9,7 +9,7 @@ export type Service = object;
 export class Routes {
   readonly #builtIn = new Map<string, Service>();
   /** The services that programs have added, possibly under the name of a built-in one. */
-  readonly #put = new Map<string, Service>();
+  readonly #added = new Map<string, Service>();
   readonly #reserved: string;
 
   /** @param reserved The name of a built-in service that the node needs to work. */
@@ -18,15 +18,15 @@ export class Routes {
   }
 
   /** Adds a built-in service. Only for the creation of the node. */
-  build(name: string, service: Service): void {
+  addBuiltIn(name: string, service: Service): void {
     this.#builtIn.set(name, service);
   }
 
   /** @throws {LabError} `ERR_NO_SERVICE`, with the existing names. */
   get(name: string): Service {
-    const service = this.#put.get(name) ?? this.#builtIn.get(name);
+    const service = this.#added.get(name) ?? this.#builtIn.get(name);
     if (service !== undefined) return service;
-    const names = new Set([...this.#builtIn.keys(), ...this.#put.keys()]);
+    const names = new Set([...this.#builtIn.keys(), ...this.#added.keys()]);
     names.delete(this.#reserved);
     const known = [...names].join(', ');
     throw new LabError('ERR_NO_SERVICE', `no service "${name}" on this node; it has ${known}`);
@@ -37,9 +37,11 @@ export class Routes {
    * one is used, because nodes need each other's methods.
    * @throws {LabError} `ERR_NO_SERVICE`.
    */
-  serving({ service: name, method }: Target): Service {
+  serviceFor({ service: name, method }: CallTarget): Service {
     const service = this.get(name);
-    return methodIn(service, method) === undefined ? (this.#builtIn.get(name) ?? service) : service;
+    return findMethod(service, method) === undefined
+      ? (this.#builtIn.get(name) ?? service)
+      : service;
   }
 
   /**
@@ -47,8 +49,8 @@ export class Routes {
    * @throws {LabError} `ERR_RESERVED`.
    */
   put(name: string, service: Service): void {
-    this.#demandFree(name);
-    this.#put.set(name, service);
+    this.#demandNotReserved(name);
+    this.#added.set(name, service);
   }
 
   /**
@@ -58,14 +60,14 @@ export class Routes {
    * @throws {LabError} `ERR_RESERVED`.
    */
   rem(name: string): Service | undefined {
-    this.#demandFree(name);
-    const services = this.#put.has(name) ? this.#put : this.#builtIn;
+    this.#demandNotReserved(name);
+    const services = this.#added.has(name) ? this.#added : this.#builtIn;
     const service = services.get(name);
     services.delete(name);
     return service;
   }
 
-  #demandFree(name: string): void {
+  #demandNotReserved(name: string): void {
     if (name !== this.#reserved) return;
     throw new LabError(
       'ERR_RESERVED',
@@ -78,13 +80,13 @@ export class Routes {
  * A method of a service, its own or inherited from its class.
  * @throws {LabError} `ERR_NO_METHOD`, also for properties of every object, such as `constructor`.
  */
-export function methodOf(service: Service, name: string, method: string): Callable {
-  const found = methodIn(service, method);
+export function requireMethod(service: Service, name: string, method: string): Callable {
+  const found = findMethod(service, method);
   if (found !== undefined) return found;
   throw new LabError('ERR_NO_METHOD', `the service "${name}" has no method "${method}"`);
 }
 
-function methodIn(service: Service, method: string): Callable | undefined {
+function findMethod(service: Service, method: string): Callable | undefined {
   const found: unknown = method in Object.prototype ? undefined : Reflect.get(service, method);
   return isCallable(found) ? found : undefined;
 }

@@ -1,42 +1,48 @@
 /**
- * Functions that can be called from any node and run on this one. A stub is serialized without source code,
- * as a reference: the node that created it, and a number. Every stub has a new number, as two closures may
- * have the same source.
+ * Remote procedure calls: functions that can be called from any node and run on this one. A stub is serialized
+ * without source code, as a reference: the node that created it, and a number. Every stub has a new number, as two
+ * closures may have the same source.
  */
 import { LabError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import { asInteger, asRecord } from '../wire/shape.ts';
-import type { Target } from './message.ts';
-import { asNodeInfo, nodeReachOf, type KeyOf, type NodeInfo } from './node-info.ts';
-import { call, type Dress, type Method, type Methods, type Reply } from './reply.ts';
+import type { CallTarget } from './message.ts';
+import { asNodeInfo, contactInfoOf, type KeyOf, type NodeInfo } from './node-info.ts';
+import {
+  callUserFunction,
+  type ApiAdapter,
+  type Method,
+  type Methods,
+  type Reply,
+} from './reply.ts';
 import type { Callable } from '../wire/values/callable.ts';
 
 /**
  * Runs a function by its number. Nodes also use it to report that they have booted, so programs cannot
  * replace it. `rpc` is the same service under a public name.
  */
-export const RUN: Target = { service: 'rpc of the node', method: 'call' };
+export const RUN: CallTarget = { service: 'rpc of the node', method: 'call' };
 
 export interface RpcOptions {
   readonly self: NodeInfo;
   readonly keyOf: KeyOf;
   /** Calls `rpc.call` on the node that created a stub. */
   readonly send: (node: NodeInfo, args: readonly unknown[], reply: Reply) => void;
-  readonly dress: Dress;
+  readonly toApi: ApiAdapter;
   /** Serializes arguments now, for a later `send`. */
-  readonly hold: (args: readonly unknown[]) => readonly unknown[];
+  readonly snapshot: (args: readonly unknown[]) => readonly unknown[];
 }
 
-interface Made {
+interface RpcEntry {
   readonly fn: Callable;
   readonly stub: Callable;
 }
 
 export class Rpc {
   readonly #options: RpcOptions;
-  readonly #made = new Map<number, Made>();
+  readonly #entries = new Map<number, RpcEntry>();
   readonly #references = new WeakMap<Callable, () => Json>();
-  #last = 0;
+  #lastNumber = 0;
 
   constructor(options: RpcOptions) {
     this.#options = options;
@@ -47,7 +53,10 @@ export class Rpc {
     return {
       call: ([number, args], reply) => {
         const list: readonly unknown[] = Array.isArray(args) ? args : [];
-        call(this.#known(asInteger(number, 'rpc')).fn, undefined, { args: list, reply });
+        callUserFunction(this.#require(asInteger(number, 'rpc')).fn, undefined, {
+          args: list,
+          reply,
+        });
       },
     };
   }
@@ -58,24 +67,24 @@ export class Rpc {
    */
   create(fn: Callable): Callable {
     const { self } = this.#options;
-    this.#last += 1;
-    const number = this.#last;
-    const stub = this.#stub(self, number, () => this.#made.set(number, { fn, stub }));
+    this.#lastNumber += 1;
+    const number = this.#lastNumber;
+    const stub = this.#createStub(self, number, () => this.#entries.set(number, { fn, stub }));
     return stub;
   }
 
   /**
-   * Allows `rpc.call` to run a function until `forget`.
+   * Allows `rpc.call` to run a function until `unregister`.
    * @returns its number.
    */
   register(fn: Callable): number {
-    this.#last += 1;
-    this.#made.set(this.#last, { fn, stub: fn });
-    return this.#last;
+    this.#lastNumber += 1;
+    this.#entries.set(this.#lastNumber, { fn, stub: fn });
+    return this.#lastNumber;
   }
 
-  forget(number: number): void {
-    this.#made.delete(number);
+  unregister(number: number): void {
+    this.#entries.delete(number);
   }
 
   /** The serialized reference of a stub; undefined for other functions. */
@@ -89,31 +98,33 @@ export class Rpc {
    */
   resolve(reference: Json): Callable {
     const { node, rpc } = asRecord(reference, 'reference');
-    const maker = asNodeInfo(node, 'reference.node');
+    const owner = asNodeInfo(node, 'reference.node');
     const number = asInteger(rpc, 'reference.rpc');
     const { self, keyOf } = this.#options;
-    return keyOf(maker) === keyOf(self) ? this.#known(number).stub : this.#stub(maker, number);
+    return keyOf(owner) === keyOf(self)
+      ? this.#require(number).stub
+      : this.#createStub(owner, number);
   }
 
-  /** @param used Called before anybody can call the function by its number. */
-  #stub(node: NodeInfo, number: number, used: () => void = () => undefined): Callable {
-    const { send, dress, hold } = this.#options;
+  /** @param onUse Called whenever the stub is called or serialized, so before any node can call it by its number. */
+  #createStub(node: NodeInfo, number, onUse: () => void = () => undefined): Callable {
+    const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);
-    const take = (args: unknown): readonly unknown[] => {
-      used();
-      return hold([number, args]);
+    const copyArguments = (args: unknown): readonly unknown[] => {
+      onUse();
+      return snapshot([number, args]);
     };
-    const stub = dress(Object.assign(relay, { take }));
+    const stub = toApi(Object.assign(relay, { copyArguments }));
     this.#references.set(stub, () => {
-      used();
-      return { node: nodeReachOf(node), rpc: number };
+      onUse();
+      return { node: contactInfoOf(node), rpc: number };
     });
     return stub;
   }
 
-  #known(number: number): Made {
-    const made = this.#made.get(number);
-    if (made !== undefined) return made;
+  #require(number: number): RpcEntry {
+    const entry = this.#entries.get(number);
+    if (entry !== undefined) return entry;
     throw new LabError('ERR_NO_RPC', `this node has no function number ${number} to be called`);
   }
 }

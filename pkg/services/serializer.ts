@@ -7,7 +7,7 @@ import { asAnswerError, asError, type Reply } from './reply.ts';
 import { evaluateNow } from './copy-arguments.ts';
 
 /** Arguments together with their serialized form at the time of the call. */
-class Held extends Array<unknown> {
+class ArgumentSnapshot extends Array<unknown> {
   readonly packed: () => unknown;
   constructor(args: readonly unknown[], packed: () => unknown) {
     super();
@@ -25,10 +25,10 @@ export class Serializer {
 
   /**
    * Serializes arguments now, to be sent later.
-   * @returns a list for which `pack` returns the current state, or throws the error of this serialization.
+   * @returns a list for which `pack` returns the result of this serialization, or throws its error.
    */
-  hold(args: readonly unknown[]): readonly unknown[] {
-    return new Held(
+  snapshot(args: readonly unknown[]): readonly unknown[] {
+    return new ArgumentSnapshot(
       args,
       evaluateNow(() => this.pack(args)),
     );
@@ -40,7 +40,7 @@ export class Serializer {
    *   that would allow it.
    */
   pack(value: unknown): unknown {
-    if (value instanceof Held) return value.packed();
+    if (value instanceof ArgumentSnapshot) return value.packed();
     try {
       return packCopy(value, this.#values);
     } catch (error) {
@@ -57,21 +57,21 @@ export class Serializer {
   packAnswer(answer: Parameters<Reply>): unknown {
     try {
       return this.pack(answer);
-    } catch (refusal) {
-      const error = asAnswerError(answer[0]) ?? asError(refusal);
+    } catch (packError) {
+      const error = asAnswerError(answer[0]) ?? asError(packError);
       return packCopy([error], { ...this.#values, describe: true });
     }
   }
 
   /** @throws {LabError} for anything but a list of arguments. */
-  openArguments(packed: unknown): readonly unknown[] {
+  unpackArguments(packed: unknown): readonly unknown[] {
     const args = unpack(packed, this.#values);
     invariant(Array.isArray(args), 'the arguments of a call are a list');
     return args;
   }
 
   /** Anything but a valid answer becomes an error that says so. */
-  openAnswer(packed: unknown): Parameters<Reply> {
+  unpackAnswer(packed: unknown): Parameters<Reply> {
     try {
       const answer = unpack(packed, this.#values);
       invariant(Array.isArray(answer), 'an answer is a list');

@@ -5,26 +5,26 @@
 import type { NodeId } from '../core/ids.ts';
 
 /** How far behind the newest call an older one may arrive. */
-const WINDOW = 1024;
+const WINDOW_SIZE = 1024;
 
 /**
- * The number of processes remembered per peer. As late frames of a dead process may arrive, nothing tells
- * which of two processes is newer. So each has a record of its own.
+ * How many processes are remembered per peer. Late frames of a dead process may still arrive, so it is not known
+ * which of two processes is newer, and each has its own window.
  */
 const PROCESSES_MAX = 8;
 
 /** The calls of all peers. */
-export class ServedPeers {
-  readonly #peers = new Map<NodeId, ServedPeer>();
+export class DuplicateFilter {
+  readonly #peers = new Map<NodeId, PeerCallWindows>();
 
-  /** @returns the same as `Served.take`. */
-  take(from: NodeId, epoch: number, id: number): boolean {
+  /** @returns the same as `CallWindow.accept`. */
+  accept(from: NodeId, epoch: number, id: number): boolean {
     let peer = this.#peers.get(from);
     if (peer === undefined) {
-      peer = new ServedPeer();
+      peer = new PeerCallWindows();
       this.#peers.set(from, peer);
     }
-    return peer.take(epoch, id);
+    return peer.accept(epoch, id);
   }
 
   /** A peer will make no more calls. */
@@ -34,48 +34,49 @@ export class ServedPeers {
 }
 
 /** The calls of one peer, from all its processes. */
-export class ServedPeer {
-  readonly #processes = new Map<number, Served>();
+export class PeerCallWindows {
+  readonly #processes = new Map<number, CallWindow>();
 
   /**
    * @param epoch Identifies the process.
-   * @returns the same as `Served.take`.
+   * @returns the same as `CallWindow.accept`.
    */
-  take(epoch: number, id: number): boolean {
-    let served = this.#processes.get(epoch);
-    if (served === undefined) {
-      served = new Served();
-      this.#processes.set(epoch, served);
+  accept(epoch: number, id: number): boolean {
+    let window = this.#processes.get(epoch);
+    if (window === undefined) {
+      window = new CallWindow();
+      this.#processes.set(epoch, window);
       const [oldest] = this.#processes.keys();
       if (this.#processes.size > PROCESSES_MAX && oldest !== undefined) {
         this.#processes.delete(oldest);
       }
     }
-    return served.take(id);
+    return window.accept(id);
   }
 }
 
 /** The calls of one process. */
-export class Served {
+export class CallWindow {
   /** Calls up to this number are refused. */
   #floor = 0;
+  /** The accepted numbers above the floor. */
   readonly #above = new Set<number>();
 
   /** @returns false when the call was already accepted, or is too old to know. */
-  take(id: number): boolean {
+  accept(id: number): boolean {
     if (id <= this.#floor || this.#above.has(id)) return false;
     if (id === this.#floor + 1) {
       this.#floor = id;
       while (this.#above.delete(this.#floor + 1)) this.#floor += 1;
     } else {
       this.#above.add(id);
-      if (id > this.#floor + WINDOW) this.#raise(id - WINDOW);
+      if (id > this.#floor + WINDOW_SIZE) this.#raiseFloor(id - WINDOW_SIZE);
     }
     return true;
   }
 
   /** Drops the numbers up to `floor`. */
-  #raise(floor: number): void {
+  #raiseFloor(floor: number): void {
     this.#floor = floor;
     for (const id of this.#above) if (id <= floor) this.#above.delete(id);
     while (this.#above.delete(this.#floor + 1)) this.#floor += 1;

@@ -1,8 +1,8 @@
 /**
- * Frames on a byte stream: a 4-byte big-endian length, one byte of type, the payload. The length
- * counts type and payload, so that it is at least 1.
+ * Frames on a byte stream: a 4-byte big-endian length, a type byte, and the payload. The length counts type and
+ * payload, so it is at least 1.
  *
- * Knows nothing of sockets or of what payloads mean; `net` feeds it what a socket delivers.
+ * Independent of sockets and of what payloads mean: `net` passes in the bytes that a socket delivers.
  */
 import { LabError } from '../core/errors.ts';
 
@@ -12,14 +12,11 @@ export const LENGTH_BYTES = 4;
 /** Bytes in front of the payload: length and type. */
 export const HEADER_BYTES = LENGTH_BYTES + 1;
 
-/** A larger tail buffer is given back once its frame is delivered. */
-const TAIL_KEPT_BYTES = 65_536;
-const TAIL_FIRST_BYTES = 256;
+/** A larger tail buffer is released once its frame is delivered. */
+const TAIL_RETAINED_BYTES_MAX = 65_536;
+const TAIL_INITIAL_BYTES = 256;
 
-/**
- * Receives one frame. The payload is `buffer[start, end)` and is valid only during the call: the
- * memory is used again afterwards.
- */
+/** Receives one frame. The payload is `buffer[start, end)`, valid only during the call: the memory is reused. */
 export type FrameHandler = (type: number, buffer: Uint8Array, start: number, end: number) => void;
 
 /** Writes the header of a frame with a payload of `payloadBytes` at `at`. */
@@ -37,16 +34,15 @@ export function writeHeader(
 }
 
 /**
- * Cuts one stream into frames, wherever its chunks begin and end.
+ * Splits the byte stream of one connection into frames, wherever its chunks begin and end.
  *
- * A frame that lies wholly in a chunk is handed over in place; only what a chunk leaves unfinished
- * is copied, into memory that grows with the bytes that came, never with the length announced.
- * One decoder lives as long as its connection.
+ * A frame that lies entirely within a chunk is delivered in place. Only an incomplete frame at the end of a chunk
+ * is copied, into a buffer that grows with the bytes received, never with the length that the peer announces.
  */
 export class FrameDecoder {
   #limit: number;
   #stopped = false;
-  /** The beginning of an unfinished frame: `#tail[0, #tailBytes)`. */
+  /** The beginning of an incomplete frame: `#tail[0, #tailBytes)`. */
   #tail = new DataView(new ArrayBuffer(0));
   #tailBytes = 0;
 
@@ -55,12 +51,12 @@ export class FrameDecoder {
     this.#limit = frameBytesMax;
   }
 
-  /** Changes the limit, from the next frame on: also inside the handler, in mid-chunk. */
+  /** Changes the limit from the next frame on, even if the handler calls this in the middle of a chunk. */
   setLimit(frameBytesMax: number): void {
     this.#limit = frameBytesMax;
   }
 
-  /** Ends the delivery at once, also in the middle of a chunk: whatever follows is discarded. */
+  /** Stops delivering at once, even in the middle of a chunk, and discards all further bytes. */
   stop(): void {
     this.#stopped = true;
     this.#tail = new DataView(new ArrayBuffer(0));
@@ -68,58 +64,61 @@ export class FrameDecoder {
   }
 
   /**
-   * Takes the next bytes of the stream and hands over every frame they complete, in order.
-   * @param chunk Not kept; not modified.
-   * @throws {LabError} `ERR_BAD_FRAME` for an empty frame, `ERR_FRAME_TOO_BIG` above the limit,
-   *   before memory is taken for it; or whatever the handler throws. The decoder is stopped.
+   * Takes the next bytes of the stream and delivers, in order, every frame that they complete.
+   * @param chunk Neither retained nor modified.
+   * @throws {LabError} `ERR_BAD_FRAME` for an empty frame, `ERR_FRAME_TOO_BIG` above the limit (before memory is
+   *   allocated for the frame), or whatever the handler throws. The decoder is then stopped.
    */
   push(chunk: Uint8Array, onFrame: FrameHandler): void {
     if (this.#stopped) return;
     try {
       const at = this.#tailBytes === 0 ? 0 : this.#finishTail(chunk, onFrame);
-      this.#cut(chunk, at, onFrame);
+      this.#split(chunk, at, onFrame);
     } catch (error) {
       this.stop();
       throw error;
     }
   }
 
-  /** Hands over the whole frames of the chunk from `at` on, and keeps what is left. */
-  #cut(chunk: Uint8Array, at: number, onFrame: FrameHandler): void {
+  /** Delivers the complete frames of the chunk from `at` on, and stores the rest as the tail. */
+  #split(chunk: Uint8Array, at: number, onFrame: FrameHandler): void {
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     let next = at;
     while (!this.#stopped && chunk.length - next >= LENGTH_BYTES) {
       const start = next + LENGTH_BYTES;
-      const end = start + this.#accepted(view.getUint32(next));
+      const end = start + this.#checkLength(view.getUint32(next));
       if (end > chunk.length) break;
       next = end;
       onFrame(view.getUint8(start), chunk, start + 1, end);
     }
-    if (!this.#stopped && next < chunk.length) this.#keep(chunk, next, chunk.length);
+    if (!this.#stopped && next < chunk.length) this.#appendToTail(chunk, next, chunk.length);
   }
 
-  /** @returns how many bytes of the chunk the unfinished frame took. */
+  /**
+   * Continues the incomplete frame.
+   * @returns how many bytes of the chunk belong to that frame.
+   */
   #finishTail(chunk: Uint8Array, onFrame: FrameHandler): number {
-    const forLength = Math.min(Math.max(LENGTH_BYTES - this.#tailBytes, 0), chunk.length);
-    this.#keep(chunk, 0, forLength);
-    if (this.#tailBytes < LENGTH_BYTES) return forLength;
+    const lengthBytes = Math.min(Math.max(LENGTH_BYTES - this.#tailBytes, 0), chunk.length);
+    this.#appendToTail(chunk, 0, lengthBytes);
+    if (this.#tailBytes < LENGTH_BYTES) return lengthBytes;
 
-    const end = LENGTH_BYTES + this.#accepted(this.#tail.getUint32(0));
-    const taken = Math.min(forLength + end - this.#tailBytes, chunk.length);
-    this.#keep(chunk, forLength, taken);
+    const end = LENGTH_BYTES + this.#checkLength(this.#tail.getUint32(0));
+    const taken = Math.min(lengthBytes + end - this.#tailBytes, chunk.length);
+    this.#appendToTail(chunk, lengthBytes, taken);
     if (this.#tailBytes < end) return taken;
 
     const tail = this.#tail;
     this.#tailBytes = 0;
-    if (tail.byteLength > TAIL_KEPT_BYTES) this.#tail = new DataView(new ArrayBuffer(0));
+    if (tail.byteLength > TAIL_RETAINED_BYTES_MAX) this.#tail = new DataView(new ArrayBuffer(0));
     onFrame(tail.getUint8(LENGTH_BYTES), new Uint8Array(tail.buffer), HEADER_BYTES, end);
     return taken;
   }
 
-  #keep(chunk: Uint8Array, from: number, to: number): void {
+  #appendToTail(chunk: Uint8Array, from: number, to: number): void {
     const needed = this.#tailBytes + to - from;
     if (needed > this.#tail.byteLength) {
-      const grown = new Uint8Array(Math.max(needed, 2 * this.#tailBytes, TAIL_FIRST_BYTES));
+      const grown = new Uint8Array(Math.max(needed, 2 * this.#tailBytes, TAIL_INITIAL_BYTES));
       grown.set(new Uint8Array(this.#tail.buffer, 0, this.#tailBytes));
       this.#tail = new DataView(grown.buffer);
     }
@@ -127,7 +126,7 @@ export class FrameDecoder {
     this.#tailBytes = needed;
   }
 
-  #accepted(length: number): number {
+  #checkLength(length: number): number {
     if (length === 0) throw new LabError('ERR_BAD_FRAME', 'a frame of length 0; at least 1 is due');
     if (length > this.#limit) {
       throw new LabError(

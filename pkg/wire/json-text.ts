@@ -1,22 +1,22 @@
-/** Texts of JSON at the door. */
+/** Parses JSON text that comes from another process. */
 import type { Json, JsonObject } from '../core/json.ts';
 import { badShape } from './shape.ts';
 
 /**
- * @param path What the text is, for the error.
- * @throws {LabError} `ERR_BAD_SHAPE` for anything but a text that holds an object.
+ * @param path The name of the value in error messages.
+ * @throws {LabError} `ERR_BAD_SHAPE` for anything but the JSON text of an object.
  */
 export function parseObject(text: unknown, path: string): JsonObject {
-  const value = parsed(text, path);
+  const value = parseJson(text, path);
   if (isObject(value)) return value;
   throw badShape(value, path, 'an object');
 }
 
-function parsed(text: unknown, path: string): Json {
+function parseJson(text: unknown, path: string): Json {
   try {
     if (typeof text === 'string') return JSON.parse(text);
   } catch {
-    // As any other text that is none of JSON.
+    // Reported below, like a value that is not a string.
   }
   throw badShape(text, path, 'a text of JSON');
 }

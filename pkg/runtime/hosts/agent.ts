@@ -1,7 +1,7 @@
 /**
- * The program that starts nodes on another host, signals them and tells how they have ended. It leaves nothing
- * behind: when its input closes, it kills its nodes and removes its folder. If it is killed itself, a watchdog does
- * the same.
+ * The agent: a program on another host that starts nodes there, signals them, and reports how they ended. It leaves
+ * nothing behind: when its input closes, it kills its nodes and removes its folder. If the agent itself is killed,
+ * a watchdog does the same.
  */
 import {
   accessSync,
@@ -21,35 +21,34 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { errorCode } from '../../core/errors.ts';
-import { Children, type Child } from '../children.ts';
+import { LocalLauncher, type Child } from '../children.ts';
 import { parseInvitation } from '../invitation.ts';
 import { Watchdog } from '../watchdog.ts';
-import { SILENT_MS, lineOf, type FromAgent, type ToAgent } from './messages.ts';
+import { AGENT_IDLE_MS, encodeAgentLine, type FromAgent, type ToAgent } from './messages.ts';
 
-/** The size at which a log is cut off, in bytes. */
-const LOG_MAX = 4_000_000;
+/** The size at which a log is cut off. */
+const LOG_BYTES_MAX = 4_000_000;
 
-/** How often new lines of logs are sent, in ms: what is sent outlives the connection. */
-const LOG_MS = 1000;
+/** How often new log lines are sent. Lines that were sent survive a loss of the connection. */
+const LOG_INTERVAL_MS = 1000;
 
-/** How long an attempt to reach the master may take, in ms. */
-const REACH_MS = 5000;
+/** How long an attempt to reach the master may take. */
+const PROBE_TIMEOUT_MS = 5000;
 
 class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'murmuration-host-'));
   readonly #watchdog = new Watchdog({ signal: 'KILL', folder: this.#folder });
-  /** Their stdout is not that of this process, which belongs to the master. */
-  readonly #children = new Children(process.stderr.fd);
-  readonly #started = new Map<number, Child>();
-  /** How many bytes of the log of each have been sent. */
-  readonly #sent = new Map<number, number>();
+  /** The children's stdout goes to stderr, because the stdout of this process carries the messages to the master. */
+  readonly #launcher = new LocalLauncher(process.stderr.fd);
+  readonly #children = new Map<number, Child>();
+  readonly #logBytesSent = new Map<number, number>();
   #program = '';
 
   constructor() {
-    setInterval(() => this.#sendLogs(), LOG_MS).unref();
+    setInterval(() => this.#sendLogs(), LOG_INTERVAL_MS).unref();
   }
 
-  hear(message: ToAgent): void {
+  receive(message: ToAgent): void {
     switch (message.kind) {
       case 'program':
         for (const [name, packed] of message.files) {
@@ -64,15 +63,15 @@ class Agent {
         this.#start(message);
         break;
       case 'signal':
-        this.#started.get(message.child)?.signal(message.name);
+        this.#children.get(message.child)?.signal(message.name);
         break;
       case 'alive':
     }
   }
 
-  /** Resolves when nothing of the nodes is left. */
+  /** Kills all nodes, and removes the folder. */
   async end(): Promise<void> {
-    await this.#children.reap(0);
+    await this.#launcher.reap(0);
     rmSync(this.#folder, { recursive: true, force: true });
     await this.#watchdog.dismiss();
   }
@@ -83,11 +82,11 @@ class Agent {
       ...(program === '' || canRun(program) ? [] : [program]),
       ...files.filter((file) => !existsSync(file)),
     ];
-    say({ kind: 'checked', missing, ...(await reach(master)) });
+    sendToMaster({ kind: 'checked', missing, ...(await probeMaster(master)) });
   }
 
   #start({ child: number, logged, invitation }: ToAgent & { kind: 'start' }): void {
-    const log = this.#logOf(number);
+    const log = this.#logFileOf(number);
     const { memoryFile } = invitation;
     const memory =
       memoryFile === undefined ? undefined : join(this.#folder, `memory-${basename(memoryFile)}`);
@@ -97,80 +96,89 @@ class Agent {
       launcher: process.pid,
       memoryFile: memory,
     };
-    const child = this.#children.start(local, logged ? log : undefined, (end) => {
-      this.#started.delete(number);
+    const child = this.#launcher.start(local, logged ? log : undefined, (end) => {
+      this.#children.delete(number);
       if (child.pid !== undefined) this.#watchdog.release(child.pid);
-      const saved = memory === undefined ? undefined : textOf(memory);
-      say({ kind: 'ended', child: number, ...end, log: this.#newsOf(number), memory: saved });
-      this.#sent.delete(number);
+      const saved = memory === undefined ? undefined : readTextOrEmpty(memory);
+      sendToMaster({
+        kind: 'ended',
+        child: number,
+        ...end,
+        log: this.#readNewLog(number),
+        memory: saved,
+      });
+      this.#logBytesSent.delete(number);
       rmSync(log, { force: true });
     });
-    this.#started.set(number, child);
+    this.#children.set(number, child);
     if (child.pid !== undefined) this.#watchdog.watch(child.pid);
   }
 
   #sendLogs(): void {
-    // On a slow connection, logs must not delay the news of a death.
+    // On a slow connection, logs must not delay the report that a node has ended.
     if (process.stdout.writableNeedDrain) return;
-    for (const child of this.#started.keys()) {
-      const log = this.#newsOf(child);
-      if (log !== '') say({ kind: 'log', child, log });
+    for (const child of this.#children.keys()) {
+      const log = this.#readNewLog(child);
+      if (log !== '') sendToMaster({ kind: 'log', child, log });
     }
   }
 
-  /** What a node has logged since the last time. */
-  #newsOf(child: number): string {
-    const sent = this.#sent.get(child) ?? 0;
-    const log = bytesFrom(this.#logOf(child), sent);
-    this.#sent.set(child, sent + log.length);
+  /** What a node has logged since the previous call. */
+  #readNewLog(child: number): string {
+    const sent = this.#logBytesSent.get(child) ?? 0;
+    const log = readLogFrom(this.#logFileOf(child), sent);
+    this.#logBytesSent.set(child, sent + log.length);
     return log;
   }
 
-  #logOf(child: number): string {
+  #logFileOf(child: number): string {
     return join(this.#folder, `${child}.log`);
   }
 }
 
-/** @param lines What the master says, without the first line. */
+/**
+ * The entry point, called by `BOOTSTRAP` in `host-agent.ts`.
+ * @param lines The master's messages, after the first line.
+ */
 export async function serveAgent(lines: AsyncIterableIterator<string>): Promise<void> {
   const agent = new Agent();
   const leave = (): void => void lines.return?.();
   // The master, which reads this output, is gone.
   process.stdout.on('error', () => undefined);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, leave);
-  const silence = setTimeout(leave, SILENT_MS);
+  const idleTimer = setTimeout(leave, AGENT_IDLE_MS);
   try {
     for await (const line of lines) {
-      silence.refresh();
+      idleTimer.refresh();
       // The input is trusted: the process that started this one may do anything here anyway.
       const message: ToAgent = JSON.parse(line);
-      agent.hear(message);
+      agent.receive(message);
     }
   } finally {
-    clearTimeout(silence);
+    clearTimeout(idleTimer);
     await agent.end();
   }
   process.exit();
 }
 
-function say(message: FromAgent): void {
-  process.stdout.write(lineOf(message));
+function sendToMaster(message: FromAgent): void {
+  process.stdout.write(encodeAgentLine(message));
 }
 
-function textOf(file: string): string {
+function readTextOrEmpty(file: string): string {
   try {
-    return readFileSync(file, 'utf8').slice(0, LOG_MAX);
+    return readFileSync(file, 'utf8').slice(0, LOG_BYTES_MAX);
   } catch {
     return '';
   }
 }
 
-/** What a log holds from there on, each character a byte; '' when there is no log. */
-function bytesFrom(path: string, start: number): string {
+/** The log from byte `start` on, one character per byte; '' if there is no log. */
+function readLogFrom(path: string, start: number): string {
   try {
     const file = openSync(path, 'r');
     try {
-      const bytes = Buffer.alloc(Math.min(fstatSync(file).size, LOG_MAX) - start);
+      const bytes = Buffer.alloc(Math.min(fstatSync(file).size, LOG_BYTES_MAX) - start);
       return bytes.toString('latin1', 0, readSync(file, bytes, 0, bytes.length, start));
     } finally {
       closeSync(file);
@@ -180,7 +188,7 @@ function bytesFrom(path: string, start: number): string {
   }
 }
 
-/** Whether a shell would find it. */
+/** Whether a shell would find the program. */
 function canRun(program: string): boolean {
   const folders = program.includes('/') ? [''] : (process.env['PATH'] ?? '').split(delimiter);
   return folders.some((folder) => {
@@ -194,18 +202,18 @@ function canRun(program: string): boolean {
 }
 
 /** Connects to the master once, and disconnects without sending anything. */
-function reach({ ip, port }: { readonly ip: string; readonly port: number }): Promise<{
+function probeMaster({ ip, port }: { readonly ip: string; readonly port: number }): Promise<{
   readonly ip?: string | undefined;
   readonly unreached?: string;
 }> {
   return new Promise((resolve) => {
-    const socket = connect({ host: ip, port, timeout: REACH_MS });
+    const socket = connect({ host: ip, port, timeout: PROBE_TIMEOUT_MS });
     socket.once('connect', () => {
       resolve({ ip: socket.localAddress });
       socket.destroy();
     });
     socket.once('timeout', () => {
-      resolve({ unreached: `no answer within ${REACH_MS} ms` });
+      resolve({ unreached: `no answer within ${PROBE_TIMEOUT_MS} ms` });
       socket.destroy();
     });
     socket.once('error', (error) => resolve({ unreached: errorCode(error) }));

@@ -7,7 +7,7 @@ export class Hosts {
   readonly #program: string;
   readonly #agents = new Map<string, HostAgent>();
 
-  /** @param program What nodes run. */
+  /** @param program The program file of a node process. */
   constructor(prefix: LaunchPrefix, program: string) {
     this.#prefix = prefix;
     this.#program = program;

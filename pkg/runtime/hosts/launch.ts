@@ -8,8 +8,7 @@ import { HOST_NAME, HOST_NAME_RULE } from '../../core/host-name.ts';
 /** The words of such a command; `{host}` stands for the name of the host. */
 export type LaunchPrefix = readonly string[];
 
-/** Where the name of the host is put. */
-const HOST = '{host}';
+const HOST_PLACEHOLDER = '{host}';
 
 /**
  * Splits a command into words as a shell does: at spaces that are not quoted. Nothing else is special.
@@ -43,9 +42,9 @@ export function parseLaunch(text: string): LaunchPrefix {
 }
 
 /** The words of the command for one host. @throws {LabError} `ERR_LAUNCH` for an invalid name. */
-export function launchOn(host: string, prefix: LaunchPrefix): readonly string[] {
+export function launchCommandFor(host: string, prefix: LaunchPrefix): readonly string[] {
   if (!HOST_NAME.test(host)) {
     throw new LabError('ERR_LAUNCH', `${host} is no name of a host; expected ${HOST_NAME_RULE}`);
   }
-  return prefix.map((word) => word.replaceAll(HOST, () => host));
+  return prefix.map((word) => word.replaceAll(HOST_PLACEHOLDER, () => host));
 }

@@ -1,19 +1,19 @@
 /**
- * What a master and its agent on another host say to each other: lines of JSON through the stdin
- * and stdout of the command that has started the agent. The first line is the agent itself. None of
- * it appears in arguments or in files that others can read: invitations hold the secret of the run.
+ * The messages between a master and its agent on another host: lines of JSON on the stdin and stdout of the command
+ * that started the agent. The first line is the agent's source. Nothing of this appears in arguments or in files
+ * that others can read, because invitations contain the secret of the run.
  */
 import type { Invitation } from '../invitation.ts';
 import type { Signal } from '../children.ts';
 
-/** Files that a node runs, by name, the first of which is its program. What they hold is compressed (gzip, base64). */
+/** The files that a node needs, its program first. Their content is compressed (gzip, base64). */
 export type ProgramFiles = readonly (readonly [name: string, packed: string])[];
 
 export type ToAgent =
   | { readonly kind: 'program'; readonly files: ProgramFiles }
   | {
       readonly kind: 'check';
-      /** A program with its arguments that has to be there; empty: none. */
+      /** A command whose program must exist on the host; empty if there is none. */
       readonly command: readonly string[];
       /** The arguments that are paths of files. */
       readonly files: readonly string[];
@@ -22,32 +22,32 @@ export type ToAgent =
     }
   | {
       readonly kind: 'start';
-      /** A number by which the process is called from now on. */
+      /** The number that identifies the process in later messages. */
       readonly child: number;
-      /** What it writes is kept, and sent now and then. Otherwise it goes to stderr at once. */
+      /** Whether the output is logged and sent periodically. Otherwise it goes to stderr at once. */
       readonly logged: boolean;
       readonly invitation: Invitation;
     }
   | { readonly kind: 'signal'; readonly child: number; readonly name: Signal }
-  /** Says only that the master is there. */
+  /** A keep-alive. */
   | { readonly kind: 'alive' };
 
 export type FromAgent =
   | {
       readonly kind: 'checked';
-      /** What is missing of the program and the files. */
+      /** The program and the files that the host lacks. */
       readonly missing: readonly string[];
-      /** The address with which this host has reached the master, */
+      /** The local address from which the host reached the master. */
       readonly ip?: string | undefined;
-      /** or why it has not. */
+      /** Why the host could not reach the master. */
       readonly unreached?: string | undefined;
     }
   | {
       readonly kind: 'log';
       readonly child: number;
       /**
-       * What it has written since the last time. Each character is a byte: the last multi-byte
-       * character may be incomplete.
+       * The output since the previous message, one character per byte: the last multi-byte character may be
+       * incomplete.
        */
       readonly log: string;
     }
@@ -57,19 +57,19 @@ export type FromAgent =
       readonly code: number | null;
       readonly signal: string | null;
       readonly lastWords: string;
-      /** The rest of what it wrote, in the same way. */
+      /** The rest of the output, in the same encoding. */
       readonly log: string;
-      /** Its stable storage, if it may be restarted. */
+      /** The node's stable storage, if it may be restarted. */
       readonly memory?: string | undefined;
     };
 
 /** The reader treats U+2028 and U+2029 as line ends, although JSON allows them unescaped. */
-export function lineOf(message: ToAgent | FromAgent): string {
+export function encodeAgentLine(message: ToAgent | FromAgent): string {
   return `${JSON.stringify(message)
     .replaceAll('\u2028', String.raw`\u2028`)
     .replaceAll('\u2029', String.raw`\u2029`)}\n`;
 }
 
 /** The interval of the master's keep-alives, and the silence after which an agent ends, in ms. */
-export const ALIVE_MS = 10_000;
-export const SILENT_MS = 120_000;
+export const KEEP_ALIVE_MS = 10_000;
+export const AGENT_IDLE_MS = 120_000;

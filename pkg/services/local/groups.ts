@@ -25,19 +25,23 @@ export type Templates = Readonly<Record<string, Template>>;
 export interface LocalGroupsOptions {
   readonly groups: Groups;
   /** Called when a group was created, to create its services. */
-  readonly made: (config: GroupConfig, templates: Templates) => void;
-  readonly ended: (gid: string) => void;
+  readonly createGroupServices: (config: GroupConfig, templates: Templates) => void;
+  readonly removeGroupServices: (gid: string) => void;
 }
 
-export function localGroups({ groups, made, ended }: LocalGroupsOptions): Methods {
+export function localGroups({
+  groups,
+  createGroupServices,
+  removeGroupServices,
+}: LocalGroupsOptions): Methods {
   return {
     get: ([gid], reply) => reply(null, groups.get(asGid(gid))),
     put: ([config, nodes], reply) => {
-      const wanted = asGroupConfig(config);
+      const groupConfig = asGroupConfig(config);
       const group = asGroup(nodes);
-      groups.check(wanted.gid, group);
-      made(wanted, templatesIn(config));
-      reply(null, groups.put(wanted.gid, group));
+      groups.checkPut(groupConfig.gid, group);
+      createGroupServices(groupConfig, templatesIn(config));
+      reply(null, groups.put(groupConfig.gid, group));
     },
     add: ([gid, node], reply) => {
       const sid = groups.add(asGid(gid), { ...asNodeInfo(node, 'node') });
@@ -50,7 +54,7 @@ export function localGroups({ groups, made, ended }: LocalGroupsOptions): Method
     del: ([gid], reply) => {
       const name = asGid(gid);
       const group = groups.del(name);
-      ended(name);
+      removeGroupServices(name);
       reply(null, group);
     },
   };
@@ -86,7 +90,7 @@ function asGroupConfig(value: unknown): GroupConfig {
   };
 }
 
-/** The templates that came with the configuration of a group; see `Dependencies`. */
+/** The templates that came with the configuration of a group; see `ArgumentBundler`. */
 function templatesIn(config: unknown): Templates {
   const { templates }: UnknownRecord = Object(config);
   const found = Object.entries(Object(templates)).flatMap(([name, make]): [string, Template][] =>

@@ -3,9 +3,9 @@ import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Reply } from '../reply.ts';
 
-export interface AnswersOptions {
+export interface AnswerCollectorOptions {
   /**
-   * The nodes that have to answer: short ids by id on the links. The map is owned by this class from now on.
+   * The nodes that have to answer: short ids by peer id. The map is owned by this class from now on.
    */
   readonly from: Map<NodeId, string>;
   /** The deadline, and the length of the wait. */
@@ -15,8 +15,8 @@ export interface AnswersOptions {
   readonly reply: Reply;
 }
 
-export class Answers {
-  readonly #options: AnswersOptions;
+export class AnswerCollector {
+  readonly #options: AnswerCollectorOptions;
   readonly #sids: Map<NodeId, string>;
   readonly #awaited: Set<NodeId>;
   readonly #errors: Record<string, Error> = {};
@@ -24,11 +24,11 @@ export class Answers {
   #settled = false;
 
   /** `reply` may be called at once, if there are no nodes. */
-  constructor(options: AnswersOptions) {
+  constructor(options: AnswerCollectorOptions) {
     this.#options = options;
     this.#sids = options.from;
     this.#awaited = new Set(options.from.keys());
-    this.#settle();
+    this.#settleIfComplete();
   }
 
   get settled(): boolean {
@@ -41,52 +41,52 @@ export class Answers {
   }
 
   /** Waits for one more node. */
-  await(id: NodeId, sid: string): void {
+  expect(id: NodeId, sid: string): void {
     this.#sids.set(id, sid);
     this.#awaited.add(id);
   }
 
-  /** A node has another id. Absent: it answers under that id already, or not at all. */
+  /** A node turned out to have another id. If `to` is undefined or already expected, the node is only dropped. */
   rename(from: NodeId, to: NodeId | undefined): void {
     const sid = this.#sids.get(from);
     if (sid === undefined || this.#settled) return;
     this.#sids.delete(from);
     this.#awaited.delete(from);
-    if (to !== undefined && !this.#sids.has(to)) this.await(to, sid);
-    this.#settle();
+    if (to !== undefined && !this.#sids.has(to)) this.expect(to, sid);
+    this.#settleIfComplete();
   }
 
   /** A node has answered, possibly after it was reported lost. */
-  take(id: NodeId, value: unknown): void {
+  accept(id: NodeId, value: unknown): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || this.#settled) return;
     Reflect.deleteProperty(this.#errors, sid);
     this.#values[sid] = value;
     this.#awaited.delete(id);
-    this.#settle();
+    this.#settleIfComplete();
   }
 
-  /** A node has answered that it failed. Later answers of it do not count. */
-  refuse(id: NodeId, error: Error): void {
+  /** A node has answered that it failed. Its later answers do not count. */
+  reject(id: NodeId, error: Error): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || this.#settled) return;
     this.#errors[sid] = error;
     this.#sids.delete(id);
     this.#awaited.delete(id);
-    this.#settle();
+    this.#settleIfComplete();
   }
 
   /** A node will not answer. */
-  fail(id: NodeId, code: string, why: string): void {
+  fail(id: NodeId, code: string, reason: string): void {
     const sid = this.#sids.get(id);
     if (sid === undefined || !this.#awaited.delete(id)) return;
-    this.#errors[sid] = new LabError(code, `${sid}: ${why}`);
-    this.#settle();
+    this.#errors[sid] = new LabError(code, `${sid}: ${reason}`);
+    this.#settleIfComplete();
   }
 
   /** No more nodes will answer. */
-  failAll(code: string, why: string): void {
-    for (const id of this.#awaited) this.fail(id, code, why);
+  failAll(code: string, reason: string): void {
+    for (const id of this.#awaited) this.fail(id, code, reason);
   }
 
   expire(now: number): void {
@@ -94,7 +94,7 @@ export class Answers {
     if (deadline <= now) this.failAll('ERR_TIMEOUT', `no answer within ${timeoutMs} ms`);
   }
 
-  #settle(): void {
+  #settleIfComplete(): void {
     if (this.#settled || this.#awaited.size > 0) return;
     this.#settled = true;
     this.#options.reply(this.#errors, this.#values);

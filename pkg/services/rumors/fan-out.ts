@@ -16,11 +16,11 @@ export interface GroupGossipConfig {
 }
 
 /** The constants that may be added to ln n. */
-const PLUS = { min: -10, max: 100 };
+const LN_CONSTANT = { min: -10, max: 100 };
 
 /**
  * In groups up to this size, the origin sends a rumor to all other nodes itself. It gets a receipt from each
- * of them anyway, and one hop is the fastest and cheapest way as long as one process can write that many
+ * of them anyway, and one hop is the fastest and cheapest route as long as one process can write that many
  * messages quickly.
  */
 const DIRECT_MAX = 64;
@@ -29,7 +29,7 @@ const DIRECT_MAX = 64;
  * For `spec`, the number of the handout. With ln n + 3, a rumor of the reliable protocol reaches all nodes
  * without repair in 95 of 100 cases (exp(-e^-3)), even before its tree is built.
  */
-const DEFAULTS: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
+const DEFAULT_POLICIES: Readonly<Record<GroupGossipMode, FanOutPolicy>> = {
   spec: { kind: 'fixed', peers: 3 },
   reliable: { kind: 'ln', plus: 3 },
 };
@@ -43,9 +43,10 @@ export function asFanOut(value: unknown, path: string): FanOutPolicy {
   if (typeof value === 'number' && Number.isInteger(value) && value >= 0) {
     return { kind: 'fixed', peers: value };
   }
-  const plus = fieldOf(value, 'ln');
-  if (plus !== undefined && plus >= PLUS.min && plus <= PLUS.max) return { kind: 'ln', plus };
-  const missing = fieldOf(value, 'missing');
+  const plus = soleNumberField(value, 'ln');
+  if (plus !== undefined && plus >= LN_CONSTANT.min && plus <= LN_CONSTANT.max)
+    return { kind: 'ln', plus };
+  const missing = soleNumberField(value, 'missing');
   if (missing !== undefined && missing > 0 && missing < 1) return { kind: 'miss', missing };
   throw badShape(
     value,
@@ -55,7 +56,7 @@ export function asFanOut(value: unknown, path: string): FanOutPolicy {
 }
 
 /** The value of the only field of an object, if it has that name and is a number. */
-function fieldOf(value: unknown, name: string): number | undefined {
+function soleNumberField(value: unknown, name: string): number | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const [[key, field] = [], ...more] = Object.entries(value);
   return key === name && more.length === 0 && typeof field === 'number' ? field : undefined;
@@ -66,14 +67,14 @@ function fieldOf(value: unknown, name: string): number | undefined {
  * @param sids The short ids of the other nodes of the group.
  * @throws {LabError} `ERR_BAD_SHAPE` when `subset` does not return a number; also throws its errors.
  */
-export function fanOutFor(
+export function computeGroupFanOut(
   gid: string,
   { mode = 'reliable', fanOut, subset }: GroupGossipConfig,
   sids: readonly string[],
 ): number {
   if (subset === undefined) {
     const direct = fanOut === undefined && mode === 'reliable' && sids.length < DIRECT_MAX;
-    return direct ? sids.length : fanOutOf(fanOut ?? DEFAULTS[mode], sids.length + 1);
+    return direct ? sids.length : fanOutOf(fanOut ?? DEFAULT_POLICIES[mode], sids.length + 1);
   }
   const count: unknown = subset(sids);
   if (typeof count === 'number' && !Number.isNaN(count)) {
@@ -92,24 +93,24 @@ export function fanOutFor(
 export class GroupFanOut {
   readonly kind = 'fixed';
   readonly #compute: () => number;
-  #known: number | undefined;
+  #cached: number | undefined;
 
   /** @param compute May throw, as it can be a user-defined function. */
   constructor(compute: () => number) {
     this.#compute = compute;
   }
 
-  /** Begins a step. */
-  begin(): void {
-    this.#known = undefined;
+  /** Begins a step: the fan-out is computed again when it is next needed. */
+  reset(): void {
+    this.#cached = undefined;
   }
 
   /**
    * Begins a step that needs the fan-out.
    * @throws the errors of `compute`, before anything else happens.
    */
-  demand(): void {
-    this.#known = this.#compute();
+  recompute(): void {
+    this.#cached = this.#compute();
   }
 
   /**
@@ -118,10 +119,10 @@ export class GroupFanOut {
    */
   get peers(): number {
     try {
-      this.#known ??= this.#compute();
+      this.#cached ??= this.#compute();
     } catch {
-      this.#known = 0;
+      this.#cached = 0;
     }
-    return this.#known;
+    return this.#cached;
   }
 }

@@ -13,7 +13,7 @@ export type GroupRumorMessage = SpecMessage | ReliableMessage;
 
 const GID_MAX = 256;
 
-export const gossip = {
+export const gossipFields = {
   gid: string(GID_MAX),
   /** The protocol, chosen by the sender. Only that protocol understands the body. */
   mode: oneOf(...GROUP_GOSSIP_MODES),
@@ -21,7 +21,7 @@ export const gossip = {
   sentAt: optional(asInteger),
   body: anything,
 };
-type GossipEnvelope = MessageOf<{ gossip: typeof gossip }>;
+type GossipEnvelope = MessageOf<{ gossip: typeof gossipFields }>;
 
 export interface GossipMessage extends GossipEnvelope {
   readonly body: GroupRumorMessage;

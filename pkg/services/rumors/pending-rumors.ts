@@ -1,17 +1,17 @@
 /**
- * The rumors of this node whose senders wait for answers: of the nodes that were told first, and of all nodes
- * of the group.
+ * The rumors that this node has started and whose senders still wait for answers: from the direct receivers, and
+ * from all nodes of the group.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../../gossip/rumor.ts';
-import type { Answers } from './answers.ts';
+import type { AnswerCollector } from './answers.ts';
 
 export interface PendingRumor {
   readonly gid: string;
-  /** The answers of the nodes that were told first. */
-  readonly first: Answers;
+  /** The answers of the nodes to which the origin sent the rumor directly. */
+  readonly direct: AnswerCollector;
   /** The answers of all nodes. Absent in a mode in which the origin does not get them. */
-  readonly all: Answers | undefined;
+  readonly all: AnswerCollector | undefined;
 }
 
 /** The most senders that wait. Beyond that, the one that has waited longest gets an error. */
@@ -22,21 +22,21 @@ export class PendingRumors {
 
   add(id: RumorId, rumor: PendingRumor): void {
     this.#pending.set(id, rumor);
-    for (const [oldest, { first, all }] of this.#pending) {
+    for (const [oldest, { direct, all }] of this.#pending) {
       if (this.#pending.size <= PENDING_MAX) break;
       this.#pending.delete(oldest);
-      for (const answers of [first, all]) {
+      for (const answers of [direct, all]) {
         answers?.failAll('ERR_TIMEOUT', `${PENDING_MAX} later rumors of this node wait as well`);
       }
     }
-    this.#tidy(id, rumor);
+    this.#dropIfSettled(id, rumor);
   }
 
-  /** The first deadline; Infinity when nobody waits. O(size). */
+  /** The first deadline; Infinity when no sender waits. O(size). */
   get nextDeadline(): number {
     let next = Infinity;
-    for (const { first, all } of this.#pending.values()) {
-      next = Math.min(next, first.deadline, all?.deadline ?? Infinity);
+    for (const { direct, all } of this.#pending.values()) {
+      next = Math.min(next, direct.deadline, all?.deadline ?? Infinity);
     }
     return next;
   }
@@ -44,74 +44,74 @@ export class PendingRumors {
   acked(id: RumorId, from: NodeId, fresh: boolean): void {
     const rumor = this.#pending.get(id);
     if (rumor === undefined) return;
-    rumor.first.take(from, { fresh });
-    rumor.all?.take(from, true);
-    this.#tidy(id, rumor);
+    rumor.direct.accept(from, { fresh });
+    rumor.all?.accept(from, true);
+    this.#dropIfSettled(id, rumor);
   }
 
-  /** A peer has the rumor, but failed to carry it out. */
-  refused(id: RumorId, from: NodeId, error: Error): void {
+  /** A peer has the rumor, but failed to run it. */
+  failed(id: RumorId, from: NodeId, error: Error): void {
     const rumor = this.#pending.get(id);
     if (rumor === undefined) return;
-    rumor.first.refuse(from, error);
-    rumor.all?.refuse(from, error);
-    this.#tidy(id, rumor);
+    rumor.direct.reject(from, error);
+    rumor.all?.reject(from, error);
+    this.#dropIfSettled(id, rumor);
   }
 
   /**
    * A peer cannot be reached.
-   * @param forGood No other component reports whether it is alive.
+   * @param isFinal Stops waiting for its receipt too, because no membership protocol will report its death.
    */
-  lost(peer: NodeId, why: string, forGood: boolean): void {
-    this.#each(({ first, all }) => {
-      first.fail(peer, 'ERR_UNREACHABLE', why);
-      if (forGood) all?.fail(peer, 'ERR_UNREACHABLE', why);
+  peerLost(peer: NodeId, reason: string, isFinal: boolean): void {
+    this.#forEach(({ direct, all }) => {
+      direct.fail(peer, 'ERR_UNREACHABLE', reason);
+      if (isFinal) all?.fail(peer, 'ERR_UNREACHABLE', reason);
     });
   }
 
-  renamed(from: NodeId, to: NodeId | undefined): void {
-    this.#each(({ first, all }) => {
-      first.rename(from, to);
+  peerRenamed(from: NodeId, to: NodeId | undefined): void {
+    this.#forEach(({ direct, all }) => {
+      direct.rename(from, to);
       all?.rename(from, to);
     });
   }
 
-  left(gid: string, peer: NodeId): void {
-    this.#each((rumor) => {
+  peerLeft(gid: string, peer: NodeId): void {
+    this.#forEach((rumor) => {
       if (rumor.gid !== gid) return;
-      for (const answers of [rumor.first, rumor.all]) {
+      for (const answers of [rumor.direct, rumor.all]) {
         answers?.fail(peer, 'ERR_LEFT', `it is not in the group "${gid}" any more`);
       }
     });
   }
 
-  come(gid: string, peer: NodeId, sid: string): void {
-    this.#each((rumor) => {
-      if (rumor.gid === gid) rumor.all?.await(peer, sid);
+  peerJoined(gid: string, peer: NodeId, sid: string): void {
+    this.#forEach((rumor) => {
+      if (rumor.gid === gid) rumor.all?.expect(peer, sid);
     });
   }
 
   expire(now: number): void {
-    this.#each(({ first, all }) => {
-      first.expire(now);
+    this.#forEach(({ direct, all }) => {
+      direct.expire(now);
       all?.expire(now);
     });
   }
 
   stopped(): void {
-    this.#each(({ first, all }) => {
-      for (const answers of [first, all]) answers?.failAll('ERR_STOPPED', 'this node has stopped');
+    this.#forEach(({ direct, all }) => {
+      for (const answers of [direct, all]) answers?.failAll('ERR_STOPPED', 'this node has stopped');
     });
   }
 
-  #each(what: (rumor: PendingRumor) => void): void {
+  #forEach(visit: (rumor: PendingRumor) => void): void {
     for (const [id, rumor] of this.#pending) {
-      what(rumor);
-      this.#tidy(id, rumor);
+      visit(rumor);
+      this.#dropIfSettled(id, rumor);
     }
   }
 
-  #tidy(id: RumorId, { first, all }: PendingRumor): void {
-    if (first.settled && all?.settled !== false) this.#pending.delete(id);
+  #dropIfSettled(id: RumorId, { direct, all }: PendingRumor): void {
+    if (direct.settled && all?.settled !== false) this.#pending.delete(id);
   }
 }

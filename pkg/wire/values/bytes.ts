@@ -1,17 +1,17 @@
 /**
- * Packs and unpacks typed arrays, ArrayBuffer, DataView and Buffer: the name of the class and the bytes in
- * base64. A view keeps the bytes that it shows, not the whole memory behind it. Bytes are in the order of the
- * machine, which is little-endian wherever Node is published for.
+ * Packs and unpacks typed arrays, ArrayBuffer, DataView and Buffer as the class name and the bytes in base64. For a
+ * view, only the bytes in its range are packed, not the whole underlying buffer. The byte order is that of the
+ * machine, which is little-endian on nearly all platforms that Node supports.
  */
 import type { Json } from '../../core/json.ts';
-import { isArray, marked } from './plain.ts';
-import { badValue, type Place } from './place.ts';
+import { isArray, makeMarker } from './plain.ts';
+import { badValueError, type ValuePath } from './place.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 
 interface ByteClass {
-  readonly is: (value: object) => boolean;
-  readonly make: (memory: ArrayBuffer) => Bytes;
+  readonly isInstance: (value: object) => boolean;
+  readonly create: (memory: ArrayBuffer) => Bytes;
 }
 
 const VIEWS: readonly (new (memory: ArrayBuffer) => ArrayBufferView)[] = [
@@ -29,46 +29,52 @@ const VIEWS: readonly (new (memory: ArrayBuffer) => ArrayBufferView)[] = [
   BigInt64Array,
 ];
 
-/** In this order: a Buffer is a Uint8Array too. */
+/** Order matters: a Buffer is also a Uint8Array. */
 const CLASSES: ReadonlyMap<string, ByteClass> = new Map<string, ByteClass>([
-  ['Buffer', { is: (value) => Buffer.isBuffer(value), make: (memory) => Buffer.from(memory) }],
-  ['ArrayBuffer', { is: (value) => value instanceof ArrayBuffer, make: (memory) => memory }],
+  [
+    'Buffer',
+    { isInstance: (value) => Buffer.isBuffer(value), create: (memory) => Buffer.from(memory) },
+  ],
+  [
+    'ArrayBuffer',
+    { isInstance: (value) => value instanceof ArrayBuffer, create: (memory) => memory },
+  ],
   ...VIEWS.map((View): [string, ByteClass] => [
     View.name,
-    { is: (value) => value instanceof View, make: (memory) => new View(memory) },
+    { isInstance: (value) => value instanceof View, create: (memory) => new View(memory) },
   ]),
 ]);
 
-/** The marker of an object that is made of bytes; undefined for any other. */
+/** The marker for binary data; undefined for any other object. */
 export function packBytes(value: object): Json | undefined {
   if (!(value instanceof ArrayBuffer) && !ArrayBuffer.isView(value)) return undefined;
-  for (const [name, { is }] of CLASSES) {
-    if (is(value)) return marked('bytes', [name, base64(value)]);
+  for (const [name, { isInstance }] of CLASSES) {
+    if (isInstance(value)) return makeMarker('bytes', [name, toBase64(value)]);
   }
   return undefined;
 }
 
 /** Allocates memory for the bytes received, never for a length that the sender claims. */
-export function unpackBytes(content: unknown, place: Place): Bytes {
+export function unpackBytes(content: unknown, path: ValuePath): Bytes {
   const [name, text] = isArray(content) ? content : [];
-  const found = typeof name === 'string' ? CLASSES.get(name) : undefined;
-  if (found === undefined) throw badValue(place, 'bytes of no known class');
-  if (typeof text !== 'string') throw badValue(place, 'bytes without base64');
+  const byteClass = typeof name === 'string' ? CLASSES.get(name) : undefined;
+  if (byteClass === undefined) throw badValueError(path, 'bytes of no known class');
+  if (typeof text !== 'string') throw badValueError(path, 'bytes without base64');
 
-  // A Buffer stops or skips where the text is not base64, and then comes out too short.
+  // `Buffer.from` skips or stops at invalid base64, so the result is then too short.
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   const decoded = Buffer.from(text, 'base64');
-  if (decoded.length !== (text.length / 4) * 3 - padding) throw badValue(place, 'not base64');
-  const own = new Uint8Array(decoded.length);
-  own.set(decoded);
+  if (decoded.length !== (text.length / 4) * 3 - padding) throw badValueError(path, 'not base64');
+  const copy = new Uint8Array(decoded.length);
+  copy.set(decoded);
   try {
-    return found.make(own.buffer);
+    return byteClass.create(copy.buffer);
   } catch (error) {
-    throw badValue(place, `${own.length} bytes are not a whole number of items`, error);
+    throw badValueError(path, `${copy.length} bytes are not a whole number of items`, error);
   }
 }
 
-function base64(value: Bytes): string {
+function toBase64(value: Bytes): string {
   const bytes =
     value instanceof ArrayBuffer
       ? Buffer.from(value)

@@ -1,4 +1,4 @@
-/** Functions with unknown arguments. */
+/** The type of a function whose signature is unknown, and its guard. */
 
 /** Any function or class. */
 export type Callable = (...args: unknown[]) => unknown;

@@ -1,60 +1,60 @@
 /**
- * One text for equal values, to be hashed. Equal is what node:assert's deepStrictEqual takes for
- * equal: the order of keys, of the entries of a Map and of the items of a Set does not matter, nor
- * does it matter whether two equal parts are one object. (`{ip, port}` sorted is ip, port, so the id
- * of a node is that of its fields in this order, whatever the order in which they were set.)
+ * The canonical text of a value, for hashing: equal values have the same text. Equality is that of node:assert's
+ * `deepStrictEqual`: the order of keys, Map entries and Set items does not matter, nor whether two equal parts are
+ * the same object. So the id of a node does not depend on the order in which `ip` and `port` were set.
  *
- * Text of other kinds differs: 0 and -0, `{a: undefined}` and `{}`, a Map and an object. Stacks of
- * errors count. A cycle is written as the number of levels to go up.
+ * These have different texts: 0 and -0, `{a: undefined}` and `{}`, a Map and an object, and errors with different
+ * stacks. A cycle is written as the number of levels up to its target.
  */
 import type { Json } from '../../core/json.ts';
-import { assemble, keyOf, pairs, partsOf, type Fields, type Parts } from './parts.ts';
-import { ROOT, unencodable, type Place } from './place.ts';
-import { LEVELS_MAX, marked } from './plain.ts';
+import { assembleParts, keyAt, toPairs, partsOf, type NamedParts, type Parts } from './parts.ts';
+import { ROOT_PATH, unencodableError, type ValuePath } from './place.ts';
+import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
-/** Shared parts are written out each time: a bound for values that would double at every level. */
+/** A shared part is written once per reference, so without a limit the text could double at every level. */
 const PARTS_MAX = 1_000_000;
 
 /**
- * @throws {LabError} `ERR_UNENCODABLE` for what cannot be written, is deeper than 250 levels or has
+ * @throws {LabError} `ERR_UNENCODABLE` for a value that cannot be written, is deeper than 250 levels or has
  *   more than a million parts; `ERR_CODE_REFUSED` for functions.
  */
-export function canonical(value: unknown): string {
-  return JSON.stringify(new Canon().write(value, ROOT));
+export function canonicalText(value: unknown): string {
+  return JSON.stringify(new CanonicalWriter().write(value, ROOT_PATH));
 }
 
-class Canon {
-  readonly #above: object[] = [];
+class CanonicalWriter {
+  readonly #ancestors: object[] = [];
   #parts = 0;
 
-  write(value: unknown, place: Place): Json {
-    if (++this.#parts > PARTS_MAX) throw unencodable(ROOT, `it has more than ${PARTS_MAX} parts`);
+  write(value: unknown, path: ValuePath): Json {
+    if (++this.#parts > PARTS_MAX)
+      throw unencodableError(ROOT_PATH, `it has more than ${PARTS_MAX} parts`);
     if (typeof value !== 'function' && (typeof value !== 'object' || value === null)) {
-      return packPrimitive(value, place);
+      return packPrimitive(value, path);
     }
-    const up = this.#above.length - this.#above.lastIndexOf(value);
-    if (up <= this.#above.length) return marked('up', up);
-    if (this.#above.length >= LEVELS_MAX) {
-      throw unencodable(place, `it is deeper than ${LEVELS_MAX} levels`);
+    const up = this.#ancestors.length - this.#ancestors.lastIndexOf(value);
+    if (up <= this.#ancestors.length) return makeMarker('up', up);
+    if (this.#ancestors.length >= LEVELS_MAX) {
+      throw unencodableError(path, `it is deeper than ${LEVELS_MAX} levels`);
     }
-    this.#above.push(value);
-    const plain = this.#writeParts(partsOf(value, {}, place), place);
-    this.#above.pop();
+    this.#ancestors.push(value);
+    const plain = this.#writeParts(partsOf(value, {}, path), path);
+    this.#ancestors.pop();
     return plain;
   }
 
-  #writeParts(given: Parts, parent: Place): Json {
+  #writeParts(given: Parts, parent: ValuePath): Json {
     if (given.kind === 'leaf') return given.plain;
-    const parts = 'keys' in given ? byKey(given) : given;
-    const items = parts.items.map((item, i) => this.write(item, { parent, key: keyOf(parts, i) }));
-    if (parts.kind === 'set') return marked('set', byText(items));
-    if (parts.kind === 'map') return marked('map', byText(pairs(items)));
-    return assemble(parts, items);
+    const parts = 'keys' in given ? sortByKey(given) : given;
+    const items = parts.items.map((item, i) => this.write(item, { parent, key: keyAt(parts, i) }));
+    if (parts.kind === 'set') return makeMarker('set', sortByText(items));
+    if (parts.kind === 'map') return makeMarker('map', sortByText(toPairs(items)));
+    return assembleParts(parts, items);
   }
 }
 
-function byKey(fields: Fields): Fields {
+function sortByKey(fields: NamedParts): NamedParts {
   const order = fields.keys.map((key, i) => ({ key, item: fields.items[i] }));
   order.sort((a, b) => (a.key < b.key ? -1 : 1));
   return {
@@ -64,8 +64,8 @@ function byKey(fields: Fields): Fields {
   };
 }
 
-/** In the order of their texts, as code units: the same on every machine. */
-function byText(items: readonly Json[]): Json[] {
+/** Sorts by the code units of the JSON text, which gives the same order on every machine. */
+function sortByText(items: readonly Json[]): Json[] {
   const order = items.map((item) => ({ item, text: JSON.stringify(item) }));
   order.sort((a, b) => (a.text < b.text ? -1 : 1));
   return order.map(({ item }) => item);

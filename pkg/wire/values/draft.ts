@@ -1,36 +1,40 @@
 /**
- * Copies a value while checking whether it is already plain. Most values are, and need no more work. For the
- * others, the properties read are kept: each is read only once, as a getter may return something else the next
- * time, or have an effect.
+ * Copies a value while checking whether it is already plain. Most values are, and need no further work. For the
+ * others, the properties read so far are kept, so that each is read only once: a getter may have side effects, or
+ * return something else the next time.
  */
 import type { Json } from '../../core/json.ts';
 import { LEVELS_MAX, isArray, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
 
-/** Up to this many objects an array is searched faster than a set is made. */
-const FEW_OBJECTS = 16;
+/** Up to this many objects, searching an array is faster than building a set. */
+const LINEAR_SEARCH_MAX = 16;
 
-/** Tells whether a value is its own plain form: nothing rich, shared or too deep in it. */
+/** Whether a value is its own plain form: nothing in it is rich, shared or nested too deeply. */
 export function isPlain(value: unknown): value is Json {
-  return new Draft().copy(value) !== undefined;
+  return new PlainCopier().copy(value) !== undefined;
 }
 
-export class Draft {
+export class PlainCopier {
   #plain = true;
-  /** The objects met so far, as a shared one must not be written twice; their copies; and a set for many. */
+  /** The objects visited so far, to detect shared ones. `#copies` holds their copies in the same order. */
   readonly #originals: object[] = [];
   readonly #copies: object[] = [];
-  #many: Set<object> | undefined;
-  #read: { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } | undefined;
+  /** The same objects as `#originals`, once there are too many for a linear search. */
+  #originalSet: Set<object> | undefined;
+  #lookup: { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } | undefined;
 
-  /** To be used once. @returns undefined when something in the value is rich, shared or too deep. */
+  /**
+   * Call only once per instance.
+   * @returns undefined if anything in the value is rich, shared or nested too deeply.
+   */
   copy(value: unknown): Json | undefined {
     const copy = this.#copyOf(value, 0);
     return this.#isPlain(copy) ? copy : undefined;
   }
 
-  /** The own properties of an object within the value. */
+  /** The own properties of an object within the value, without reading again those that `copy` has read. */
   entriesOf(value: object): [key: string, value: unknown][] {
-    const { copyOf, originalOf } = (this.#read ??= this.#index());
+    const { copyOf, originalOf } = (this.#lookup ??= this.#buildLookup());
     const read = copyOf.get(value);
     return Object.keys(value).map((key) => {
       if (read === undefined || !Object.hasOwn(read, key)) return [key, Reflect.get(value, key)];
@@ -48,7 +52,7 @@ export class Draft {
     if (typeof value !== 'object' || value === null) {
       return isPlainPrimitive(value) ? value : this.#giveUp(value);
     }
-    if (level >= LEVELS_MAX || 'toJSON' in value || !this.#isNew(value)) return this.#giveUp(value);
+    if (level >= LEVELS_MAX || 'toJSON' in value || !this.#visit(value)) return this.#giveUp(value);
     if (isArray(value)) return this.#copyItems(value, level);
     return isPlainObject(value) ? this.#copyFields(value, level) : this.#giveUp(value);
   }
@@ -86,19 +90,24 @@ export class Draft {
     return value;
   }
 
-  #isNew(value: object): boolean {
-    if (this.#many === undefined) {
+  /**
+   * Records an object.
+   * @returns false if it was visited before.
+   */
+  #visit(value: object): boolean {
+    if (this.#originalSet === undefined) {
       if (this.#originals.includes(value)) return false;
-      if (this.#originals.push(value) > FEW_OBJECTS) this.#many = new Set(this.#originals);
+      if (this.#originals.push(value) > LINEAR_SEARCH_MAX)
+        this.#originalSet = new Set(this.#originals);
       return true;
     }
-    if (this.#many.has(value)) return false;
-    this.#many.add(value);
+    if (this.#originalSet.has(value)) return false;
+    this.#originalSet.add(value);
     this.#originals.push(value);
     return true;
   }
 
-  #index(): { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } {
+  #buildLookup(): { copyOf: Map<unknown, object>; originalOf: Map<unknown, object> } {
     const [copyOf, originalOf] = [new Map<unknown, object>(), new Map<unknown, object>()];
     for (const [i, copy] of this.#copies.entries()) {
       const original = this.#originals[i] ?? copy;

@@ -1,48 +1,43 @@
 /**
- * Packs and unpacks functions: by a reference that the caller resolves, by name when they are
- * Node's own, or by source. Names and sources are code: a name can be `child_process.execSync`.
+ * Packs and unpacks functions: as a reference that the caller resolves, by name if they are built into JavaScript
+ * or Node, or as source. Names count as code, like source does: a name can be `child_process.execSync`.
  *
- * Source carries no closure, no properties, no `super` and no bound `this`.
- *
- * The functions of JavaScript and Node by name: `Math.max`, `console.log`, `node:fs.readFileSync`.
- * Their source, where they have one, means nothing elsewhere. Tables are made when they are first
- * needed, since start-up time matters: the globals take 2 ms; the modules 17 ms, when the first
- * function is written; to read a name, only its own module is loaded.
+ * Source does not carry the closure, the properties, `super` or a bound `this`.
  */
 import type { Json } from '../../core/json.ts';
 import { LabError } from '../../core/errors.ts';
 import { type Callable, isCallable } from './callable.ts';
 import { isPlain } from './draft.ts';
-import { marked } from './plain.ts';
+import { makeMarker } from './plain.ts';
 import { packText } from './primitives.ts';
-import { badValue, codeRefused, unencodable, type Place } from './place.ts';
+import { badValueError, codeRefusedError, unencodableError, type ValuePath } from './place.ts';
 
-/** How code becomes functions here, and what is known of the functions that are written here. */
+/** How this process compiles the functions that it receives, and describes those that it sends. */
 export interface CodePort {
   /** Turns source into a function. */
   readonly compile: (source: string) => Callable;
   /**
-   * A module of Node by its name (`process.getBuiltinModule`), so that its functions travel by name;
-   * absent: only those of the global objects do.
+   * Looks up Node's modules (`process.getBuiltinModule`), so that their functions are sent by name. If absent, only
+   * the functions of global objects are.
    */
   readonly modules?: ModulePort;
-  /** Functions whose mode cannot be seen are taken for sloppy ones. Default: for strict ones. */
+  /** Treats functions whose mode cannot be detected as sloppy. Default: they are treated as strict. */
   readonly sloppy?: boolean;
 }
 
-/** How functions travel. Without `compile` code is refused, in both directions. */
+/** How functions are packed and unpacked. Without `compile`, code is refused in both directions. */
 export interface FunctionPort extends Partial<CodePort> {
   /**
-   * A reference under which the function is known elsewhere (an RPC stub); undefined: it travels as
-   * code. A reference is plain data (`isPlain`), so without a key `$`.
+   * The reference by which other nodes know the function (an RPC stub); undefined if it is sent as code. A
+   * reference must be plain data (`isPlain`), so it has no key `$`.
    */
   referenceOf(fn: Callable): Json | undefined;
-  /** The function behind a reference, which comes from outside and may be anything plain. */
+  /** The function for a reference. The reference is untrusted, and may be any plain data. */
   resolve(reference: Json): Callable;
 }
 
-/** Precedes the source of a function that is not written in strict mode, as far as it can be told. */
-export const SLOPPY = '/*sloppy*/';
+/** Precedes the source of a function that is not in strict mode, as far as that can be detected. */
+export const SLOPPY_PREFIX = '/*sloppy*/';
 
 const NATIVE_CODE = /\{\s*\[native code\]\s*\}\s*$/;
 
@@ -50,36 +45,37 @@ const NATIVE_CODE = /\{\s*\[native code\]\s*\}\s*$/;
  * @throws {LabError} `ERR_CODE_REFUSED` where the port does not allow it, `ERR_UNENCODABLE` for
  *   native functions without a known name.
  */
-export function packFunction(fn: Callable, port: FunctionPort | undefined, place: Place): Json {
+export function packFunction(fn: Callable, port: FunctionPort | undefined, path: ValuePath): Json {
   if (port === undefined) {
-    throw codeRefused(
-      place,
+    throw codeRefusedError(
+      path,
       'a function cannot travel here; the option "functions" would allow it',
     );
   }
   const reference = port.referenceOf(fn);
   if (reference !== undefined) {
-    if (!isPlain(reference)) throw unencodable(place, 'the reference of a function is not plain');
-    return marked('stub', reference);
+    if (!isPlain(reference))
+      throw unencodableError(path, 'the reference of a function is not plain');
+    return makeMarker('stub', reference);
   }
   if (port.compile === undefined) {
-    throw codeRefused(
-      place,
+    throw codeRefusedError(
+      path,
       'code cannot travel here, only functions with a reference (createRPC); "functions.compile" would allow it',
     );
   }
   const name = nameOfNative(fn, port.modules);
-  if (name !== undefined) return marked('native', name);
+  if (name !== undefined) return makeMarker('native', name);
   const source = Function.prototype.toString.call(fn);
   if (NATIVE_CODE.test(source)) {
-    throw unencodable(place, `the function "${fn.name}" is bound or native and has no source`);
+    throw unencodableError(path, `the function "${fn.name}" is bound or native and has no source`);
   }
-  return marked('function', packText(isSloppy(fn, port) ? SLOPPY + source : source));
+  return makeMarker('function', packText(isSloppy(fn, port) ? SLOPPY_PREFIX + source : source));
 }
 
 /**
- * Among functions declared with `function`, only sloppy ones have a `caller` that can be read. Arrows and
- * methods never have.
+ * Among functions declared with `function`, only sloppy ones have a readable `caller`. Arrow functions and methods
+ * never have one, so their mode cannot be detected.
  */
 function isSloppy(fn: Callable, { sloppy = false }: FunctionPort): boolean {
   return hasCaller(fn) || (sloppy && !Object.hasOwn(fn, 'prototype'));
@@ -94,58 +90,65 @@ function hasCaller(fn: Callable): boolean {
   }
 }
 
-/** The function behind a reference that came from outside. */
+/** Resolves an untrusted reference to a function. */
 export function unpackStub(
   reference: unknown,
   port: FunctionPort | undefined,
-  place: Place,
+  path: ValuePath,
 ): Callable {
   if (port === undefined) {
-    throw codeRefused(place, 'a function came; the option "functions" would allow it');
+    throw codeRefusedError(path, 'a function came; the option "functions" would allow it');
   }
-  if (!isPlain(reference)) throw badValue(place, 'the reference of a function is not plain');
-  return guarded(place, 'the reference of a function leads nowhere', () => port.resolve(reference));
+  if (!isPlain(reference)) throw badValueError(path, 'the reference of a function is not plain');
+  return tryCreateFunction(path, 'the reference of a function leads nowhere', () =>
+    port.resolve(reference),
+  );
 }
 
-/** The native function of that name. */
+/** Looks up a native function by an untrusted name. */
 export function unpackNative(
   name: unknown,
   port: FunctionPort | undefined,
-  place: Place,
+  path: ValuePath,
 ): Callable {
-  compilerOf(port, place);
-  const fn = typeof name === 'string' ? nativeNamed(name, port?.modules) : undefined;
-  if (fn === undefined) throw badValue(place, `no native function of that name here`);
+  requireCompiler(port, path);
+  const fn = typeof name === 'string' ? findNative(name, port?.modules) : undefined;
+  if (fn === undefined) throw badValueError(path, `no native function of that name here`);
   return fn;
 }
 
-/** The function that the source describes. */
+/** Compiles untrusted source to a function. */
 export function unpackSource(
   source: string,
   port: FunctionPort | undefined,
-  place: Place,
+  path: ValuePath,
 ): Callable {
-  const compile = compilerOf(port, place);
-  return guarded(place, 'the source of a function does not compile', () => compile(source));
+  const compile = requireCompiler(port, path);
+  return tryCreateFunction(path, 'the source of a function does not compile', () =>
+    compile(source),
+  );
 }
 
-function compilerOf(port: FunctionPort | undefined, place: Place): (source: string) => Callable {
+function requireCompiler(
+  port: FunctionPort | undefined,
+  path: ValuePath,
+): (source: string) => Callable {
   if (port?.compile === undefined) {
-    throw codeRefused(place, 'code came; "functions.compile" would allow it');
+    throw codeRefusedError(path, 'code came; "functions.compile" would allow it');
   }
   return port.compile;
 }
 
-/** What a port throws on account of hostile input is not a bug here. */
-function guarded(place: Place, why: string, make: () => Callable): Callable {
+/** A port may throw on hostile input. That is reported as a bad value, not as a bug. */
+function tryCreateFunction(path: ValuePath, reason: string, create: () => Callable): Callable {
   try {
-    return make();
+    return create();
   } catch (error) {
-    throw error instanceof LabError ? error : badValue(place, why, error);
+    throw error instanceof LabError ? error : badValueError(path, reason, error);
   }
 }
 
-/** A module of Node by its name; undefined when there is none. */
+/** Looks up one of Node's modules by name; undefined if there is none. */
 export type ModulePort = (name: string) => object | undefined;
 
 const GLOBALS = [
@@ -180,72 +183,73 @@ const MODULES = [
 
 const MODULE_PREFIX = 'node:';
 
-/** `Array.prototype.map` is two steps below its global. */
-const STEPS_MAX = 2;
+/** `Array.prototype.map` is two levels below its global. */
+const DEPTH_MAX = 2;
 
-/** The functions of one global or module, both ways. */
-interface Table {
+/** The functions of all globals or of one module, indexed in both directions. */
+interface FunctionTable {
   readonly byName: Map<string, Callable>;
-  readonly names: Map<unknown, string>;
+  readonly nameByFunction: Map<unknown, string>;
 }
 
-let ofGlobals: Table | undefined;
-const ofModules = new WeakMap<ModulePort, Map<string, Table>>();
+let cachedGlobalTable: FunctionTable | undefined;
+const cachedModuleTables = new WeakMap<ModulePort, Map<string, FunctionTable>>();
 
 /** The name of a native function; undefined for any other. */
 function nameOfNative(fn: Callable, modules: ModulePort | undefined): string | undefined {
-  const name = globalTable().names.get(fn);
+  const name = globalTable().nameByFunction.get(fn);
   if (name !== undefined || modules === undefined) return name;
   for (const module of MODULES) {
-    const found = moduleTable(module, modules).names.get(fn);
+    const found = moduleTable(module, modules).nameByFunction.get(fn);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-/** The native function of that name, by lookup in the tables only. */
-function nativeNamed(name: string, modules: ModulePort | undefined): Callable | undefined {
+/** The native function with this name. The name is only looked up in the tables, never evaluated. */
+function findNative(name: string, modules: ModulePort | undefined): Callable | undefined {
   if (!name.startsWith(MODULE_PREFIX)) return globalTable().byName.get(name);
   const module = name.slice(MODULE_PREFIX.length).split('.', 1)[0] ?? '';
   if (modules === undefined || !MODULES.includes(module)) return undefined;
   return moduleTable(module, modules).byName.get(name);
 }
 
-function globalTable(): Table {
-  if (ofGlobals !== undefined) return ofGlobals;
-  ofGlobals = emptyTable();
-  for (const name of GLOBALS) enter(ofGlobals, name, Reflect.get(globalThis, name), STEPS_MAX);
-  return ofGlobals;
+function globalTable(): FunctionTable {
+  if (cachedGlobalTable !== undefined) return cachedGlobalTable;
+  cachedGlobalTable = emptyTable();
+  for (const name of GLOBALS)
+    addToTable(cachedGlobalTable, name, Reflect.get(globalThis, name), DEPTH_MAX);
+  return cachedGlobalTable;
 }
 
-function moduleTable(name: string, modules: ModulePort): Table {
-  const tables = ofModules.get(modules) ?? new Map<string, Table>();
-  ofModules.set(modules, tables);
+function moduleTable(name: string, modules: ModulePort): FunctionTable {
+  const tables = cachedModuleTables.get(modules) ?? new Map<string, FunctionTable>();
+  cachedModuleTables.set(modules, tables);
   const known = tables.get(name);
   if (known !== undefined) return known;
   const table = emptyTable();
   tables.set(name, table);
-  enter(table, `${MODULE_PREFIX}${name}`, modules(name), STEPS_MAX);
+  addToTable(table, `${MODULE_PREFIX}${name}`, modules(name), DEPTH_MAX);
   return table;
 }
 
 /**
- * Enters a function, and what hangs on it or on an object. Getters are left alone, and so is what
- * Node keeps for itself: `process._events` holds functions of the program.
+ * Adds a function, and the functions among the properties of a function or object. Skips getters, and Node's
+ * internal properties: `process._events` holds functions of the program.
  */
-function enter(table: Table, name: string, value: unknown, steps: number): void {
+function addToTable(table: FunctionTable, name: string, value: unknown, depth: number): void {
   if (isCallable(value)) {
     table.byName.set(name, value);
-    if (!table.names.has(value)) table.names.set(value, name);
+    if (!table.nameByFunction.has(value)) table.nameByFunction.set(value, name);
   } else if (typeof value !== 'object' || value === null) {
     return;
   }
-  if (steps === 0) return;
+  if (depth === 0) return;
   for (const [key, { value: inner }] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
-    if (!key.startsWith('_')) enter(table, `${name}.${key}`, inner, steps - 1);
+    if (!key.startsWith('_')) addToTable(table, `${name}.${key}`, inner, depth - 1);
   }
 }
 
-function emptyTable(): Table {
-  return { byName: new Map(), names: new Map() };
+function emptyTable(): FunctionTable {
+  return { byName: new Map(), nameByFunction: new Map() };
 }

@@ -1,9 +1,9 @@
-/** What a caller of `pack` and `unpack` may choose. */
+/** The options of `pack` and `unpack`. */
 import type { FunctionPort } from './functions.ts';
 
 export interface ValueOptions {
-  /** How functions travel. Absent: a function is refused with `ERR_CODE_REFUSED`. */
+  /** How functions are packed and unpacked. If absent, they are refused with `ERR_CODE_REFUSED`. */
   readonly functions?: FunctionPort;
-  /** What cannot travel is replaced by a text such as `[object Promise]`. Default: it is refused. */
+  /** Replaces a value that cannot be packed with a string such as `[object Promise]`. Default: it is refused. */
   readonly describe?: boolean;
 }

@@ -1,128 +1,137 @@
 /**
- * Rich values to plain data (`plain.ts`), which `unpack` turns back.
+ * Converts rich values to plain data (`plain.ts`). `unpack` is the inverse.
  *
- * What is plain already is only copied (`draft.ts`). Otherwise every object is taken apart once, level
- * by level. What is shared, circular or too deep goes into a table, and an index replaces it; so
- * identity within one value is kept, and no depth overflows a stack.
+ * A value that is already plain is only copied (`draft.ts`). Otherwise every object is split into its parts once,
+ * breadth first. An object that is shared, circular or nested too deeply goes into a table and is replaced by its
+ * index. So identity within one value is preserved, and no depth overflows the stack.
  *
- * What survives, and what does not, is listed in docs/services.md.
+ * docs/services.md lists what is preserved and what is lost.
  */
 import type { Json } from '../../core/json.ts';
-import { Draft, isPlain } from './draft.ts';
+import { PlainCopier, isPlain } from './draft.ts';
 import type { ValueOptions } from './options.ts';
-import { assemble, keyOf, levelsOf, partsOf, type Parts, type Reading } from './parts.ts';
-import { ROOT, type Place } from './place.ts';
-import { LEVELS_MAX, marked } from './plain.ts';
+import {
+  assembleParts,
+  keyAt,
+  plainLevelsOf,
+  partsOf,
+  type Parts,
+  type PartsOptions,
+} from './parts.ts';
+import { ROOT_PATH, type ValuePath } from './place.ts';
+import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 
 /**
- * Plain data that shares nothing with the value, which may change as soon as this has returned.
- * @throws {LabError} `ERR_UNENCODABLE` for what has no meaning elsewhere (a symbol, a promise),
- *   `ERR_CODE_REFUSED` for functions that the options do not allow; both name the path.
+ * Packs a value. The result shares no memory with the value, so the caller may change the value at once.
+ * @throws {LabError} `ERR_UNENCODABLE` for a value that has no meaning in another process (a symbol, a promise),
+ *   `ERR_CODE_REFUSED` for functions that the options do not allow. Both name the path.
  */
 export function packCopy(value: unknown, options: ValueOptions = {}): Json {
-  if (!isObject(value)) return packPrimitive(value, ROOT);
-  const draft = new Draft();
-  const copy = draft.copy(value);
+  if (!isObject(value)) return packPrimitive(value, ROOT_PATH);
+  const copier = new PlainCopier();
+  const copy = copier.copy(value);
   if (copy !== undefined) return copy;
-  return new Packing({ ...options, entriesOf: (object) => draft.entriesOf(object) }).pack(value);
+  return new Packer({ ...options, entriesOf: (object) => copier.entriesOf(object) }).pack(value);
 }
 
-/** As `packCopy`, but a value that is plain already is returned as it is. */
+/** Like `packCopy`, but returns a value that is already plain without copying it. */
 export function pack(value: unknown, options: ValueOptions = {}): Json {
   return isPlain(value) ? value : packCopy(value, options);
 }
 
-/** An object of the value, taken apart. */
-class Node implements Place {
-  readonly parent: Place | undefined;
+/** One object within the value, split into its parts. */
+class ObjectNode implements ValuePath {
+  readonly parent: ValuePath | undefined;
   readonly key: string | number;
   readonly parts: Parts;
-  /** What has become of the items. */
-  readonly items: (Json | Node)[] = [];
+  /** The items of `parts`: packed primitives, and nodes for objects. */
+  readonly items: (Json | ObjectNode)[] = [];
   shared = false;
   /** Its index in the table, once it has one. */
   index: number | undefined;
 
-  constructor(value: object, options: Reading, place: Place) {
-    this.parent = place.parent;
-    this.key = place.key;
+  constructor(value: object, options: PartsOptions, path: ValuePath) {
+    this.parent = path.parent;
+    this.key = path.key;
     this.parts =
-      options.describe === true ? described(value, options, place) : partsOf(value, options, place);
+      options.describe === true
+        ? partsOrDescription(value, options, path)
+        : partsOf(value, options, path);
   }
 }
 
-class Packing {
-  readonly #options: Reading;
-  readonly #nodes = new Map<object, Node>();
-  readonly #table: Node[] = [];
+class Packer {
+  readonly #options: PartsOptions;
+  readonly #nodes = new Map<object, ObjectNode>();
+  readonly #table: ObjectNode[] = [];
 
-  constructor(options: Reading) {
+  constructor(options: PartsOptions) {
     this.#options = options;
   }
 
   pack(value: object): Json {
-    const root = this.#takeApart(value);
+    const root = this.#buildGraph(value);
     this.#indexOf(root);
     const items: Json[] = [];
     // The table grows while its items are written.
     for (const node of this.#table) items.push(this.#write(node, 0));
-    return root.shared || items.length > 1 ? marked('graph', items) : (items[0] ?? null);
+    return root.shared || items.length > 1 ? makeMarker('graph', items) : (items[0] ?? null);
   }
 
-  #takeApart(value: object): Node {
-    const root = new Node(value, this.#options, ROOT);
+  #buildGraph(value: object): ObjectNode {
+    const root = new ObjectNode(value, this.#options, ROOT_PATH);
     this.#nodes.set(value, root);
     const queue = [root];
     for (const node of queue) {
       if (node.parts.kind === 'leaf') continue;
       for (const [i, item] of node.parts.items.entries()) {
-        const place: Place = { parent: node, key: keyOf(node.parts, i) };
+        const path: ValuePath = { parent: node, key: keyAt(node.parts, i) };
         node.items.push(
-          isObject(item) ? this.#nodeOf(item, place, queue) : this.#primitive(item, place),
+          isObject(item) ? this.#nodeOf(item, path, queue) : this.#packPrimitive(item, path),
         );
       }
     }
     return root;
   }
 
-  #primitive(value: unknown, place: Place): Json {
+  #packPrimitive(value: unknown, path: ValuePath): Json {
     const isText = typeof value === 'symbol' && this.#options.describe === true;
-    return packPrimitive(isText ? String(value) : value, place);
+    return packPrimitive(isText ? String(value) : value, path);
   }
 
-  #nodeOf(value: object, place: Place, queue: Node[]): Node {
+  #nodeOf(value: object, path: ValuePath, queue: ObjectNode[]): ObjectNode {
     const known = this.#nodes.get(value);
     if (known !== undefined) {
       known.shared = true;
       return known;
     }
-    const node = new Node(value, this.#options, place);
+    const node = new ObjectNode(value, this.#options, path);
     this.#nodes.set(value, node);
     queue.push(node);
     return node;
   }
 
-  #write(node: Node, level: number): Json {
-    const below = level + levelsOf(node.parts);
+  #write(node: ObjectNode, level: number): Json {
+    const below = level + plainLevelsOf(node.parts);
     const items = node.items.map((item) => {
-      if (!(item instanceof Node)) return item;
+      if (!(item instanceof ObjectNode)) return item;
       if (!item.shared && below < LEVELS_MAX) return this.#write(item, below);
-      return marked('same', this.#indexOf(item));
+      return makeMarker('same', this.#indexOf(item));
     });
-    return assemble(node.parts, items);
+    return assembleParts(node.parts, items);
   }
 
-  #indexOf(node: Node): number {
+  #indexOf(node: ObjectNode): number {
     node.index ??= this.#table.push(node) - 1;
     return node.index;
   }
 }
 
-/** The parts of a value, or a text in place of one that cannot travel. */
-function described(value: object, options: Reading, place: Place): Parts {
+/** The parts of a value, or a string that describes it if it cannot be packed. */
+function partsOrDescription(value: object, options: PartsOptions, path: ValuePath): Parts {
   try {
-    return partsOf(value, options, place);
+    return partsOf(value, options, path);
   } catch {
     return { kind: 'leaf', plain: Object.prototype.toString.call(value) };
   }

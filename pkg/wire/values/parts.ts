@@ -1,13 +1,13 @@
 /**
- * One level of a rich value: of which kind it is, and the values directly inside it. `pack` and
- * `canonical` take values apart with this, and put plain data together with `assemble`.
+ * One level of a rich value: its kind, and the values directly inside it. `pack` and `canonicalText` split
+ * values with `partsOf`, and build plain data with `assembleParts`.
  *
  * | kind        | content of its marker                              |
  * | ----------- | -------------------------------------------------- |
  * | `undefined` | none                                               |
  * | `number`    | `"NaN"`, `"Infinity"`, `"-Infinity"` or `"-0"`     |
  * | `bigint`    | hexadecimal digits                                 |
- * | `text`      | JSON of a text with half a surrogate pair          |
+ * | `text`      | JSON of a string with a lone surrogate             |
  * | `date`      | milliseconds, or null when invalid                 |
  * | `regexp`    | source, flags, lastIndex                           |
  * | `bytes`     | class, base64                                      |
@@ -25,28 +25,28 @@
 import type { Json } from '../../core/json.ts';
 import { packBytes } from './bytes.ts';
 import { isCallable } from './callable.ts';
-import { entriesOfError, type ErrorEntry } from './errors.ts';
+import { entriesOfError, type PropertyEntry } from './errors.ts';
 import { packFunction } from './functions.ts';
 import type { ValueOptions } from './options.ts';
-import { unencodable, type Place } from './place.ts';
-import { isArray, isPlainKey, marked } from './plain.ts';
+import { unencodableError, type ValuePath } from './place.ts';
+import { isArray, isPlainKey, makeMarker } from './plain.ts';
 import { packText } from './primitives.ts';
 
-/** An object taken apart; the items of a map are keys and values by turns. */
+/** An object split into its parts. The items of a map alternate between keys and values. */
 export type Parts =
   | { readonly kind: 'leaf'; readonly plain: Json }
   | { readonly kind: 'array' | 'set' | 'map'; readonly items: readonly unknown[] }
-  | Fields;
+  | NamedParts;
 
-/** Items with names. */
-export interface Fields {
+/** The parts of an object whose items have keys. */
+export interface NamedParts {
   readonly kind: 'record' | 'error' | 'object' | 'bare';
   readonly keys: readonly string[];
   readonly items: readonly unknown[];
 }
 
-/** Objects whose content cannot be read: as plain data they would silently be empty. */
-const OPAQUE = new Set(
+/** Objects whose content cannot be read. As plain data they would silently become empty. */
+const OPAQUE_TAGS = new Set(
   [
     ['Promise', 'WeakMap', 'WeakSet', 'WeakRef', 'SharedArrayBuffer', 'Float16Array'],
     ['Generator', 'AsyncGenerator', 'Map Iterator', 'Set Iterator', 'Array Iterator'],
@@ -56,62 +56,61 @@ const OPAQUE = new Set(
     .map((tag) => `[object ${tag}]`),
 );
 
-/** How values are taken apart. */
-export interface Reading extends ValueOptions {
-  /** The own properties of an object, where some were read already. */
-  readonly entriesOf?: (value: object) => readonly ErrorEntry[];
+export interface PartsOptions extends ValueOptions {
+  /** Reads the own properties of an object. Default: `Object.entries`. */
+  readonly entriesOf?: (value: object) => readonly PropertyEntry[];
 }
 
-/** @throws {LabError} `ERR_UNENCODABLE` or `ERR_CODE_REFUSED` for what cannot travel. */
-export function partsOf(value: object, options: Reading, place: Place): Parts {
-  if (isCallable(value)) return leaf(packFunction(value, options.functions, place));
+/** @throws {LabError} `ERR_UNENCODABLE` or `ERR_CODE_REFUSED` for a value that cannot be packed. */
+export function partsOf(value: object, options: PartsOptions, path: ValuePath): Parts {
+  if (isCallable(value)) return leafParts(packFunction(value, options.functions, path));
   if (isArray(value)) return { kind: 'array', items: Array.from(value) };
   const bytes = packBytes(value);
-  if (bytes !== undefined) return leaf(bytes);
+  if (bytes !== undefined) return leafParts(bytes);
   if (value instanceof Date) {
     const ms = value.getTime();
-    return leaf(marked('date', Number.isNaN(ms) ? null : ms));
+    return leafParts(makeMarker('date', Number.isNaN(ms) ? null : ms));
   }
   if (value instanceof RegExp) {
-    return leaf(marked('regexp', [packText(value.source), value.flags, value.lastIndex]));
+    return leafParts(makeMarker('regexp', [packText(value.source), value.flags, value.lastIndex]));
   }
   if (value instanceof Map) return { kind: 'map', items: [...value].flat() };
   if (value instanceof Set) return { kind: 'set', items: [...value] };
-  if (value instanceof Error) return fields('error', entriesOfError(value));
+  if (value instanceof Error) return namedParts('error', entriesOfError(value));
   const tag = Object.prototype.toString.call(value);
-  if (OPAQUE.has(tag)) throw unencodable(place, `${tag} cannot be written`);
+  if (OPAQUE_TAGS.has(tag)) throw unencodableError(path, `${tag} cannot be written`);
   return partsOfObject(value, (options.entriesOf ?? Object.entries)(value));
 }
 
-/** Plain data from the parts and what has become of the items. */
-export function assemble(parts: Parts, items: readonly Json[]): Json {
+/** Builds the plain form of an object from its parts and their packed items. */
+export function assembleParts(parts: Parts, items: readonly Json[]): Json {
   switch (parts.kind) {
     case 'leaf':
       return parts.plain;
     case 'array':
       return items;
     case 'set':
-      return marked('set', items);
+      return makeMarker('set', items);
     case 'map':
-      return marked('map', pairs(items));
+      return makeMarker('map', toPairs(items));
     case 'record':
       return Object.fromEntries(parts.keys.map((key, i) => [key, items[i] ?? null]));
     case 'error':
     case 'object':
     case 'bare': {
       const content = parts.keys.map((key, i) => [packText(key), items[i] ?? null]);
-      return marked(parts.kind, content);
+      return makeMarker(parts.kind, content);
     }
   }
 }
 
-/** What leads to an item, for error messages. */
-export function keyOf(parts: Parts, i: number): string | number {
+/** The key or index of item `i`, for error messages. */
+export function keyAt(parts: Parts, i: number): string | number {
   return ('keys' in parts ? parts.keys[i] : undefined) ?? i;
 }
 
-/** How many levels of plain data one level of a value takes. */
-export function levelsOf({ kind }: Parts): number {
+/** How many levels of plain data one level of the rich value takes. */
+export function plainLevelsOf({ kind }: Parts): number {
   switch (kind) {
     case 'leaf':
     case 'array':
@@ -127,22 +126,22 @@ export function levelsOf({ kind }: Parts): number {
   }
 }
 
-/** Class instances become plain data of what they own and show. */
-function partsOfObject(value: object, entries: readonly ErrorEntry[]): Parts {
-  if (Object.getPrototypeOf(value) === null) return fields('bare', entries);
-  return fields(entries.every(([key]) => isPlainKey(key)) ? 'record' : 'object', entries);
+/** An instance of a class becomes a plain object with its own enumerable properties. */
+function partsOfObject(value: object, entries: readonly PropertyEntry[]): Parts {
+  if (Object.getPrototypeOf(value) === null) return namedParts('bare', entries);
+  return namedParts(entries.every(([key]) => isPlainKey(key)) ? 'record' : 'object', entries);
 }
 
-function fields(kind: Fields['kind'], entries: readonly ErrorEntry[]): Fields {
+function namedParts(kind: NamedParts['kind'], entries: readonly PropertyEntry[]): NamedParts {
   return { kind, keys: entries.map(([key]) => key), items: entries.map(([, value]) => value) };
 }
 
-function leaf(plain: Json): Parts {
+function leafParts(plain: Json): Parts {
   return { kind: 'leaf', plain };
 }
 
-/** Two and two together. */
-export function pairs(items: readonly Json[]): Json[] {
+/** `[a, b, c, d]` becomes `[[a, b], [c, d]]`. */
+export function toPairs(items: readonly Json[]): Json[] {
   const found: Json[] = [];
   for (let i = 0; i < items.length; i += 2) found.push(items.slice(i, i + 2));
   return found;

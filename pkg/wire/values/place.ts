@@ -1,43 +1,43 @@
-/** A path within a value, for error messages: `value.users[3].name`. */
+/** Paths within a value, such as `value.users[3].name`, and the errors that name them. */
 import { LabError } from '../../core/errors.ts';
 
-/** A step from what holds it; the value itself has no parent. */
-export interface Place {
-  readonly parent: Place | undefined;
+/** A path as a linked list, from its last step back to the root, which has no parent. */
+export interface ValuePath {
+  readonly parent: ValuePath | undefined;
   readonly key: string | number;
 }
 
-const SHOWN_STEPS = 20;
+const FORMATTED_STEPS_MAX = 20;
 
-/** The value itself. */
-export const ROOT: Place = { parent: undefined, key: 'value' };
+/** The path of the value itself. */
+export const ROOT_PATH: ValuePath = { parent: undefined, key: 'value' };
 
-/** The value cannot be written, and why. */
-export function unencodable(place: Place, why: string): LabError {
-  return new LabError('ERR_UNENCODABLE', `${pathOf(place)}: ${why}`);
+/** The value at this path cannot be packed. */
+export function unencodableError(path: ValuePath, reason: string): LabError {
+  return new LabError('ERR_UNENCODABLE', `${formatPath(path)}: ${reason}`);
 }
 
-/** The plain data from outside is malformed, and how. */
-export function badValue(place: Place, why: string, cause?: unknown): LabError {
-  return new LabError('ERR_BAD_VALUE', `${pathOf(place)}: ${why}`, { cause });
+/** The plain data at this path is malformed. */
+export function badValueError(path: ValuePath, reason: string, cause?: unknown): LabError {
+  return new LabError('ERR_BAD_VALUE', `${formatPath(path)}: ${reason}`, { cause });
 }
 
-/** A function that must not travel, and what would allow it. */
-export function codeRefused(place: Place, why: string): LabError {
-  return new LabError('ERR_CODE_REFUSED', `${pathOf(place)}: ${why}`);
+/** The options do not allow the function at this path. */
+export function codeRefusedError(path: ValuePath, reason: string): LabError {
+  return new LabError('ERR_CODE_REFUSED', `${formatPath(path)}: ${reason}`);
 }
 
-function pathOf(place: Place): string {
+function formatPath(path: ValuePath): string {
   const steps: string[] = [];
-  for (let at: Place | undefined = place; at?.parent !== undefined; at = at.parent) {
-    steps.push(stepOf(at.key));
+  for (let at: ValuePath | undefined = path; at?.parent !== undefined; at = at.parent) {
+    steps.push(formatStep(at.key));
   }
-  const hidden = steps.length - SHOWN_STEPS;
+  const hidden = steps.length - FORMATTED_STEPS_MAX;
   const gap = hidden > 0 ? ` (${hidden} levels) ` : '';
-  return `${ROOT.key}${gap}${steps.slice(0, SHOWN_STEPS).toReversed().join('')}`;
+  return `${ROOT_PATH.key}${gap}${steps.slice(0, FORMATTED_STEPS_MAX).toReversed().join('')}`;
 }
 
-function stepOf(key: string | number): string {
+function formatStep(key: string | number): string {
   if (typeof key === 'number') return `[${key}]`;
   return /^[A-Za-z_$][\w$]{0,60}$/.test(key) ? `.${key}` : `[${JSON.stringify(key.slice(0, 60))}]`;
 }

@@ -1,25 +1,22 @@
 /**
- * The plain form of rich values: what both JSON and MessagePack (`wire/codec.ts`) carry unchanged.
- * That is null, booleans, finite numbers other than -0, well-formed texts, arrays without holes and
- * objects without the keys `$`, `__proto__` and `toJSON`. Whatever else a value holds appears in the
- * plain form as a marker `{ $: kind, v: content }`; the kinds are listed in `parts.ts`.
+ * The plain form of rich values: the data that both JSON and MessagePack (`wire/codec.ts`) carry unchanged. That is
+ * null, booleans, finite numbers other than -0, well-formed strings, arrays without holes, and objects without the
+ * keys `$`, `__proto__` and `toJSON`. Any other value is represented by a marker `{ $: kind, v: content }`.
+ * `parts.ts` lists the kinds.
  */
 /// <reference lib="es2024.string" />
 import type { Json, JsonObject } from '../../core/json.ts';
 
-/** The key that makes an object a marker. A plain object that owns it travels as a marker too. */
-export const MARK = '$';
+/** The key that makes an object a marker. An ordinary object with this key is itself packed as a marker. */
+export const MARKER_KEY = '$';
 
 /**
- * Levels of nesting of plain data. Deeper values go into a table (see `pack.ts`), since neither
- * JSON.stringify nor the codec would survive them.
+ * The deepest nesting of plain data. Deeper values go into a table (see `pack.ts`), because they could overflow the
+ * stack of `JSON.stringify` and of the codec.
  */
 export const LEVELS_MAX = 250;
 
-/**
- * Levels that a reader tolerates: of the kinds of `parts.ts` none takes more than three levels, and the
- * table two.
- */
+/** The deepest nesting that `unpack` accepts: a kind of `parts.ts` adds at most three levels, and the table two. */
 export const LEVELS_READ_MAX = LEVELS_MAX + 5;
 
 const BYTE_ORDER_MARK = 0xfeff;
@@ -27,9 +24,9 @@ const BYTE_ORDER_MARK = 0xfeff;
 /** An object with text keys, whatever its class. */
 export type UnknownRecord = Readonly<Record<string, unknown>>;
 
-/** A marker; `undefined` is the only kind without content. */
-export function marked(kind: string, content: Json): JsonObject {
-  return { [MARK]: kind, v: content };
+/** A marker with content. Only the kind `undefined` has none. */
+export function makeMarker(kind: string, content: Json): JsonObject {
+  return { [MARKER_KEY]: kind, v: content };
 }
 
 /** Narrows without the `any` that Array.isArray gives. */
@@ -37,12 +34,12 @@ export function isArray(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
 }
 
-/** Tells whether this is an object of no class. */
+/** Whether the object is not an instance of any class. */
 export function isPlainObject(value: object): value is UnknownRecord {
   return Object.getPrototypeOf(value) === Object.prototype;
 }
 
-/** Tells whether a primitive is its own plain form. */
+/** Whether a primitive is its own plain form. */
 export function isPlainPrimitive(value: unknown): value is Json {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value === 'number') return Number.isFinite(value) && (value !== 0 || 1 / value > 0);
@@ -51,6 +48,6 @@ export function isPlainPrimitive(value: unknown): value is Json {
 
 /** Codecs rename `__proto__`, call `toJSON`, and drop a byte order mark at the beginning of a long key. */
 export function isPlainKey(key: string): boolean {
-  if (key === MARK || key === '__proto__' || key === 'toJSON') return false;
+  if (key === MARKER_KEY || key === '__proto__' || key === 'toJSON') return false;
   return key.charCodeAt(0) !== BYTE_ORDER_MARK && key.isWellFormed();
 }

@@ -1,8 +1,8 @@
-/** Rich values as JSON text and back: what command lines, files and ids are made of. */
+/** Converts rich values to JSON text and back, for command lines, environment variables and `util.serialize`. */
 import { errorText } from '../../core/errors.ts';
 import type { ValueOptions } from './options.ts';
 import { packCopy } from './pack.ts';
-import { ROOT, badValue } from './place.ts';
+import { ROOT_PATH, badValueError } from './place.ts';
 import { unpack } from './unpack.ts';
 
 /** @throws {LabError} what `packCopy` throws. */
@@ -11,17 +11,17 @@ export function serialize(value: unknown, options?: ValueOptions): string {
 }
 
 /**
- * @param text From outside.
+ * @param text Untrusted.
  * @throws {LabError} what `unpack` throws; `ERR_BAD_VALUE` also when the text is not JSON.
  */
 export function deserialize(text: string, options?: ValueOptions): unknown {
-  return unpack(parsed(text), options);
+  return unpack(parseJson(text), options);
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw badValue(ROOT, `this is not JSON: ${errorText(error)}`, error);
+    throw badValueError(ROOT_PATH, `this is not JSON: ${errorText(error)}`, error);
   }
 }

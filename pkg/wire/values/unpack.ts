@@ -1,28 +1,34 @@
 /**
- * Plain data, from outside, to rich values: the inverse of `pack`.
+ * Converts untrusted plain data to rich values: the inverse of `pack`.
  *
- * Data without a marker is returned as it is. Memory is taken for what has come, never for what is
- * claimed, and no function is called but those of the port. Containers are first made empty and then
- * filled, so that the items of a table may refer to each other.
+ * Data without a marker is returned as it is. Memory is allocated for the data received, never for a size that the
+ * sender claims, and only the functions of the port are called. Containers are created empty and filled afterwards,
+ * so that the items of a table can refer to each other.
  */
 import { unpackBytes } from './bytes.ts';
-import { emptyError, fillError } from './errors.ts';
+import { createEmptyError, setErrorProperty } from './errors.ts';
 import { unpackNative, unpackSource, unpackStub } from './functions.ts';
 import type { ValueOptions } from './options.ts';
-import { ROOT, badValue, type Place } from './place.ts';
-import { LEVELS_READ_MAX, MARK, isArray, isPlainObject, type UnknownRecord } from './plain.ts';
+import { ROOT_PATH, badValueError, type ValuePath } from './place.ts';
+import {
+  LEVELS_READ_MAX,
+  MARKER_KEY,
+  isArray,
+  isPlainObject,
+  type UnknownRecord,
+} from './plain.ts';
 import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
 
 /**
- * @param plain Nothing of it is changed; without a marker in it, it is the result.
+ * @param plain Never modified. If it contains no marker, it is also the result.
  * @throws {LabError} `ERR_BAD_VALUE` when it is malformed, `ERR_CODE_REFUSED` for functions that the
  *   options do not allow; both name the path within the plain data.
  */
 export function unpack(plain: unknown, options: ValueOptions = {}): unknown {
-  return isUnmarked(plain, 0) ? plain : new Unpacking(options).unpack(plain);
+  return isUnmarked(plain, 0) ? plain : new Unpacker(options).unpack(plain);
 }
 
-/** Whether it is its own rich value: no marker in it, nothing malformed, nothing too deep. */
+/** Whether the data needs no unpacking: it has no marker, is well-formed, and is not nested too deeply. */
 function isUnmarked(plain: unknown, level: number): boolean {
   if (typeof plain !== 'object' || plain === null) return isPrimitive(plain);
   if (level >= LEVELS_READ_MAX) return false;
@@ -32,7 +38,7 @@ function isUnmarked(plain: unknown, level: number): boolean {
   }
   if (!isPlainObject(plain)) return false;
   for (const key in plain) {
-    if (key === MARK || !isUnmarked(plain[key], level + 1)) return false;
+    if (key === MARKER_KEY || !isUnmarked(plain[key], level + 1)) return false;
   }
   return true;
 }
@@ -42,16 +48,16 @@ function isPrimitive(plain: unknown): boolean {
   return type === 'string' || type === 'number' || type === 'boolean' || plain === null;
 }
 
-/** A value that is made, and how to fill it when it holds others. */
-interface Opened {
+/** A newly created value. If it is a container, it is empty until `fill` is called. */
+interface Shell {
   readonly value: unknown;
   readonly fill?: () => void;
 }
 
-class Unpacking {
+class Unpacker {
   readonly #options: ValueOptions;
-  /** What the table holds, once all of it is made; it may not be filled yet. */
-  #shared: readonly unknown[] = [];
+  /** The values of the table, once all of them are created. They may not be filled yet. */
+  #table: readonly unknown[] = [];
   #level = 0;
 
   constructor(options: ValueOptions) {
@@ -59,136 +65,137 @@ class Unpacking {
   }
 
   unpack(plain: unknown): unknown {
-    if (!isRecord(plain) || plain[MARK] !== 'graph') return this.#read(plain, ROOT);
-    const table = asArray(plain['v'], ROOT);
-    if (table.length === 0) throw badValue(ROOT, 'an empty table');
-    const opened = table.map((item, key) => this.#open(item, { parent: ROOT, key }));
-    this.#shared = opened.map(({ value }) => value);
-    for (const { fill } of opened) fill?.();
-    return this.#shared[0];
+    if (!isRecord(plain) || plain[MARKER_KEY] !== 'graph') return this.#read(plain, ROOT_PATH);
+    const table = asArray(plain['v'], ROOT_PATH);
+    if (table.length === 0) throw badValueError(ROOT_PATH, 'an empty table');
+    const shells = table.map((item, key) => this.#createShell(item, { parent: ROOT_PATH, key }));
+    this.#table = shells.map(({ value }) => value);
+    for (const { fill } of shells) fill?.();
+    return this.#table[0];
   }
 
-  #read(plain: unknown, place: Place): unknown {
+  #read(plain: unknown, path: ValuePath): unknown {
     if (isPrimitive(plain)) return plain;
     if (this.#level >= LEVELS_READ_MAX) {
-      throw badValue(place, `deeper than ${LEVELS_READ_MAX} levels`);
+      throw badValueError(path, `deeper than ${LEVELS_READ_MAX} levels`);
     }
     this.#level++;
-    const { value, fill } = this.#open(plain, place);
+    const { value, fill } = this.#createShell(plain, path);
     fill?.();
     this.#level--;
     return value;
   }
 
-  #open(plain: unknown, place: Place): Opened {
+  #createShell(plain: unknown, path: ValuePath): Shell {
     if (isPrimitive(plain)) return { value: plain };
     if (isArray(plain)) {
       const items: unknown[] = [];
-      return { value: items, fill: () => this.#readEach(plain, place, (item) => items.push(item)) };
+      return { value: items, fill: () => this.#readEach(plain, path, (item) => items.push(item)) };
     }
-    if (!isRecord(plain)) throw badValue(place, 'this is not plain data');
-    if (Object.hasOwn(plain, MARK)) return this.#openMarked(plain[MARK], plain['v'], place);
-    return this.#openObject({}, Object.entries(plain), place);
+    if (!isRecord(plain)) throw badValueError(path, 'this is not plain data');
+    if (Object.hasOwn(plain, MARKER_KEY))
+      return this.#markerShell(plain[MARKER_KEY], plain['v'], path);
+    return this.#objectShell({}, Object.entries(plain), path);
   }
 
-  #openMarked(kind: unknown, content: unknown, place: Place): Opened {
+  #markerShell(kind: unknown, content: unknown, path: ValuePath): Shell {
     switch (kind) {
       case 'set': {
         const set = new Set();
-        const items = asArray(content, place);
-        return { value: set, fill: () => this.#readEach(items, place, (item) => set.add(item)) };
+        const items = asArray(content, path);
+        return { value: set, fill: () => this.#readEach(items, path, (item) => set.add(item)) };
       }
       case 'map': {
         const map = new Map();
-        const pairs = asPairs(content, place);
-        return { value: map, fill: () => this.#readPairs(pairs, place, (k, v) => map.set(k, v)) };
+        const pairs = asPairs(content, path);
+        return { value: map, fill: () => this.#readPairs(pairs, path, (k, v) => map.set(k, v)) };
       }
       case 'object':
-        return this.#openObject({}, asPairs(content, place), place);
+        return this.#objectShell({}, asPairs(content, path), path);
       case 'bare':
-        return this.#openObject(emptyBare(), asPairs(content, place), place);
+        return this.#objectShell(createBareObject(), asPairs(content, path), path);
       case 'error':
-        return this.#openError(asPairs(content, place), place);
+        return this.#errorShell(asPairs(content, path), path);
       default:
-        return { value: this.#leafOf(kind, content, place) };
+        return { value: this.#readLeaf(kind, content, path) };
     }
   }
 
-  #openObject(object: Record<string, unknown>, pairs: readonly Pair[], place: Place): Opened {
+  #objectShell(object: Record<string, unknown>, pairs: readonly Pair[], path: ValuePath): Shell {
     const put = (key: string, value: unknown) => {
       if (key === '__proto__') defineOwn(object, key, value);
       else object[key] = value;
     };
-    return { value: object, fill: () => this.#readFields(pairs, place, put) };
+    return { value: object, fill: () => this.#readFields(pairs, path, put) };
   }
 
-  #openError(pairs: readonly Pair[], place: Place): Opened {
-    const error = emptyError(pairs.find(([key]) => key === 'name')?.[1]);
-    const put = (key: string, value: unknown) => fillError(error, [key, value], place);
-    return { value: error, fill: () => this.#readFields(pairs, place, put) };
+  #errorShell(pairs: readonly Pair[], path: ValuePath): Shell {
+    const error = createEmptyError(pairs.find(([key]) => key === 'name')?.[1]);
+    const put = (key: string, value: unknown) => setErrorProperty(error, [key, value], path);
+    return { value: error, fill: () => this.#readFields(pairs, path, put) };
   }
 
-  /** What holds no other values. */
-  #leafOf(kind: unknown, content: unknown, place: Place): unknown {
+  /** Reads a marker that is not a container. */
+  #readLeaf(kind: unknown, content: unknown, path: ValuePath): unknown {
     switch (kind) {
       case 'undefined':
         return undefined;
       case 'number':
-        return unpackNumber(content, place);
+        return unpackNumber(content, path);
       case 'bigint':
-        return unpackBigInt(content, place);
+        return unpackBigInt(content, path);
       case 'text':
-        return unpackText(content, place);
+        return unpackText(content, path);
       case 'date':
-        return dateOf(content, place);
+        return unpackDate(content, path);
       case 'regexp':
-        return this.#regExpOf(asArray(content, place), place);
+        return this.#readRegExp(asArray(content, path), path);
       case 'bytes':
-        return unpackBytes(content, place);
+        return unpackBytes(content, path);
       case 'function':
-        return unpackSource(this.#textOf(content, place), this.#options.functions, place);
+        return unpackSource(this.#readString(content, path), this.#options.functions, path);
       case 'native':
-        return unpackNative(content, this.#options.functions, place);
+        return unpackNative(content, this.#options.functions, path);
       case 'stub':
-        return unpackStub(content, this.#options.functions, place);
+        return unpackStub(content, this.#options.functions, path);
       case 'same':
-        return this.#sharedAt(content, place);
+        return this.#tableEntry(content, path);
       default:
-        throw badValue(place, 'a marker of no known kind');
+        throw badValueError(path, 'a marker of no known kind');
     }
   }
 
-  #sharedAt(index: unknown, place: Place): unknown {
-    if (typeof index === 'number' && Object.hasOwn(this.#shared, index)) return this.#shared[index];
-    throw badValue(place, 'a reference to nothing in the table');
+  #tableEntry(index: unknown, path: ValuePath): unknown {
+    if (typeof index === 'number' && Object.hasOwn(this.#table, index)) return this.#table[index];
+    throw badValueError(path, 'a reference to nothing in the table');
   }
 
-  #regExpOf([source, flags, lastIndex]: readonly unknown[], place: Place): RegExp {
-    const index = this.#read(lastIndex, place);
+  #readRegExp([source, flags, lastIndex]: readonly unknown[], path: ValuePath): RegExp {
+    const index = this.#read(lastIndex, path);
     if (typeof flags !== 'string' || typeof index !== 'number') {
-      throw badValue(place, 'a regular expression is source, flags and lastIndex');
+      throw badValueError(path, 'a regular expression is source, flags and lastIndex');
     }
-    const text = this.#textOf(source, place);
+    const text = this.#readString(source, path);
     try {
       return Object.assign(new RegExp(text, flags), { lastIndex: index });
     } catch (error) {
-      throw badValue(place, 'not a regular expression', error);
+      throw badValueError(path, 'not a regular expression', error);
     }
   }
 
-  #textOf(plain: unknown, place: Place): string {
-    const text = this.#read(plain, place);
-    if (typeof text !== 'string') throw badValue(place, 'this is not a text');
+  #readString(plain: unknown, path: ValuePath): string {
+    const text = this.#read(plain, path);
+    if (typeof text !== 'string') throw badValueError(path, 'this is not a text');
     return text;
   }
 
-  #readEach(items: readonly unknown[], parent: Place, put: (item: unknown) => void): void {
+  #readEach(items: readonly unknown[], parent: ValuePath, put: (item: unknown) => void): void {
     for (const [key, item] of items.entries()) put(this.#read(item, { parent, key }));
   }
 
   #readPairs(
     pairs: readonly Pair[],
-    parent: Place,
+    parent: ValuePath,
     put: (key: unknown, value: unknown) => void,
   ): void {
     for (const [key, [first, second]] of pairs.entries()) {
@@ -198,11 +205,11 @@ class Unpacking {
 
   #readFields(
     pairs: readonly Pair[],
-    parent: Place,
+    parent: ValuePath,
     put: (key: string, value: unknown) => void,
   ): void {
     for (const [first, second] of pairs) {
-      const key = this.#textOf(first, parent);
+      const key = this.#readString(first, parent);
       put(key, this.#read(second, { parent, key }));
     }
   }
@@ -210,18 +217,18 @@ class Unpacking {
 
 type Pair = readonly [unknown, unknown];
 
-function asPairs(value: unknown, place: Place): Pair[] {
-  return asArray(value, place).map((pair, key) => {
-    const [first, second, ...more] = asArray(pair, { parent: place, key });
+function asPairs(value: unknown, path: ValuePath): Pair[] {
+  return asArray(value, path).map((pair, key) => {
+    const [first, second, ...more] = asArray(pair, { parent: path, key });
     if (second === undefined || more.length > 0) {
-      throw badValue({ parent: place, key }, 'this is not a pair');
+      throw badValueError({ parent: path, key }, 'this is not a pair');
     }
     return [first, second];
   });
 }
 
-function asArray(value: unknown, place: Place): readonly unknown[] {
-  if (!isArray(value)) throw badValue(place, 'this is not an array');
+function asArray(value: unknown, path: ValuePath): readonly unknown[] {
+  if (!isArray(value)) throw badValueError(path, 'this is not an array');
   return value;
 }
 
@@ -229,13 +236,13 @@ function isRecord(value: unknown): value is UnknownRecord {
   return typeof value === 'object' && value !== null && isPlainObject(value);
 }
 
-function dateOf(content: unknown, place: Place): Date {
+function unpackDate(content: unknown, path: ValuePath): Date {
   if (content === null) return new Date(NaN);
-  if (typeof content !== 'number') throw badValue(place, 'a date is a number of milliseconds');
+  if (typeof content !== 'number') throw badValueError(path, 'a date is a number of milliseconds');
   return new Date(content);
 }
 
-function emptyBare(): Record<string, unknown> {
+function createBareObject(): Record<string, unknown> {
   const bare: Record<string, unknown> = Object.create(null);
   return bare;
 }

@@ -5,7 +5,7 @@ import { afterEach, describe, it } from 'mocha';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import { FRAME } from '../../../pkg/net/frames.ts';
-import { refusal } from '../../../pkg/net/handshake.ts';
+import { encodeRefusal } from '../../../pkg/net/handshake.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
 import type { SecurityMode } from '../../../pkg/net/security-mode.ts';
 import { RawPeer } from '../../support/raw-peer.ts';
@@ -123,7 +123,9 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
     it('tells a stranger why it is refused', async () => {
       const [friend, node] = await pair(mode);
       const heard = await say(node, Buffer.from('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n'));
-      expect(heard.slice(5)).to.equal(Buffer.from(refusal(new LabError(plain, ''))).toString());
+      expect(heard.slice(5)).to.equal(
+        Buffer.from(encodeRefusal(new LabError(plain, ''))).toString(),
+      );
       await node.until(() => node.turnedAway.length === 1, 'the log entry');
       expect(node.turnedAway).to.deep.equal([plain]);
       await served(friend, node);
@@ -166,21 +168,24 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
     });
 
     it('keeps half-open connections within their bound', async () => {
-      const strangersMax = 8;
-      const [friend, node] = await pair(mode, { strangersMax, handshakeMs: 300 });
+      const unauthenticatedMax = 8;
+      const [friend, node] = await pair(mode, { unauthenticatedMax, handshakeMs: 300 });
       const calls = Array.from({ length: 40 }, () => say(node, halfOpen));
       const busy = (): number => node.turnedAway.filter((code) => code === 'ERR_BUSY').length;
-      await node.until(() => busy() === 40 - strangersMax, 'refusals of all that are too many');
-      expect(node.turnedAway.length).to.equal(40 - strangersMax);
+      await node.until(
+        () => busy() === 40 - unauthenticatedMax,
+        'refusals of all that are too many',
+      );
+      expect(node.turnedAway.length).to.equal(40 - unauthenticatedMax);
       await served(friend, node);
       await Promise.all(calls);
       await node.until(() => node.turnedAway.length === 40, 'the others, in time');
       const late = node.turnedAway.filter((code) => code === 'ERR_HANDSHAKE_TIMEOUT').length;
-      expect(late).to.equal(strangersMax);
+      expect(late).to.equal(unauthenticatedMax);
     });
 
     it('lets an honest peer in while all places are taken, again and again', async () => {
-      const node = await open('n2', mode, { strangersMax: 32, handshakeMs: 60_000 });
+      const node = await open('n2', mode, { unauthenticatedMax: 32, handshakeMs: 60_000 });
       const flood = { on: true };
       const again = async (): Promise<void> => {
         await say(node, halfOpen);

@@ -3,23 +3,23 @@ import { describe, it } from 'mocha';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import {
-  Acceptor,
+  AcceptorHandshake,
   Dialer,
-  Refusal,
+  ExplainedRefusal,
   freshText,
   readRefusal,
-  refusal,
+  encodeRefusal,
 } from '../../../pkg/net/handshake.ts';
-import type { Identity, LinkPosition } from '../../../pkg/net/handshake.ts';
+import type { ProcessIdentity, LinkPosition } from '../../../pkg/net/handshake.ts';
 
 type Fields = Record<string, string | number>;
 type Change = (fields: Fields) => Fields;
 
 const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
-type Party = Identity & { readonly session: string };
+type Party = ProcessIdentity & { readonly session: string };
 
-const identity = (id: Identity['id'], other: Partial<Identity> = {}): Party => ({
+const identity = (id: ProcessIdentity['id'], other: Partial<ProcessIdentity> = {}): Party => ({
   id,
   run: 'run-1',
   mode: 'auth',
@@ -28,8 +28,8 @@ const identity = (id: Identity['id'], other: Partial<Identity> = {}): Party => (
   ...other,
 });
 
-const accepting = (party: Party): Acceptor =>
-  new Acceptor(party, (session) => session === party.session);
+const accepting = (party: Party): AcceptorHandshake =>
+  new AcceptorHandshake(party, (session) => session === party.session);
 
 /** Of a party that has received so many frames. */
 const standing =
@@ -59,7 +59,7 @@ const refused = (run: () => unknown, code: string): void => {
 };
 
 /** What the other side reads of an error for which it is refused. */
-const told = (error: LabError): object => readRefusal(refusal(error));
+const told = (error: LabError): object => readRefusal(encodeRefusal(error));
 
 describe('handshake', () => {
   it('tells both sides who the other is and how much it has received', () => {
@@ -144,14 +144,14 @@ describe('handshake', () => {
     const why = 'your hat is on fire';
     const code = 'ERR_WRONG_RUN';
     expect(told(new LabError(code, why))).to.deep.equal({ code, why: undefined });
-    expect(told(new Refusal(code, why))).to.deep.equal({ code, why });
+    expect(told(new ExplainedRefusal(code, why))).to.deep.equal({ code, why });
   });
 
   it('takes only codes for codes, and only short plain text for a reason', () => {
     const evil = '\u001B[31m evil';
     const nothing = { code: 'ERR_REFUSED', why: undefined };
-    expect(told(new Refusal(evil, evil))).to.deep.equal(nothing);
-    expect(told(new Refusal(evil, 'x'.repeat(10_000)))).to.deep.equal(nothing);
+    expect(told(new ExplainedRefusal(evil, evil))).to.deep.equal(nothing);
+    expect(told(new ExplainedRefusal(evil, 'x'.repeat(10_000)))).to.deep.equal(nothing);
   });
 
   it('fits into its limit with the longest names', () => {

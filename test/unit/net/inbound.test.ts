@@ -6,7 +6,7 @@ import { Inbound, type InboundOptions } from '../../../pkg/net/inbound.ts';
 
 /** A frame of one byte on a channel. */
 const take = (inbound: Inbound, channel: number): void =>
-  inbound.data(FRAME.data, Uint8Array.of(channel, 7), 0, 2);
+  inbound.receiveData(FRAME.data, Uint8Array.of(channel, 7), 0, 2);
 
 const OPTIONS: InboundOptions = {
   peer: nodeId('n1'),
@@ -25,10 +25,10 @@ describe('Inbound', () => {
     const receivers = [receiver(false), receiver(true)] as const;
     const inbound = new Inbound({ ...OPTIONS, receivers });
     for (const channel of [1, 0, 1]) take(inbound, channel);
-    expect([delivered, inbound.received, inbound.takeCount()]).to.deep.equal([2, 3, 1]);
+    expect([delivered, inbound.received, inbound.takeAckCount()]).to.deep.equal([2, 3, 1]);
     receivers[0].open = true;
     inbound.release();
-    expect([delivered, inbound.received, inbound.takeCount()]).to.deep.equal([3, 3, 3]);
+    expect([delivered, inbound.received, inbound.takeAckCount()]).to.deep.equal([3, 3, 3]);
     inbound.stop();
   });
 
@@ -50,25 +50,29 @@ describe('Inbound', () => {
   });
 
   it('lets an acknowledgement ride once it has waited, and gives one to who asks', () => {
-    for (const [ackRideMs, rides] of [
+    for (const [ackPiggybackMs, shouldPiggyback] of [
       [0, true],
       [60_000, false],
     ] as const) {
       let due = 0;
       const inbound = new Inbound({
         ...OPTIONS,
-        limits: { ...DEFAULT_LIMITS, ackRideMs },
+        limits: { ...DEFAULT_LIMITS, ackPiggybackMs },
         ackDue: () => (due += 1),
       });
-      inbound.hurry();
-      expect([due, inbound.rides, inbound.untold]).to.deep.equal([0, false, false]);
+      inbound.ackNow();
+      expect([due, inbound.shouldPiggyback, inbound.hasUnacked]).to.deep.equal([0, false, false]);
       take(inbound, 1);
-      expect([due, inbound.rides, inbound.untold]).to.deep.equal([0, rides, true]);
-      inbound.hurry();
+      expect([due, inbound.shouldPiggyback, inbound.hasUnacked]).to.deep.equal([
+        0,
+        shouldPiggyback,
+        true,
+      ]);
+      inbound.ackNow();
       expect(due).to.equal(1);
-      inbound.takeCount();
-      inbound.hurry();
-      expect([due, inbound.rides, inbound.untold]).to.deep.equal([1, false, false]);
+      inbound.takeAckCount();
+      inbound.ackNow();
+      expect([due, inbound.shouldPiggyback, inbound.hasUnacked]).to.deep.equal([1, false, false]);
       inbound.stop();
     }
   });

@@ -38,7 +38,7 @@ describe('LinkTable', () => {
 
   it('writes to the peer that is first before it writes to others', () => {
     const { board: made, written } = board();
-    made.first = nodeId('n3');
+    made.priorityPeer = nodeId('n3');
     for (const peer of ['n2', 'n3', 'n1']) made.linkTo(nodeId(peer))?.send(0, 0, 'word');
     made.flush();
     expect(written).to.deep.equal(['n3', 'n2', 'n1']);
@@ -57,7 +57,7 @@ describe('LinkTable', () => {
 
   it('writes nothing at once where one peer is first', () => {
     const { board: made, written } = board();
-    made.first = nodeId('n3');
+    made.priorityPeer = nodeId('n3');
     for (const word of WORDS) made.linkTo(nodeId('n2'))?.send(0, 0, word);
     expect(written).to.deep.equal([]);
   });

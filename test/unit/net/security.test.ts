@@ -5,7 +5,7 @@ import { LabError } from '../../../pkg/core/errors.ts';
 import { millis } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { MeshOptions } from '../../../pkg/net/mesh-options.ts';
-import { usualMode, type SecurityMode } from '../../../pkg/net/security-mode.ts';
+import { defaultSecurityMode, type SecurityMode } from '../../../pkg/net/security-mode.ts';
 import { demandSecurity } from '../../../pkg/net/sockets.ts';
 import { CuttingProxy } from '../../support/cutting-proxy.ts';
 import { TestNode, closeNodes } from '../../support/test-node.ts';
@@ -105,12 +105,16 @@ describe('Mesh, by security mode', () => {
   });
 
   it('is tls beyond this machine, where none is named', () => {
-    expect(['127.0.0.1', '::1', 'localhost'].map(usualMode)).to.deep.equal([
+    expect(['127.0.0.1', '::1', 'localhost'].map(defaultSecurityMode)).to.deep.equal([
       'auth',
       'auth',
       'auth',
     ]);
-    expect(['0.0.0.0', '10.0.0.1', 'alpha'].map(usualMode)).to.deep.equal(['tls', 'tls', 'tls']);
+    expect(['0.0.0.0', '10.0.0.1', 'alpha'].map(defaultSecurityMode)).to.deep.equal([
+      'tls',
+      'tls',
+      'tls',
+    ]);
   });
 
   it('auth and tls: take no empty secret', async () => {

@@ -32,7 +32,9 @@ describe('Mesh, when strangers call', () => {
   let node: TestNode;
   let friend: TestNode;
   beforeEach(async () => {
-    node = (await TestNode.open('n2', { limits: { handshakeMs: 100, strangersMax: 3 } })).bind();
+    node = (
+      await TestNode.open('n2', { limits: { handshakeMs: 100, unauthenticatedMax: 3 } })
+    ).bind();
     friend = (await TestNode.open('n1')).bind();
     friend.dial(node);
     await friend.untilEvent('up n2');

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { wordsOf } from '../../../pkg/runtime/children.ts';
+import { readLastError } from '../../../pkg/runtime/children.ts';
 import { expectTold } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -13,27 +13,27 @@ describe('the last words of a process', () => {
     const log = join(folder(), 'n1.log');
     const text = '{"level":"error","event":"leaving","why":"no master"}\n';
     writeFileSync(log, text);
-    expectTold(wordsOf(log, 2), 'no master');
+    expectTold(readLastError(log, 2), 'no master');
     expect(readFileSync(log, 'utf8')).to.equal(text);
   });
 
   it('are not asked for when it has done its work, or was killed', () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
-    for (const code of [0, null]) expect(wordsOf(log, code)).to.equal('');
+    for (const code of [0, null]) expect(readLastError(log, code)).to.equal('');
     expect(readFileSync(log, 'utf8')).to.equal('');
   });
 
   it('say so when nobody can write into its log', () => {
     // A folder in place of the log can be opened by nobody, not even by the superuser.
-    expectTold(wordsOf(folder(), 1), 'EISDIR');
+    expectTold(readLastError(folder(), 1), 'EISDIR');
   });
 
   it('are noted in its log when it had none, and are not taken for those of the next process', () => {
     const log = join(folder(), 'n1.log');
     writeFileSync(log, '');
-    expect(wordsOf(log, 70)).to.equal('');
+    expect(readLastError(log, 70)).to.equal('');
     expectTold(readFileSync(log, 'utf8'), 70);
-    expect(wordsOf(log, 0)).to.equal('');
+    expect(readLastError(log, 0)).to.equal('');
   });
 });

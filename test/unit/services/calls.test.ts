@@ -16,7 +16,7 @@ describe('calls under way', () => {
   let calls: PendingCalls;
   let answers: unknown[][];
   const open = (to: typeof N1, deadline: number): number => {
-    const id = calls.number(to);
+    const id = calls.nextId(to);
     const list: unknown[] = [];
     answers.push(list);
     const reply = (error: unknown, value?: unknown): void => void list.push(error ?? value);
@@ -29,7 +29,7 @@ describe('calls under way', () => {
   });
 
   it('are numbered from 1 for each peer', () => {
-    expect([calls.number(N1), calls.number(N1), calls.number(N2)]).to.deep.equal([1, 2, 1]);
+    expect([calls.nextId(N1), calls.nextId(N1), calls.nextId(N2)]).to.deep.equal([1, 2, 1]);
   });
 
   it('are settled once, by their own peer only', () => {
@@ -63,27 +63,27 @@ describe('calls under way', () => {
     open(N1, 30);
     open(N1, 40);
     const other = open(N2, 20);
-    calls.lost(N1, 'it is gone');
+    calls.failPeer(N1, 'it is gone');
     for (const list of answers.slice(0, 2)) {
       expect(list[0]).to.have.property('code', 'ERR_UNREACHABLE');
       expectTold(String(list[0]), 'x.y', '127.0.0.1:8080', 'it is gone');
     }
     expect(calls.size).to.equal(1);
     expect(calls.settle(N2, other, [null, 'fine'])).to.equal(true);
-    calls.lost(nodeId('n9'), 'nobody knows it');
-    expect(calls.number(N1), 'numbers are never used again').to.equal(3);
+    calls.failPeer(nodeId('n9'), 'nobody knows it');
+    expect(calls.nextId(N1), 'numbers are never used again').to.equal(3);
   });
 
   it('all fail when their node stops', () => {
     open(N1, 30);
     open(N2, 20);
-    calls.stopped();
+    calls.failAll();
     for (const list of answers) expect(list[0]).to.have.property('code', 'ERR_STOPPED');
     expect(calls.size).to.equal(0);
   });
 
   it('may make calls when they are answered', () => {
-    const id = calls.number(N1);
+    const id = calls.nextId(N1);
     const reply = (): void => void open(N1, 50);
     calls.open(N1, id, { ...CALL, deadline: millis(1), reply });
     calls.expire(millis(1));

@@ -53,14 +53,14 @@ describe('groups', () => {
 
   it('demand members of a group that is to be told something', () => {
     groups.put('g', {});
-    const empty = failure(() => groups.getMembers('g'));
+    const empty = failure(() => groups.getNonEmpty('g'));
     expect(empty.code).to.equal('ERR_EMPTY_GROUP');
     expectTold(empty.message, 'g');
-    const none = failure(() => groups.getMembers('h'));
+    const none = failure(() => groups.getNonEmpty('h'));
     expect(none.code).to.equal('ERR_NO_GROUP');
     expectTold(none.message, 'h', 'local', 'all', 'g');
     groups.add('g', A);
-    expect(groups.getMembers('g')).to.deep.equal({ 2: A });
+    expect(groups.getNonEmpty('g')).to.deep.equal({ 2: A });
   });
 
   it('keep the keys that put was given, and add no node a second time under its own', () => {
@@ -85,12 +85,12 @@ describe('groups', () => {
     groups.put('h', { 3: B });
     const changed: string[] = [];
     groups.onChange((gid) => changed.push(gid));
-    groups.lose({ ip: A.ip, port: A.port });
+    groups.markLost({ ip: A.ip, port: A.port });
     expect(groups.get('g')).to.deep.equal({ 3: B });
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 3: B });
     expect(changed).to.deep.equal([ALL, 'g']);
-    groups.regain({ ip: A.ip, port: A.port });
-    groups.regain({ ip: A.ip, port: A.port });
+    groups.restore({ ip: A.ip, port: A.port });
+    groups.restore({ ip: A.ip, port: A.port });
     expect(groups.get('g')).to.deep.equal({ boss: rich, 3: B });
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: rich, 3: B });
     expect(groups.get('h')).to.deep.equal({ 3: B });
@@ -104,32 +104,32 @@ describe('groups', () => {
       () => groups.del('g'),
     ]) {
       groups.put('g', { 2: A, 3: B });
-      groups.lose(A);
+      groups.markLost(A);
       unwant();
-      groups.regain(A);
+      groups.restore(A);
       expect(groups.has('g') ? groups.get('g') : {}).to.not.have.property('2');
       expect(groups.get(ALL)).to.have.property('2');
     }
     groups.put('g', { 2: A });
     groups.rem(ALL, '2');
-    groups.lose(A);
-    groups.regain(A);
+    groups.markLost(A);
+    groups.restore(A);
     expect(groups.get(ALL), 'it was taken out of "all" alone').to.not.have.property('2');
     expect(groups.get('g')).to.deep.equal({ 2: A });
     groups.put(ALL, { 1: SELF });
-    groups.regain(B);
+    groups.restore(B);
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF });
     groups.add(ALL, B);
-    groups.lose(B);
-    groups.regain(B);
+    groups.markLost(B);
+    groups.restore(B);
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 3: B });
   });
 
   it('regain no node whose short id another has by now', () => {
     groups.put('g', { 2: A });
-    groups.lose(A);
+    groups.markLost(A);
     groups.put('g', { 2: A2 });
-    collides(() => groups.regain(A));
+    collides(() => groups.restore(A));
     expect(groups.get('g')).to.deep.equal({ 2: A2 });
     expect(groups.get(ALL)).to.deep.equal({ 1: SELF, 2: A2 });
   });

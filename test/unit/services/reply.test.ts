@@ -1,7 +1,12 @@
 /* oxlint-disable typescript/unbound-method, typescript/no-implied-eval, unicorn/no-thenable, unicorn/consistent-function-scoping -- functions of all kinds are what is tested here */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { call, cutCallback, replyOnce, runMethod } from '../../../pkg/services/reply.ts';
+import {
+  callUserFunction,
+  splitCallback,
+  replyOnce,
+  runMethod,
+} from '../../../pkg/services/reply.ts';
 import { isCallable, type Callable } from '../../../pkg/wire/values/callable.ts';
 
 class Service {
@@ -105,7 +110,7 @@ describe('a function that is called by the convention of callbacks', () => {
   const answersOf = async (fn: unknown): Promise<unknown[]> => {
     const answers: unknown[] = [];
     if (!isCallable(fn)) throw new Error('no function');
-    call(fn, self, { args: [], reply: (error, value) => answers.push(error ?? value) });
+    callUserFunction(fn, self, { args: [], reply: (error, value) => answers.push(error ?? value) });
     await new Promise<void>((resolve) => {
       setImmediate(resolve);
     });
@@ -124,8 +129,8 @@ describe('a function that is called by the convention of callbacks', () => {
     const hear = (text: unknown) => text;
     const add = ({ a }: { a: number }, b: number) => a + b;
     const reply = (...answer: unknown[]) => answers.push(answer);
-    call(hear, undefined, { args: ['rain'], reply });
-    call(add as Callable, undefined, { args: [{ a: 1 }, 2], reply });
+    callUserFunction(hear, undefined, { args: ['rain'], reply });
+    callUserFunction(add as Callable, undefined, { args: [{ a: 1 }, 2], reply });
     expect(answers).to.deep.equal([
       [null, 'rain'],
       [null, 3],
@@ -136,7 +141,10 @@ describe('a function that is called by the convention of callbacks', () => {
     for (const nothing of [null, undefined, false, 0, '']) {
       const answers: unknown[] = [];
       const fn = (done: Callable) => done(nothing, 'fine');
-      call(fn as Callable, undefined, { args: [], reply: (...answer) => answers.push(answer) });
+      callUserFunction(fn as Callable, undefined, {
+        args: [],
+        reply: (...answer) => answers.push(answer),
+      });
       expect(answers).to.deep.equal([[null, 'fine']]);
     }
   });
@@ -147,7 +155,7 @@ describe('a function that is called by the convention of callbacks', () => {
       // oxlint-disable-next-line no-throw-literal, typescript/only-throw-error
       throw { status: 404, message: 'no such page' };
     };
-    call(fn, undefined, { args: [], reply: (error) => answers.push(error) });
+    callUserFunction(fn, undefined, { args: [], reply: (error) => answers.push(error) });
     expect(answers[0]).to.be.an.instanceOf(Error);
     expect(answers[0]).to.include({ status: 404, message: 'no such page' });
   });
@@ -180,19 +188,19 @@ describe('a function that is called by the convention of callbacks', () => {
 
 describe('callbacks', () => {
   it('are the last argument, if it is a function', () => {
-    const method = Object.assign(() => undefined, { leading: 0 });
+    const method = Object.assign(() => undefined, { fixedArguments: 0 });
     const done = (): void => undefined;
-    expect(cutCallback(method, ['a', done])).to.deep.equal([['a'], done]);
-    expect(cutCallback(method, ['a'])).to.deep.equal([['a'], undefined]);
-    expect(cutCallback(method, [])).to.deep.equal([[], undefined]);
-    expect(cutCallback(method, [done, 'a'])).to.deep.equal([[done, 'a'], undefined]);
+    expect(splitCallback(method, ['a', done])).to.deep.equal([['a'], done]);
+    expect(splitCallback(method, ['a'])).to.deep.equal([['a'], undefined]);
+    expect(splitCallback(method, [])).to.deep.equal([[], undefined]);
+    expect(splitCallback(method, [done, 'a'])).to.deep.equal([[done, 'a'], undefined]);
   });
 
   it('are not taken from the arguments that a method needs', () => {
-    const method = Object.assign(() => undefined, { leading: 2 });
+    const method = Object.assign(() => undefined, { fixedArguments: 2 });
     const [fn, done] = [(): number => 1, (): number => 2];
-    expect(cutCallback(method, [5, fn])).to.deep.equal([[5, fn], undefined]);
-    expect(cutCallback(method, [5, fn, done])).to.deep.equal([[5, fn], done]);
+    expect(splitCallback(method, [5, fn])).to.deep.equal([[5, fn], undefined]);
+    expect(splitCallback(method, [5, fn, done])).to.deep.equal([[5, fn], done]);
   });
 
   it('are called once', () => {

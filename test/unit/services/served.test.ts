@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { Served, ServedPeer } from '../../../pkg/services/served.ts';
+import { CallWindow, PeerCallWindows } from '../../../pkg/services/served.ts';
 
 const WINDOW = 1024;
 
@@ -16,8 +16,8 @@ describe('calls that were taken', () => {
     });
     fc.assert(
       fc.property(arrivals, (ids) => {
-        const served = new Served();
-        const taken = ids.filter((id) => served.take(id));
+        const served = new CallWindow();
+        const taken = ids.filter((id) => served.accept(id));
         expect(taken).to.deep.equal([...new Set(ids)]);
       }),
     );
@@ -26,8 +26,8 @@ describe('calls that were taken', () => {
   it('takes each at most once, whatever numbers come', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(5000), { maxLength: 500 }), (ids) => {
-        const served = new Served();
-        const taken = ids.filter((id) => served.take(id));
+        const served = new CallWindow();
+        const taken = ids.filter((id) => served.accept(id));
         expect(new Set(taken).size).to.equal(taken.length);
       }),
     );
@@ -35,14 +35,14 @@ describe('calls that were taken', () => {
 
   it('takes what comes late by less than the window, and refuses what is older', () => {
     for (const late of [1, 2, WINDOW - 1]) {
-      const served = new Served();
-      expect(served.take(WINDOW + 500)).to.equal(true);
-      expect(served.take(WINDOW + 500 - late), `${late} late`).to.equal(true);
+      const served = new CallWindow();
+      expect(served.accept(WINDOW + 500)).to.equal(true);
+      expect(served.accept(WINDOW + 500 - late), `${late} late`).to.equal(true);
     }
     for (const late of [WINDOW, WINDOW + 1, WINDOW + 499]) {
-      const served = new Served();
-      served.take(WINDOW + 500);
-      expect(served.take(WINDOW + 500 - late), `${late} late`).to.equal(false);
+      const served = new CallWindow();
+      served.accept(WINDOW + 500);
+      expect(served.accept(WINDOW + 500 - late), `${late} late`).to.equal(false);
     }
   });
 
@@ -52,14 +52,14 @@ describe('calls that were taken', () => {
     });
     fc.assert(
       fc.property(hops, (list) => {
-        const served = new Served();
+        const served = new CallWindow();
         const seen = new Set<number>();
         let newest = 0;
         for (const { ahead, back } of list) {
           newest += ahead;
           const id = Math.max(1, newest - back);
           newest = Math.max(newest, id);
-          expect(served.take(id)).to.equal(!seen.has(id));
+          expect(served.accept(id)).to.equal(!seen.has(id));
           seen.add(id);
         }
       }),
@@ -67,12 +67,12 @@ describe('calls that were taken', () => {
   });
 
   it('refuses 0 and less', () => {
-    const served = new Served();
-    expect([0, -1, -Infinity].map((id) => served.take(id))).to.deep.equal([false, false, false]);
+    const served = new CallWindow();
+    expect([0, -1, -Infinity].map((id) => served.accept(id))).to.deep.equal([false, false, false]);
   });
 
   it('takes each once although frames of a process that is gone come late', () => {
-    const served = new ServedPeer();
+    const served = new PeerCallWindows();
     const calls = [
       [11, 1],
       [11, 2],
@@ -82,7 +82,7 @@ describe('calls that were taken', () => {
       [11, 3],
       [22, 2],
     ] as const;
-    expect(calls.map(([epoch, id]) => served.take(epoch, id))).to.deep.equal([
+    expect(calls.map(([epoch, id]) => served.accept(epoch, id))).to.deep.equal([
       true,
       true,
       true,
@@ -94,9 +94,9 @@ describe('calls that were taken', () => {
   });
 
   it('forgets processes of long ago, and no others', () => {
-    const served = new ServedPeer();
-    for (let epoch = 1; epoch <= 9; epoch++) served.take(epoch, 1);
-    expect(served.take(2, 1), 'the eighth before').to.equal(false);
-    expect(served.take(1, 1), 'the ninth before').to.equal(true);
+    const served = new PeerCallWindows();
+    for (let epoch = 1; epoch <= 9; epoch++) served.accept(epoch, 1);
+    expect(served.accept(2, 1), 'the eighth before').to.equal(false);
+    expect(served.accept(1, 1), 'the ninth before').to.equal(true);
   });
 });

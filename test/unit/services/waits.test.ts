@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
-import { Waits } from '../../../pkg/services/waits.ts';
+import { DelayEstimator } from '../../../pkg/services/waits.ts';
 
 const [ANNA, BEN] = [nodeId('anna'), nodeId('ben')];
 
@@ -10,9 +10,9 @@ const AHEAD_MS = 5000;
 
 describe('the time that messages have waited', () => {
   it('is what they took longer than the fastest one, whatever the clocks say', () => {
-    const waits = new Waits();
+    const waits = new DelayEstimator();
     const arrive = (sentAt: number, tookMs: number): number =>
-      waits.of(ANNA, sentAt, millis(sentAt + AHEAD_MS + tookMs));
+      waits.estimate(ANNA, sentAt, millis(sentAt + AHEAD_MS + tookMs));
     expect(arrive(0, 3)).to.equal(0);
     expect(arrive(10, 1)).to.equal(0);
     expect(arrive(20, 8001)).to.be.closeTo(8000, 1);
@@ -20,17 +20,17 @@ describe('the time that messages have waited', () => {
   });
 
   it('follows clocks that drift apart', () => {
-    const waits = new Waits();
+    const waits = new DelayEstimator();
     const hours = [0, 1, 2, 3, 4].map((hour) => hour * 3_600_000);
-    const found = hours.map((at) => waits.of(ANNA, at, millis(at * 1.00005)));
+    const found = hours.map((at) => waits.estimate(ANNA, at, millis(at * 1.00005)));
     expect(found).to.deep.equal([0, 0, 0, 0, 0]);
   });
 
   it('begins anew with a new process, and is that of one peer', () => {
-    const waits = new Waits();
-    waits.of(ANNA, 9000, millis(9000));
-    expect(waits.of(BEN, 0, millis(9000))).to.equal(0);
+    const waits = new DelayEstimator();
+    waits.estimate(ANNA, 9000, millis(9000));
+    expect(waits.estimate(BEN, 0, millis(9000))).to.equal(0);
     waits.forget(ANNA);
-    expect(waits.of(ANNA, 0, millis(9500))).to.equal(0);
+    expect(waits.estimate(ANNA, 0, millis(9500))).to.equal(0);
   });
 });

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../../pkg/core/errors.ts';
-import { canonical } from '../../../pkg/wire/values/canonical.ts';
+import { canonicalText } from '../../../pkg/wire/values/canonical.ts';
 import { deserialize, serialize } from '../../../pkg/wire/values/serialize.ts';
 
 const codeOf = (act: () => unknown): string => {
@@ -25,8 +25,8 @@ function tied(): unknown {
 describe('the canonical text', () => {
   it('of a node is that of its fields in the order ip, port', () => {
     const text = '{"ip":"127.0.0.1","port":8080}';
-    expect(canonical({ ip: '127.0.0.1', port: 8080 })).to.equal(text);
-    expect(canonical({ port: 8080, ip: '127.0.0.1' })).to.equal(text);
+    expect(canonicalText({ ip: '127.0.0.1', port: 8080 })).to.equal(text);
+    expect(canonicalText({ port: 8080, ip: '127.0.0.1' })).to.equal(text);
   });
 
   it('is one for equal values', () => {
@@ -62,7 +62,7 @@ describe('the canonical text', () => {
         { 1: 'a', 2: 'b' },
       ],
     ];
-    for (const [left, right] of pairs) expect(canonical(left)).to.equal(canonical(right));
+    for (const [left, right] of pairs) expect(canonicalText(left)).to.equal(canonicalText(right));
   });
 
   it('differs for different values', () => {
@@ -73,15 +73,15 @@ describe('the canonical text', () => {
       [[1, 2], [2, 1], [[1], 2], ['1', 2], new Set([1, 2]), new Map([[1, 2]]), { 1: 2 }],
       [Object.create(null), [1, [2]], { a: { b: 1 } }, { a: 1, b: 1 }],
     ].flat();
-    expect(new Set(values.map(canonical)).size).to.equal(values.length);
+    expect(new Set(values.map(canonicalText)).size).to.equal(values.length);
   });
 
   it('goes in circles no more than once', () => {
-    expect(canonical(tied())).to.equal(canonical(tied()));
-    expect(canonical(tied())).to.equal(
+    expect(canonicalText(tied())).to.equal(canonicalText(tied()));
+    expect(canonicalText(tied())).to.equal(
       '{"list":[{"$":"up","v":2}],"name":"a","self":{"$":"up","v":1}}',
     );
-    expect(canonical(deserialize(serialize(tied())))).to.equal(canonical(tied()));
+    expect(canonicalText(deserialize(serialize(tied())))).to.equal(canonicalText(tied()));
   });
 
   it('refuses what has no text, and what would have a huge one', () => {
@@ -89,10 +89,10 @@ describe('the canonical text', () => {
     for (let level = 0; level < 10_000; level++) deep = [deep];
     let doubling: unknown = 'ha';
     for (let level = 0; level < 40; level++) doubling = [doubling, doubling];
-    expect(codeOf(() => canonical(Symbol('s')))).to.equal('ERR_UNENCODABLE');
-    expect(codeOf(() => canonical(deep))).to.equal('ERR_UNENCODABLE');
-    expect(codeOf(() => canonical(doubling))).to.equal('ERR_UNENCODABLE');
-    expect(codeOf(() => canonical({ f: () => 1 }))).to.equal('ERR_CODE_REFUSED');
+    expect(codeOf(() => canonicalText(Symbol('s')))).to.equal('ERR_UNENCODABLE');
+    expect(codeOf(() => canonicalText(deep))).to.equal('ERR_UNENCODABLE');
+    expect(codeOf(() => canonicalText(doubling))).to.equal('ERR_UNENCODABLE');
+    expect(codeOf(() => canonicalText({ f: () => 1 }))).to.equal('ERR_CODE_REFUSED');
   });
 
   it('survives a journey, and tells apart what deepStrictEqual does', () => {
@@ -106,8 +106,10 @@ describe('the canonical text', () => {
     });
     fc.assert(
       fc.property(anything, anything, (left, right) => {
-        expect(canonical(deserialize(serialize(left)))).to.equal(canonical(left));
-        expect(canonical(left) === canonical(right)).to.equal(isDeepStrictEqual(left, right));
+        expect(canonicalText(deserialize(serialize(left)))).to.equal(canonicalText(left));
+        expect(canonicalText(left) === canonicalText(right)).to.equal(
+          isDeepStrictEqual(left, right),
+        );
       }),
       { numRuns: 3000 },
     );

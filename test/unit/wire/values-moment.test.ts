@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { canonical } from '../../../pkg/wire/values/canonical.ts';
+import { canonicalText } from '../../../pkg/wire/values/canonical.ts';
 import { packCopy } from '../../../pkg/wire/values/pack.ts';
 import { unpack } from '../../../pkg/wire/values/unpack.ts';
 import { sent } from '../../support/values.ts';
@@ -41,7 +41,7 @@ describe('packCopy', () => {
         times = 0;
         const copy = unpack(packCopy(value));
         expect(times).to.equal(1);
-        expect(canonical(copy)).to.include('{"now":1}');
+        expect(canonicalText(copy)).to.include('{"now":1}');
       }
     }
   });

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { launchOn, parseLaunch } from '../../../../pkg/runtime/hosts/launch.ts';
+import { launchCommandFor, parseLaunch } from '../../../../pkg/runtime/hosts/launch.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { failure } from '../../../support/values.ts';
 
@@ -27,7 +27,7 @@ describe('a launch command', () => {
   });
 
   it('gets the name of the host as it is, within one word', () => {
-    expect(launchOn('me@a', ['ssh', '-l{host}', '{host}'])).to.deep.equal([
+    expect(launchCommandFor('me@a', ['ssh', '-l{host}', '{host}'])).to.deep.equal([
       'ssh',
       '-lme@a',
       'me@a',
@@ -36,7 +36,9 @@ describe('a launch command', () => {
 
   it('gets no name that could be an option or shell text', () => {
     for (const host of ['-oX=y', '', 'a b', 'a;b', '$(a)', 'a\nb']) {
-      expect(failure(() => launchOn(host, ['ssh', '{host}'])).code, host).to.equal('ERR_LAUNCH');
+      expect(failure(() => launchCommandFor(host, ['ssh', '{host}'])).code, host).to.equal(
+        'ERR_LAUNCH',
+      );
     }
   });
 });
