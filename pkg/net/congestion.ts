@@ -1,7 +1,7 @@
 /** Watches how many bytes are queued on a link. Reports when there are too many, and when the link then stalls. */
-import type { MeshLimits } from './frames.ts';
+import type { MeshLimits } from './limits.ts';
 
-export interface CongestionEvents {
+interface CongestionEvents {
   /** The link became congested, or no longer is: see `active`. */
   readonly changed: () => void;
   /** The link is congested, and made no progress for `stallMs`. */

@@ -15,7 +15,7 @@ import type { Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 
-export interface ConnectionHandlers {
+interface ConnectionHandlers {
   /** Throws a `LabError` when the frame violates the protocol. */
   readonly frame: FrameHandler;
   /** Called with the error that `frame` threw, or for an invalid frame. The handler closes the connection. */
@@ -26,7 +26,7 @@ export interface ConnectionHandlers {
   readonly drain?: () => void;
 }
 
-export interface ConnectionOptions {
+interface ConnectionOptions {
   /** The address of the peer, for the log. */
   readonly remote: string;
   /** An unauthenticated connection is closed after this time, or after twice as long if the peer has sent a frame. */

@@ -4,10 +4,10 @@ import { MASTER, compareNodeIds } from '../core/ids.ts';
 import type { NodeId } from '../core/ids.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
-import type { MeshLimits } from './frames.ts';
 import { Dialer, readRefusal } from './handshake.ts';
 import type { AuthenticatedPeer, ProcessIdentity } from './handshake.ts';
 import type { Address, Sockets } from './sockets.ts';
+import type { MeshLimits } from './limits.ts';
 
 /**
  * Whether `a` is the one that should dial `b`. Nodes dial the master; of two nodes, the one with the smaller id
@@ -30,7 +30,7 @@ const TRANSIENT_REFUSALS: readonly string[] = [
 /** Errors reported by TLS before the handshake. Another attempt would fail in the same way. */
 const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE'];
 
-export interface PeerDialerOptions {
+interface PeerDialerOptions {
   readonly self: ProcessIdentity;
   /** The session of this process towards the peer: see `LinkPosition`. */
   readonly session: string;

@@ -15,7 +15,7 @@ const CHUNK_BYTES_MAX = 65_536;
 const SPARE_CHUNKS_MAX = 16;
 
 /** A run of whole frames: `bytes[start, end)`, numbered `first + 1` to `last`. */
-export interface Chunk {
+interface Chunk {
   readonly bytes: Buffer;
   /** The same memory. */
   readonly view: DataView;

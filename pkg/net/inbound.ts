@@ -5,10 +5,9 @@
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { HEADER_BYTES, LENGTH_BYTES, writeHeader, type FrameHandler } from '../wire/frame.ts';
-import { CHANNELS_MAX, FRAME, type MeshLimits } from './frames.ts';
+import { CHANNELS_MAX, FRAME, HOLD_BYTES } from './frames.ts';
 import { FrameQueue, frameEnd } from './frame-queue.ts';
-
-const HOLD_BYTES = 8;
+import type { MeshLimits } from './limits.ts';
 
 /** Acknowledging after this share of the queue limit keeps delivered frames from filling the sender's queue. */
 const ACK_QUEUE_SHARE = 1 / 4;

@@ -7,12 +7,12 @@ import type { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { ChannelCounts, ChannelOwner } from './channel.ts';
 import { CHANNELS_MAX } from './frames.ts';
-import type { MeshLimits } from './frames.ts';
 import type { Receiver } from './inbound.ts';
 import type { Link, LinkOwner } from './link.ts';
+import type { MeshLimits } from './limits.ts';
 
 /** A channel with any type of messages. */
-export interface AnyChannel extends Receiver {
+interface AnyChannel extends Receiver {
   readonly counts: ChannelCounts;
   drained(): void;
 }
@@ -33,10 +33,10 @@ export class LinkTable implements LinkOwner, ChannelOwner {
   #deferred: (() => void)[] = [];
   #scheduled = false;
 
-  /** @param failed Called on a later turn of the event loop. */
-  constructor(limits: MeshLimits, failed: (link: Link, error: LabError) => void) {
+  /** @param onFailed Called on a later turn of the event loop. */
+  constructor(limits: MeshLimits, onFailed: (link: Link, error: LabError) => void) {
     this.limits = limits;
-    this.#onFailed = failed;
+    this.#onFailed = onFailed;
   }
 
   addChannel(number: number, channel: AnyChannel): void {

@@ -6,11 +6,11 @@ import type { NodeId } from '../core/ids.ts';
 import { isIp, isLoopback } from '../core/ip.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
-import type { MeshLimits } from './frames.ts';
 import { AcceptorHandshake, readRefusal, encodeRefusal } from './handshake.ts';
 import type { AuthenticatedPeer, ProcessIdentity, LinkPosition } from './handshake.ts';
 import { ANYWHERE, listenHost } from './listen-host.ts';
 import type { Address, Sockets } from './sockets.ts';
+import type { MeshLimits } from './limits.ts';
 
 /**
  * How many connections the kernel queues until they are accepted: all nodes of a large run may connect at
@@ -63,7 +63,7 @@ async function resolveListenHost(ip: string): Promise<string> {
   );
 }
 
-export interface ListenerOptions {
+interface ListenerOptions {
   readonly self: ProcessIdentity;
   readonly limits: MeshLimits;
   readonly sockets: Sockets;

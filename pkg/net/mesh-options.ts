@@ -1,11 +1,11 @@
 /** The options and events of a mesh. */
 import type { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { MeshLimits } from './frames.ts';
 import type { SecurityMode } from './security-mode.ts';
 import type { Address } from './sockets.ts';
+import type { MeshLimits } from './limits.ts';
 
-export type MeshLogLevel = 'debug' | 'info' | 'warn' | 'error';
+type MeshLogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type MeshLog = (
   level: MeshLogLevel,
   event: string,

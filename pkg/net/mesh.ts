@@ -14,7 +14,7 @@ import { Sessions } from './sessions.ts';
 import { Channel, type ChannelCounts } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { PeerDialer, dials } from './dialer.ts';
-import { DEFAULT_LIMITS, FRAME } from './frames.ts';
+import { FRAME } from './frames.ts';
 import {
   WrongPeerError,
   type AuthenticatedPeer,
@@ -26,6 +26,7 @@ import { Listener, openServer } from './listener.ts';
 import type { MeshLog, MeshEvents, MeshOptions, PeerOptions } from './mesh-options.ts';
 import { demandSecurity, socketsOf, type Address, type Sockets } from './sockets.ts';
 import { LinkTable } from './link-table.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 
 /** The parts of a mesh that exist once it listens. */
 interface MeshParts {

@@ -20,7 +20,7 @@ export class Sessions {
   /** Removed peers that another process will replace. */
   readonly #awaitingSuccessor = new Set<NodeId>();
 
-  /** @param replaced Called when a new process replaces a peer. */
+  /** @param onReplaced Called when a new process replaces a peer. */
   constructor(
     table: LinkTable,
     successors: MeshOptions['successors'],

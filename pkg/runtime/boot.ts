@@ -6,8 +6,7 @@ import { deserialize } from '../wire/values/serialize.ts';
 import type { Invitation } from './invitation.ts';
 import type { Log } from './log.ts';
 import { nodeFace } from './node-face.ts';
-import { serverOf } from './server.ts';
-import { TcpNode } from './tcp-node.ts';
+import { TcpNode, serverOf } from './tcp-node.ts';
 
 /** How often a node checks whether the process that started it is alive. */
 const ORPHAN_CHECK_MS = 1000;
@@ -16,12 +15,12 @@ const ORPHAN_CHECK_MS = 1000;
 export interface NodeExtension {
   begin(): void;
   /** Ends the node because the process that started it is gone. */
-  leave(why: string): void;
+  leave(reason: string): void;
   /** Resolves to the exit code once the node has shut down completely. */
   ended(): Promise<number>;
 }
 
-export interface BootOptions {
+interface BootOptions {
   readonly invitation: Invitation;
   readonly log: Log;
   readonly supervised: boolean;
@@ -36,7 +35,7 @@ export interface BootOptions {
  */
 export async function boot(options: BootOptions): Promise<NodeExtension> {
   const { invitation, log, supervised, createExtension, listening } = options;
-  const node = new TcpNode({ ...invitation, log, supervised });
+  const node = new TcpNode({ ...invitation, log, patient: supervised });
   // This process runs only this node, so modules that its code loads can find the node in a global.
   Reflect.set(
     globalThis,

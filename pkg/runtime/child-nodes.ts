@@ -16,7 +16,7 @@ import { pickClusterSettings, type ClusterSettings } from './cluster.ts';
 import type { Log } from './log.ts';
 
 /** Machines other than this one on which nodes can be started. */
-export interface OtherHosts {
+interface OtherHosts {
   /** @throws {LabError} when the name is invalid. */
   readonly on: (host: string) => Launcher;
   readonly all: readonly Launcher[];

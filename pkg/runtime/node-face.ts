@@ -17,11 +17,11 @@ export interface Util {
     getID(value: unknown): string;
     /** The id of exactly `{ip, port}`. */
     getNID(node: NodeInfo): string;
-    /** Its first five digits. */
+    /** The short id: the first five digits of the id. */
     getSID(node: NodeInfo): string;
   };
   serialize(value: unknown): string;
-  /** Code in the text becomes functions: give it only texts that you trust. */
+  /** Compiles any code in the text, so pass only trusted text. */
   deserialize(text: string): unknown;
   readonly wire: {
     /** A function that can be sent anywhere, and runs `fn` on this node wherever it is called. */

@@ -12,7 +12,7 @@ import { PEER_CLOSED, LOST, MESSAGE_TOO_BIG } from '../services/commands.ts';
 import { ServiceTransport } from './late-transport.ts';
 
 /** What the peers need from their node. */
-export interface PeerTableOptions {
+interface PeerTableOptions {
   readonly ids: PeerIds;
   /** See `TcpNodeOptions.supervised`. */
   readonly supervised: boolean;

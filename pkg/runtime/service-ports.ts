@@ -8,27 +8,27 @@ import type { MembershipPort, ServicePorts } from '../services/ports.ts';
 import { codePort } from './compile.ts';
 import { digest } from './digest.ts';
 import { nodeFace } from './node-face.ts';
+import type { PeerTable } from './peers.ts';
 import type { TcpNodeOptions } from './tcp-node-options.ts';
 
 /** The exclusive upper bound of random epochs and seeds. */
 const RANDOM_LIMIT = 2 ** 32;
 
 /** The ports that the node provides itself, and what the other ports need from it. */
-export interface NodePorts extends Pick<
-  ServicePorts,
-  'self' | 'meet' | 'launcher' | 'wake' | 'stop'
-> {
+interface NodePorts extends Pick<ServicePorts, 'self' | 'launcher' | 'wake' | 'stop'> {
   readonly ids: PeerIds;
+  readonly connect: PeerTable['connect'];
   readonly services: () => NodeServices;
 }
 
 export function createServicePorts(
   options: TcpNodeOptions,
-  { ids, services, ...own }: NodePorts,
+  { ids, connect, services, ...own }: NodePorts,
 ): ServicePorts {
   const { timeoutMs, shippedCode } = options;
   return {
     ...own,
+    meet: connect,
     epoch: randomInt(RANDOM_LIMIT),
     random: Random.fromSeed(randomInt(RANDOM_LIMIT)),
     wallMs: () => Date.now(),

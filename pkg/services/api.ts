@@ -8,7 +8,7 @@ import type { MemberState } from '../membership/record.ts';
 import type { Group } from './groups.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { GroupGossipMode } from './rumors/message.ts';
-import type { GossipFanOut } from './rumors/rumors.ts';
+import type { GossipFanOut } from './rumors/fan-out.ts';
 
 export type Callback<V> = (error: Error | null, value: V) => void;
 

@@ -1,8 +1,8 @@
 /** Calls the same method on several nodes, and collects their answers. */
 import type { Group } from './groups.ts';
 import type { Reply } from './reply.ts';
-import type { CallRequest } from './pending-calls.ts';
 import type { ServiceProcess } from './service-process.ts';
+import type { CallRequest } from './call-request.ts';
 
 /**
  * Calls `reply` with two maps by short id, of errors and of values, once every node has answered or failed.

@@ -2,9 +2,10 @@
  * How methods copy their arguments at the time of the call. A method runs later, in a step of its node, and by then
  * the caller may have changed the arguments.
  */
-import { isArray, isPlainObject, type UnknownRecord } from '../wire/values/plain.ts';
+import { isArray, isPlainObject } from '../wire/values/plain.ts';
 import type { ArgumentBundler } from './dependencies.ts';
 import type { Method, Methods } from './reply.ts';
+import type { UnknownRecord } from '../wire/shape.ts';
 
 type ArgumentCopier = NonNullable<Method['copyArguments']>;
 
@@ -45,18 +46,6 @@ export function withCopiers(
     if (method !== undefined) Object.assign(method, { copyArguments });
   }
   return methods;
-}
-
-/** Computes a value now. The returned function gives the value, or throws the error. */
-export function evaluateNow<T>(compute: () => T): () => T {
-  try {
-    const value = compute();
-    return () => value;
-  } catch (error) {
-    return () => {
-      throw error;
-    };
-  }
 }
 
 function copyRemote(remote: unknown): unknown {

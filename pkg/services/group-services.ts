@@ -1,9 +1,7 @@
 /** The services of a group: each calls all of its members. */
 import { callEach } from './call-each.ts';
 import { type Groups, ALL } from './groups.ts';
-import { asCallRequest } from './local/comm.ts';
 import { type Methods, type Reply, type Method, tryOrReply } from './reply.ts';
-import type { CallRequest } from './pending-calls.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { asString } from '../wire/shape.ts';
@@ -16,6 +14,7 @@ import type { ArgumentBundler } from './dependencies.ts';
 import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
 import type { ServicePorts } from './ports.ts';
 import type { Spawner } from './local/spawner.ts';
+import { asCallRequest, type CallRequest } from './call-request.ts';
 
 /** What every service of a group needs. */
 export interface GroupContext {
@@ -40,7 +39,7 @@ function callAll(context: GroupContext, call: Omit<CallRequest, 'node'>, reply: 
   callEach(process, { group: groups.getNonEmpty(gid), ...call }, reply);
 }
 
-export interface GroupGossipContext extends GroupContext {
+interface GroupGossipContext extends GroupContext {
   readonly rumors: GroupRumors;
   readonly periodic: PeriodicTasks;
 }
@@ -82,7 +81,7 @@ export function groupGossip({
   };
 }
 
-export interface RelayContext extends GroupContext {
+interface RelayContext extends GroupContext {
   readonly updateLog: UpdateLog;
 }
 
@@ -117,7 +116,7 @@ interface UpdateRequest {
  * Sends an update to all nodes of a group, and logs it for those that miss it: see `notes.ts`.
  * @throws {LabError} what `callAll` throws.
  */
-export function broadcastUpdate(
+function broadcastUpdate(
   context: RelayContext,
   update: UpdateRequest,
   reply: Reply,
@@ -141,7 +140,7 @@ const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 /** How long `spawn` waits for members that may refuse the new node. */
 const ADMISSION_MS = millis(1000);
 
-export interface GroupStatusContext extends RelayContext {
+interface GroupStatusContext extends RelayContext {
   readonly ports: ServicePorts;
   readonly spawner: Spawner;
   readonly bundler: ArgumentBundler;

@@ -1,14 +1,27 @@
 /** The services `comm`, `gossip`, `routes` and `status` of a single node. */
-import { asString } from '../wire/shape.ts';
+import { asString, asRecord } from '../wire/shape.ts';
 import type { PeriodicTasks } from './periodic.ts';
 import type { Methods } from './reply.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import { LabError } from '../core/errors.ts';
 import type { Routes } from './routes.ts';
-import { nidOf, sidOf } from './node-info.ts';
+import { nidOf, sidOf, asNodeInfo } from './node-info.ts';
 import type { ServicePorts } from './ports.ts';
 import type { ServiceProcess } from './service-process.ts';
 import type { Spawner } from './local/spawner.ts';
+import { SERVICE_NAME_MAX } from './message.ts';
+import { asCallRequest } from './call-request.ts';
+
+/** `local.comm`: calls a method of a service on one node. */
+export function localComm(process: ServiceProcess): Methods {
+  return {
+    send: ([args, remote], reply) => {
+      const node = asNodeInfo(asRecord(remote, 'remote')['node'], 'remote.node');
+      const { target, args: list, timeoutMs } = asCallRequest(args, remote);
+      process.call({ node, target, args: list, timeoutMs }, reply);
+    },
+  };
+}
 
 /** `local.gossip`: the receiving side of gossip, and periodic functions on this node. */
 export function localGossip(rumors: GroupRumors, periodic: PeriodicTasks): Methods {
@@ -22,8 +35,6 @@ export function localGossip(rumors: GroupRumors, periodic: PeriodicTasks): Metho
     del: ([id], reply) => reply(null, periodic.cancel(asString(id, 'id'))),
   };
 }
-
-const NAME_MAX = 256;
 
 /** `local.routes`: the names under which the services of this node can be called. */
 export function localRoutes(routes: Routes): Methods {
@@ -49,12 +60,12 @@ export function localRoutes(routes: Routes): Methods {
 }
 
 function asServiceName(value: unknown): string {
-  const name = asString(value, 'name', NAME_MAX);
+  const name = asString(value, 'name', SERVICE_NAME_MAX);
   if (name !== '') return name;
   throw new LabError('ERR_BAD_SHAPE', 'name: expected the name of a service, found an empty text');
 }
 
-export interface LocalStatusOptions {
+interface LocalStatusOptions {
   readonly ports: ServicePorts;
   readonly spawner: Spawner;
   readonly process: ServiceProcess;

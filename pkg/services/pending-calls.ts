@@ -9,16 +9,7 @@ import type { CallTarget } from './message.ts';
 import { addressText, type NodeInfo } from './node-info.ts';
 import type { Reply } from './reply.ts';
 
-/** A call to a node. */
-export interface CallRequest {
-  readonly node: NodeInfo;
-  readonly target: CallTarget;
-  readonly args: readonly unknown[];
-  /** Default: the timeout of the calling node. */
-  readonly timeoutMs?: Millis | undefined;
-}
-
-interface OpenCall {
+interface PendingCall {
   readonly node: NodeInfo;
   readonly target: CallTarget;
   readonly timeoutMs: Millis;
@@ -27,7 +18,7 @@ interface OpenCall {
 }
 
 export class PendingCalls {
-  readonly #peers = new Map<NodeId, RequestTable<OpenCall>>();
+  readonly #peers = new Map<NodeId, RequestTable<PendingCall>>();
 
   /** The number of calls that wait for an answer. O(peers). */
   get size(): number {
@@ -60,7 +51,7 @@ export class PendingCalls {
   }
 
   /** Waits for the answer to call `id` of that peer. */
-  open(to: NodeId, id: number, call: OpenCall): void {
+  open(to: NodeId, id: number, call: PendingCall): void {
     this.#tableOf(to).open(id, call);
   }
 
@@ -79,7 +70,7 @@ export class PendingCalls {
    * Stops waiting for the answer to a call.
    * @returns the call; undefined if it has already ended.
    */
-  take(to: NodeId, id: number): OpenCall | undefined {
+  take(to: NodeId, id: number): PendingCall | undefined {
     return this.#peers.get(to)?.take(id);
   }
 
@@ -114,7 +105,7 @@ export class PendingCalls {
     }
   }
 
-  #tableOf(peer: NodeId): RequestTable<OpenCall> {
+  #tableOf(peer: NodeId): RequestTable<PendingCall> {
     let calls = this.#peers.get(peer);
     if (calls === undefined) {
       calls = new RequestTable();
@@ -125,6 +116,6 @@ export class PendingCalls {
 }
 
 /** The call as text, for messages: `status.get on 127.0.0.1:8080`. */
-function describeCall({ target: { service, method }, node }: OpenCall): string {
+function describeCall({ target: { service, method }, node }: PendingCall): string {
   return `${service}.${method} on ${addressText(node)}`;
 }

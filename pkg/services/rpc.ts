@@ -8,14 +8,9 @@ import type { Json } from '../core/json.ts';
 import { asInteger, asRecord } from '../wire/shape.ts';
 import type { CallTarget } from './message.ts';
 import { asNodeInfo, contactInfoOf, type KeyOf, type NodeInfo } from './node-info.ts';
-import {
-  callUserFunction,
-  type ApiAdapter,
-  type Method,
-  type Methods,
-  type Reply,
-} from './reply.ts';
+import type { ApiAdapter, Method, Methods, Reply } from './reply.ts';
 import type { Callable } from '../wire/values/callable.ts';
+import { callUserFunction } from './user-functions.ts';
 
 /**
  * Runs a function by its number. Nodes also use it to report that they have booted, so programs cannot
@@ -23,7 +18,7 @@ import type { Callable } from '../wire/values/callable.ts';
  */
 export const RUN: CallTarget = { service: 'rpc of the node', method: 'call' };
 
-export interface RpcOptions {
+interface RpcOptions {
   readonly self: NodeInfo;
   readonly keyOf: KeyOf;
   /** Calls `rpc.call` on the node that created a stub. */
@@ -107,17 +102,17 @@ export class Rpc {
   }
 
   /** @param onUse Called whenever the stub is called or serialized, so before any node can call it by its number. */
-  #createStub(node: NodeInfo, number, onUse: () => void = () => undefined): Callable {
+  #createStub(node: NodeInfo, rpc: number, onUse: () => void = () => undefined): Callable {
     const { send, toApi, snapshot } = this.#options;
     const relay: Method = (args, reply) => send(node, args, reply);
     const copyArguments = (args: unknown): readonly unknown[] => {
       onUse();
-      return snapshot([number, args]);
+      return snapshot([rpc, args]);
     };
     const stub = toApi(Object.assign(relay, { copyArguments }));
     this.#references.set(stub, () => {
       onUse();
-      return { node: contactInfoOf(node), rpc: number };
+      return { node: contactInfoOf(node), rpc };
     });
     return stub;
   }

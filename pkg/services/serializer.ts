@@ -4,7 +4,6 @@ import type { ValueOptions } from '../wire/values/options.ts';
 import { packCopy } from '../wire/values/pack.ts';
 import { unpack } from '../wire/values/unpack.ts';
 import { asAnswerError, asError, type Reply } from './reply.ts';
-import { evaluateNow } from './copy-arguments.ts';
 
 /** Arguments together with their serialized form at the time of the call. */
 class ArgumentSnapshot extends Array<unknown> {
@@ -80,5 +79,17 @@ export class Serializer {
     } catch (error) {
       return [asError(error)];
     }
+  }
+}
+
+/** Computes a value now. The returned function gives the value, or throws the error. */
+export function evaluateNow<T>(compute: () => T): () => T {
+  try {
+    const value = compute();
+    return () => value;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
   }
 }

@@ -3,6 +3,7 @@
  * must not run twice. Numbers may arrive out of order within a window; older ones are refused.
  */
 import type { NodeId } from '../core/ids.ts';
+import { setBounded } from './bounded-map.ts';
 
 /** How far behind the newest call an older one may arrive. */
 const WINDOW_SIZE = 1024;
@@ -45,11 +46,7 @@ export class PeerCallWindows {
     let window = this.#processes.get(epoch);
     if (window === undefined) {
       window = new CallWindow();
-      this.#processes.set(epoch, window);
-      const [oldest] = this.#processes.keys();
-      if (this.#processes.size > PROCESSES_MAX && oldest !== undefined) {
-        this.#processes.delete(oldest);
-      }
+      setBounded(this.#processes, [epoch, window], PROCESSES_MAX);
     }
     return window.accept(id);
   }

@@ -8,7 +8,7 @@ import { setBounded } from './bounded-map.ts';
 import type { ServiceProcess } from './service-process.ts';
 
 /** How long a process may stay silent after it was first missed, before it counts as dead. */
-export const SILENCE_MS = 10_000;
+const SILENCE_MS = 10_000;
 
 /** The number of silent members remembered. */
 const SILENT_MAX = 16_384;

@@ -1,15 +1,12 @@
 /** `local.groups`: the groups and their nodes, as this node sees them. */
 import { LabError } from '../../core/errors.ts';
 import { asOneOf, asRecord, asString, type UnknownRecord } from '../../wire/shape.ts';
-import type { Group, Groups } from '../groups.ts';
+import { type Group, type Groups, GID_MAX } from '../groups.ts';
 import { asNodeInfo } from '../node-info.ts';
 import type { Methods } from '../reply.ts';
 import { isCallable } from '../../wire/values/callable.ts';
 import { asFanOut, type GroupGossipConfig } from '../rumors/fan-out.ts';
 import { GROUP_GOSSIP_MODES } from '../rumors/message.ts';
-
-/** The longest name of a group. */
-const GID_MAX = 256;
 
 /** The configuration of a group's services. */
 export interface GroupConfig extends GroupGossipConfig {
@@ -22,7 +19,7 @@ export type Template = (config: GroupConfig) => object;
 /** The templates of the node that sent the group to this one, by service name. */
 export type Templates = Readonly<Record<string, Template>>;
 
-export interface LocalGroupsOptions {
+interface LocalGroupsOptions {
   readonly groups: Groups;
   /** Called when a group was created, to create its services. */
   readonly createGroupServices: (config: GroupConfig, templates: Templates) => void;

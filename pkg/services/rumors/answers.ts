@@ -3,7 +3,7 @@ import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Reply } from '../reply.ts';
 
-export interface AnswerCollectorOptions {
+interface AnswerCollectorOptions {
   /**
    * The nodes that have to answer: short ids by peer id. The map is owned by this class from now on.
    */

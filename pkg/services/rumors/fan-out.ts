@@ -15,6 +15,15 @@ export interface GroupGossipConfig {
   readonly subset?: Callable | undefined;
 }
 
+/** The fan-out in a group, as this node sees it. */
+export interface GossipFanOut {
+  readonly mode: GroupGossipMode;
+  /** The number of nodes in the group, including this one. */
+  readonly nodes: number;
+  /** How many of them a node contacts at a time. */
+  readonly fanOut: number;
+}
+
 /** The constants that may be added to ln n. */
 const LN_CONSTANT = { min: -10, max: 100 };
 

@@ -3,6 +3,7 @@ import { parseSpecMessage, type SpecMessage } from '../../gossip/mongering/spec.
 import { parseReliableMessage, type ReliableMessage } from '../../gossip/reliable/reliable.ts';
 import { anything, oneOf, optional, string, type MessageOf } from '../../wire/schema.ts';
 import { asInteger, badShape } from '../../wire/shape.ts';
+import { GID_MAX } from '../groups.ts';
 
 /** `reliable` reaches all nodes that are not cut off; `spec` is exactly the protocol of the handout. */
 export const GROUP_GOSSIP_MODES = ['reliable', 'spec'] as const;
@@ -10,8 +11,6 @@ export type GroupGossipMode = (typeof GROUP_GOSSIP_MODES)[number];
 
 /** The messages of both protocols. */
 export type GroupRumorMessage = SpecMessage | ReliableMessage;
-
-const GID_MAX = 256;
 
 export const gossipFields = {
   gid: string(GID_MAX),

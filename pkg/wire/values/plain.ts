@@ -6,6 +6,7 @@
  */
 /// <reference lib="es2024.string" />
 import type { Json, JsonObject } from '../../core/json.ts';
+import type { UnknownRecord } from '../shape.ts';
 
 /** The key that makes an object a marker. An ordinary object with this key is itself packed as a marker. */
 export const MARKER_KEY = '$';
@@ -20,9 +21,6 @@ export const LEVELS_MAX = 250;
 export const LEVELS_READ_MAX = LEVELS_MAX + 5;
 
 const BYTE_ORDER_MARK = 0xfeff;
-
-/** An object with text keys, whatever its class. */
-export type UnknownRecord = Readonly<Record<string, unknown>>;
 
 /** A marker with content. Only the kind `undefined` has none. */
 export function makeMarker(kind: string, content: Json): JsonObject {

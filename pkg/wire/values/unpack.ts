@@ -10,14 +10,9 @@ import { createEmptyError, setErrorProperty } from './errors.ts';
 import { unpackNative, unpackSource, unpackStub } from './functions.ts';
 import type { ValueOptions } from './options.ts';
 import { ROOT_PATH, badValueError, type ValuePath } from './place.ts';
-import {
-  LEVELS_READ_MAX,
-  MARKER_KEY,
-  isArray,
-  isPlainObject,
-  type UnknownRecord,
-} from './plain.ts';
+import { LEVELS_READ_MAX, MARKER_KEY, isArray, isPlainObject } from './plain.ts';
 import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
+import type { UnknownRecord } from '../shape.ts';
 
 /**
  * @param plain Never modified. If it contains no marker, it is also the result.

@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
-import { DEFAULT_LIMITS, FRAME } from '../../../pkg/net/frames.ts';
+import { FRAME } from '../../../pkg/net/frames.ts';
 import { Inbound, type InboundOptions } from '../../../pkg/net/inbound.ts';
+import { DEFAULT_LIMITS } from '../../../pkg/net/limits.ts';
 
 /** A frame of one byte on a channel. */
 const take = (inbound: Inbound, channel: number): void =>

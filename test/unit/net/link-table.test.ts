@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
-import { DEFAULT_LIMITS } from '../../../pkg/net/frames.ts';
 import { Link } from '../../../pkg/net/link.ts';
 import { LinkTable } from '../../../pkg/net/link-table.ts';
+import { DEFAULT_LIMITS } from '../../../pkg/net/limits.ts';
 
 const PEERS = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 

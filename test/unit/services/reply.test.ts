@@ -1,13 +1,9 @@
 /* oxlint-disable typescript/unbound-method, typescript/no-implied-eval, unicorn/no-thenable, unicorn/consistent-function-scoping -- functions of all kinds are what is tested here */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import {
-  callUserFunction,
-  splitCallback,
-  replyOnce,
-  runMethod,
-} from '../../../pkg/services/reply.ts';
+import { splitCallback, replyOnce, runMethod } from '../../../pkg/services/reply.ts';
 import { isCallable, type Callable } from '../../../pkg/wire/values/callable.ts';
+import { callUserFunction } from '../../../pkg/services/user-functions.ts';
 
 class Service {
   readonly mark = 'class';

@@ -1,0 +1,35 @@
+/** A request to call a method on a node, and its parser for the arguments of `comm.send` and `gossip.send`. */
+import type { Millis } from '../core/ids.ts';
+import { asArray, asRecord, asString, type UnknownRecord } from '../wire/shape.ts';
+import { GID_MAX } from './groups.ts';
+import { SERVICE_NAME_MAX, type CallTarget } from './message.ts';
+import type { NodeInfo } from './node-info.ts';
+import { asDurationMs } from './wait.ts';
+
+const ARGS_MAX = 1000;
+
+export interface CallRequest {
+  readonly node: NodeInfo;
+  readonly target: CallTarget;
+  readonly args: readonly unknown[];
+  /** Default: the timeout of the calling node. */
+  readonly timeoutMs?: Millis | undefined;
+}
+
+/** Parses a call without its node: the arguments, and `{service, method, gid?, timeoutMs?}`. */
+export function asCallRequest(args: unknown, remote: unknown): Omit<CallRequest, 'node'> {
+  const fields = asRecord(remote, 'remote');
+  const { timeoutMs } = fields;
+  return {
+    target: asTarget(fields),
+    args: asArray(args, 'args', ARGS_MAX),
+    timeoutMs: timeoutMs === undefined ? undefined : asDurationMs(timeoutMs, 'remote.timeoutMs'),
+  };
+}
+
+function asTarget(remote: UnknownRecord): CallTarget {
+  const service = asString(remote['service'], 'remote.service', SERVICE_NAME_MAX);
+  const method = asString(remote['method'], 'remote.method', SERVICE_NAME_MAX);
+  if (remote['gid'] === undefined) return { service, method };
+  return { service, method, gid: asString(remote['gid'], 'remote.gid', GID_MAX) };
+}
