@@ -1,15 +1,12 @@
 /** `local.groups`: the groups and their nodes, as this node sees them. */
 import { LabError } from '../../core/errors.ts';
 import { asOneOf, asRecord, asString, type UnknownRecord } from '../../wire/shape.ts';
-import type { Group, Groups } from '../groups.ts';
+import { type Group, type Groups, GID_MAX } from '../groups.ts';
 import { asNodeInfo } from '../node-info.ts';
 import type { Methods } from '../reply.ts';
 import { isCallable } from '../../wire/values/callable.ts';
 import { asFanOut, type GroupGossipConfig } from '../rumors/fan-out.ts';
 import { GROUP_GOSSIP_MODES } from '../rumors/message.ts';
-
-/** The longest name of a group. */
-const GID_MAX = 256;
 
 /** The configuration of a group's services. */
 export interface GroupConfig extends GroupGossipConfig {
@@ -22,22 +19,26 @@ export type Template = (config: GroupConfig) => object;
 /** The templates of the node that sent the group to this one, by service name. */
 export type Templates = Readonly<Record<string, Template>>;
 
-export interface LocalGroupsOptions {
+interface LocalGroupsOptions {
   readonly groups: Groups;
   /** Called when a group was created, to create its services. */
-  readonly made: (config: GroupConfig, templates: Templates) => void;
-  readonly ended: (gid: string) => void;
+  readonly createGroupServices: (config: GroupConfig, templates: Templates) => void;
+  readonly removeGroupServices: (gid: string) => void;
 }
 
-export function localGroups({ groups, made, ended }: LocalGroupsOptions): Methods {
+export function localGroups({
+  groups,
+  createGroupServices,
+  removeGroupServices,
+}: LocalGroupsOptions): Methods {
   return {
     get: ([gid], reply) => reply(null, groups.get(asGid(gid))),
     put: ([config, nodes], reply) => {
-      const wanted = asGroupConfig(config);
+      const groupConfig = asGroupConfig(config);
       const group = asGroup(nodes);
-      groups.check(wanted.gid, group);
-      made(wanted, templatesIn(config));
-      reply(null, groups.put(wanted.gid, group));
+      groups.checkPut(groupConfig.gid, group);
+      createGroupServices(groupConfig, templatesIn(config));
+      reply(null, groups.put(groupConfig.gid, group));
     },
     add: ([gid, node], reply) => {
       const sid = groups.add(asGid(gid), { ...asNodeInfo(node, 'node') });
@@ -50,7 +51,7 @@ export function localGroups({ groups, made, ended }: LocalGroupsOptions): Method
     del: ([gid], reply) => {
       const name = asGid(gid);
       const group = groups.del(name);
-      ended(name);
+      removeGroupServices(name);
       reply(null, group);
     },
   };
@@ -86,7 +87,7 @@ function asGroupConfig(value: unknown): GroupConfig {
   };
 }
 
-/** The templates that came with the configuration of a group; see `Dependencies`. */
+/** The templates that came with the configuration of a group; see `ArgumentBundler`. */
 function templatesIn(config: unknown): Templates {
   const { templates }: UnknownRecord = Object(config);
   const found = Object.entries(Object(templates)).flatMap(([name, make]): [string, Template][] =>
