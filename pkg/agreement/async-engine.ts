@@ -9,7 +9,7 @@ import type { Heard } from './inbox.ts';
 import { quorumOf } from './rules.ts';
 import { ValueEngine } from './value-engine.ts';
 
-const RESEND = 'resend';
+const RESEND_TIMER = 'resend';
 
 export class AsyncEngine<V> extends ValueEngine<V> {
   protected override gather(own: V): readonly Heard<V>[] | undefined {
@@ -18,18 +18,19 @@ export class AsyncEngine<V> extends ValueEngine<V> {
     return [[this.self, own], ...this.inbox.take(others)];
   }
 
-  protected override waiting(): void {
+  protected override startTimer(): void {
     this.#armResend();
   }
 
-  protected override timerFired(timer: string, _now: Millis): void {
-    if (timer !== RESEND) return;
-    for (const peer of this.peers) if (!this.inbox.has(peer)) this.askAgain(peer);
+  protected override onTimer(timer: string, _now: Millis): void {
+    if (timer !== RESEND_TIMER) return;
+    for (const peer of this.peers) if (!this.inbox.has(peer)) this.requestValue(peer);
     this.#armResend();
   }
 
-  protected override closed(): void {
-    if (this.plan.resendMs !== undefined) this.effect({ kind: 'clearTimer', timer: RESEND });
+  protected override clearTimers(): void {
+    if (this.plan.resendMs !== undefined)
+      this.addEffect({ kind: 'clearTimer', timer: RESEND_TIMER });
   }
 
   /** A round uses its first n - f - 1 values of others, in any order, and ignores later ones. */
@@ -45,6 +46,6 @@ export class AsyncEngine<V> extends ValueEngine<V> {
 
   #armResend(): void {
     const afterMs = this.plan.resendMs;
-    if (afterMs !== undefined) this.effect({ kind: 'setTimer', timer: RESEND, afterMs });
+    if (afterMs !== undefined) this.addEffect({ kind: 'setTimer', timer: RESEND_TIMER, afterMs });
   }
 }

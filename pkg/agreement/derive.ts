@@ -12,7 +12,7 @@ import { settingOfPlan, type AgreementPlan } from './plan.ts';
 import { nextValue } from './rules.ts';
 
 /** What a node has at the end of a round. */
-export interface Gathered<V> {
+export interface RoundInput<V> {
   readonly self: NodeId;
   /** The round that ends. */
   readonly round: number;
@@ -27,7 +27,7 @@ export interface Gathered<V> {
 export function derive<V>(
   arithmetic: Arithmetic<V>,
   plan: AgreementPlan,
-  { self, round, heard }: Gathered<V>,
+  { self, round, heard }: RoundInput<V>,
   ownRule?: OwnRule,
 ): V {
   // The rules of graphs treat the node's own value separately. The order of the others makes no difference.

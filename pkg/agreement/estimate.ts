@@ -22,6 +22,6 @@ export function estimatedRounds<V>(
   const epsilon = parse(plan.epsilon);
   invariant(epsilon !== undefined, 'epsilon is a number of this arithmetic');
   const goal = roundsGoal(plan.arithmetic, toExact(epsilon));
-  const most = plan.maxRounds - 1;
-  return roundsToReach(settingOfPlan(plan), spread(heard.map(toExact)), goal, most) ?? most;
+  const limit = plan.maxRounds - 1;
+  return roundsToReach(settingOfPlan(plan), spread(heard.map(toExact)), goal, limit) ?? limit;
 }

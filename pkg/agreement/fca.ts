@@ -41,24 +41,24 @@ import type { AgreementPlan } from './plan.ts';
 import { ZERO, add, compare, fraction, mul, sub, type Rational } from './rational.ts';
 import { exactReader } from './spread.ts';
 
-type Bounded = Pick<AgreementPlan, 'delta' | 'arithmetic' | 'ids' | 'f'>;
+type FcaParameters = Pick<AgreementPlan, 'delta' | 'arithmetic' | 'ids' | 'f'>;
 
 /** d_r: the largest distance between honest values of `round`. 0 when the plan has no d_0. */
-export function spreadBound({ delta, arithmetic, ids, f }: Bounded, round: number): Rational {
+export function spreadBound({ delta, arithmetic, ids, f }: FcaParameters, round: number): Rational {
   const start = exactReader(arithmetic)(delta) ?? ZERO;
   const power = BigInt(round);
   return mul(start, fraction((2n * BigInt(f)) ** power, BigInt(ids.length) ** power));
 }
 
 /** How far any later honest value may lie outside the range of the honest inputs. */
-export function strayBound(plan: Bounded): Rational {
+export function fcaInputMargin(plan: FcaParameters): Rational {
   const kept = plan.ids.length - 2 * plan.f;
   // Outside the model nothing is proven, so strict validity is required.
   return kept <= 0 ? ZERO : mul(spreadBound(plan, 0), fraction(BigInt(plan.f), BigInt(kept)));
 }
 
 /** How far the honest values of the next round may lie outside the range of those of `round`: t d_r / n. */
-export function strayBoundOf(plan: Bounded, round: number): Rational {
+export function fcaRoundMargin(plan: FcaParameters, round: number): Rational {
   return mul(spreadBound(plan, round + 1), fraction(1n, 2n));
 }
 
@@ -79,9 +79,9 @@ export function meanOfAcceptable<V>(
   let low = 0;
   let high = 0;
   const acceptable = sorted.filter((_, index) => {
-    const here = exact[index] ?? ZERO;
-    while (compare(exact[low] ?? here, sub(here, bound)) < 0) low += 1;
-    while (high < exact.length && compare(exact[high] ?? here, add(here, bound)) <= 0) high += 1;
+    const value = exact[index] ?? ZERO;
+    while (compare(exact[low] ?? value, sub(value, bound)) < 0) low += 1;
+    while (high < exact.length && compare(exact[high] ?? value, add(value, bound)) <= 0) high += 1;
     return high - low >= near;
   });
   return acceptable.length === 0 ? own : arithmetic.mean(acceptable);

@@ -22,10 +22,10 @@ export interface GraphPace {
   readonly factor: Rational;
 }
 
-type Wiring = Pick<AgreementPlan, 'ids' | 'speaksTo' | 'rule' | 'f' | 'propagation'>;
+type GraphPlan = Pick<AgreementPlan, 'ids' | 'speaksTo' | 'rule' | 'f' | 'propagation'>;
 
 /** The proven rate for a run; undefined when its graph does not tolerate f liars. */
-export function graphPace(plan: Wiring): GraphPace | undefined {
+export function graphPace(plan: GraphPlan): GraphPace | undefined {
   const { ids, rule, f, propagation } = plan;
   if (propagation === undefined) return undefined;
   const degree = Math.max(...ids.map((id) => heardBy(id, plan).length));

@@ -26,7 +26,7 @@ export interface InboxCounters {
 
 export class Inbox<V> {
   readonly counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
-  readonly #waiting = new Map<number, Map<NodeId, V>>();
+  readonly #valuesByRound = new Map<number, Map<NodeId, V>>();
   readonly #maxRounds: number;
   #round = 0;
 
@@ -36,7 +36,7 @@ export class Inbox<V> {
 
   /** Makes `round` the current one, and drops the values of earlier ones. */
   open(round: number): void {
-    for (let past = this.#round; past < round; past++) this.#waiting.delete(past);
+    for (let past = this.#round; past < round; past++) this.#valuesByRound.delete(past);
     this.#round = round;
   }
 
@@ -47,7 +47,7 @@ export class Inbox<V> {
     } else if (round > this.#maxRounds) {
       this.counters.beyond += 1;
     } else {
-      const values = this.#of(round);
+      const values = this.#valuesOf(round);
       if (values.has(from)) {
         this.counters.duplicate += 1;
         return;
@@ -58,24 +58,24 @@ export class Inbox<V> {
   }
 
   /** Stores the frozen value of a halted sender for the current round, unless there is one already. */
-  supply(from: NodeId, value: V): void {
-    const values = this.#of(this.#round);
+  recordFrozen(from: NodeId, value: V): void {
+    const values = this.#valuesOf(this.#round);
     if (!values.has(from)) values.set(from, value);
   }
 
   /** The number of senders with a value for the current round. */
   get size(): number {
-    return this.#waiting.get(this.#round)?.size ?? 0;
+    return this.#valuesByRound.get(this.#round)?.size ?? 0;
   }
 
   has(from: NodeId): boolean {
-    return this.#waiting.get(this.#round)?.has(from) ?? false;
+    return this.#valuesByRound.get(this.#round)?.has(from) ?? false;
   }
 
   /** The first `count` values of the current round, in order of arrival. */
   take(count: number): Heard<V>[] {
     const taken: Heard<V>[] = [];
-    for (const entry of this.#waiting.get(this.#round) ?? []) {
+    for (const entry of this.#valuesByRound.get(this.#round) ?? []) {
       if (taken.length === count) break;
       taken.push(entry);
     }
@@ -84,16 +84,16 @@ export class Inbox<V> {
 
   /** The rounds with values, the current one first, each with its first `count` values. */
   pending(count: number): readonly (readonly [round: number, heard: readonly Heard<V>[]])[] {
-    return [...this.#waiting]
+    return [...this.#valuesByRound]
       .toSorted(([a], [b]) => a - b)
       .map(([round, values]) => [round, [...values].slice(0, count)]);
   }
 
-  #of(round: number): Map<NodeId, V> {
-    let values = this.#waiting.get(round);
+  #valuesOf(round: number): Map<NodeId, V> {
+    let values = this.#valuesByRound.get(round);
     if (values === undefined) {
       values = new Map<NodeId, V>();
-      this.#waiting.set(round, values);
+      this.#valuesByRound.set(round, values);
     }
     return values;
   }

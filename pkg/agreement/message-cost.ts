@@ -9,7 +9,7 @@ import { settingOfPlan, type AgreementPlan, type Model } from './plan.ts';
 
 /** The most messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
-  return timesToldPerRound(plan) * spokenToBy(id, plan).length;
+  return broadcastsPerRound(plan) * spokenToBy(id, plan).length;
 }
 
 /** The most messages that all nodes together send in a round. O(n + edges). */
@@ -26,7 +26,7 @@ export function messageFormula(model: Model): string {
 /**
  * How often a node sends a message to all its receivers. In every algorithm this is the same for all nodes.
  */
-function timesToldPerRound(plan: AgreementPlan): number {
+function broadcastsPerRound(plan: AgreementPlan): number {
   const setting = settingOfPlan(plan);
   const { n } = setting;
   return n === 1 ? 0 : ALGORITHMS[plan.model].messagesPerRound(setting) / (n * (n - 1));

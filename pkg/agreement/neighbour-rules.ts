@@ -53,7 +53,7 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
  * it was computed, as long as at most f neighbours lie.
  * @param others The neighbours' values, in any order; not modified.
  */
-export function nextAmongNeighbours<V>(
+export function applyNeighbourRule<V>(
   arithmetic: Arithmetic<V>,
   { rule, f }: { readonly rule: NeighbourRuleName; readonly f: number },
   own: V,

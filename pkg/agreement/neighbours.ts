@@ -2,15 +2,15 @@
 import type { NodeId } from '../core/ids.ts';
 import type { AgreementPlan } from './plan.ts';
 
-type Wiring = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
+type PlanTopology = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
 
 /** The nodes to which `self` sends its values. */
-export function spokenToBy(self: NodeId, { ids, speaksTo }: Wiring): readonly NodeId[] {
+export function spokenToBy(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
   return speaksTo === undefined ? ids.filter((id) => id !== self) : (speaksTo[self] ?? []);
 }
 
 /** The nodes whose values `self` receives, in the order of `ids`. O(n + edges). */
-export function heardBy(self: NodeId, { ids, speaksTo }: Wiring): readonly NodeId[] {
+export function heardBy(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
   return ids.filter((id) =>
     speaksTo === undefined ? id !== self : speaksTo[id]?.includes(self) === true,
   );

@@ -31,7 +31,7 @@ export type OwnRule = (values: readonly number[], context: RuleContext) => numbe
  *
  * @param arithmetic `float`, whose values are numbers in JSON as well.
  */
-export function ownAverage<V>(
+export function applyOwnRule<V>(
   { toJson, parse }: Arithmetic<V>,
   rule: OwnRule,
   trimmed: readonly V[],
@@ -42,18 +42,19 @@ export function ownAverage<V>(
   const [low = 0, high = low] = [values[0], values.at(-1)];
   const { own, heard, ...sizes } = context;
   const result = rule(values, { ...sizes, own: numberOf(own), heard: heard.map(numberOf) });
-  const isRounded = strayOf(result, low, high) <= roundingOf(values.length, low, high);
-  const settled = parse((isRounded ? Math.min(high, Math.max(low, result)) : result) + 0);
-  invariant(settled !== undefined, 'a rule returns a finite number');
-  return settled;
+  const isWithinRounding =
+    distanceOutside(result, low, high) <= roundingError(values.length, low, high);
+  const next = parse((isWithinRounding ? Math.min(high, Math.max(low, result)) : result) + 0);
+  invariant(next !== undefined, 'a rule returns a finite number');
+  return next;
 }
 
 /** How far a result lies outside the range of the values. */
-function strayOf(result: number, low: number, high: number): number {
+function distanceOutside(result: number, low: number, high: number): number {
   return Math.max(low - result, result - high, 0);
 }
 
 /** The error of a mean of `count` doubles; see `roundingOf` in `experiments/agreement/checks/contraction.ts`. */
-function roundingOf(count: number, low: number, high: number): number {
+function roundingError(count: number, low: number, high: number): number {
   return count * (Math.max(Math.abs(low), Math.abs(high)) * 2 ** -51 + Number.MIN_VALUE);
 }

@@ -26,7 +26,7 @@ export interface BroadcastStep<V> {
 
 /** The result of a message: the messages to send to all others, and what is delivered. */
 export interface BroadcastProgress<V> {
-  readonly say: readonly BroadcastStep<V>[];
+  readonly send: readonly BroadcastStep<V>[];
   readonly delivered: BroadcastStep<V> | undefined;
 }
 
@@ -37,14 +37,14 @@ interface Instance<V> {
   readied: boolean;
 }
 
-const NOTHING = { say: [], delivered: undefined } as const;
+const NO_PROGRESS = { say: [], delivered: undefined } as const;
 
 export class ReliableBroadcast<V> {
   readonly #self: NodeId;
   readonly #key: (value: V) => string;
-  readonly #enoughEchoes: number;
-  readonly #someCorrect: number;
-  readonly #mostCorrect: number;
+  readonly #echoQuorum: number;
+  readonly #amplifyThreshold: number;
+  readonly #deliverThreshold: number;
   /** `over` after the delivery. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
@@ -59,16 +59,16 @@ export class ReliableBroadcast<V> {
     this.#self = self;
     this.#key = key;
     // Two sets of this size share a correct node, so no two values can get as many echoes.
-    this.#enoughEchoes = Math.floor((n + t) / 2) + 1;
-    this.#someCorrect = t + 1;
-    this.#mostCorrect = 2 * t + 1;
+    this.#echoQuorum = Math.floor((n + t) / 2) + 1;
+    this.#amplifyThreshold = t + 1;
+    this.#deliverThreshold = 2 * t + 1;
   }
 
   /** Broadcasts this node's value of a round. Must be called only once per round. */
   start(round: number, value: V): BroadcastProgress<V> {
     const init: BroadcastStep<V> = { kind: 'init', origin: this.#self, round, value };
-    const { say, delivered } = this.receive(this.#self, init);
-    return { say: [init, ...say], delivered };
+    const { send: say, delivered } = this.receive(this.#self, init);
+    return { send: [init, ...say], delivered };
   }
 
   /**
@@ -78,14 +78,14 @@ export class ReliableBroadcast<V> {
   receive(from: NodeId, step: BroadcastStep<V>): BroadcastProgress<V> {
     const { origin, round } = step;
     const instance = this.#instanceOf(`${round}:${origin}`);
-    if (instance === 'over') return NOTHING;
+    if (instance === 'over') return NO_PROGRESS;
     switch (step.kind) {
       case 'init':
-        return from === origin && !instance.echoed ? this.#echo(instance, step) : NOTHING;
+        return from === origin && !instance.echoed ? this.#echo(instance, step) : NO_PROGRESS;
       case 'echo':
-        return this.#count(instance, instance.echoes, from, step);
+        return this.#countVote(instance, instance.echoes, from, step);
       case 'ready':
-        return this.#count(instance, instance.readies, from, step);
+        return this.#countVote(instance, instance.readies, from, step);
     }
   }
 
@@ -102,32 +102,32 @@ export class ReliableBroadcast<V> {
 
   #echo(instance: Instance<V>, step: BroadcastStep<V>): BroadcastProgress<V> {
     instance.echoed = true;
-    return this.#alsoCount(instance, { ...step, kind: 'echo' });
+    return this.#castVote(instance, { ...step, kind: 'echo' });
   }
 
-  #count(
+  #countVote(
     instance: Instance<V>,
     votes: Votes<V>,
     from: NodeId,
     step: BroadcastStep<V>,
   ): BroadcastProgress<V> {
-    if (!votes.add(from, step.value)) return NOTHING;
-    const echoes = instance.echoes.of(step.value);
-    const readies = instance.readies.of(step.value);
-    if (!instance.readied && (echoes >= this.#enoughEchoes || readies >= this.#someCorrect)) {
+    if (!votes.add(from, step.value)) return NO_PROGRESS;
+    const echoes = instance.echoes.countOf(step.value);
+    const readies = instance.readies.countOf(step.value);
+    if (!instance.readied && (echoes >= this.#echoQuorum || readies >= this.#amplifyThreshold)) {
       instance.readied = true;
-      return this.#alsoCount(instance, { ...step, kind: 'ready' });
+      return this.#castVote(instance, { ...step, kind: 'ready' });
     }
-    if (readies < this.#mostCorrect) return NOTHING;
+    if (readies < this.#deliverThreshold) return NO_PROGRESS;
     this.#instances.set(`${step.round}:${step.origin}`, 'over');
-    return { say: [], delivered: { ...step, kind: 'ready' } };
+    return { send: [], delivered: { ...step, kind: 'ready' } };
   }
 
   /** Sends a message to all others, and counts it at this node too. */
-  #alsoCount(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
+  #castVote(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
     const votes = own.kind === 'echo' ? instance.echoes : instance.readies;
-    const { say, delivered } = this.#count(instance, votes, this.#self, own);
-    return { say: [own, ...say], delivered };
+    const { send: say, delivered } = this.#countVote(instance, votes, this.#self, own);
+    return { send: [own, ...say], delivered };
   }
 
   #instanceOf(name: string): Instance<V> | 'over' {
@@ -164,7 +164,7 @@ class Votes<V> {
     return true;
   }
 
-  of(value: V): number {
+  countOf(value: V): number {
     return this.#counts.get(this.#key(value)) ?? 0;
   }
 

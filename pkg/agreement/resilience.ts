@@ -9,8 +9,8 @@ import type { Resilience } from './algorithms/algorithm.ts';
  */
 export function resilience(setting: AgreementSetting, stop: StopKind): Resilience {
   const { model, n, f } = setting;
-  const other = ALGORITHMS[model].condition?.(setting);
-  if (other !== undefined) return other;
+  const special = ALGORITHMS[model].condition?.(setting);
+  if (special !== undefined) return special;
   const factor = ALGORITHMS[model].nodesPerFault(stop);
   const most = largestTolerable(model, n, stop);
   const holds = f <= most;

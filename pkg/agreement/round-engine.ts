@@ -78,17 +78,17 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   }
 
   /** Round `round` has begun, and its value is known: drops the data of earlier rounds. */
-  protected abstract opened(): void;
+  protected abstract onRoundStart(): void;
   /** Sends the value of the current round to the others, and waits. */
-  protected abstract tell(now: Millis): void;
+  protected abstract sendValue(now: Millis): void;
   /** A message has arrived. Also called after the decision, as others may still need replies of this node. */
   protected abstract receive(from: NodeId, message: M, now: Millis): void;
   /** The values from which the next one is computed; undefined while the round is not over. */
   protected abstract gather(own: V, now: Millis): readonly Heard<V>[] | undefined;
   /** A timer of this engine has fired while the engine runs. */
-  protected abstract timerFired(timer: string, now: Millis): void;
+  protected abstract onTimer(timer: string, now: Millis): void;
   /** The engine stops: clears its timers. */
-  protected abstract closed(): void;
+  protected abstract clearTimers(): void;
   /** The fields of the engine that affect its future behaviour, for `fingerprint`. */
   protected abstract prospects(): Json;
   /** For `view`: messages that were not simply used, by reason. */
@@ -104,10 +104,10 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
         this.receive(event.from, event.body, now);
         break;
       case 'timer':
-        if (this.running) this.timerFired(event.timer, now);
+        if (this.isRunning) this.onTimer(event.timer, now);
         break;
       case 'command':
-        this.#command(event.name, event.args);
+        this.#handleCommand(event.name, event.args);
         break;
     }
     this.#advance(now);
@@ -125,7 +125,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   }
 
   fingerprint(): Json {
-    const over = this.decided;
+    const over = this.hasDecided;
     return {
       phase: this.#phase,
       history: this.history.map(this.arithmetic.toJson),
@@ -142,36 +142,36 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     return this.history.length - 1;
   }
 
-  protected get running(): boolean {
+  protected get isRunning(): boolean {
     return this.#phase === 'running';
   }
 
-  protected get decided(): boolean {
+  protected get hasDecided(): boolean {
     return this.#phase === 'decided';
   }
 
   /** Whether received values may still change the node's own value. */
-  protected get listening(): boolean {
+  protected get acceptsValues(): boolean {
     return this.#phase === 'idle' || this.#phase === 'running';
   }
 
-  protected effect(effect: Effect<M>): void {
+  protected addEffect(effect: Effect<M>): void {
     this.#effects.push(effect);
   }
 
   /** All peers get the same frozen body, so that it is encoded only once. */
   protected sendTo(peers: readonly NodeId[], body: M): void {
-    for (const to of peers) this.effect({ kind: 'send', to, body });
+    for (const to of peers) this.addEffect({ kind: 'send', to, body });
   }
 
   /** This node has decided after its last round. */
-  protected finished(): void {
+  protected onHalt(): void {
     // Most engines have nothing more to send.
   }
 
   /** Continues after a restart: sends what others lack, and asks for what this node lacks. */
-  protected resumed(now: Millis): void {
-    this.tell(now);
+  protected onResume(now: Millis): void {
+    this.sendValue(now);
   }
 
   #start(now: Millis): void {
@@ -179,7 +179,8 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     const input = this.arithmetic.parse(this.plan.inputs[this.self]);
     if (input === undefined) throw new RangeError(`node ${this.self} has no usable input`);
     this.#phase = 'running';
-    if (this.#memory === undefined || this.#memory.values.length === 0) this.#open(input, [], now);
+    if (this.#memory === undefined || this.#memory.values.length === 0)
+      this.#beginRound(input, [], now);
     else this.#resume(this.#memory, now);
   }
 
@@ -191,39 +192,40 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       this.history.push(value);
     }
     this.#lastRound ??= lastRound;
-    this.opened();
-    this.effect({ kind: 'emit', fact: { kind: 'resume', round: this.round } });
+    this.onRoundStart();
+    this.addEffect({ kind: 'emit', fact: { kind: 'resume', round: this.round } });
     if (decidedRound === undefined) {
-      this.#enter(now, () => this.resumed(now));
+      this.#decideOrSend(now, () => this.onResume(now));
     } else {
-      this.#close('decided');
+      this.#stop('decided');
       this.#decidedRound = decidedRound;
     }
   }
 
-  #command(name: string, args: unknown): void {
+  #handleCommand(name: string, args: unknown): void {
     if (name !== STOP_COMMAND || typeof args !== 'object' || args === null) return;
     if ('round' in args && typeof args.round === 'number') this.#oracleRound = args.round;
   }
 
   /** Completes rounds as long as all their values have arrived. */
   #advance(now: Millis): void {
-    this.#obeyOracle();
-    while (this.running) {
+    this.#decideAtOracleRound();
+    while (this.isRunning) {
       const own = this.history[this.round];
       const heard = own === undefined ? undefined : this.gather(own, now);
       if (heard === undefined) return;
       const { self, plan, round } = this;
-      if (plan.stop === 'local' && round === 0) this.#estimate(heard.map(([, value]) => value));
+      if (plan.stop === 'local' && round === 0)
+        this.#estimateLastRound(heard.map(([, value]) => value));
       const next = derive(this.arithmetic, plan, { self, round, heard }, this.#ownRule);
-      this.#open(next, heard, now);
-      this.#obeyOracle();
+      this.#beginRound(next, heard, now);
+      this.#decideAtOracleRound();
     }
   }
 
-  #open(value: V, heard: readonly Heard<V>[], now: Millis): void {
+  #beginRound(value: V, heard: readonly Heard<V>[], now: Millis): void {
     this.history.push(value);
-    this.opened();
+    this.onRoundStart();
     const { toJson } = this.arithmetic;
     const fact = {
       kind: 'round',
@@ -231,47 +233,47 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       value: toJson(value),
       heard: heard.map(([from, v]) => [from, toJson(v)]),
     };
-    this.effect({ kind: 'emit', fact });
-    this.#enter(now, () => this.tell(now));
+    this.addEffect({ kind: 'emit', fact });
+    this.#decideOrSend(now, () => this.sendValue(now));
   }
 
   /** Processes the current round: decides, gives up, or sends the value and waits. */
-  #enter(now: Millis, speak: (now: Millis) => void): void {
+  #decideOrSend(now: Millis, send: (now: Millis) => void): void {
     if (this.round === this.#lastRound) {
       // The decision comes first: a node that crashes while it sends HALTED has decided, and others rely on
       // it.
       this.#decide(this.round);
-      this.finished();
+      this.onHalt();
     } else if (this.round >= this.plan.maxRounds) {
-      this.#close('exhausted');
-      this.effect({ kind: 'emit', fact: { kind: 'exhausted', round: this.round } });
+      this.#stop('exhausted');
+      this.addEffect({ kind: 'emit', fact: { kind: 'exhausted', round: this.round } });
     } else {
-      speak(now);
+      send(now);
     }
   }
 
-  #obeyOracle(): void {
+  #decideAtOracleRound(): void {
     const round = this.#oracleRound;
-    if (round !== undefined && !this.decided && round <= this.round) this.#decide(round);
+    if (round !== undefined && !this.hasDecided && round <= this.round) this.#decide(round);
   }
 
   #decide(round: number): void {
     const value = this.history[round];
     if (value === undefined) return;
-    this.#close('decided');
+    this.#stop('decided');
     this.#decidedRound = round;
     const fact = { kind: 'decide', round, value: this.arithmetic.toJson(value) };
-    this.effect({ kind: 'emit', fact });
+    this.addEffect({ kind: 'emit', fact });
   }
 
-  #close(phase: 'exhausted' | 'decided'): void {
-    if (this.running) this.closed();
+  #stop(phase: 'exhausted' | 'decided'): void {
+    if (this.isRunning) this.clearTimers();
     this.#phase = phase;
   }
 
-  #estimate(values: readonly V[]): void {
+  #estimateLastRound(values: readonly V[]): void {
     const rounds = estimatedRounds(this.arithmetic, this.plan, values);
     this.#lastRound = 1 + rounds;
-    this.effect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
+    this.addEffect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
   }
 }

@@ -24,7 +24,7 @@ import { resilience } from './resilience.ts';
 export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rational | undefined {
   if (!resilience(setting, 'rounds').holds) return undefined;
   if (rounds === 0) return ONE;
-  const ratios = ratiosOf(setting);
+  const ratios = runRatiosOf(setting);
   if (ratios !== undefined) {
     let round = 0;
     for (const ratio of ratios) {
@@ -55,7 +55,7 @@ export function roundsToReach(
 ): number | undefined {
   if (compare(spread, epsilon) <= 0) return 0;
   if (!resilience(setting, 'rounds').holds) return undefined;
-  const ratios = ratiosOf(setting);
+  const ratios = runRatiosOf(setting);
   if (ratios !== undefined) {
     let rounds = 0;
     for (const ratio of ratios) {
@@ -83,8 +83,8 @@ export function roundsGoal(arithmetic: ArithmeticName, epsilon: Rational): Ratio
 }
 
 /** See `Algorithm.ratios`. Nothing of the kind is known of a rule of the user's own. */
-function ratiosOf(setting: AgreementSetting): Iterable<Rational> | undefined {
-  return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].ratios?.(setting);
+function runRatiosOf(setting: AgreementSetting): Iterable<Rational> | undefined {
+  return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].runRatios?.(setting);
 }
 
 /** The smallest R <= maxRounds with spread * factor^R <= epsilon. */

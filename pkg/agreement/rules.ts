@@ -10,8 +10,8 @@ import { ALGORITHMS } from './algorithms/registry.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { reduce, selectEvery } from './multiset.ts';
 import { isAverage, type AverageName, type AgreementSetting } from './plan.ts';
-import { nextAmongNeighbours } from './neighbour-rules.ts';
-import { ownAverage, type OwnRule } from './own-rule.ts';
+import { applyNeighbourRule } from './neighbour-rules.ts';
+import { applyOwnRule, type OwnRule } from './own-rule.ts';
 
 /** One way to average. */
 export interface AveragingRule {
@@ -86,9 +86,9 @@ export function nextValue<V>(
   invariant(own !== undefined, 'a round ended without values');
   const { rule, n, f } = setting;
   if (rule !== 'own' && !isAverage(rule)) {
-    return nextAmongNeighbours(arithmetic, { rule, f }, own, others);
+    return applyNeighbourRule(arithmetic, { rule, f }, own, others);
   }
-  const sorted = [...values, ...fillers(arithmetic, setting, values.length)].toSorted(
+  const sorted = [...values, ...zerosForMissing(arithmetic, setting, values.length)].toSorted(
     arithmetic.compare,
   );
   const possible = Math.floor((sorted.length - 1) / 2);
@@ -97,19 +97,19 @@ export function nextValue<V>(
     return AVERAGING_RULES[rule].average(arithmetic, trimmed, selectStepOf(setting));
   }
   invariant(ownRule !== undefined, 'who computes with a rule of the user has its function');
-  return ownAverage(arithmetic, ownRule, trimmed, { n, f, own, heard: sorted });
+  return applyOwnRule(arithmetic, ownRule, trimmed, { n, f, own, heard: sorted });
 }
 
 /** Replacements for missing values, if the algorithm has them: the same at all nodes. */
-function fillers<V>(
+function zerosForMissing<V>(
   arithmetic: Arithmetic<V>,
   setting: AgreementSetting,
-  heard: number,
+  received: number,
 ): readonly V[] {
   if (ALGORITHMS[setting.model].missing !== 'zero') return [];
   const zero = arithmetic.parse(0);
   invariant(zero !== undefined, '0 is a number');
-  return Array.from({ length: Math.max(0, quorumOf(setting) - heard) }, () => zero);
+  return Array.from({ length: Math.max(0, quorumOf(setting) - received) }, () => zero);
 }
 
 /** How many values are dropped on each side; see `Algorithm.trim`. */

@@ -21,41 +21,41 @@ import { ALGORITHMS } from './algorithms/registry.ts';
 import type { Heard } from './inbox.ts';
 import { ValueEngine } from './value-engine.ts';
 
-const DEADLINE = 'deadline';
+const DEADLINE_TIMER = 'deadline';
 
 export class SyncEngine<V> extends ValueEngine<V> {
   readonly #silent = new Set<NodeId>();
   #startedAt: Millis | undefined;
-  #over = false;
+  #deadlinePassed = false;
 
-  protected override waiting(now: Millis): void {
+  protected override startTimer(now: Millis): void {
     this.#startedAt ??= now;
-    this.#over = false;
+    this.#deadlinePassed = false;
     const deadline = this.#startedAt + (this.round + 1) * this.plan.roundMs;
     const afterMs = millis(Math.max(0, deadline - now));
-    this.effect({ kind: 'setTimer', timer: DEADLINE, afterMs });
+    this.addEffect({ kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
   }
 
   protected override gather(own: V): readonly Heard<V>[] | undefined {
     const complete = this.senders.every((peer) => this.inbox.has(peer) || this.#silent.has(peer));
-    if (!complete && !this.#over) return undefined;
+    if (!complete && !this.#deadlinePassed) return undefined;
     const heard: Heard<V>[] = [[this.self, own], ...this.inbox.take(this.senders.length)];
     if (ALGORITHMS[this.plan.model].missing !== 'own') return heard;
     const missing = this.senders.length + 1 - heard.length;
     return [...heard, ...Array.from({ length: missing }, (): Heard<V> => [this.self, own])];
   }
 
-  protected override timerFired(timer: string, _now: Millis): void {
-    if (timer !== DEADLINE) return;
-    this.#over = true;
+  protected override onTimer(timer: string, _now: Millis): void {
+    if (timer !== DEADLINE_TIMER) return;
+    this.#deadlinePassed = true;
     const from = this.senders.filter((peer) => !this.inbox.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.effect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
+    this.addEffect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
     if (this.plan.resendMs === undefined) for (const peer of from) this.#silent.add(peer);
   }
 
-  protected override closed(): void {
-    this.effect({ kind: 'clearTimer', timer: DEADLINE });
+  protected override clearTimers(): void {
+    this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
   }
 
   protected override expectations(): Json {
@@ -65,7 +65,7 @@ export class SyncEngine<V> extends ValueEngine<V> {
         .map(([round, heard]) => [round, this.listed(heard)]),
       silent: [...this.#silent],
       startedAt: this.#startedAt ?? null,
-      over: this.#over,
+      over: this.#deadlinePassed,
     };
   }
 }

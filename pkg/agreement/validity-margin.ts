@@ -1,6 +1,6 @@
 /** How far the values of an algorithm may lie outside the range of honest ones, if that is proven. */
-import { Grid, relaxation } from './delphi/grid.ts';
-import { strayBound, strayBoundOf } from './fca.ts';
+import { Grid, validityRelaxation } from './delphi/grid.ts';
+import { fcaInputMargin, fcaRoundMargin } from './fca.ts';
 import type { AgreementPlan } from './plan.ts';
 import { ZERO, type Rational } from './rational.ts';
 import { exactReader, spread } from './spread.ts';
@@ -18,10 +18,10 @@ export interface ValidityMargin {
 /** undefined when no value may leave those ranges. */
 export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined {
   if (plan.model === 'async-delphi' && plan.delphi !== undefined) {
-    return { ofInputs: relaxation(new Grid(plan.delphi), honestSpread(plan)) };
+    return { ofInputs: validityRelaxation(new Grid(plan.delphi), honestSpread(plan)) };
   }
   if (plan.model !== 'sync-fca') return undefined;
-  return { ofInputs: strayBound(plan), ofRound: (round) => strayBoundOf(plan, round) };
+  return { ofInputs: fcaInputMargin(plan), ofRound: (round) => fcaRoundMargin(plan, round) };
 }
 
 /** The spread of the inputs of honest nodes. */

@@ -13,55 +13,55 @@ import type { ValueMessage } from './value-message.ts';
 
 export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   protected readonly inbox: Inbox<V>;
-  readonly #hears: ReadonlySet<NodeId>;
+  readonly #senderSet: ReadonlySet<NodeId>;
   /** Frozen values of nodes that have decided, with the round from which they are valid. */
   readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();
 
   constructor(options: EngineOptions<V>) {
     super(options);
     this.inbox = new Inbox<V>(options.plan.maxRounds);
-    this.#hears = new Set(this.senders);
+    this.#senderSet = new Set(this.senders);
   }
 
   /** The value of the current round was sent: sets timers. */
-  protected abstract waiting(now: Millis): void;
+  protected abstract startTimer(now: Millis): void;
   /** The parts of the inbox and of the timing model that affect future behaviour. */
   protected abstract expectations(): Json;
 
-  protected override opened(): void {
+  protected override onRoundStart(): void {
     this.inbox.open(this.round);
     for (const [from, halted] of this.#halted) {
-      if (halted.round <= this.round) this.inbox.supply(from, halted.value);
+      if (halted.round <= this.round) this.inbox.recordFrozen(from, halted.value);
     }
   }
 
-  protected override tell(now: Millis): void {
-    this.#say(this.peers, 'value', this.round);
-    this.waiting(now);
+  protected override sendValue(now: Millis): void {
+    this.#send(this.peers, 'value', this.round);
+    this.startTimer(now);
   }
 
   /** The others repeat what they sent to the earlier process. */
-  protected override resumed(now: Millis): void {
-    this.#say(this.peers, 'again', this.round);
-    this.waiting(now);
+  protected override onResume(now: Millis): void {
+    this.#send(this.peers, 'again', this.round);
+    this.startTimer(now);
   }
 
-  protected override finished(): void {
-    if (this.plan.stop === 'local') this.#say(this.peers, 'halted', this.round);
+  protected override onHalt(): void {
+    if (this.plan.stop === 'local') this.#send(this.peers, 'halted', this.round);
   }
 
   protected override receive(from: NodeId, message: ValueMessage): void {
     const value = this.arithmetic.parse(message.value);
-    const hears = this.#hears.has(from);
-    if (value === undefined || !hears) {
+    const isSender = this.#senderSet.has(from);
+    if (value === undefined || !isSender) {
       this.inbox.counters.malformed += 1;
     } else if (message.kind === 'halted') {
       if (!this.#halted.has(from)) this.#halted.set(from, { round: message.round, value });
-      if (message.round <= this.round) this.inbox.supply(from, value);
+      if (message.round <= this.round) this.inbox.recordFrozen(from, value);
     } else {
       this.inbox.record(message.round, from, value);
     }
-    if (message.kind === 'again' && hears) this.#repeat(from, message.round);
+    if (message.kind === 'again' && isSender) this.#resendValue(from, message.round);
   }
 
   protected override counters(): JsonObject {
@@ -71,10 +71,10 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   protected override prospects(): Json {
     const { toJson } = this.arithmetic;
     return {
-      halted: this.decided
+      halted: this.hasDecided
         ? []
         : [...this.#halted].map(([id, { round, value }]) => [id, round, toJson(value)]),
-      expectations: this.listening ? this.expectations() : null,
+      expectations: this.acceptsValues ? this.expectations() : null,
     };
   }
 
@@ -84,20 +84,20 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   }
 
   /** Sends the current value again to one peer, and asks for its value. */
-  protected askAgain(to: NodeId): void {
-    this.#say([to], 'again', this.round);
+  protected requestValue(to: NodeId): void {
+    this.#send([to], 'again', this.round);
   }
 
   /** Replies to a peer that lacks this node's value of `round`, if it has been sent already. */
-  #repeat(to: NodeId, round: number): void {
-    if (this.decided && this.plan.stop === 'local' && round >= this.round) {
-      this.#say([to], 'halted', this.round);
+  #resendValue(to: NodeId, round: number): void {
+    if (this.hasDecided && this.plan.stop === 'local' && round >= this.round) {
+      this.#send([to], 'halted', this.round);
     } else if (round <= this.round) {
-      this.#say([to], 'value', round);
+      this.#send([to], 'value', round);
     }
   }
 
-  #say(peers: readonly NodeId[], kind: ValueMessage['kind'], round: number): void {
+  #send(peers: readonly NodeId[], kind: ValueMessage['kind'], round: number): void {
     const value = this.history[round];
     if (value === undefined) return;
     this.sendTo(peers, Object.freeze({ kind, round, value: this.arithmetic.toJson(value) }));

@@ -19,16 +19,16 @@ export interface RoundCounts {
 }
 
 /** What one node may end a round with: its own input, and how many of each value it heard. */
-export interface HeldValues extends RoundCounts {
+export interface NodeView extends RoundCounts {
   /** It is counted among them. */
   readonly own: number;
 }
 
 /** One choice of inputs of the surviving correct nodes, and everything that one of them might then hold. */
-interface World extends RoundCounts {
+interface Scenario extends RoundCounts {
   /** Those of correct nodes that crash in the round. */
   readonly dying?: RoundCounts;
-  readonly holdings: readonly HeldValues[];
+  readonly views: readonly NodeView[];
 }
 
 /** How a node turns a multiset of 0 and 1 into its next value. Mutants are such functions. */
@@ -36,12 +36,12 @@ export type NextValue = (received: readonly number[], own: number) => Rational;
 
 /** What a node holds at the end of a round, and its next value. */
 export interface RoundStep {
-  readonly held: HeldValues;
+  readonly held: NodeView;
   readonly value: Rational;
 }
 
 /** Two nodes that are far apart after a round. */
-export interface Parting {
+export interface Divergence {
   /** The inputs of all correct nodes. */
   readonly inputs: RoundCounts;
   readonly low: RoundStep;
@@ -52,7 +52,7 @@ export interface WorstRound {
   /** Largest spread(after) / spread(before). */
   readonly factor: Rational;
   /** How the nodes get there; absent when the factor is 0. */
-  readonly parting?: Parting;
+  readonly parting?: Divergence;
   /** Whether nodes that agreed were left where they were. */
   readonly valid: boolean;
 }
@@ -71,19 +71,19 @@ export function worstRound(
   next: NextValue,
   crashing = setting.f,
 ): WorstRound {
-  const cached = caching(next);
+  const cached = memoize(next);
   let worst: Omit<WorstRound, 'valid'> = { factor: ZERO };
   let valid = true;
-  for (const world of worldsOf(setting, crashing)) {
-    const inputs = sum(world, world.dying ?? NONE);
-    if (isMixed(inputs)) {
-      for (const [low, high] of furthestApart(world, cached)) {
+  for (const scenario of scenariosOf(setting, crashing)) {
+    const inputs = sum(scenario, scenario.dying ?? NONE);
+    if (hasBothValues(inputs)) {
+      for (const [low, high] of extremePairs(scenario, cached)) {
         const factor = sub(high.value, low.value);
         if (compare(factor, worst.factor) > 0) worst = { factor, parting: { inputs, low, high } };
       }
     } else {
-      const agreed = world.zeros > 0 ? ZERO : ONE;
-      valid &&= world.holdings.every((held) => rational.equals(cached(held), agreed));
+      const agreed = scenario.zeros > 0 ? ZERO : ONE;
+      valid &&= scenario.views.every((held) => rational.equals(cached(held), agreed));
     }
   }
   return { ...worst, valid };
@@ -95,8 +95,8 @@ export function staysInEveryRange(
   next: NextValue,
   crashing = setting.f,
 ): boolean {
-  const cached = caching(next);
-  return worldsOf(setting, crashing).every(({ holdings }) => {
+  const cached = memoize(next);
+  return scenariosOf(setting, crashing).every(({ views: holdings }) => {
     const results = holdings.map(cached);
     return holdings.every(({ zeros, ones }) =>
       results.every(
@@ -107,7 +107,7 @@ export function staysInEveryRange(
   });
 }
 
-function caching(next: NextValue): (held: HeldValues) => Rational {
+function memoize(next: NextValue): (held: NodeView) => Rational {
   const cache = new Map<string, Rational>();
   return (held) => {
     const key = `${held.own},${held.zeros},${held.ones}`;
@@ -120,9 +120,9 @@ function caching(next: NextValue): (held: HeldValues) => Rational {
 }
 
 /** Pairs of different nodes, among them the one whose next values differ most. */
-function furthestApart(
-  { zeros, ones, holdings }: World,
-  next: (held: HeldValues) => Rational,
+function extremePairs(
+  { zeros, ones, views: holdings }: Scenario,
+  next: (held: NodeView) => Rational,
 ): readonly (readonly [low: RoundStep, high: RoundStep])[] {
   const [ofZeros, ofOnes] = [0, 1].map((own) =>
     extremes(
@@ -153,29 +153,30 @@ function extremes(steps: readonly RoundStep[]): Partial<Record<'low' | 'high', R
   return low === undefined || high === undefined ? {} : { low, high };
 }
 
-type Worlds = (n: number, f: number, crashing: number) => World[];
+type ScenarioSource = (n: number, f: number, crashing: number) => Scenario[];
 
-function worldsOf(
+function scenariosOf(
   { model, n, f, mixed }: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   crashing: number,
-): readonly World[] {
-  if (mixed !== undefined) return mixedWorlds(n, mixed);
-  const worlds = WORLDS[model];
+): readonly Scenario[] {
+  if (mixed !== undefined) return mixedScenarios(n, mixed);
+  const worlds = SCENARIOS[model];
   if (worlds === undefined) throw new RangeError(`no search is written for ${model}`);
   return worlds(n, f, crashing);
 }
 
 /** A liar tells each node something else. */
-const twoFaced: Worlds = (n, f) => mixedWorlds(n, { asymmetric: f, symmetric: 0, benign: 0 });
+const byzantineScenarios: ScenarioSource = (n, f) =>
+  mixedScenarios(n, { asymmetric: f, symmetric: 0, benign: 0 });
 
-const WORLDS: Readonly<Partial<Record<Model, Worlds>>> = {
+const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
   'sync-crash': (n, _, crashing) =>
     splits(n - crashing).flatMap((alive) =>
       splits(crashing).map((dying) => ({
         ...alive,
         dying,
         holdings: subsets(dying).flatMap((heard) =>
-          owns(alive).map((own) => plus(own, alive, heard)),
+          distinctInputs(alive).map((own) => viewOf(own, alive, heard)),
         ),
       })),
     ),
@@ -183,19 +184,23 @@ const WORLDS: Readonly<Partial<Record<Model, Worlds>>> = {
   'async-crash': (n, f) =>
     splits(n).map((all) => ({
       ...all,
-      holdings: owns(all).flatMap((own) => choices(all, own, n - f).map((it) => plus(own, it))),
+      holdings: distinctInputs(all).flatMap((own) =>
+        subsetsWithOwn(all, own, n - f).map((chosen) => viewOf(own, chosen)),
+      ),
     })),
-  'sync-byzantine': twoFaced,
-  'sync-mixed': twoFaced,
+  'sync-byzantine': byzantineScenarios,
+  'sync-mixed': byzantineScenarios,
   // If a liar is not graded everywhere, some nodes hold a 0 in place of its value.
-  'sync-gradecast': twoFaced,
+  'sync-gradecast': byzantineScenarios,
   // Faulty nodes reach only some of the others, but have good values, and must come to agree as well.
   'sync-omission': (n, f) =>
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({
         ...sum(reaching, faulty),
         holdings: subsets(faulty).flatMap((heard) =>
-          [...owns(reaching), ...owns(heard)].map((own) => plus(own, reaching, heard)),
+          [...distinctInputs(reaching), ...distinctInputs(heard)].map((own) =>
+            viewOf(own, reaching, heard),
+          ),
         ),
       })),
     ),
@@ -206,20 +211,20 @@ const WORLDS: Readonly<Partial<Record<Model, Worlds>>> = {
         .filter((lies) => lies.zeros + lies.ones <= f)
         .flatMap((lies) => {
           const heard = n - f - lies.zeros - lies.ones;
-          return owns(correct).flatMap((own) =>
-            choices(correct, own, heard).map((it) => plus(own, it, lies)),
+          return distinctInputs(correct).flatMap((own) =>
+            subsetsWithOwn(correct, own, heard).map((chosen) => viewOf(own, chosen, lies)),
           );
         }),
     })),
 };
 
 /** The benign are gone, the symmetric tell all the same, the asymmetric each something else. */
-function mixedWorlds(n: number, { asymmetric, symmetric, benign }: FaultMix): World[] {
+function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix): Scenario[] {
   return splits(n - asymmetric - symmetric - benign).flatMap((correct) =>
-    splits(symmetric).map((alike) => ({
+    splits(symmetric).map((symmetricLies) => ({
       ...correct,
       holdings: splits(asymmetric).flatMap((lies) =>
-        owns(correct).map((own) => plus(own, correct, alike, lies)),
+        distinctInputs(correct).map((own) => viewOf(own, correct, symmetricLies, lies)),
       ),
     })),
   );
@@ -229,7 +234,7 @@ const NONE: RoundCounts = { zeros: 0, ones: 0 };
 
 const copies = (value: number, count: number): number[] =>
   Array.from({ length: count }, () => value);
-const isMixed = ({ zeros, ones }: RoundCounts): boolean => zeros > 0 && ones > 0;
+const hasBothValues = ({ zeros, ones }: RoundCounts): boolean => zeros > 0 && ones > 0;
 
 /** Every way to give `count` nodes an input. */
 function splits(count: number): RoundCounts[] {
@@ -244,7 +249,7 @@ function subsets({ zeros, ones }: RoundCounts): RoundCounts[] {
 }
 
 /** Every choice of `size` of these values that contains the own one. */
-function choices(from: RoundCounts, own: number, size: number): RoundCounts[] {
+function subsetsWithOwn(from: RoundCounts, own: number, size: number): RoundCounts[] {
   return splits(size).filter(
     ({ zeros, ones }) =>
       zeros <= from.zeros && ones <= from.ones && (own === 0 ? zeros > 0 : ones > 0),
@@ -252,11 +257,11 @@ function choices(from: RoundCounts, own: number, size: number): RoundCounts[] {
 }
 
 /** The inputs that some node has. */
-function owns({ zeros, ones }: RoundCounts): number[] {
+function distinctInputs({ zeros, ones }: RoundCounts): number[] {
   return [...(zeros > 0 ? [0] : []), ...(ones > 0 ? [1] : [])];
 }
 
-function plus(own: number, ...parts: readonly RoundCounts[]): HeldValues {
+function viewOf(own: number, ...parts: readonly RoundCounts[]): NodeView {
   return { own, ...sum(...parts) };
 }
 

@@ -11,27 +11,27 @@ import { isPayload } from './payload.ts';
 /** The most nodes that may take part. */
 const PEERS_MAX = 10_000_000;
 
-const publish = object({ payload: that(isPayload, 'data of JSON') });
-const rename = object({ from: asNodeId, to: asNodeId });
-const peers = object({ ids: list(asNodeId, PEERS_MAX) });
+const publishArgs = object({ payload: that(isPayload, 'data of JSON') });
+const renameArgs = object({ from: asNodeId, to: asNodeId });
+const peersArgs = object({ ids: list(asNodeId, PEERS_MAX) });
 
 /**
  * The payload of a command `publish`.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
 export function publishedPayload(args: Json): Json {
-  return publish(args, 'publish').payload;
+  return publishArgs(args, 'publish').payload;
 }
 
 /** A node that has two ids. */
-export type Renamed = TypeOf<typeof rename>;
+export type PeerRename = TypeOf<typeof renameArgs>;
 
 /**
  * The arguments of a command `rename`.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
-export function renamedPeer(args: Json): Renamed {
-  return rename(args, 'rename');
+export function parseRenameCommand(args: Json): PeerRename {
+  return renameArgs(args, 'rename');
 }
 
 /**
@@ -39,5 +39,5 @@ export function renamedPeer(args: Json): Renamed {
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
 export function namedPeers(args: Json): readonly NodeId[] {
-  return peers(args, 'peers').ids;
+  return peersArgs(args, 'peers').ids;
 }

@@ -13,7 +13,7 @@ export class EdgeCuts {
     this.#cuts = cuts;
   }
 
-  get isAny(): boolean {
+  get hasCuts(): boolean {
     return this.#cuts.length > 0;
   }
 
@@ -24,14 +24,14 @@ export class EdgeCuts {
   }
 
   isCut(from: number, to: number): boolean {
-    return this.#active.some((cut) => this.#hits(cut, from, to));
+    return this.#active.some((cut) => this.#covers(cut, from, to));
   }
 
   isCutForGood(from: number, to: number): boolean {
-    return this.#active.some((cut) => cut.untilMs === undefined && this.#hits(cut, from, to));
+    return this.#active.some((cut) => cut.untilMs === undefined && this.#covers(cut, from, to));
   }
 
-  #hits({ action, nodes }: EdgeCut, from: number, to: number): boolean {
+  #covers({ action, nodes }: EdgeCut, from: number, to: number): boolean {
     const [a, b] = [this.#ids[from], this.#ids[to]];
     if (a === undefined || b === undefined || !cutsEdge(action, a, b)) return false;
     return nodes.length === 0 || nodes.includes(a) || nodes.includes(b);

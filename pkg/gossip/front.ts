@@ -3,7 +3,7 @@
  * a run with one unreachable node would go on for ever.
  */
 
-export interface FrontOptions {
+export interface FrontierOptions {
   /** The nodes that a node could tell the rumor, or that could ask it; undefined: all. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
   /** Whether a node still tells the rumor. */
@@ -15,11 +15,11 @@ export interface FrontOptions {
 }
 
 export class Front {
-  readonly #options: FrontOptions;
+  readonly #options: FrontierOptions;
   /** The nodes that may still tell the rumor to a node that lacks it. */
   readonly #nodes: number[] = [];
 
-  constructor(options: FrontOptions) {
+  constructor(options: FrontierOptions) {
     this.#options = options;
   }
 

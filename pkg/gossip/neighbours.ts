@@ -5,15 +5,15 @@ import type { Graph } from '../topology/graph.ts';
 import type { TopologySpec } from '../topology/spec.ts';
 
 /** By topology: in a simulation, all nodes have the same plan. */
-const built = new WeakMap<TopologySpec, Graph>();
+const graphCache = new WeakMap<TopologySpec, Graph>();
 
 /** The graph; undefined where all speak to all, which would be far too many edges to write down. */
 export function graphOf(topology: TopologySpec | undefined, n: number): Graph | undefined {
   if (topology === undefined || topology.kind === 'complete') return undefined;
-  const known = built.get(topology);
+  const known = graphCache.get(topology);
   if (known?.length === n) return known;
   const graph = buildTopology(topology, n);
-  built.set(topology, graph);
+  graphCache.set(topology, graph);
   return graph;
 }
 
@@ -24,5 +24,5 @@ export function neighbourhoodOf(
   graph: Graph | undefined,
 ): readonly NodeId[] {
   if (graph === undefined) return ids;
-  return [self, ...(graph[self] ?? [])].map((place) => ids[place]).filter((id) => id !== undefined);
+  return [self, ...(graph[self] ?? [])].map((index) => ids[index]).filter((id) => id !== undefined);
 }

@@ -11,7 +11,7 @@ const NUMBER_BYTES = 8;
  * support.
  */
 export function isPayload(value: unknown): value is Json {
-  return isWithin(value, 0);
+  return isJsonAtDepth(value, 0);
 }
 
 /** The approximate size of a payload in bytes, on the wire and in memory. O(values): texts are not read. */
@@ -20,17 +20,19 @@ export function payloadBytes(payload: Json): number {
   if (typeof payload === 'number') return OVERHEAD_BYTES + NUMBER_BYTES;
   if (typeof payload !== 'object' || payload === null) return OVERHEAD_BYTES;
   let bytes = OVERHEAD_BYTES;
-  const named = !Array.isArray(payload);
+  const hasKeys = !Array.isArray(payload);
   for (const [key, field] of Object.entries(payload)) {
-    bytes += payloadBytes(field) + (named ? key.length + OVERHEAD_BYTES : 0);
+    bytes += payloadBytes(field) + (hasKeys ? key.length + OVERHEAD_BYTES : 0);
   }
   return bytes;
 }
 
-function isWithin(value: unknown, level: number): boolean {
+function isJsonAtDepth(value: unknown, level: number): boolean {
   if (typeof value !== 'object') return ['string', 'number', 'boolean'].includes(typeof value);
   if (value === null) return true;
   if (level >= LEVELS_READ_MAX) return false;
-  if (isArray(value)) return value.every((item) => isWithin(item, level + 1));
-  return isPlainObject(value) && Object.values(value).every((item) => isWithin(item, level + 1));
+  if (isArray(value)) return value.every((item) => isJsonAtDepth(item, level + 1));
+  return (
+    isPlainObject(value) && Object.values(value).every((item) => isJsonAtDepth(item, level + 1))
+  );
 }

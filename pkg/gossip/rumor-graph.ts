@@ -5,7 +5,7 @@ import type { EdgeCuts } from './edge-cuts.ts';
 import { fanOutOf } from './fan-out.ts';
 import { graphOf } from './neighbours.ts';
 import { type RumorsPlan, ROUNDS_MAX } from './plan.ts';
-import { Hearers } from './theory/hearers.ts';
+import { GraphGrowth } from './theory/hearers.ts';
 
 export interface RumorGraphOptions {
   readonly plan: RumorsPlan;
@@ -17,7 +17,7 @@ export interface RumorGraphOptions {
 
 export class RumorGraph {
   /** Undefined: theory does not say who tells the rumor. */
-  readonly hearers: Hearers | undefined;
+  readonly hearers: GraphGrowth | undefined;
   /** Nodes ask for the rumor, and those that know it answer. */
   readonly pulls: boolean;
   readonly isDead: (node: number) => boolean;
@@ -25,7 +25,7 @@ export class RumorGraph {
   /** Undefined: all speak to all. */
   readonly #graph: Graph | undefined;
   readonly #pushes: boolean;
-  readonly #askers: Graph;
+  readonly #pullers: Graph;
 
   constructor({ plan, nodes, loss, isDead, cuts }: RumorGraphOptions) {
     const { mode, stop, topology } = plan;
@@ -35,13 +35,13 @@ export class RumorGraph {
     this.#cuts = cuts;
     this.#graph = graph;
     this.#pushes = mode !== 'pull';
-    this.#askers = this.pulls ? inNeighbours(graph ?? []) : [];
+    this.#pullers = this.pulls ? inNeighbours(graph ?? []) : [];
     // A node does not report when it stops asking, or that it would not have answered.
-    const mayTire = stop.kind !== 'never' || plan.roundsMax < ROUNDS_MAX;
-    if ((this.pulls && mayTire) || (graph === undefined && cuts.isAny)) return;
+    const mayLoseInterest = stop.kind !== 'never' || plan.roundsMax < ROUNDS_MAX;
+    if ((this.pulls && mayLoseInterest) || (graph === undefined && cuts.hasCuts)) return;
     if (typeof mode !== 'string' || mode === 'reliable') return;
     const fanOut = mode === 'spec' ? fanOutOf(plan.fanOut, nodes) : 1;
-    this.hearers = new Hearers({ graph, nodes, mode, fanOut, loss });
+    this.hearers = new GraphGrowth({ graph, nodes, mode, fanOut, loss });
   }
 
   readonly isCut = (from: number, to: number): boolean => this.#cuts.isCut(from, to);
@@ -49,16 +49,16 @@ export class RumorGraph {
   /** The nodes that a node could still tell the rumor, or that could ask it; undefined: all. */
   readonly audienceOf = (node: number): readonly number[] | undefined => {
     if (this.#graph === undefined) return undefined;
-    const told = this.#pushes ? (this.#graph[node] ?? []) : [];
-    const asking = (this.#askers[node] ?? []).filter(
+    const pushTargets = this.#pushes ? (this.#graph[node] ?? []) : [];
+    const pullers = (this.#pullers[node] ?? []).filter(
       (other) => !this.#cuts.isCutForGood(other, node),
     );
-    return [...told, ...asking].filter((other) => !this.#cuts.isCutForGood(node, other));
+    return [...pushTargets, ...pullers].filter((other) => !this.#cuts.isCutForGood(node, other));
   };
 
   /** To how many of the living nodes no path leads from those that know a rumor. */
-  cutOff(knowing: readonly number[], living: number): number {
-    const sources = knowing.filter((node) => !this.isDead(node));
+  cutOff(informed: readonly number[], living: number): number {
+    const sources = informed.filter((node) => !this.isDead(node));
     if (sources.length === 0) return living;
     if (this.#graph === undefined || sources.length === living) return 0;
     const open = this.#graph.map((_, node) => this.audienceOf(node) ?? []);

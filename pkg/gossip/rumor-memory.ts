@@ -7,16 +7,16 @@
  */
 import type { Millis } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import { Seen } from './reliable/seen.ts';
+import { SeenIds } from './reliable/seen.ts';
 import { parseRumorId, type RumorId } from './rumor.ts';
 
-const SEEN = { originsMax: 10_000, runsMax: 1000, horizonMs: 600_000 };
+const SEEN_LIMITS = { originsMax: 10_000, runsMax: 1000, horizonMs: 600_000 };
 
 /** The facts of a step are read before the next step, and a step delivers few rumors. */
 const PAYLOADS_MAX = 64;
 
 export class RumorMemory {
-  readonly #seen = new Seen(SEEN);
+  readonly #seen = new SeenIds(SEEN_LIMITS);
   readonly #payloads = new Map<RumorId, Json>();
   #heard = 0;
 

@@ -3,7 +3,7 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Effect, Fact } from '../core/process.ts';
 import type { MembershipMessage } from './message.ts';
 
-export class Effects {
+export class MembershipEffects {
   #list: Effect<MembershipMessage>[] = [];
   #now: Millis = millis(0);
   /** When each running timer is due. */
@@ -43,7 +43,7 @@ export class Effects {
     if (this.#due.delete(timer)) this.#list.push({ kind: 'clearTimer', timer });
   }
 
-  runs(timer: string): boolean {
+  isSet(timer: string): boolean {
     return this.#due.has(timer);
   }
 
@@ -51,7 +51,7 @@ export class Effects {
    * A timer has fired.
    * @returns how many ms late it is; undefined when the timer is not running.
    */
-  fired(timer: string): number | undefined {
+  onTimer(timer: string): number | undefined {
     const due = this.#due.get(timer);
     this.#due.delete(timer);
     return due === undefined ? undefined : this.#now - due;

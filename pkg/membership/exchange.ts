@@ -7,8 +7,8 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
-import type { Effects } from './effects.ts';
-import type { Members } from './members.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { MemberTable } from './members.ts';
 import type { NewsQueue } from './news-queue.ts';
 import type { Prober } from './prober.ts';
 import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
@@ -18,10 +18,10 @@ import type { MessageComposer } from './message-composer.ts';
 /** The timer for work on dead members. */
 export const SWEEP_TIMER = 'sweep';
 
-export interface ExchangeParts {
-  readonly effects: Effects;
+export interface ViewSyncParts {
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly news: NewsQueue;
   readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
   readonly composer: MessageComposer;
@@ -29,14 +29,14 @@ export interface ExchangeParts {
   readonly random: Random;
 }
 
-export class Exchange {
-  readonly #parts: ExchangeParts;
+export class ViewSync {
+  readonly #parts: ViewSyncParts;
   /** When this node last began an exchange because of a checksum. */
   #syncedAt = -Infinity;
   /** How many exchanges this node has begun. */
   syncs = 0;
 
-  constructor(parts: ExchangeParts) {
+  constructor(parts: ViewSyncParts) {
     this.#parts = parts;
   }
 
@@ -44,14 +44,14 @@ export class Exchange {
    * Exchanges views with the members that are connected, and with some of the others. In this way, many members
    * that know only one node, for example the one that started them, learn of each other at once.
    */
-  join(near: readonly NodeId[], far: readonly NodeId[]): void {
+  join(connected: readonly NodeId[], unconnected: readonly NodeId[]): void {
     const { settings, random } = this.#parts;
-    const some = random.shuffle(far).slice(0, settings.joinSyncs);
-    for (const id of [...near.slice(0, INTRODUCTIONS_MAX), ...some]) this.#sync(id);
+    const sample = random.shuffle(unconnected).slice(0, settings.joinSyncs);
+    for (const id of [...connected.slice(0, INTRODUCTIONS_MAX), ...sample]) this.#sync(id);
   }
 
   /** Compares views with a node that has sent a ping. */
-  compare(from: NodeId, checksum: number): void {
+  compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;
     // News that explains the difference may still be on its way.
@@ -62,9 +62,9 @@ export class Exchange {
   }
 
   /** Starts the timer while there are dead members. */
-  wake(): void {
+  ensureTimer(): void {
     const { effects, settings, members } = this.#parts;
-    if (members.gone.size > 0 && !effects.runs(SWEEP_TIMER)) {
+    if (members.gone.size > 0 && !effects.isSet(SWEEP_TIMER)) {
       effects.setTimer(SWEEP_TIMER, settings.announceMs);
     }
   }
@@ -83,8 +83,8 @@ export class Exchange {
         dead.push(id);
       }
     }
-    const greeted = dead[random.integer(Math.max(1, dead.length))];
-    if (greeted !== undefined) prober.greet(greeted);
+    const target = dead[random.integer(Math.max(1, dead.length))];
+    if (target !== undefined) prober.pingOnce(target);
   }
 
   stop(): void {
@@ -93,6 +93,6 @@ export class Exchange {
 
   #sync(to: NodeId): void {
     this.syncs += 1;
-    this.#parts.composer.sayAll(to, 'sync');
+    this.#parts.composer.sendView(to, 'sync');
   }
 }

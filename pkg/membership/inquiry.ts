@@ -8,8 +8,8 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
-import type { Effects } from './effects.ts';
-import type { Members } from './members.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { MemberTable } from './members.ts';
 import type { Prober } from './prober.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { Suspicion } from './suspicion.ts';
@@ -18,27 +18,27 @@ import type { MessageComposer } from './message-composer.ts';
 /** The timer for pings to suspects. */
 export const INQUIRY_TIMER = 'inquiry';
 
-export interface InquiryParts {
-  readonly effects: Effects;
+export interface SuspectProberParts {
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
   readonly composer: MessageComposer;
   readonly prober: Prober;
   readonly random: Random;
 }
 
-export class Inquiry {
-  readonly #parts: InquiryParts;
+export class SuspectProber {
+  readonly #parts: SuspectProberParts;
 
-  constructor(parts: InquiryParts) {
+  constructor(parts: SuspectProberParts) {
     this.#parts = parts;
   }
 
   /** While there are suspects, pings them once per period of a healthy node. */
-  wake(): void {
+  ensureTimer(): void {
     const { effects, settings, suspicions } = this.#parts;
-    if (suspicions.size > 0 && !effects.runs(INQUIRY_TIMER)) {
+    if (suspicions.size > 0 && !effects.isSet(INQUIRY_TIMER)) {
       effects.setTimer(INQUIRY_TIMER, settings.probeMs);
     }
   }
@@ -47,15 +47,15 @@ export class Inquiry {
    * Pings the suspects that are in contact with this node. The others would need a new connection to each
    * node that asks. Of those, it tells one member, which corrects this node if it knows better.
    */
-  ask(): void {
+  probeSuspects(): void {
     const { members, suspicions, composer, prober, random } = this.#parts;
-    const strangers: NodeId[] = [];
+    const unconnected: NodeId[] = [];
     for (const id of suspicions.keys()) {
-      if (members.contacts.has(id)) prober.greet(id);
-      else strangers.push(id);
+      if (members.contacts.has(id)) prober.pingOnce(id);
+      else unconnected.push(id);
     }
-    if (strangers.length === 0) return;
-    for (const id of members.some(1, random)) composer.tell(id, strangers);
+    if (unconnected.length === 0) return;
+    for (const id of members.sample(1, random)) composer.sendUpdates(id, unconnected);
   }
 
   stop(): void {

@@ -7,20 +7,20 @@
  * tells something about the target and nothing about this node. Added here: late timers, which a process can
  * measure on its own event loop.
  */
-import type { Effects } from './effects.ts';
+import type { MembershipEffects } from './effects.ts';
 import type { MembershipSettings } from './settings.ts';
 
 /**
  * The most points that one late event costs: a process that was stopped for long is healthy again soon after.
  */
-const LATE_MAX = 2;
+const LATE_POINTS_MAX = 2;
 
 export class LocalHealth {
-  readonly #effects: Effects;
+  readonly #effects: MembershipEffects;
   readonly #settings: MembershipSettings;
   #score = 0;
 
-  constructor(effects: Effects, settings: MembershipSettings) {
+  constructor(effects: MembershipEffects, settings: MembershipSettings) {
     this.#effects = effects;
     this.#settings = settings;
   }
@@ -30,7 +30,7 @@ export class LocalHealth {
   }
 
   /** Scales a time by this node's health. */
-  scaled(ms: number): number {
+  scale(ms: number): number {
     return ms * (this.#score + 1);
   }
 
@@ -46,8 +46,8 @@ export class LocalHealth {
    * Something happened this many ms after it was due.
    * @returns whether that is too late.
    */
-  late(ms: number): boolean {
-    const points = Math.min(LATE_MAX, Math.floor(ms / this.#settings.lagMs));
+  recordLateness(ms: number): boolean {
+    const points = Math.min(LATE_POINTS_MAX, Math.floor(ms / this.#settings.lagMs));
     if (points > 0) this.add(points);
     return points > 0;
   }

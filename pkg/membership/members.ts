@@ -16,7 +16,7 @@ export interface Member extends Standing {
   readonly since: number;
 }
 
-export class Members {
+export class MemberTable {
   readonly self: NodeId;
   readonly #records = new Map<NodeId, Member>();
   readonly #living = new Set<NodeId>();
@@ -55,7 +55,7 @@ export class Members {
     return this.#contacts;
   }
 
-  get full(): boolean {
+  get isFull(): boolean {
     return this.#records.size >= MEMBERS_MAX;
   }
 
@@ -73,21 +73,21 @@ export class Members {
   }
 
   put(id: NodeId, member: Member): void {
-    const spoke = this.#contacts.has(id);
+    const wasContact = this.#contacts.has(id);
     this.delete(id);
     this.#records.set(id, member);
     if (isLiving(member)) this.#checksum ^= hashOf(id, member.incarnation);
     if (id === this.self) return;
     if (isLiving(member)) {
       this.#living.add(id);
-      if (spoke) this.#contacts.add(id);
+      if (wasContact) this.#contacts.add(id);
     } else {
       this.#gone.add(id);
     }
   }
 
   /** A member has sent a message to this node. */
-  meet(id: NodeId): void {
+  markContact(id: NodeId): void {
     if (this.#living.has(id)) this.#contacts.add(id);
   }
 
@@ -101,10 +101,10 @@ export class Members {
    * connection, and when all nodes look for help at once, making connections would keep them busy. Suspects
    * come last.
    */
-  some(count: number, random: Random, except?: NodeId): readonly NodeId[] {
-    const near = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));
-    const far = near.length > count ? [] : random.shuffle([...this.#living]);
-    const all = new Set([...near, ...far.filter((id) => this.isAlive(id)), ...far]);
+  sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
+    const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));
+    const others = contacts.length > count ? [] : random.shuffle([...this.#living]);
+    const all = new Set([...contacts, ...others.filter((id) => this.isAlive(id)), ...others]);
     if (except !== undefined) all.delete(except);
     return [...all].slice(0, count);
   }

@@ -9,21 +9,21 @@
 import type { NodeId } from '../core/ids.ts';
 
 export class NewsQueue {
-  readonly #told = new Map<NodeId, number>();
+  readonly #transmissions = new Map<NodeId, number>();
 
   get size(): number {
-    return this.#told.size;
+    return this.#transmissions.size;
   }
 
   /** Adds news about a member. */
   add(id: NodeId): void {
     // Deletes first, so that the newest comes last.
-    this.#told.delete(id);
-    this.#told.set(id, 0);
+    this.#transmissions.delete(id);
+    this.#transmissions.set(id, 0);
   }
 
   remove(id: NodeId): void {
-    this.#told.delete(id);
+    this.#transmissions.delete(id);
   }
 
   /**
@@ -31,13 +31,13 @@ export class NewsQueue {
    * @param limit How often news is told before it is dropped.
    */
   take(count: number, limit: number): NodeId[] {
-    const taken = [...this.#told]
+    const taken = [...this.#transmissions]
       .toReversed()
       .toSorted(([, a], [, b]) => a - b)
       .slice(0, count);
-    for (const [id, told] of taken) {
-      if (told + 1 >= limit) this.#told.delete(id);
-      else this.#told.set(id, told + 1);
+    for (const [id, sent] of taken) {
+      if (sent + 1 >= limit) this.#transmissions.delete(id);
+      else this.#transmissions.set(id, sent + 1);
     }
     return taken.map(([id]) => id);
   }

@@ -11,7 +11,7 @@ export class ProbeOrder {
   readonly #others: ReadonlySet<NodeId>;
   readonly #random: Random;
   /** The members still to come in this lap; the next one is the last. Some may have gone meanwhile. */
-  #ahead: NodeId[] = [];
+  #remaining: NodeId[] = [];
 
   /**
    * @param others All members except this node; the owner changes the set. A new member is probed from the
@@ -27,17 +27,17 @@ export class ProbeOrder {
    * Probes the member next, even if this node does not watch it: another node suspects it, and a second
    * opinion is needed.
    */
-  hurry(id: NodeId): void {
-    this.#ahead = this.#ahead.filter((other) => other !== id);
-    this.#ahead.push(id);
+  probeNext(id: NodeId): void {
+    this.#remaining = this.#remaining.filter((other) => other !== id);
+    this.#remaining.push(id);
   }
 
   /** @returns undefined when there is no member to probe. */
   next(): NodeId | undefined {
-    let id = this.#ahead.pop();
-    while (id !== undefined && !this.#others.has(id)) id = this.#ahead.pop();
+    let id = this.#remaining.pop();
+    while (id !== undefined && !this.#others.has(id)) id = this.#remaining.pop();
     if (id !== undefined) return id;
-    this.#ahead = this.#random.shuffle([...watchedBy(this.#self, this.#others)]);
-    return this.#ahead.pop();
+    this.#remaining = this.#random.shuffle([...watchedBy(this.#self, this.#others)]);
+    return this.#remaining.pop();
   }
 }

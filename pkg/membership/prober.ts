@@ -6,10 +6,10 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import type { MembershipView } from './view.ts';
-import type { Effects } from './effects.ts';
+import type { MembershipEffects } from './effects.ts';
 import type { ProbeOrder } from './probe-order.ts';
 import type { LocalHealth } from './local-health.ts';
-import type { Members } from './members.ts';
+import type { MemberTable } from './members.ts';
 import { Relays } from './relays.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
@@ -22,9 +22,9 @@ export const DIRECT_TIMER = 'direct';
 export const CHECK_TIMER = 'check:';
 
 export interface ProberParts {
-  readonly effects: Effects;
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly probeOrder: ProbeOrder;
   readonly health: LocalHealth;
   readonly view: MembershipView;
@@ -49,9 +49,9 @@ export class Prober {
    * Begins to probe, unless it already does. The first probe comes after a period, as joining members are
    * busy, and at a random time, so that nodes do not all probe at once.
    */
-  wake(): void {
+  ensureTimer(): void {
     const { effects, settings, random } = this.#parts;
-    if (!effects.runs(PERIOD_TIMER)) {
+    if (!effects.isSet(PERIOD_TIMER)) {
       effects.setTimer(PERIOD_TIMER, settings.probeMs + random.uniform(0, settings.probeMs));
     }
   }
@@ -66,9 +66,9 @@ export class Prober {
   }
 
   /** Ends a period and begins the next one, unless there is nobody to probe. */
-  period(lateMs: number): void {
+  onPeriodEnd(lateMs: number): void {
     const { effects, settings, members, probeOrder, health, view } = this.#parts;
-    const [late, probe] = [health.late(lateMs), this.#probe];
+    const [late, probe] = [health.recordLateness(lateMs), this.#probe];
     if (probe !== undefined && !probe.answered && members.living.has(probe.target)) {
       if (late && !probe.prolonged) {
         // This node itself was late: the answer may wait behind the timer.
@@ -76,9 +76,9 @@ export class Prober {
         effects.setTimer(PERIOD_TIMER, settings.directMs);
         return;
       }
-      health.add(probe.ownFault);
+      health.add(probe.healthPenalty);
       // A helper that does not answer may be dead as well.
-      for (const id of probe.silent) if (members.isAlive(id)) probeOrder.hurry(id);
+      for (const id of probe.silentHelpers) if (members.isAlive(id)) probeOrder.probeNext(id);
       view.accuse(probe.target);
     }
     this.#probe = undefined;
@@ -86,24 +86,24 @@ export class Prober {
     const target = probeOrder.next();
     if (target === undefined) return;
     this.#probe = this.#ping(target);
-    const patience = members.contacts.has(target) ? 1 : settings.strangerPatience;
-    effects.setTimer(DIRECT_TIMER, health.scaled(patience * settings.directMs));
-    effects.setTimer(PERIOD_TIMER, health.scaled(patience * settings.probeMs));
+    const timeoutFactor = members.contacts.has(target) ? 1 : settings.firstContactFactor;
+    effects.setTimer(DIRECT_TIMER, health.scale(timeoutFactor * settings.directMs));
+    effects.setTimer(PERIOD_TIMER, health.scale(timeoutFactor * settings.probeMs));
   }
 
   /** The target has not answered in time: pings it again, directly and through helpers. */
-  askHelpers(): void {
+  probeIndirectly(): void {
     const { settings, members, composer, random } = this.#parts;
     const probe = this.#probe;
     if (probe === undefined || probe.answered) return;
     const { target, sequence } = probe;
     // Suspects are not asked to help; memberlist also asks only live members (`probeNode` in its state.go).
     const helpers = members
-      .some(settings.helpers, random, target)
+      .sample(settings.helpers, random, target)
       .filter((id) => members.isAlive(id));
-    probe.askedFor(helpers);
-    for (const helper of helpers) composer.say(helper, { kind: 'ping-req', sequence, target });
-    composer.say(target, { kind: 'ping', sequence, checksum: members.checksum });
+    probe.setHelpers(helpers);
+    for (const helper of helpers) composer.send(helper, { kind: 'ping-req', sequence, target });
+    composer.send(target, { kind: 'ping', sequence, checksum: members.checksum });
   }
 
   /** Checks a member at once, because there is a reason to doubt that it is alive. */
@@ -111,15 +111,15 @@ export class Prober {
     const { effects, settings, members, health } = this.#parts;
     if (!members.living.has(id) || this.#checks.has(id)) return;
     this.#checks.set(id, this.#ping(id));
-    effects.setTimer(CHECK_TIMER + id, health.scaled(settings.directMs));
+    effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
   /** The time of a check is over. */
-  checked(id: NodeId, lateMs: number): void {
+  onCheckTimeout(id: NodeId, lateMs: number): void {
     const { effects, settings, health, view } = this.#parts;
     const probe = this.#checks.get(id);
     if (probe === undefined) return;
-    if (health.late(lateMs) && !probe.prolonged) {
+    if (health.recordLateness(lateMs) && !probe.prolonged) {
       probe.prolonged = true;
       effects.setTimer(CHECK_TIMER + id, settings.directMs);
       return;
@@ -129,43 +129,46 @@ export class Prober {
   }
 
   /** Pings a dead or unreachable member. Its answer tells that it is alive. */
-  greet(id: NodeId): void {
+  pingOnce(id: NodeId): void {
     this.#ping(id);
   }
 
-  pong(from: NodeId, sequence: number): void {
+  receivePong(from: NodeId, sequence: number): void {
     const { effects, health } = this.#parts;
-    this.#relays.pong(from, sequence);
+    this.#relays.receivePong(from, sequence);
     if (this.#checks.get(from)?.sequence === sequence) {
       this.#checks.delete(from);
       effects.clearTimer(CHECK_TIMER + from);
     }
-    if (this.#probe?.sequence === sequence && this.#probe.pong(from)) {
+    if (this.#probe?.sequence === sequence && this.#probe.recordPong(from)) {
       health.add(-1);
       effects.clearTimer(DIRECT_TIMER);
     }
   }
 
-  nack(from: NodeId, sequence: number): void {
-    if (this.#probe?.sequence === sequence) this.#probe.nack(from);
+  receiveNack(from: NodeId, sequence: number): void {
+    if (this.#probe?.sequence === sequence) this.#probe.recordNack(from);
   }
 
   /** Another node asks this one to probe a member. */
-  help(asker: NodeId, request: { readonly target: NodeId; readonly sequence: number }): void {
+  receivePingRequest(
+    requester: NodeId,
+    request: { readonly target: NodeId; readonly sequence: number },
+  ): void {
     this.#sequence += 1;
-    this.#relays.begin({ asker, ...request }, this.#sequence);
+    this.#relays.begin({ requester, ...request }, this.#sequence);
   }
 
   /** A relayed probe was not answered in time. */
-  overdue(sequence: number): void {
-    this.#relays.overdue(sequence);
+  onRelayTimeout(sequence: number): void {
+    this.#relays.onTimeout(sequence);
   }
 
   #ping(target: NodeId): Probe {
     const { members, composer } = this.#parts;
     this.#sequence += 1;
     const sequence = this.#sequence;
-    composer.say(target, { kind: 'ping', sequence, checksum: members.checksum });
+    composer.send(target, { kind: 'ping', sequence, checksum: members.checksum });
     return new Probe(target, sequence);
   }
 }
@@ -187,7 +190,7 @@ class Probe {
   }
 
   /** These members were asked to probe the target as well. */
-  askedFor(helpers: readonly NodeId[]): void {
+  setHelpers(helpers: readonly NodeId[]): void {
     this.#helpers = new Set(helpers);
   }
 
@@ -195,18 +198,18 @@ class Probe {
    * The target has answered, or a helper reports that it has.
    * @returns whether that ends the probe.
    */
-  pong(from: NodeId): boolean {
+  recordPong(from: NodeId): boolean {
     if (this.answered || (from !== this.target && !this.#helpers.has(from))) return false;
     this.answered = true;
     return true;
   }
 
-  nack(from: NodeId): void {
+  recordNack(from: NodeId): void {
     if (this.#helpers.has(from)) this.#nacks.add(from);
   }
 
   /** The helpers that have not answered. */
-  get silent(): readonly NodeId[] {
+  get silentHelpers(): readonly NodeId[] {
     return [...this.#helpers].filter((id) => !this.#nacks.has(id));
   }
 
@@ -216,7 +219,7 @@ class Probe {
    * and that the silent helpers may be dead too. (Lifeguard, section IV.A, always counts silent helpers. When
    * half of all members hang at once, that slows the others down when they are needed most.)
    */
-  get ownFault(): number {
+  get healthPenalty(): number {
     if (this.#helpers.size === 0) return 1;
     return this.#nacks.size === 0 ? this.#helpers.size : 0;
   }

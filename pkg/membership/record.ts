@@ -24,7 +24,7 @@ export interface MemberClaim {
  * The reaction to a claim: pass it on to others (it was news), correct its sender (which is behind in a way
  * that matters), or nothing.
  */
-export type Say = 'pass on' | 'correct' | 'nothing';
+export type ClaimReaction = 'pass on' | 'correct' | 'nothing';
 
 const RANKS: Readonly<Record<MemberState, number>> = { alive: 0, suspect: 1, dead: 2, left: 3 };
 
@@ -34,7 +34,7 @@ export function compareClaims(a: MemberClaim, b: MemberClaim): number {
 }
 
 /** The later of two claims about the same member. */
-export function join<C extends MemberClaim>(a: C, b: C): C {
+export function joinClaims<C extends MemberClaim>(a: C, b: C): C {
   return compareClaims(a, b) >= 0 ? a : b;
 }
 
@@ -50,12 +50,12 @@ export function isLiving({ state }: MemberClaim): boolean {
  */
 export function hear(
   known: MemberClaim | undefined,
-  heard: MemberClaim,
-): { known: MemberClaim; say: Say } {
-  if (known === undefined) return { known: heard, say: 'pass on' };
-  const softened = isLiving(known) && heard.state === 'dead' ? suspected(heard) : heard;
-  if (compareClaims(softened, known) > 0) return { known: softened, say: 'pass on' };
-  return { known, say: contradicts(known, heard) ? 'correct' : 'nothing' };
+  received: MemberClaim,
+): { known: MemberClaim; say: ClaimReaction } {
+  if (known === undefined) return { known: received, say: 'pass on' };
+  const effective = isLiving(known) && received.state === 'dead' ? suspected(received) : received;
+  if (compareClaims(effective, known) > 0) return { known: effective, say: 'pass on' };
+  return { known, say: contradicts(known, received) ? 'correct' : 'nothing' };
 }
 
 /**
@@ -63,14 +63,17 @@ export function hear(
  * or hears of one that it does not know, it takes a higher incarnation. Any evidence counts, so a restarted
  * process with a lower incarnation rises above the earlier process. A node that has left does not react.
  */
-export function hearOfSelf(own: MemberClaim, heard: MemberClaim): { known: MemberClaim; say: Say } {
+export function hearOfSelf(
+  own: MemberClaim,
+  received: MemberClaim,
+): { known: MemberClaim; say: ClaimReaction } {
   if (own.state === 'left') return { known: own, say: 'nothing' };
-  const above = heard.incarnation > own.incarnation;
-  const accused = heard.incarnation === own.incarnation && heard.state !== 'alive';
+  const above = received.incarnation > own.incarnation;
+  const accused = received.incarnation === own.incarnation && received.state !== 'alive';
   if (!above && !accused) {
-    return { known: own, say: heard.state === 'alive' ? 'nothing' : 'correct' };
+    return { known: own, say: received.state === 'alive' ? 'nothing' : 'correct' };
   }
-  return { known: { state: 'alive', incarnation: heard.incarnation + 1 }, say: 'correct' };
+  return { known: { state: 'alive', incarnation: received.incarnation + 1 }, say: 'correct' };
 }
 
 /** Accuses a member in its known incarnation. */
@@ -84,7 +87,7 @@ export function buried({ incarnation }: MemberClaim): MemberClaim {
 }
 
 /** Whether the sender claims that a dead member is alive, or accuses one that has refuted that. */
-function contradicts(known: MemberClaim, heard: MemberClaim): boolean {
-  if (compareClaims(heard, known) >= 0) return false;
-  return heard.state === 'alive' ? !isLiving(known) : known.state === 'alive';
+function contradicts(known: MemberClaim, received: MemberClaim): boolean {
+  if (compareClaims(received, known) >= 0) return false;
+  return received.state === 'alive' ? !isLiving(known) : known.state === 'alive';
 }

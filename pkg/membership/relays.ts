@@ -4,8 +4,8 @@
  * Memory: the latest `RELAYS_MAX` requests.
  */
 import type { NodeId } from '../core/ids.ts';
-import type { Effects } from './effects.ts';
-import type { Members } from './members.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { MemberTable } from './members.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
 
@@ -14,16 +14,16 @@ export const NACK_TIMER = 'nack:';
 const RELAYS_MAX = 512;
 
 interface Relay {
-  readonly asker: NodeId;
+  readonly requester: NodeId;
   readonly target: NodeId;
   /** The number of the probe at the node that asks. */
   readonly sequence: number;
 }
 
 export interface RelaysParts {
-  readonly effects: Effects;
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly composer: MessageComposer;
 }
 
@@ -39,29 +39,29 @@ export class Relays {
   begin(relay: Relay, ping: number): void {
     const { effects, settings, members, composer } = this.#parts;
     if (!members.living.has(relay.target)) {
-      composer.say(relay.asker, { kind: 'nack', sequence: relay.sequence });
+      composer.send(relay.requester, { kind: 'nack', sequence: relay.sequence });
       return;
     }
     this.#relays.set(ping, relay);
     if (this.#relays.size > RELAYS_MAX) this.#forgetOldest();
-    composer.say(relay.target, { kind: 'ping', sequence: ping, checksum: members.checksum });
+    composer.send(relay.target, { kind: 'ping', sequence: ping, checksum: members.checksum });
     effects.setTimer(NACK_TIMER + ping, settings.directMs * settings.nackShare);
   }
 
   /** A member has answered a ping: forwards the answer if the ping was sent for another node. */
-  pong(from: NodeId, ping: number): void {
+  receivePong(from: NodeId, ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined || relay.target !== from) return;
     this.#relays.delete(ping);
     this.#parts.effects.clearTimer(NACK_TIMER + ping);
-    this.#parts.composer.say(relay.asker, { kind: 'pong', sequence: relay.sequence });
+    this.#parts.composer.send(relay.requester, { kind: 'pong', sequence: relay.sequence });
   }
 
   /** The answer has not come in time. If it comes later, it is still forwarded. */
-  overdue(ping: number): void {
+  onTimeout(ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined) return;
-    this.#parts.composer.say(relay.asker, { kind: 'nack', sequence: relay.sequence });
+    this.#parts.composer.send(relay.requester, { kind: 'nack', sequence: relay.sequence });
   }
 
   #forgetOldest(): void {

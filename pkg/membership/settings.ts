@@ -19,7 +19,7 @@ export interface MembershipSettings {
    * has to be made first, and when many nodes start at once, making connections keeps them busy. 1 where all
    * nodes are connected.
    */
-  readonly strangerPatience: number;
+  readonly firstContactFactor: number;
   /**
    * How many other members are asked to probe a silent target. Each one lowers the chance that message loss
    * looks like a crash.
@@ -85,7 +85,7 @@ export interface MembershipSettings {
 export const MEMBERSHIP_DEFAULTS: MembershipSettings = {
   probeMs: 250,
   directMs: 100,
-  strangerPatience: 2,
+  firstContactFactor: 2,
   helpers: 3,
   nackShare: 0.8,
   suspicionMinMs: 1000,

@@ -13,12 +13,12 @@ export interface SuspicionTimes {
   readonly minMs: number;
   readonly maxMs: number;
   /** The number of confirmations that reduces the time to `minMs`; 0 when no other node could confirm. */
-  readonly wanted: number;
+  readonly expectedConfirmations: number;
 }
 
 /** How long a suspicion with this many confirmations lasts, in ms. */
 export function suspicionMs(
-  { minMs, maxMs, wanted }: SuspicionTimes,
+  { minMs, maxMs, expectedConfirmations: wanted }: SuspicionTimes,
   confirmations: number,
 ): number {
   if (confirmations >= wanted) return minMs;
@@ -30,7 +30,7 @@ export class Suspicion {
   readonly #times: SuspicionTimes;
   readonly #startedAt: number;
   readonly #accusers = new Set<NodeId>();
-  #certain = false;
+  #isReportedDead = false;
   /** Whether the suspicion was prolonged once because this node itself was late. */
   prolonged = false;
 
@@ -44,14 +44,14 @@ export class Suspicion {
   }
 
   /** Whether further accusers would make no difference. */
-  get confirmed(): boolean {
-    return this.#certain || this.#accusers.size > this.#times.wanted;
+  get isConfirmed(): boolean {
+    return this.#isReportedDead || this.#accusers.size > this.#times.expectedConfirmations;
   }
 
   /** When the suspect counts as dead. */
   get endsAt(): number {
-    const confirmations = this.confirmed
-      ? this.#times.wanted
+    const confirmations = this.isConfirmed
+      ? this.#times.expectedConfirmations
       : Math.max(0, this.#accusers.size - 1);
     return this.#startedAt + suspicionMs(this.#times, confirmations);
   }
@@ -61,7 +61,7 @@ export class Suspicion {
    * @returns whether that was new.
    */
   confirm(by: NodeId): boolean {
-    if (this.confirmed || this.#accusers.has(by)) return false;
+    if (this.isConfirmed || this.#accusers.has(by)) return false;
     this.#accusers.add(by);
     return true;
   }
@@ -71,8 +71,8 @@ export class Suspicion {
    * @returns whether that was new.
    */
   confirmDeath(): boolean {
-    const fresh = !this.confirmed;
-    this.#certain = true;
+    const fresh = !this.isConfirmed;
+    this.#isReportedDead = true;
     return fresh;
   }
 }

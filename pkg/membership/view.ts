@@ -4,13 +4,13 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
-import type { Effects } from './effects.ts';
+import type { MembershipEffects } from './effects.ts';
 import type { ProbeOrder } from './probe-order.ts';
 import type { LocalHealth } from './local-health.ts';
-import type { Members } from './members.ts';
+import type { MemberTable } from './members.ts';
 import type { Standing, Update } from './message.ts';
 import type { NewsQueue } from './news-queue.ts';
-import { buried, hear, hearOfSelf, isLiving, suspected, type Say } from './record.ts';
+import { buried, hear, hearOfSelf, isLiving, suspected, type ClaimReaction } from './record.ts';
 import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
 import { Suspicion, type SuspicionTimes } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
@@ -32,9 +32,9 @@ const PUSH_MS_EACH = 2;
 const PUSH_CONTACTS = 2;
 
 export interface MembershipViewParts {
-  readonly effects: Effects;
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly news: NewsQueue;
   readonly probeOrder: ProbeOrder;
   readonly health: LocalHealth;
@@ -46,7 +46,7 @@ export interface MembershipViewParts {
 export class MembershipView {
   readonly #parts: MembershipViewParts;
   /** Members that have joined since the last push, whoever reported them. */
-  #come: NodeId[] = [];
+  #joined: NodeId[] = [];
   /** Those of them that contacted this node themselves: no other node may know them. */
   #newcomers: NodeId[] = [];
   /** There is other news than joins, and it is worth new connections. */
@@ -62,9 +62,9 @@ export class MembershipView {
    * A live member has sent a message to this node.
    * @param isNew Nothing was known about it before.
    */
-  meet(id: NodeId, isNew: boolean): void {
+  markContact(id: NodeId, isNew: boolean): void {
     if (isNew) this.#newcomers.push(id);
-    this.#parts.members.meet(id);
+    this.#parts.members.markContact(id);
   }
 
   /**
@@ -73,30 +73,30 @@ export class MembershipView {
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
     const told = new Set(ids);
-    for (const id of this.#someContacts()) if (!told.has(id)) composer.tell(id, ids);
-    for (const id of ids) members.meet(id);
+    for (const id of this.#sampleContacts()) if (!told.has(id)) composer.sendUpdates(id, ids);
+    for (const id of ids) members.markContact(id);
   }
 
   /**
    * Processes a claim.
    * @returns whether its sender has to be corrected.
    */
-  hear(heard: Update): boolean {
+  applyUpdate(update: Update): boolean {
     const { members, effects, settings } = this.#parts;
-    if (heard.id === members.self) return this.#hearOfSelf(heard) === 'correct';
-    const known = members.get(heard.id);
+    if (update.id === members.self) return this.#applyUpdateAboutSelf(update) === 'correct';
+    const known = members.get(update.id);
     if (known === undefined) {
       // Do not store a claim that is too old to be remembered, or a member for which there is no room.
-      if (heard.ageMs >= settings.tombstoneMs || members.full) return false;
+      if (update.ageMs >= settings.tombstoneMs || members.isFull) return false;
     }
-    const { known: next, say } = hear(known, heard);
+    const { known: next, say } = hear(known, update);
     if (say === 'pass on') {
       const { state, incarnation } = next;
       const newer = known === undefined || incarnation > known.incarnation;
-      const info = newer ? heard.info : known.info;
-      this.#change(heard.id, { state, incarnation, info }, effects.now - heard.ageMs);
+      const info = newer ? update.info : known.info;
+      this.#setStatus(update.id, { state, incarnation, info }, effects.now - update.ageMs);
     }
-    if (isLiving(next) && next.incarnation === heard.incarnation) this.#confirm(heard);
+    if (isLiving(next) && next.incarnation === update.incarnation) this.#countAccusers(update);
     return say === 'correct';
   }
 
@@ -105,24 +105,24 @@ export class MembershipView {
     const { members } = this.#parts;
     const known = members.get(id);
     if (known === undefined || !isLiving(known)) return;
-    this.hear({ id, ...suspected(known), info: known.info, ageMs: 0, by: [members.self] });
+    this.applyUpdate({ id, ...suspected(known), info: known.info, ageMs: 0, by: [members.self] });
   }
 
   /**
    * The time of a suspicion is over.
    * @param lateMs How late the timer fired.
    */
-  expire(id: NodeId, lateMs: number): void {
+  onSuspicionTimeout(id: NodeId, lateMs: number): void {
     const { members, suspicions, effects, health, settings } = this.#parts;
     const [known, suspicion] = [members.get(id), suspicions.get(id)];
     if (known === undefined || suspicion === undefined) return;
-    if (health.late(lateMs) && !suspicion.prolonged) {
+    if (health.recordLateness(lateMs) && !suspicion.prolonged) {
       // This node itself was late: a refutation may wait behind the timer.
       suspicion.prolonged = true;
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;
     }
-    this.#change(id, { ...buried(known), info: known.info }, effects.now);
+    this.#setStatus(id, { ...buried(known), info: known.info }, effects.now);
   }
 
   /** Such a member does not exist. */
@@ -139,42 +139,43 @@ export class MembershipView {
    */
   push(): void {
     const { members, composer, random, settings } = this.#parts;
-    const [come, newcomers, urgent] = [this.#come, this.#newcomers, this.#urgent];
-    this.#come = [];
+    const [come, newcomers, urgent] = [this.#joined, this.#newcomers, this.#urgent];
+    this.#joined = [];
     this.#newcomers = [];
     this.#urgent = false;
     if (settings.pushPeers === 0) return;
-    for (const [i, id] of this.#someContacts().entries()) {
-      composer.tell(id, i < PUSH_CONTACTS * settings.pushPeers ? come : newcomers);
+    for (const [i, id] of this.#sampleContacts().entries()) {
+      composer.sendUpdates(id, i < PUSH_CONTACTS * settings.pushPeers ? come : newcomers);
     }
     if (!urgent) return;
-    for (const id of members.some(settings.pushPeers, random)) composer.say(id, { kind: 'news' });
+    for (const id of members.sample(settings.pushPeers, random))
+      composer.send(id, { kind: 'news' });
   }
 
   /** In random order. */
-  #someContacts(): readonly NodeId[] {
+  #sampleContacts(): readonly NodeId[] {
     const { members, random } = this.#parts;
     return random.shuffle([...members.contacts]).slice(0, INTRODUCTIONS_MAX);
   }
 
-  #hearOfSelf(heard: Update): Say {
+  #applyUpdateAboutSelf(update: Update): ClaimReaction {
     const { members, health, composer, effects } = this.#parts;
     const { own } = members;
-    const { known, say } = hearOfSelf(own, heard);
+    const { known, say } = hearOfSelf(own, update);
     if (known.incarnation === own.incarnation) return say;
     members.put(members.self, { ...own, ...known });
     this.refutations += 1;
     // A claim about an earlier process tells nothing about the health of this one.
-    if (heard.incarnation === own.incarnation) health.add(1);
+    if (update.incarnation === own.incarnation) health.add(1);
     effects.emit({ kind: 'refuted', incarnation: known.incarnation });
-    for (const accuser of heard.by) {
-      if (members.living.has(accuser)) composer.say(accuser, { kind: 'news' });
+    for (const accuser of update.by) {
+      if (members.living.has(accuser)) composer.send(accuser, { kind: 'news' });
     }
     return say;
   }
 
   /** Counts the accusers of a suspect, and schedules a probe by this node as a second opinion. */
-  #confirm({ id, state, by }: Update): void {
+  #countAccusers({ id, state, by }: Update): void {
     const { members, suspicions, effects, news, probeOrder } = this.#parts;
     const suspicion = suspicions.get(id);
     if (suspicion === undefined) return;
@@ -184,44 +185,44 @@ export class MembershipView {
     if (!fresh) return;
     if (before > 0) news.add(id);
     effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
-    if (suspicion.confirmed || suspicion.accusers.includes(members.self)) return;
+    if (suspicion.isConfirmed || suspicion.accusers.includes(members.self)) return;
     // A member that is not a contact would need a new connection to each node that asks. That could be too
     // much for one that is merely busy.
-    if (members.contacts.has(id)) probeOrder.hurry(id);
+    if (members.contacts.has(id)) probeOrder.probeNext(id);
   }
 
-  #change(id: NodeId, next: Standing, since: number): void {
+  #setStatus(id: NodeId, next: Standing, since: number): void {
     const { members, suspicions, effects, news } = this.#parts;
     const before = members.get(id)?.state;
     members.put(id, { ...next, since });
     news.add(id);
     if (before !== next.state) {
-      if (before === undefined && next.state === 'alive') this.#come.push(id);
+      if (before === undefined && next.state === 'alive') this.#joined.push(id);
       else this.#urgent = true;
-      this.#push();
+      this.#schedulePush();
     }
     suspicions.delete(id);
     effects.clearTimer(SUSPICION_TIMER + id);
     if (next.state === 'suspect') {
-      const suspicion = new Suspicion(this.#times(), effects.now);
+      const suspicion = new Suspicion(this.#suspicionTimes(), effects.now);
       suspicions.set(id, suspicion);
       effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
     }
     effects.emit({ kind: 'member', id, ...next });
   }
 
-  #push(): void {
+  #schedulePush(): void {
     const { effects, settings, health, news } = this.#parts;
-    if (effects.runs(PUSH_TIMER)) return;
+    if (effects.isSet(PUSH_TIMER)) return;
     const waitMs = Math.max(settings.pushMs, PUSH_MS_EACH * news.size);
-    effects.setTimer(PUSH_TIMER, health.scaled(waitMs));
+    effects.setTimer(PUSH_TIMER, health.scale(waitMs));
   }
 
-  #times(): SuspicionTimes {
+  #suspicionTimes(): SuspicionTimes {
     const { settings, members } = this.#parts;
     const n = members.living.size + 1;
     const minMs = settings.suspicionMinMs * Math.max(1, Math.log10(n));
     const wanted = Math.max(0, Math.min(settings.confirmations, n - 2));
-    return { minMs, maxMs: minMs * settings.suspicionFactor, wanted };
+    return { minMs, maxMs: minMs * settings.suspicionFactor, expectedConfirmations: wanted };
   }
 }

@@ -51,11 +51,11 @@ export interface Algorithm {
   quorum(setting: AgreementSetting): number;
   /**
    * What a value must be computed from: how many values, and whether the node's own value must be among them.
-   * @param audible How many others the node hears: on an incomplete graph not all.
+   * @param senders How many others the node hears: on an incomplete graph not all.
    */
   heard(
     setting: AgreementSetting,
-    audible: number,
+    senders: number,
   ): { readonly least: number; readonly most: number; readonly own: boolean };
   /**
    * What replaces a value that is missing at the end of a round: nothing, the node's own value, or 0 at all
@@ -94,7 +94,7 @@ export interface Algorithm {
    * Present when a run does better than its rounds one by one, because each fault can do harm only once: the
    * largest possible spread(after R rounds) / spread(before the first) for R = 1, 2, ...; the last is 0.
    */
-  ratios?(setting: AgreementSetting): Iterable<Rational>;
+  runRatios?(setting: AgreementSetting): Iterable<Rational>;
   /**
    * How many messages all nodes together send in a round without faults. With `echoesMore` it is the minimum.
    */

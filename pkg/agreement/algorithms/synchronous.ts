@@ -27,7 +27,7 @@ export const syncCrash: Algorithm = {
   // f is the number of values in which two nodes may differ.
   selectStep: ({ f }) => f,
   factor: worstCrashRound,
-  ratios: crashRatios,
+  runRatios: crashRatios,
   messagesPerRound: allToAll,
   page: {
     update:
@@ -100,7 +100,7 @@ export const syncOmission: Algorithm = {
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 2,
-  condition,
+  condition: omissionResilience,
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
@@ -129,11 +129,11 @@ export const syncOmission: Algorithm = {
   },
 };
 
-function condition({ rule, n, f }: AgreementSetting): Resilience {
-  const isSmall = rule === 'mean' || rule === 'midpoint';
-  const holds = f === 0 || n > (isSmall ? f : 2 * f);
-  const most = isSmall ? n - 1 : Math.floor((n - 1) / 2);
-  const needed = `n > ${isSmall ? 'f' : '2f'}`;
+function omissionResilience({ rule, n, f }: AgreementSetting): Resilience {
+  const needsOneCorrect = rule === 'mean' || rule === 'midpoint';
+  const holds = f === 0 || n > (needsOneCorrect ? f : 2 * f);
+  const most = needsOneCorrect ? n - 1 : Math.floor((n - 1) / 2);
+  const needed = `n > ${needsOneCorrect ? 'f' : '2f'}`;
   return {
     holds,
     rule: needed,
@@ -188,11 +188,11 @@ export const syncMixed: Algorithm = {
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  condition: syncMixedCondition,
+  condition: mixedResilience,
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
-  trim: (setting) => liesOf(setting),
+  trim: (setting) => liarCountOf(setting),
   selectStep: (setting) => mixOf(setting).asymmetric,
   factor: mixedFactor,
   messagesPerRound: allToAll,
@@ -213,12 +213,12 @@ export function mixOf({ f, mixed }: AgreementSetting): NonNullable<AgreementSett
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
 
-function liesOf(setting: AgreementSetting): number {
+function liarCountOf(setting: AgreementSetting): number {
   const { asymmetric, symmetric } = mixOf(setting);
   return asymmetric + symmetric;
 }
 
-function syncMixedCondition(setting: AgreementSetting): Resilience {
+function mixedResilience(setting: AgreementSetting): Resilience {
   const { asymmetric, symmetric, benign } = mixOf(setting);
   const least = 3 * asymmetric + 2 * symmetric + benign;
   const holds = setting.n > least;
@@ -238,7 +238,7 @@ function syncMixedCondition(setting: AgreementSetting): Resilience {
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = mixOf(setting);
   if (asymmetric === 0) return ZERO;
-  return steadyFactor(setting.rule, setting.n - benign - 2 * liesOf(setting), asymmetric);
+  return steadyFactor(setting.rule, setting.n - benign - 2 * liarCountOf(setting), asymmetric);
 }
 
 /** Synchronous rounds with a known bound on the distance of honest values; nodes may lie. */
@@ -291,7 +291,7 @@ export const syncGradecast: Algorithm = {
   trim: ({ f }) => f,
   selectStep: () => 0,
   factor: ({ n, f }) => fraction(BigInt(f), BigInt(n - 2 * f)),
-  ratios,
+  runRatios: gradecastRatios,
   messagesPerRound: (setting) => 3 * allToAll(setting),
   page: {
     update:
@@ -308,7 +308,7 @@ export const syncGradecast: Algorithm = {
  * The worst spread after R rounds. If t_r liars do their harm in round r, a share of t_r / (n - 2t) remains,
  * and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
  */
-function* ratios({ n, f }: AgreementSetting): Generator<Rational, void> {
+function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
   const kept = BigInt(n - 2 * f);
   for (let rounds = 1; rounds <= f; rounds++) {
     yield fraction(largestProduct(f, rounds), kept ** BigInt(rounds));

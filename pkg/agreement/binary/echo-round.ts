@@ -47,12 +47,12 @@ interface Support<V> {
 export class EchoRound<V> {
   readonly #self: NodeId;
   readonly #quorum: number;
-  readonly #amplify: number;
+  readonly #amplifyThreshold: number;
   readonly #key: (value: V) => string;
   /** By value. At most three entries per sender: see `receive`. */
   readonly #support = new Map<string, Support<V>>();
   #started = false;
-  #seconded = false;
+  #sentEcho2 = false;
 
   /** @param options.key Equal for equal values. */
   constructor(options: {
@@ -64,13 +64,13 @@ export class EchoRound<V> {
     const { self, n, t, key } = options;
     this.#self = self;
     this.#quorum = n - t;
-    this.#amplify = t + 1;
+    this.#amplifyThreshold = t + 1;
     this.#key = key;
   }
 
   /** An independent round with the same state. */
   copy(): EchoRound<V> {
-    const t = this.#amplify - 1;
+    const t = this.#amplifyThreshold - 1;
     const other = new EchoRound<V>({
       self: this.#self,
       n: this.#quorum + t,
@@ -81,15 +81,15 @@ export class EchoRound<V> {
       other.#support.set(key, { value, echo: new Set(echo), echo2: new Set(echo2) });
     }
     other.#started = this.#started;
-    other.#seconded = this.#seconded;
+    other.#sentEcho2 = this.#sentEcho2;
     return other;
   }
 
   /** Begins the round at this node, with its own value. */
   start(own: V): readonly EchoVote<V>[] {
     this.#started = true;
-    this.#of(own).echo.add(this.#self);
-    return [{ kind: 'echo', value: own }, ...this.#proceed()];
+    this.#supportOf(own).echo.add(this.#self);
+    return [{ kind: 'echo', value: own }, ...this.#castDueVotes()];
   }
 
   /**
@@ -98,13 +98,13 @@ export class EchoRound<V> {
    */
   receive(from: NodeId, { kind, value }: EchoVote<V>): readonly EchoVote<V>[] | undefined {
     const limit = kind === 'echo' ? ECHOES_MAX : 1;
-    let said = 0;
-    for (const support of this.#support.values()) if (support[kind].has(from)) said += 1;
-    if (said >= limit || this.#support.get(this.#key(value))?.[kind].has(from) === true) {
+    let sentCount = 0;
+    for (const support of this.#support.values()) if (support[kind].has(from)) sentCount += 1;
+    if (sentCount >= limit || this.#support.get(this.#key(value))?.[kind].has(from) === true) {
       return undefined;
     }
-    this.#of(value)[kind].add(from);
-    return this.#started ? this.#proceed() : [];
+    this.#supportOf(value)[kind].add(from);
+    return this.#started ? this.#castDueVotes() : [];
   }
 
   /**
@@ -114,16 +114,16 @@ export class EchoRound<V> {
   get outcome(): readonly Heard<V>[] | undefined {
     const all = [...this.#support.values()];
     const single = all.find(({ echo2 }) => echo2.size >= this.#quorum);
-    if (single !== undefined) return listed(single.value, single.echo2);
+    if (single !== undefined) return supportersOf(single.value, single.echo2);
     const [first, second] = all.filter(({ echo }) => echo.size >= this.#quorum);
     if (first === undefined || second === undefined) return undefined;
-    return [...listed(first.value, first.echo), ...listed(second.value, second.echo)];
+    return [...supportersOf(first.value, first.echo), ...supportersOf(second.value, second.echo)];
   }
 
   fingerprint(): Json {
     return [
       this.#started,
-      this.#seconded,
+      this.#sentEcho2,
       [...this.#support].map(([key, { echo, echo2 }]): Json => [key, [...echo], [...echo2]]),
     ];
   }
@@ -131,24 +131,24 @@ export class EchoRound<V> {
   /**
    * All messages that follow from the received ones, and from the messages that this node then sends itself.
    */
-  #proceed(): readonly EchoVote<V>[] {
-    const says: EchoVote<V>[] = [];
+  #castDueVotes(): readonly EchoVote<V>[] {
+    const votes: EchoVote<V>[] = [];
     for (const support of this.#support.values()) {
       const { value, echo, echo2 } = support;
-      if (echo.size >= this.#amplify && !echo.has(this.#self)) {
+      if (echo.size >= this.#amplifyThreshold && !echo.has(this.#self)) {
         echo.add(this.#self);
-        says.push({ kind: 'echo', value });
+        votes.push({ kind: 'echo', value });
       }
-      if (echo.size >= this.#quorum && !this.#seconded) {
-        this.#seconded = true;
+      if (echo.size >= this.#quorum && !this.#sentEcho2) {
+        this.#sentEcho2 = true;
         echo2.add(this.#self);
-        says.push({ kind: 'echo2', value });
+        votes.push({ kind: 'echo2', value });
       }
     }
-    return says;
+    return votes;
   }
 
-  #of(value: V): Support<V> {
+  #supportOf(value: V): Support<V> {
     const key = this.#key(value);
     let support = this.#support.get(key);
     if (support === undefined) {
@@ -159,6 +159,6 @@ export class EchoRound<V> {
   }
 }
 
-function listed<V>(value: V, ids: ReadonlySet<NodeId>): readonly Heard<V>[] {
+function supportersOf<V>(value: V, ids: ReadonlySet<NodeId>): readonly Heard<V>[] {
   return [...ids].map((id): Heard<V> => [id, value]);
 }

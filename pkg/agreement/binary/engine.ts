@@ -16,48 +16,48 @@ import { EchoRound, type EchoVote } from './echo-round.ts';
 import type { BinaryMessage } from './message.ts';
 
 export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
-  readonly #known: ReadonlySet<NodeId>;
+  readonly #ids: ReadonlySet<NodeId>;
   readonly #rounds = new Map<number, EchoRound<V>>();
   readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
 
   constructor(options: EngineOptions<V>) {
     super(options);
-    this.#known = new Set(options.plan.ids);
+    this.#ids = new Set(options.plan.ids);
   }
 
-  protected override opened(): void {
+  protected override onRoundStart(): void {
     // Nothing is dropped, as others may still be in earlier rounds.
   }
 
-  protected override tell(): void {
+  protected override sendValue(): void {
     const own = this.history[this.round];
-    if (own !== undefined) this.#say(this.round, this.#of(this.round).start(own));
+    if (own !== undefined) this.#sendVotes(this.round, this.#roundState(this.round).start(own));
   }
 
   protected override receive(from: NodeId, { kind, round, value: json }: BinaryMessage): void {
     const value = this.arithmetic.parse(json);
     if (round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
-    } else if (value === undefined || !this.#known.has(from)) {
+    } else if (value === undefined || !this.#ids.has(from)) {
       this.#counters.malformed += 1;
     } else {
       if (round > this.round) this.#counters.early += 1;
       if (round < this.round) this.#counters.late += 1;
-      const says = this.#of(round).receive(from, { kind, value });
-      if (says === undefined) this.#counters.duplicate += 1;
-      else this.#say(round, says);
+      const votes = this.#roundState(round).receive(from, { kind, value });
+      if (votes === undefined) this.#counters.duplicate += 1;
+      else this.#sendVotes(round, votes);
     }
   }
 
   protected override gather(): readonly Heard<V>[] | undefined {
-    return this.#of(this.round).outcome;
+    return this.#roundState(this.round).outcome;
   }
 
-  protected override timerFired(): void {
+  protected override onTimer(): void {
     // There are no timers.
   }
 
-  protected override closed(): void {
+  protected override clearTimers(): void {
     // There is nothing to clear.
   }
 
@@ -69,19 +69,19 @@ export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
     return [...this.#rounds].map(([round, echoes]): Json => [round, echoes.fingerprint()]);
   }
 
-  #say(round: number, says: readonly EchoVote<V>[]): void {
-    for (const { kind, value: spoken } of says) {
-      const value = this.arithmetic.toJson(spoken);
+  #sendVotes(round: number, votes: readonly EchoVote<V>[]): void {
+    for (const { kind, value: voted } of votes) {
+      const value = this.arithmetic.toJson(voted);
       const own = this.history[round];
       // The fact `round` already contains the node's own value.
-      if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, spoken)) {
-        this.effect({ kind: 'emit', fact: { kind, round, value } });
+      if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, voted)) {
+        this.addEffect({ kind: 'emit', fact: { kind, round, value } });
       }
       this.sendTo(this.peers, Object.freeze({ kind, round, value }));
     }
   }
 
-  #of(round: number): EchoRound<V> {
+  #roundState(round: number): EchoRound<V> {
     let echoes = this.#rounds.get(round);
     if (echoes === undefined) {
       const { toJson } = this.arithmetic;

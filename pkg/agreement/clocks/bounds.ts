@@ -66,10 +66,10 @@ export function lowerBound(setting: Pick<ClockSetting, 'delay'>, n: number): num
 /** The bounds of the first `rounds` rounds. */
 export function roundBounds(setting: ClockSetting, rounds: number): readonly RoundBound[] {
   const bounds: RoundBound[] = [];
-  let apartMs = firstApart(setting);
+  let betaMs = initialBeta(setting);
   for (let round = 0; round < rounds; round++) {
-    bounds.push(boundOf(setting, apartMs));
-    apartMs = nextApart(setting, apartMs);
+    bounds.push(boundOf(setting, betaMs));
+    betaMs = nextBeta(setting, betaMs);
   }
   return bounds;
 }
@@ -79,12 +79,12 @@ export function roundBounds(setting: ClockSetting, rounds: number): readonly Rou
  * correction.
  */
 export function steadyBound(setting: ClockSetting): RoundBound {
-  return boundOf(setting, steadyApart(setting));
+  return boundOf(setting, steadyBeta(setting));
 }
 
 /** W: a node that waits this long for the messages of a round receives those of all correct nodes. */
 export function neededWait(setting: ClockSetting): number {
-  return (1 + setting.drift) * (largestApart(setting) + setting.delay.maxMs);
+  return (1 + setting.drift) * (largestBeta(setting) + setting.delay.maxMs);
 }
 
 /**
@@ -92,48 +92,48 @@ export function neededWait(setting: ClockSetting): number {
  * the next one.
  */
 export function neededPeriod(setting: ClockSetting): number {
-  const apart = largestApart(setting);
-  const { errorMs } = boundOf(setting, apart);
+  const betaMs = largestBeta(setting);
+  const { errorMs } = boundOf(setting, betaMs);
   const { drift } = setting;
-  return (1 + drift) * (apart + neededWait(setting) / (1 - drift)) + apart + errorMs;
+  return (1 + drift) * (betaMs + neededWait(setting) / (1 - drift)) + betaMs + errorMs;
 }
 
-function boundOf(setting: ClockSetting, apartMs: number): RoundBound {
+function boundOf(setting: ClockSetting, betaMs: number): RoundBound {
   const { drift, delay, periodMs } = setting;
-  const errorMs = uncertainty(setting) / 2 + drift * (delay.maxMs + apartMs);
-  const driftedMs = (drift * (periodMs + apartMs + errorMs)) / (1 - drift);
-  const correctedMs = shareLeft(setting) * apartMs + 2 * errorMs;
+  const errorMs = uncertainty(setting) / 2 + drift * (delay.maxMs + betaMs);
+  const driftedMs = (drift * (periodMs + betaMs + errorMs)) / (1 - drift);
+  const correctedMs = contractionFactor(setting) * betaMs + 2 * errorMs;
   return {
-    apartMs,
+    apartMs: betaMs,
     errorMs,
-    skewMs: Math.max(apartMs + errorMs, correctedMs) + 2 * driftedMs,
+    skewMs: Math.max(betaMs + errorMs, correctedMs) + 2 * driftedMs,
     rateMs: errorMs + driftedMs,
   };
 }
 
-function nextApart(setting: ClockSetting, apartMs: number): number {
-  const { errorMs, rateMs } = boundOf(setting, apartMs);
-  return shareLeft(setting) * apartMs + 2 * errorMs + 2 * (rateMs - errorMs);
+function nextBeta(setting: ClockSetting, betaMs: number): number {
+  const { errorMs, rateMs } = boundOf(setting, betaMs);
+  return contractionFactor(setting) * betaMs + 2 * errorMs + 2 * (rateMs - errorMs);
 }
 
 /** The share of beta that a midpoint may leave. */
-function shareLeft({ f }: ClockSetting): number {
+function contractionFactor({ f }: ClockSetting): number {
   return f === 0 ? 0 : 1 / 2;
 }
 
 /** beta of round 0: the clock that is furthest ahead is one period away from it. */
-function firstApart({ spreadMs, periodMs, drift }: ClockSetting): number {
+function initialBeta({ spreadMs, periodMs, drift }: ClockSetting): number {
   return (spreadMs + periodMs) / (1 - drift) - periodMs / (1 + drift);
 }
 
 /** The fixed point of `nextApart`, which is linear in beta. */
-function steadyApart(setting: ClockSetting): number {
-  const least = nextApart(setting, 0);
-  const slope = nextApart(setting, 1) - least;
+function steadyBeta(setting: ClockSetting): number {
+  const least = nextBeta(setting, 0);
+  const slope = nextBeta(setting, 1) - least;
   return slope < 1 ? least / (1 - slope) : Infinity;
 }
 
 /** The largest beta of any round: they increase or decrease towards the steady one. */
-function largestApart(setting: ClockSetting): number {
-  return Math.max(firstApart(setting), steadyApart(setting));
+function largestBeta(setting: ClockSetting): number {
+  return Math.max(initialBeta(setting), steadyBeta(setting));
 }

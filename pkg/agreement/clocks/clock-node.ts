@@ -23,7 +23,7 @@ import { faultTolerantMidpoint } from './midpoint.ts';
 import { roundTime, type ClocksPlan } from './plan.ts';
 
 /** The timers: the clock shows the time of a round, and the wait for messages is over. */
-const [ROUND, ADJUST] = ['round', 'adjust'];
+const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
 
 export class ClockNode implements Process<ClockMessage> {
   readonly #self: NodeId;
@@ -48,8 +48,8 @@ export class ClockNode implements Process<ClockMessage> {
     this.#effects = [];
     if (event.kind === 'start') this.#start(now);
     if (event.kind === 'message') this.#arrivals.record(event.body.round, event.from, now);
-    if (event.kind === 'timer' && event.timer === ROUND) this.#begin(now);
-    if (event.kind === 'timer' && event.timer === ADJUST) this.#adjust(now);
+    if (event.kind === 'timer' && event.timer === ROUND_TIMER) this.#beginRound(now);
+    if (event.kind === 'timer' && event.timer === ADJUST_TIMER) this.#adjust(now);
     return this.#effects;
   }
 
@@ -68,17 +68,17 @@ export class ClockNode implements Process<ClockMessage> {
 
   #awaitRound(now: Millis): void {
     const left = roundTime(this.#plan, this.#round) - (now + this.#correction);
-    this.#setTimer(ROUND, Math.max(0, left));
+    this.#setTimer(ROUND_TIMER, Math.max(0, left));
   }
 
-  #begin(now: Millis): void {
+  #beginRound(now: Millis): void {
     const round = this.#round;
     this.#emit('round', now, { round });
     if (round === this.#plan.rounds) return;
     for (const to of this.#peers) {
       this.#effects.push({ kind: 'send', to, body: { kind: 'tick', round } });
     }
-    this.#setTimer(ADJUST, this.#plan.waitMs);
+    this.#setTimer(ADJUST_TIMER, this.#plan.waitMs);
   }
 
   #adjust(now: Millis): void {
@@ -97,18 +97,18 @@ export class ClockNode implements Process<ClockMessage> {
   /** The estimates of how far each clock is ahead of this one. */
   #estimates(): readonly (readonly [NodeId, number])[] {
     const { ids, delay, waitMs } = this.#plan;
-    const usual = (delay.minMs + delay.maxMs) / 2;
-    const begun = roundTime(this.#plan, this.#round) - this.#correction;
+    const meanDelay = (delay.minMs + delay.maxMs) / 2;
+    const roundStart = roundTime(this.#plan, this.#round) - this.#correction;
     const arrivals = new Map(this.#arrivals.take(ids.length));
     return ids.map((id) => {
       if (id === this.#self) return [id, 0];
-      return [id, begun + usual - (arrivals.get(id) ?? begun + waitMs)];
+      return [id, roundStart + meanDelay - (arrivals.get(id) ?? roundStart + waitMs)];
     });
   }
 
   #emit(kind: string, now: Millis, fields: JsonObject = {}): void {
-    const shown = { local: now, value: now + this.#correction };
-    this.#effects.push({ kind: 'emit', fact: { kind, ...shown, ...fields } });
+    const readings = { local: now, value: now + this.#correction };
+    this.#effects.push({ kind: 'emit', fact: { kind, ...readings, ...fields } });
   }
 
   #setTimer(timer: string, ms: number): void {

@@ -11,7 +11,7 @@ import { ClockNode } from './clock-node.ts';
 import type { ClockMessage } from './message.ts';
 import { roundTime, type ClocksPlan } from './plan.ts';
 
-const [EARLY, LATE] = ['early', 'late'];
+const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];
 
 export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
@@ -24,8 +24,8 @@ export class TwoFacedClock implements Process<ClockMessage> {
   /** The other nodes, the one whose clock is furthest ahead first. */
   #ranked: readonly NodeId[];
   /** The round for which it sends early, and the one for which it sends late. */
-  #early = 0;
-  #late = 0;
+  #earlyRound = 0;
+  #lateRound = 0;
 
   constructor(self: NodeId, plan: ClocksPlan) {
     this.#honest = new ClockNode(self, plan);
@@ -37,14 +37,14 @@ export class TwoFacedClock implements Process<ClockMessage> {
 
   step(event: Event<ClockMessage>, now: Millis): readonly Effect<ClockMessage>[] {
     const half = Math.ceil(this.#ranked.length / 2);
-    if (event.kind === 'timer' && event.timer === EARLY) {
-      return this.#say(this.#early++, this.#ranked.slice(0, half));
+    if (event.kind === 'timer' && event.timer === EARLY_TIMER) {
+      return this.#sendTick(this.#earlyRound++, this.#ranked.slice(0, half));
     }
-    if (event.kind === 'timer' && event.timer === LATE) {
-      return this.#say(this.#late++, this.#ranked.slice(half));
+    if (event.kind === 'timer' && event.timer === LATE_TIMER) {
+      return this.#sendTick(this.#lateRound++, this.#ranked.slice(half));
     }
     return this.#honest.step(event, now).flatMap((effect) => {
-      if (effect.kind === 'emit') return this.#plot(effect.fact);
+      if (effect.kind === 'emit') return this.#scheduleTicks(effect.fact);
       return effect.kind === 'send' ? [] : [effect];
     });
   }
@@ -53,23 +53,26 @@ export class TwoFacedClock implements Process<ClockMessage> {
     return this.#honest.view();
   }
 
-  #say(round: number, to: readonly NodeId[]): readonly Effect<ClockMessage>[] {
+  #sendTick(round: number, to: readonly NodeId[]): readonly Effect<ClockMessage>[] {
     if (round >= this.#plan.rounds) return [];
     return to.map((id) => ({ kind: 'send', to: id, body: { kind: 'tick', round } }));
   }
 
   /** The facts of the honest half tell when to send, and to which nodes. */
-  #plot(fact: Fact): readonly Effect<ClockMessage>[] {
+  #scheduleTicks(fact: Fact): readonly Effect<ClockMessage>[] {
     const { kind, value, heard } = fact;
-    if (kind === 'adjust') this.#rank(heard);
+    if (kind === 'adjust') this.#rankPeers(heard);
     if (kind === 'clock') {
-      return [timer(EARLY, roundTime(this.#plan, 0) - Number(value) - this.#leadMs)];
+      return [timer(EARLY_TIMER, roundTime(this.#plan, 0) - Number(value) - this.#leadMs)];
     }
     if (kind !== 'round') return [];
-    return [timer(LATE, this.#leadMs), timer(EARLY, this.#plan.periodMs - this.#leadMs)];
+    return [
+      timer(LATE_TIMER, this.#leadMs),
+      timer(EARLY_TIMER, this.#plan.periodMs - this.#leadMs),
+    ];
   }
 
-  #rank(heard: Fact[string] | undefined): void {
+  #rankPeers(heard: Fact[string] | undefined): void {
     if (!Array.isArray(heard)) return;
     const ahead = new Map<unknown, number>(heard.map(([id, estimate]) => [id, Number(estimate)]));
     this.#ranked = this.#ranked.toSorted((a, b) => (ahead.get(b) ?? 0) - (ahead.get(a) ?? 0));

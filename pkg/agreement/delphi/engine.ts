@@ -19,7 +19,7 @@ import { EchoRound, type EchoVote } from '../binary/echo-round.ts';
 
 export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
   readonly #grid: Grid;
-  readonly #known: ReadonlySet<NodeId>;
+  readonly #ids: ReadonlySet<NodeId>;
   readonly #rounds = new Map<number, BundleRound>();
   readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
   #weights: Weights = new Map();
@@ -27,18 +27,18 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
   constructor(options: EngineOptions<V>) {
     super(options);
     this.#grid = new Grid(options.plan.delphi ?? { rho0: 1, delta: 1 });
-    this.#known = new Set(options.plan.ids);
+    this.#ids = new Set(options.plan.ids);
   }
 
-  protected override opened(): void {
+  protected override onRoundStart(): void {
     const [input] = this.history;
     if (this.round === 0 && input !== undefined) {
       this.#weights = this.#grid.weightsOf(this.arithmetic.toExact(input));
     }
   }
 
-  protected override tell(): void {
-    this.#say(this.round, this.#of(this.round).start(this.#weights));
+  protected override sendValue(): void {
+    this.#sendBundles(this.round, this.#roundState(this.round).start(this.#weights));
   }
 
   protected override receive(from: NodeId, { kind, round, values, restBut }: DelphiMessage): void {
@@ -49,24 +49,24 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     }
     if (round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
-    } else if (exact.length < values.length || !this.#known.has(from)) {
+    } else if (exact.length < values.length || !this.#ids.has(from)) {
       this.#counters.malformed += 1;
     } else {
       if (round > this.round) this.#counters.early += 1;
       if (round < this.round) this.#counters.late += 1;
       const bundle = { kind, values: exact, ...(restBut === undefined ? {} : { restBut }) };
-      const says = this.#of(round).receive(from, bundle);
-      if (says === undefined) this.#counters.malformed += 1;
-      else this.#say(round, says);
+      const votes = this.#roundState(round).receive(from, bundle);
+      if (votes === undefined) this.#counters.malformed += 1;
+      else this.#sendBundles(round, votes);
     }
   }
 
   protected override gather(own: V): readonly Heard<V>[] | undefined {
-    const weights = this.#of(this.round).outcome;
+    const weights = this.#roundState(this.round).outcome;
     if (weights === undefined) return undefined;
     this.#weights = weights;
     const listed = [...weights].map(([checkpoint, weight]): Json => [checkpoint, toText(weight)]);
-    this.effect({
+    this.addEffect({
       kind: 'emit',
       fact: { kind: 'weights', round: this.round + 1, weights: listed },
     });
@@ -74,11 +74,11 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     return [[this.self, output === undefined ? own : nearest(this.arithmetic, output)]];
   }
 
-  protected override timerFired(): void {
+  protected override onTimer(): void {
     // There are no timers.
   }
 
-  protected override closed(): void {
+  protected override clearTimers(): void {
     // There is nothing to clear.
   }
 
@@ -90,7 +90,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     return [...this.#rounds].map(([round, state]): Json => [round, state.fingerprint()]);
   }
 
-  #say(round: number, bundles: readonly Bundle[]): void {
+  #sendBundles(round: number, bundles: readonly Bundle[]): void {
     for (const { kind, values, restBut } of bundles) {
       const listed = values.map(([checkpoint, weight]) => [checkpoint, toText(weight)] as const);
       const rest = restBut === undefined ? {} : { restBut };
@@ -98,7 +98,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     }
   }
 
-  #of(round: number): BundleRound {
+  #roundState(round: number): BundleRound {
     let state = this.#rounds.get(round);
     if (state === undefined) {
       const { n, f } = this.setting;
@@ -116,7 +116,7 @@ export interface Bundle {
   readonly restBut?: readonly Checkpoint[];
 }
 
-type Says = readonly EchoVote<Rational>[];
+type Votes = readonly EchoVote<Rational>[];
 
 /**
  * One round of binary agreement on the weights of all checkpoints at once. There are infinitely many
@@ -135,9 +135,9 @@ type Says = readonly EchoVote<Rational>[];
 export class BundleRound {
   readonly #rest: EchoRound<Rational>;
   readonly #named = new Map<Checkpoint, EchoRound<Rational>>();
-  readonly #namesMax: Readonly<Record<Bundle['kind'], number>>;
+  readonly #mentionsMax: Readonly<Record<Bundle['kind'], number>>;
   /** The checkpoints that each node has named, by kind of message. */
-  readonly #names = {
+  readonly #mentionsBySender = {
     echo: new Map<NodeId, Set<Checkpoint>>(),
     echo2: new Map<NodeId, Set<Checkpoint>>(),
   };
@@ -151,47 +151,47 @@ export class BundleRound {
   }) {
     const { self, n, t, supported } = options;
     this.#rest = new EchoRound<Rational>({ self, n, t, key: toText });
-    this.#namesMax = { echo: n * supported, echo2: n * n * supported };
+    this.#mentionsMax = { echo: n * supported, echo2: n * n * supported };
   }
 
   /** Begins the round at this node, with its own weights. */
   start(weights: Weights): readonly Bundle[] {
-    for (const checkpoint of weights.keys()) this.#of(checkpoint);
+    for (const checkpoint of weights.keys()) this.#stateOf(checkpoint);
     const rest = this.#rest.start(ZERO);
-    const says = new Map<Checkpoint, Says>();
+    const votes = new Map<Checkpoint, Votes>();
     for (const [checkpoint, state] of this.#named) {
-      says.set(checkpoint, state.start(weights.get(checkpoint) ?? ZERO));
+      votes.set(checkpoint, state.start(weights.get(checkpoint) ?? ZERO));
     }
-    return this.#bundled(rest, says);
+    return this.#bundleVotes(rest, votes);
   }
 
   /** @returns undefined when this node names more checkpoints than an honest one would. */
   receive(from: NodeId, { kind, values, restBut }: Bundle): readonly Bundle[] | undefined {
-    const names = this.#names[kind].get(from) ?? new Set();
-    this.#names[kind].set(from, names);
-    const spoken = [...values.map(([checkpoint]) => checkpoint), ...(restBut ?? [])];
-    const fresh = new Set(spoken.filter((checkpoint) => !names.has(checkpoint)));
-    if (names.size + fresh.size > this.#namesMax[kind]) return undefined;
-    for (const checkpoint of spoken) {
+    const names = this.#mentionsBySender[kind].get(from) ?? new Set();
+    this.#mentionsBySender[kind].set(from, names);
+    const mentioned = [...values.map(([checkpoint]) => checkpoint), ...(restBut ?? [])];
+    const fresh = new Set(mentioned.filter((checkpoint) => !names.has(checkpoint)));
+    if (names.size + fresh.size > this.#mentionsMax[kind]) return undefined;
+    for (const checkpoint of mentioned) {
       names.add(checkpoint);
-      this.#of(checkpoint);
+      this.#stateOf(checkpoint);
     }
-    const says = new Map<Checkpoint, Says>();
-    const hear = (state: EchoRound<Rational>, value: Rational): Says =>
+    const votes = new Map<Checkpoint, Votes>();
+    const receiveVote = (state: EchoRound<Rational>, value: Rational): Votes =>
       state.receive(from, { kind, value }) ?? [];
-    let rest: Says = [];
+    let rest: Votes = [];
     if (restBut !== undefined) {
-      const spared = new Set(restBut);
-      rest = hear(this.#rest, ZERO);
+      const excepted = new Set(restBut);
+      rest = receiveVote(this.#rest, ZERO);
       for (const [checkpoint, state] of this.#named) {
-        if (!spared.has(checkpoint)) says.set(checkpoint, hear(state, ZERO));
+        if (!excepted.has(checkpoint)) votes.set(checkpoint, receiveVote(state, ZERO));
       }
     }
     for (const [checkpoint, value] of values) {
-      const more = hear(this.#of(checkpoint), value);
-      says.set(checkpoint, [...(says.get(checkpoint) ?? []), ...more]);
+      const more = receiveVote(this.#stateOf(checkpoint), value);
+      votes.set(checkpoint, [...(votes.get(checkpoint) ?? []), ...more]);
     }
-    return this.#bundled(rest, says);
+    return this.#bundleVotes(rest, votes);
   }
 
   /** The weights at the end of the round; undefined while some checkpoint is undecided. */
@@ -199,9 +199,9 @@ export class BundleRound {
     if (this.#rest.outcome === undefined) return undefined;
     const weights = new Map<Checkpoint, Rational>();
     for (const [checkpoint, state] of this.#named) {
-      const ended = state.outcome;
-      const [first] = ended ?? [];
-      const last = ended?.at(-1);
+      const outcome = state.outcome;
+      const [first] = outcome ?? [];
+      const last = outcome?.at(-1);
       if (first === undefined || last === undefined) return undefined;
       const weight = between(first[1], last[1]);
       if (weight.n !== 0n) weights.set(checkpoint, weight);
@@ -216,7 +216,7 @@ export class BundleRound {
     ];
   }
 
-  #of(checkpoint: Checkpoint): EchoRound<Rational> {
+  #stateOf(checkpoint: Checkpoint): EchoRound<Rational> {
     let state = this.#named.get(checkpoint);
     if (state === undefined) {
       state = this.#rest.copy();
@@ -226,20 +226,22 @@ export class BundleRound {
   }
 
   /** At most one message of each kind. */
-  #bundled(rest: Says, says: ReadonlyMap<Checkpoint, Says>): readonly Bundle[] {
+  #bundleVotes(rest: Votes, votes: ReadonlyMap<Checkpoint, Votes>): readonly Bundle[] {
     return (['echo', 'echo2'] as const).flatMap((kind): readonly Bundle[] => {
-      const ofRest = rest.some((said) => said.kind === kind);
+      const coversRest = rest.some((vote) => vote.kind === kind);
       const values: (readonly [Checkpoint, Rational])[] = [];
-      const withRest = new Set<Checkpoint>();
-      for (const [checkpoint, all] of says) {
-        for (const said of all) {
-          if (said.kind !== kind) continue;
-          if (ofRest && said.value.n === 0n) withRest.add(checkpoint);
-          else values.push([checkpoint, said.value]);
+      const coveredByRest = new Set<Checkpoint>();
+      for (const [checkpoint, all] of votes) {
+        for (const vote of all) {
+          if (vote.kind !== kind) continue;
+          if (coversRest && vote.value.n === 0n) coveredByRest.add(checkpoint);
+          else values.push([checkpoint, vote.value]);
         }
       }
-      if (!ofRest) return values.length === 0 ? [] : [{ kind, values }];
-      const restBut = [...this.#named.keys()].filter((checkpoint) => !withRest.has(checkpoint));
+      if (!coversRest) return values.length === 0 ? [] : [{ kind, values }];
+      const restBut = [...this.#named.keys()].filter(
+        (checkpoint) => !coveredByRest.has(checkpoint),
+      );
       return [{ kind, values, restBut }];
     });
   }

@@ -51,7 +51,7 @@ export type Weights = ReadonlyMap<Checkpoint, Rational>;
 const CHECKPOINT = /^(\d{1,4}):(-?\d{1,400})$/;
 
 /** The number of rounds added to those of the paper: see above. */
-const ROUNDS_IN_RESERVE = 4;
+const EXTRA_ROUNDS = 4;
 
 export function isCheckpoint(value: unknown): value is Checkpoint {
   return typeof value === 'string' && CHECKPOINT.test(value);
@@ -73,7 +73,7 @@ export class Grid {
   /** L: the number of doublings from rho_0 to at least Delta. Levels are 0 .. L. */
   get doublings(): number {
     let level = 0;
-    while (compare(this.#step(level), this.#delta) < 0) level += 1;
+    while (compare(this.#spacing(level), this.#delta) < 0) level += 1;
     return level;
   }
 
@@ -96,14 +96,14 @@ export class Grid {
 
   /** The number of rounds after which outputs are proven to be within epsilon. */
   rounds(n: number, epsilon: Rational): number {
-    return this.roundsOfPaper(n, epsilon) + ROUNDS_IN_RESERVE;
+    return this.roundsOfPaper(n, epsilon) + EXTRA_ROUNDS;
   }
 
   /** The initial weights of a node with this input. */
   weightsOf(input: Rational): Weights {
     const weights = new Map<Checkpoint, Rational>();
     for (let level = 0; level <= this.doublings; level++) {
-      const below = floor(div(input, this.#step(level)));
+      const below = floor(div(input, this.#spacing(level)));
       weights.set(`${level}:${below}`, ONE);
       weights.set(`${level}:${below + 1n}`, ONE);
     }
@@ -119,7 +119,7 @@ export class Grid {
     const shares: Rational[] = [];
     let lower = ZERO;
     for (let level = 0; level <= this.doublings; level++) {
-      const { heaviest, mean } = this.#level(level, weights);
+      const { heaviest, mean } = this.#summarizeLevel(level, weights);
       const change = sub(heaviest, lower);
       const share = mul(heaviest, change.n < 0n ? sub(ZERO, change) : change);
       shares.push(share);
@@ -130,24 +130,24 @@ export class Grid {
     return total.n === 0n ? undefined : div(sum(means), total);
   }
 
-  #level(
+  #summarizeLevel(
     level: number,
     weights: Weights,
   ): { readonly heaviest: Rational; readonly mean: Rational } {
     const moments: Rational[] = [];
     const all: Rational[] = [];
     for (const [checkpoint, weight] of weights) {
-      const [, on, index] = CHECKPOINT.exec(checkpoint) ?? [];
-      if (Number(on) !== level || index === undefined) continue;
+      const [, levelText, index] = CHECKPOINT.exec(checkpoint) ?? [];
+      if (Number(levelText) !== level || index === undefined) continue;
       all.push(weight);
-      moments.push(mul(weight, mul(fraction(BigInt(index)), this.#step(level))));
+      moments.push(mul(weight, mul(fraction(BigInt(index)), this.#spacing(level))));
     }
     const total = sum(all);
     const mean = total.n === 0n ? ZERO : div(sum(moments), total);
     return { heaviest: all.reduce(max, ZERO), mean };
   }
 
-  #step(level: number): Rational {
+  #spacing(level: number): Rational {
     return mul(this.#rho0, fraction(1n << BigInt(level)));
   }
 }
@@ -156,8 +156,8 @@ export class Grid {
  * How far outputs may lie outside the range of the honest inputs, if these are at most `apart` from each
  * other.
  */
-export function relaxation({ rho0 }: Grid, apart: Rational): Rational {
-  return max(rho0, apart);
+export function validityRelaxation({ rho0 }: Grid, inputSpread: Rational): Rational {
+  return max(rho0, inputSpread);
 }
 
 /** The mean of two weights. */

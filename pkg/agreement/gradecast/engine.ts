@@ -24,13 +24,13 @@ import type { GradecastMessage, Quote } from './message.ts';
 const PHASES = ['cast', 'heard', 'vote'] as const;
 const LAST_PHASE = PHASES.length - 1;
 
-const DEADLINE = 'deadline';
+const DEADLINE_TIMER = 'deadline';
 
 export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   readonly #ids: ReadonlySet<NodeId>;
   readonly #key: (value: V) => string;
   /** The messages of the current phase and later ones, by step (3 round + phase) and sender. */
-  readonly #said = new Map<number, Map<NodeId, GradecastMessage>>();
+  readonly #messagesByStep = new Map<number, Map<NodeId, GradecastMessage>>();
   /** Nodes that got a grade below 2, and so are known to be faulty. */
   readonly #caught = new Set<NodeId>();
   /** Nodes that missed a deadline, which proves a fault in this model. The node no longer waits for them. */
@@ -38,7 +38,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
   #phase = 0;
   #startedAt: Millis | undefined;
-  #over = false;
+  #deadlinePassed = false;
 
   constructor(options: EngineOptions<V>) {
     super(options);
@@ -47,63 +47,65 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     this.#key = (value) => String(toJson(value));
   }
 
-  protected override opened(): void {
-    this.#said.delete(this.#step - 1);
+  protected override onRoundStart(): void {
+    this.#messagesByStep.delete(this.#step - 1);
     this.#phase = 0;
   }
 
-  protected override tell(now: Millis): void {
+  protected override sendValue(now: Millis): void {
     const value = this.history[this.round];
     if (value === undefined) return;
     const body = { kind: 'cast', round: this.round, value: this.arithmetic.toJson(value) } as const;
-    this.#say(body, now);
+    this.#sendPhase(body, now);
   }
 
   protected override receive(from: NodeId, message: GradecastMessage): void {
     const step = message.round * PHASES.length + PHASES.indexOf(message.kind);
-    if (!this.listening || step < this.#step) {
+    if (!this.acceptsValues || step < this.#step) {
       this.#counters.late += 1;
     } else if (message.round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
     } else {
-      const said = this.#saidIn(step);
-      if (said.has(from)) {
+      const messages = this.#messagesOf(step);
+      if (messages.has(from)) {
         this.#counters.duplicate += 1;
         return;
       }
       if (step > this.#step) this.#counters.early += 1;
-      said.set(from, message);
+      messages.set(from, message);
     }
   }
 
   protected override gather(own: V, now: Millis): readonly Heard<V>[] | undefined {
-    while (this.#isComplete()) {
+    while (this.#isPhaseComplete()) {
       const tally = this.#tally();
-      this.#over = false;
+      this.#deadlinePassed = false;
       if (this.#phase === LAST_PHASE) return this.#grade(tally, own);
-      this.#said.delete(this.#step);
+      this.#messagesByStep.delete(this.#step);
       this.#phase += 1;
       // Messages of nodes known to be faulty are not reported, so their casts fail everywhere.
       const quotes =
-        this.#phase === 1 ? this.#quotable(tally, 1) : this.#quotable(tally, this.#most);
+        this.#phase === 1
+          ? this.#quotesWithSupport(tally, 1)
+          : this.#quotesWithSupport(tally, this.#quorum);
       const kind = this.#phase === 1 ? 'heard' : 'vote';
-      this.#say({ kind, round: this.round, quotes }, now);
+      this.#sendPhase({ kind, round: this.round, quotes }, now);
     }
     return undefined;
   }
 
-  protected override timerFired(timer: string): void {
-    if (timer !== DEADLINE) return;
-    this.#over = true;
-    const said = this.#saidIn(this.#step);
-    const from = this.peers.filter((peer) => !said.has(peer) && !this.#silent.has(peer));
+  protected override onTimer(timer: string): void {
+    if (timer !== DEADLINE_TIMER) return;
+    this.#deadlinePassed = true;
+    const messages = this.#messagesOf(this.#step);
+    const from = this.peers.filter((peer) => !messages.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.effect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
+    this.addEffect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
     for (const peer of from) this.#silent.add(peer);
   }
 
-  protected override closed(): void {
-    this.effect({ kind: 'clearTimer', timer: DEADLINE });
+  protected override clearTimers(): void {
+    this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
   }
 
   protected override counters(): JsonObject {
@@ -112,16 +114,19 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
 
   protected override prospects(): Json {
     return {
-      said: [...this.#said].map(([step, said]): Json => [step, JSON.stringify([...said])]),
+      said: [...this.#messagesByStep].map(([step, messages]): Json => [
+        step,
+        JSON.stringify([...messages]),
+      ]),
       caught: [...this.#caught],
       silent: [...this.#silent],
       phase: this.#phase,
-      over: this.#over,
+      over: this.#deadlinePassed,
     };
   }
 
   /** n - t: any set of this many nodes contains a majority of the correct nodes. */
-  get #most(): number {
+  get #quorum(): number {
     return this.setting.n - this.setting.f;
   }
 
@@ -130,33 +135,36 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   }
 
   /** Sends a message to the others, counts it at this node, and waits until the phase is over. */
-  #say(body: GradecastMessage, now: Millis): void {
-    this.#saidIn(this.#step).set(this.self, body);
+  #sendPhase(body: GradecastMessage, now: Millis): void {
+    this.#messagesOf(this.#step).set(this.self, body);
     this.sendTo(this.peers, Object.freeze(body));
     this.#startedAt ??= now;
     const deadline = this.#startedAt + (this.#step + 1) * this.plan.roundMs;
     const afterMs = millis(Math.max(0, deadline - now));
-    this.effect({ kind: 'setTimer', timer: DEADLINE, afterMs });
+    this.addEffect({ kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
   }
 
-  #isComplete(): boolean {
-    const said = this.#saidIn(this.#step);
-    return this.#over || this.peers.every((peer) => said.has(peer) || this.#silent.has(peer));
+  #isPhaseComplete(): boolean {
+    const messages = this.#messagesOf(this.#step);
+    return (
+      this.#deadlinePassed ||
+      this.peers.every((peer) => messages.has(peer) || this.#silent.has(peer))
+    );
   }
 
   /** The reports of this phase about each node, one per sender. */
   #tally(): GradecastTally<V> {
     const tally = new GradecastTally<V>(this.#key);
-    for (const [from, message] of this.#saidIn(this.#step)) {
+    for (const [from, message] of this.#messagesOf(this.#step)) {
       const quotes: readonly Quote[] =
         message.kind === 'cast' ? [[from, message.value]] : message.quotes;
-      const spokenOf = new Set<NodeId>();
+      const quoted = new Set<NodeId>();
       for (const [origin, json] of quotes) {
         const value = this.arithmetic.parse(json);
-        if (value === undefined || !this.#ids.has(origin) || spokenOf.has(origin)) {
+        if (value === undefined || !this.#ids.has(origin) || quoted.has(origin)) {
           this.#counters.malformed += 1;
         } else {
-          spokenOf.add(origin);
+          quoted.add(origin);
           tally.add(origin, value);
         }
       }
@@ -164,7 +172,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return tally;
   }
 
-  #quotable(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
+  #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
     const quotes: Quote[] = [];
     for (const id of this.plan.ids) {
       const best = tally.best(id);
@@ -180,21 +188,21 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     for (const id of this.peers) {
       const { value, count = 0 } = tally.best(id) ?? {};
       if (value !== undefined && count > this.setting.f) heard.push([id, value]);
-      if (count < this.#most && !this.#caught.has(id)) {
+      if (count < this.#quorum && !this.#caught.has(id)) {
         this.#caught.add(id);
-        this.effect({ kind: 'emit', fact: { kind: 'caught', round: this.round, liar: id } });
+        this.addEffect({ kind: 'emit', fact: { kind: 'caught', round: this.round, liar: id } });
       }
     }
     return heard;
   }
 
-  #saidIn(step: number): Map<NodeId, GradecastMessage> {
-    let said = this.#said.get(step);
-    if (said === undefined) {
-      said = new Map<NodeId, GradecastMessage>();
-      this.#said.set(step, said);
+  #messagesOf(step: number): Map<NodeId, GradecastMessage> {
+    let messages = this.#messagesByStep.get(step);
+    if (messages === undefined) {
+      messages = new Map<NodeId, GradecastMessage>();
+      this.#messagesByStep.set(step, messages);
     }
-    return said;
+    return messages;
   }
 }
 
@@ -207,17 +215,17 @@ export interface Support<V> {
 /** Counts reports about values: one report of each sender about each origin. */
 class GradecastTally<V> {
   readonly #key: (value: V) => string;
-  readonly #by = new Map<NodeId, Map<string, { readonly value: V; count: number }>>();
+  readonly #supportByOrigin = new Map<NodeId, Map<string, { readonly value: V; count: number }>>();
 
   constructor(key: (value: V) => string) {
     this.#key = key;
   }
 
   add(origin: NodeId, value: V): void {
-    let supports = this.#by.get(origin);
+    let supports = this.#supportByOrigin.get(origin);
     if (supports === undefined) {
       supports = new Map<string, { readonly value: V; count: number }>();
-      this.#by.set(origin, supports);
+      this.#supportByOrigin.set(origin, supports);
     }
     const key = this.#key(value);
     const support = supports.get(key);
@@ -228,7 +236,7 @@ class GradecastTally<V> {
   /** The most frequently reported value of `origin`; undefined when there is none. */
   best(origin: NodeId): Support<V> | undefined {
     let best: Support<V> | undefined;
-    for (const support of this.#by.get(origin)?.values() ?? []) {
+    for (const support of this.#supportByOrigin.get(origin)?.values() ?? []) {
       if (best === undefined || support.count > best.count) best = support;
     }
     return best;

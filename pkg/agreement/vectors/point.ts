@@ -47,7 +47,7 @@ export function middle(a: Point, b: Point): Point {
 }
 
 /** The nearest point whose coordinates are multiples of `step`; of two equally near ones the higher. */
-export function snapped(point: Point, step: Rational): Point {
+export function snapToGrid(point: Point, step: Rational): Point {
   return point.map((coordinate) => {
     const { n, d } = add(div(coordinate, step), HALF);
     // Integer division rounds towards 0.
@@ -58,8 +58,8 @@ export function snapped(point: Point, step: Rational): Point {
 
 /** The square of the Euclidean distance. Roots would not be exact, and comparisons do not need them. */
 export function distanceSquared(a: Point, b: Point): Rational {
-  const apart = a.map((coordinate, i) => sub(coordinate, b[i] ?? ZERO));
-  return sum(apart.map((side) => mul(side, side)));
+  const differences = a.map((coordinate, i) => sub(coordinate, b[i] ?? ZERO));
+  return sum(differences.map((side) => mul(side, side)));
 }
 
 /** The two points that are farthest apart, and the square of their distance. */

@@ -10,7 +10,7 @@ import {
   extremesOf,
   middle,
   boxSides,
-  snapped,
+  snapToGrid,
   type Point,
   comparePoints,
 } from './point.ts';
@@ -29,8 +29,8 @@ import {
  */
 export function safePoints(points: readonly Point[]): readonly Point[] {
   const dimension = points[0]?.length ?? 0;
-  const met = subsets(points.toSorted(comparePoints), dimension + 2).map(radonPoint);
-  return met
+  const intersections = subsets(points.toSorted(comparePoints), dimension + 2).map(radonPoint);
+  return intersections
     .toSorted(comparePoints)
     .filter((point, i, all) => i === 0 || comparePoints(point, all[i - 1] ?? []) !== 0);
 }
@@ -40,7 +40,7 @@ export function safePoints(points: readonly Point[]): readonly Point[] {
  * @param points Exactly d + 2. The result is the same for the same points in the same order.
  */
 export function radonPoint(points: readonly Point[]): Point {
-  const weights = dependence(points);
+  const weights = affineDependence(points);
   const group = points.flatMap((point, j) => {
     const weight = weights[j] ?? ZERO;
     return compare(weight, ZERO) > 0 ? [{ point, weight }] : [];
@@ -55,7 +55,7 @@ export function radonPoint(points: readonly Point[]): Point {
  * Weights, not all 0, for which both their sum and the weighted sum of the points are 0. Uses Gauss-Jordan
  * elimination.
  */
-function dependence(points: readonly Point[]): readonly Rational[] {
+function affineDependence(points: readonly Point[]): readonly Rational[] {
   const dimension = points[0]?.length ?? 0;
   const coordinates = Array.from({ length: dimension }, (_, i) => points.map((p) => p[i] ?? ZERO));
   let rows: readonly (readonly Rational[])[] = [points.map(() => ONE), ...coordinates];
@@ -69,10 +69,10 @@ function dependence(points: readonly Point[]): readonly Rational[] {
       );
     }
     const unit = pivot.map((entry) => div(entry, pivot[column] ?? ONE));
-    const without = (row: readonly Rational[]): readonly Rational[] =>
+    const eliminate = (row: readonly Rational[]): readonly Rational[] =>
       row.map((entry, j) => sub(entry, mul(row[column] ?? ZERO, unit[j] ?? ZERO)));
-    rows = rows.filter((row) => row !== pivot).map(without);
-    pivots = [...pivots.map(without), unit];
+    rows = rows.filter((row) => row !== pivot).map(eliminate);
+    pivots = [...pivots.map(eliminate), unit];
   }
 }
 
@@ -240,7 +240,7 @@ export function nextPoint(
 ): Point {
   const { next, snaps }: VectorRule = VECTOR_RULES[rule];
   const point = next(points, f);
-  return snaps ? snapped(point, gridStep(epsilon)) : point;
+  return snaps ? snapToGrid(point, gridStep(epsilon)) : point;
 }
 
 /**

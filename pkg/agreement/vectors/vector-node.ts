@@ -51,7 +51,7 @@ export class VectorNode implements Process<PointMessage> {
   #start(): void {
     const input = parsePoint(this.#plan.inputs[this.#self], dimensionOf(this.#plan));
     if (input === undefined) throw new RangeError(`node ${this.#self} has no usable input`);
-    this.#open(input, []);
+    this.#beginRound(input, []);
   }
 
   #receive(from: NodeId, { round, point: json }: PointMessage): void {
@@ -69,21 +69,21 @@ export class VectorNode implements Process<PointMessage> {
       this.#round += 1;
       this.#inbox.open(this.#round);
       const points = heard.map(([, point]) => point);
-      this.#open(nextPoint(this.#plan, points), heard);
+      this.#beginRound(nextPoint(this.#plan, points), heard);
     }
   }
 
   /** A fact is emitted before any message that depends on it. */
-  #open(point: Point, heard: readonly Heard<Point>[]): void {
+  #beginRound(point: Point, heard: readonly Heard<Point>[]): void {
     this.#point = point;
-    const at = { round: this.#round, value: pointJson(point) };
-    const of = heard.map(([from, other]) => [from, pointJson(other)] as const);
-    this.#effects.push({ kind: 'emit', fact: { kind: 'round', ...at, heard: of } });
+    const state = { round: this.#round, value: pointJson(point) };
+    const heardJson = heard.map(([from, other]) => [from, pointJson(other)] as const);
+    this.#effects.push({ kind: 'emit', fact: { kind: 'round', ...state, heard: heardJson } });
     if (this.#round === this.#plan.rounds) {
-      this.#effects.push({ kind: 'emit', fact: { kind: 'decide', ...at } });
+      this.#effects.push({ kind: 'emit', fact: { kind: 'decide', ...state } });
       return;
     }
-    const body: PointMessage = { kind: 'point', round: at.round, point: at.value };
+    const body: PointMessage = { kind: 'point', round: state.round, point: state.value };
     for (const to of this.#peers) this.#effects.push({ kind: 'send', to, body });
   }
 }

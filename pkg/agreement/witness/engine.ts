@@ -22,7 +22,7 @@ import type { WitnessMessage } from './message.ts';
 
 export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   readonly #broadcast: ReliableBroadcast<V>;
-  readonly #known: ReadonlySet<NodeId>;
+  readonly #ids: ReadonlySet<NodeId>;
   /** The delivered values of this round and later ones, by round. */
   readonly #delivered = new Map<number, Map<NodeId, V>>();
   /** The reports of each node for the same rounds, one per node and round. */
@@ -33,7 +33,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     super(options);
     const { ids, f } = options.plan;
     const { toJson } = options.arithmetic;
-    this.#known = new Set(ids);
+    this.#ids = new Set(ids);
     this.#broadcast = new ReliableBroadcast<V>({
       self: options.self,
       n: ids.length,
@@ -42,28 +42,28 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     });
   }
 
-  protected override opened(): void {
+  protected override onRoundStart(): void {
     this.#delivered.delete(this.round - 1);
     this.#reports.delete(this.round - 1);
   }
 
-  protected override tell(): void {
+  protected override sendValue(): void {
     const own = this.history[this.round];
-    if (own !== undefined) this.#proceed(this.#broadcast.start(this.round, own));
-    this.#report();
+    if (own !== undefined) this.#applyProgress(this.#broadcast.start(this.round, own));
+    this.#reportIfReady();
   }
 
   protected override receive(from: NodeId, message: WitnessMessage): void {
     if (message.round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
     } else if (message.kind === 'report') {
-      this.#hear(from, message.round, message.ids);
+      this.#receiveReport(from, message.round, message.ids);
     } else {
       const value = this.arithmetic.parse(message.value);
-      if (value === undefined || !this.#known.has(message.origin)) this.#counters.malformed += 1;
-      else this.#proceed(this.#broadcast.receive(from, { ...message, value }));
+      if (value === undefined || !this.#ids.has(message.origin)) this.#counters.malformed += 1;
+      else this.#applyProgress(this.#broadcast.receive(from, { ...message, value }));
     }
-    this.#report();
+    this.#reportIfReady();
   }
 
   protected override gather(): readonly Heard<V>[] | undefined {
@@ -75,11 +75,11 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     return witnesses < quorumOf(this.setting) ? undefined : [...delivered];
   }
 
-  protected override timerFired(): void {
+  protected override onTimer(): void {
     // There are no timers.
   }
 
-  protected override closed(): void {
+  protected override clearTimers(): void {
     // There is nothing to clear.
   }
 
@@ -91,12 +91,12 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     const { toJson } = this.arithmetic;
     return {
       broadcast: this.#broadcast.fingerprint(),
-      delivered: byRound(this.#delivered, toJson),
-      reports: byRound(this.#reports, (ids) => [...ids]),
+      delivered: roundsToJson(this.#delivered, toJson),
+      reports: roundsToJson(this.#reports, (ids) => [...ids]),
     };
   }
 
-  #proceed({ say, delivered }: BroadcastProgress<V>): void {
+  #applyProgress({ send: say, delivered }: BroadcastProgress<V>): void {
     for (const { kind, origin, round, value } of say) {
       const body = Object.freeze({ kind, origin, round, value: this.arithmetic.toJson(value) });
       this.sendTo(this.peers, body);
@@ -107,30 +107,30 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
       this.#counters.late += 1;
     } else {
       if (round > this.round) this.#counters.early += 1;
-      valuesOf(this.#delivered, round).set(origin, value);
+      entriesOfRound(this.#delivered, round).set(origin, value);
     }
   }
 
   /** Stores a report. A report with too few nodes, or with duplicates, comes from a liar. */
-  #hear(from: NodeId, round: number, ids: readonly NodeId[]): void {
-    const named = new Set(ids);
-    const strange = named.size !== ids.length || ids.some((id) => !this.#known.has(id));
-    if (strange || ids.length < quorumOf(this.setting)) {
+  #receiveReport(from: NodeId, round: number, ids: readonly NodeId[]): void {
+    const distinct = new Set(ids);
+    const isInvalid = distinct.size !== ids.length || ids.some((id) => !this.#ids.has(id));
+    if (isInvalid || ids.length < quorumOf(this.setting)) {
       this.#counters.malformed += 1;
     } else if (round < this.round) {
       this.#counters.late += 1;
-    } else if (valuesOf(this.#reports, round).has(from)) {
+    } else if (entriesOfRound(this.#reports, round).has(from)) {
       this.#counters.duplicate += 1;
     } else {
-      valuesOf(this.#reports, round).set(from, ids);
+      entriesOfRound(this.#reports, round).set(from, ids);
     }
   }
 
   /** Reports the senders of the delivered values, once there are enough. The node's own report counts too. */
-  #report(): void {
+  #reportIfReady(): void {
     const delivered = this.#delivered.get(this.round);
-    if (!this.running || delivered === undefined) return;
-    const reports = valuesOf(this.#reports, this.round);
+    if (!this.isRunning || delivered === undefined) return;
+    const reports = entriesOfRound(this.#reports, this.round);
     if (reports.has(this.self) || delivered.size < quorumOf(this.setting)) return;
     const ids = [...delivered.keys()];
     reports.set(this.self, ids);
@@ -138,7 +138,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   }
 }
 
-function valuesOf<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeId, T> {
+function entriesOfRound<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeId, T> {
   let values = map.get(round);
   if (values === undefined) {
     values = new Map<NodeId, T>();
@@ -148,12 +148,12 @@ function valuesOf<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeI
 }
 
 /** Data by round and node, as plain data. */
-function byRound<T>(
+function roundsToJson<T>(
   map: ReadonlyMap<number, ReadonlyMap<NodeId, T>>,
-  shown: (item: T) => Json,
+  toJson: (item: T) => Json,
 ): Json {
   return [...map].map(([round, items]): Json => [
     round,
-    [...items].map(([id, item]): Json => [id, shown(item)]),
+    [...items].map(([id, item]): Json => [id, toJson(item)]),
   ]);
 }

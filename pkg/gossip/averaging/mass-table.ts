@@ -8,24 +8,24 @@
 export const [MASS, WEIGHT, SENT_MASS, SENT_WEIGHT, RECEIVED_MASS, RECEIVED_WEIGHT] = [
   0, 1, 2, 3, 4, 5,
 ];
-const FIELDS = 8;
+const ROW_LENGTH = 8;
 
 export class MassTable {
-  #rows = new Float64Array(FIELDS);
+  #rows = new Float64Array(ROW_LENGTH);
   #used = 0;
 
   /** @param capacity Rows for which memory is allocated at once. */
   constructor(capacity = 1) {
-    this.#rows = new Float64Array(FIELDS * capacity);
+    this.#rows = new Float64Array(ROW_LENGTH * capacity);
   }
 
   /**
    * Adds a row.
    * @returns its position.
    */
-  open(value: number): number {
+  addRow(value: number): number {
     const row = this.#used;
-    this.#used += FIELDS;
+    this.#used += ROW_LENGTH;
     if (this.#used > this.#rows.length) {
       const rows = new Float64Array(2 * this.#used);
       rows.set(this.#rows);

@@ -10,13 +10,13 @@ import type { AveragingPlan } from '../plan.ts';
 import { separateParts } from './separate-parts.ts';
 
 /** Up to this many cycles, each one is recorded (`isWritten`). */
-const CYCLES = 512;
+const DENSE_CYCLES = 512;
 
 /** So little, as a share of the largest estimate, is a rounding error. */
-const STILL = 1e-14;
+const ROUNDING_NOISE = 1e-14;
 
 /** For fewer cycles, estimates may stand still by chance. */
-const STILL_CYCLES = 256;
+const STALL_CYCLES_MIN = 256;
 
 /** What a node holds. */
 export interface Holding {
@@ -26,7 +26,7 @@ export interface Holding {
   readonly weight: number;
 }
 
-export interface WatchOptions {
+export interface MonitorOptions {
   readonly plan: AveragingPlan;
   /** Until then, faults of the schedule may keep nodes apart. */
   readonly healedMs: number;
@@ -40,17 +40,17 @@ export interface WatchOptions {
 }
 
 export class AveragingWatch {
-  readonly #options: WatchOptions;
+  readonly #options: MonitorOptions;
   /** How near to the mean is near enough. */
-  #allowed = 0;
+  #allowedError = 0;
   #nearAfter: number | undefined;
   /** The estimates when the cycle was last a power of 2. */
-  #before: readonly number[] = [];
+  #previousEstimates: readonly number[] = [];
   /** Nodes that decided by themselves, with the cycle. */
   readonly #decisions = new Map<number, number>();
   #isOver = false;
 
-  constructor(options: WatchOptions) {
+  constructor(options: MonitorOptions) {
     this.#options = options;
   }
 
@@ -72,29 +72,29 @@ export class AveragingWatch {
     const living = this.#living;
     if (living.length === 0) return undefined;
     const estimates = estimatesOf(living);
-    if (cycle === 0) this.#allowed = plan.tolerance * (estimates.most - estimates.least);
-    const isNear = estimates.distance <= this.#allowed;
-    const isNews = isNear && this.#nearAfter === undefined;
-    if (isNews) this.#nearAfter = cycle;
-    const isDue = isWritten(cycle, CYCLES);
-    const isDone = plan.stop === undefined ? isNear : !this.#isOpen();
+    if (cycle === 0) this.#allowedError = plan.tolerance * (estimates.most - estimates.least);
+    const isNear = estimates.distance <= this.#allowedError;
+    const isFirstNear = isNear && this.#nearAfter === undefined;
+    if (isFirstNear) this.#nearAfter = cycle;
+    const isDue = isWritten(cycle, DENSE_CYCLES);
+    const isDone = plan.stop === undefined ? isNear : !this.#hasUndecidedEdge();
     this.#isOver = cycle > 0 && (isDone || cycle >= plan.cycles || this.#isStuck(cycle, living));
-    if (!isNews && !this.#isOver && !isDue) return undefined;
+    if (!isFirstNear && !this.#isOver && !isDue) return undefined;
     return { kind: 'averages', cycle, nodes: living.length, ...estimates };
   }
 
   /** What came of it. */
   end(): Fact {
     const { nodes, isDead } = this.#options;
-    const settled = settledOn(this.#living);
+    const limit = limitOf(this.#living);
     const decisions = [...this.#decisions]
       .filter(([node]) => !isDead(node))
-      .map(([node, cycle]) => ({ cycle, value: nodes[node]?.value ?? settled }));
+      .map(([node, cycle]) => ({ cycle, value: nodes[node]?.value ?? limit }));
     return {
       kind: 'settled',
-      parts: this.#parts.length,
+      parts: this.#components.length,
       nearAfter: this.#nearAfter ?? null,
-      ...summarizeDecisions(decisions, settled),
+      ...summarizeDecisions(decisions, limit),
     };
   }
 
@@ -107,20 +107,20 @@ export class AveragingWatch {
   #isStuck(cycle: number, living: readonly Holding[]): boolean {
     const { plan, healedMs } = this.#options;
     if (!Number.isInteger(Math.log2(cycle)) || cycle * plan.cycleMs < healedMs) return false;
-    if (cycle >= STILL_CYCLES && this.#isStill(living)) return true;
+    if (cycle >= STALL_CYCLES_MIN && this.#hasStalled(living)) return true;
     return (
       plan.stop === undefined &&
-      this.#parts.every((part) => estimatesOf(part).distance <= this.#allowed)
+      this.#components.every((part) => estimatesOf(part).distance <= this.#allowedError)
     );
   }
 
   /** No estimate has moved since the last time, but for rounding. */
-  #isStill(living: readonly Holding[]): boolean {
+  #hasStalled(living: readonly Holding[]): boolean {
     const values = living.map(({ value }) => value);
     const largest = values.reduce((most, value) => Math.max(most, Math.abs(value)), 0);
-    const before = this.#before;
-    this.#before = values;
-    const noise = STILL * (this.#allowed + largest);
+    const before = this.#previousEstimates;
+    this.#previousEstimates = values;
+    const noise = ROUNDING_NOISE * (this.#allowedError + largest);
     return (
       values.length === before.length &&
       values.every((value, i) => Math.abs(value - (before[i] ?? Infinity)) <= noise)
@@ -128,7 +128,7 @@ export class AveragingWatch {
   }
 
   /** The living nodes, in parts between which there is no path. */
-  get #parts(): readonly (readonly Holding[])[] {
+  get #components(): readonly (readonly Holding[])[] {
     const { graph, nodes, plan } = this.#options;
     if (graph === undefined) return [this.#living];
     const parts = separateParts(graph, plan.protocol, this.#options);
@@ -136,12 +136,13 @@ export class AveragingWatch {
   }
 
   /** Whether a node that has not decided can still hear something, which comes only from others like it. */
-  #isOpen(): boolean {
+  #hasUndecidedEdge(): boolean {
     const { graph, nodes, isDead, isCut } = this.#options;
-    const isOpen = (node: number): boolean => !this.#decisions.has(node) && !isDead(node);
-    if (graph === undefined) return [...nodes.keys()].filter(isOpen).length > 1;
+    const isUndecided = (node: number): boolean => !this.#decisions.has(node) && !isDead(node);
+    if (graph === undefined) return [...nodes.keys()].filter(isUndecided).length > 1;
     return graph.some(
-      (near, from) => isOpen(from) && near.some((to) => isOpen(to) && !isCut(from, to)),
+      (neighbours, from) =>
+        isUndecided(from) && neighbours.some((to) => isUndecided(to) && !isCut(from, to)),
     );
   }
 }
@@ -172,7 +173,7 @@ export function summarizeDecisions(
   };
 }
 
-function settledOn(nodes: readonly Holding[]): number {
+function limitOf(nodes: readonly Holding[]): number {
   let [mass, weight] = [0, 0];
   for (const node of nodes) {
     mass += node.mass;
@@ -193,13 +194,13 @@ interface Estimates {
 }
 
 function estimatesOf(nodes: readonly Holding[]): Estimates {
-  const settled = settledOn(nodes);
+  const limit = limitOf(nodes);
   const mean = nodes.reduce((sum, { value }) => sum + value, 0) / nodes.length;
   let [distance, squares, imbalance, least, most] = [0, 0, 0, Infinity, -Infinity];
   for (const { value, mass, weight } of nodes) {
-    distance = Math.max(distance, Math.abs(value - settled));
+    distance = Math.max(distance, Math.abs(value - limit));
     squares += (value - mean) ** 2;
-    imbalance += (mass - weight * settled) ** 2;
+    imbalance += (mass - weight * limit) ** 2;
     least = Math.min(least, value);
     most = Math.max(most, value);
   }

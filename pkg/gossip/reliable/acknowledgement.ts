@@ -8,24 +8,24 @@
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
-import { Receipts } from './receipts.ts';
+import { AckTracker } from './receipts.ts';
 import type { Repair } from './repair.ts';
-import type { Shared } from './shared.ts';
+import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
 /** How often the origin checks, within `askMs`, whether it has to ask a peer. */
-const LOOKS = 4;
+const CHECKS_PER_ASK = 4;
 
 export class Acknowledgement {
-  readonly #shared: Shared;
+  readonly #context: ReliableContext;
   readonly #repair: Repair;
-  readonly #receipts: Receipts;
-  readonly #owed = new Batch();
+  readonly #receipts: AckTracker;
+  readonly #queuedAcks = new IdBatches();
 
-  constructor(shared: Shared, repair: Repair) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, repair: Repair) {
+    this.#context = context;
     this.#repair = repair;
-    this.#receipts = new Receipts(shared.settings);
+    this.#receipts = new AckTracker(context.settings);
   }
 
   /** The number of own rumors that some node has not acknowledged. */
@@ -34,15 +34,15 @@ export class Acknowledgement {
   }
 
   /** A rumor starts at this node: all others have to acknowledge it. O(n). */
-  expect({ id, name, bornAt }: StoredRumor): void {
-    const { peers, settings } = this.#shared;
+  expectAcks({ id, name, bornAt }: StoredRumor): void {
+    const { peers, settings } = this.#context;
     if (!settings.receipts) return;
     const others = peers.others();
     if (others.length === 0) {
-      this.#complete(id);
+      this.#reportComplete(id);
     } else {
       this.#receipts.expect(name, others, bornAt);
-      this.#askLater();
+      this.#scheduleAckRequests();
     }
   }
 
@@ -51,87 +51,88 @@ export class Acknowledgement {
    * tells it. If this node does not know the root and has not received the rumor from it, the root must ask:
    * the sender may have invented the root.
    */
-  owe({ name, root, direct }: StoredRumor, from: NodeId): void {
-    const { out, peers, settings } = this.#shared;
+  queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
+    const { effects: out, peers, settings } = this.#context;
     if (!settings.receipts || root === peers.self) return;
     if (peers.has(root) ? direct : root !== from) return;
-    this.#owed.add(root, name);
+    this.#queuedAcks.add(root, name);
     out.wakeAfter('ack', settings.ackMs);
   }
 
   /** Called for the timer `ack`. */
-  acknowledge(): void {
-    for (const [root, ids] of this.#owed.take()) this.#shared.out.send(root, { kind: 'ack', ids });
+  flushAcks(): void {
+    for (const [root, ids] of this.#queuedAcks.take())
+      this.#context.effects.send(root, { kind: 'ack', ids });
   }
 
   /** A peer has rumors of this node. */
-  received(from: NodeId, ids: readonly IdSpan[]): void {
-    const { out, origin, settings } = this.#shared;
+  receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
+    const { effects: out, origin, settings } = this.#context;
     // Without receipts a list may contain more ids than can be processed.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
     for (const name of namesIn([own])) {
       const id = rumorId(name);
-      const { news, complete } = this.#receipts.received(id, from, out.now);
+      const { news, complete } = this.#receipts.recordAck(id, from, out.now);
       if (news) out.emit({ kind: 'acked', id, from, fresh: true });
-      if (complete) this.#complete(id);
+      if (complete) this.#reportComplete(id);
     }
   }
 
   /** A peer asks for rumors, so it is alive. */
-  heard(from: NodeId): void {
-    this.#receipts.heard(from, this.#shared.out.now);
+  markAlive(from: NodeId): void {
+    this.#receipts.markAlive(from, this.#context.effects.now);
   }
 
   /** Called for the timer `ask`. */
-  ask(): void {
-    const { out, store } = this.#shared;
+  requestAcks(): void {
+    const { effects: out, store } = this.#context;
     this.#receipts.giveUp((id) => store.get(id) !== undefined);
-    for (const { to, names } of this.#receipts.due(out.now, this.#pacedMs)) {
+    for (const { to, names } of this.#receipts.takeDueRequests(out.now, this.#ackDelayMs)) {
       out.send(to, { kind: 'ask', ids: spansOf(names) });
     }
-    this.#askLater();
+    this.#scheduleAckRequests();
   }
 
   /** An origin asks for receipts, and offers the rumors that this node lacks. */
-  asked(by: NodeId, ids: readonly IdSpan[]): void {
-    const { out, store } = this.#shared;
-    const [kept, lacking]: [RumorName[], RumorName[]] = [[], []];
+  receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
+    const { effects: out, store } = this.#context;
+    const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
     for (const name of namesIn(ids)) {
-      (store.get(rumorId(name)) === undefined ? lacking : kept).push(name);
+      (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
     }
-    kept.push(...this.#owed.takeFor(by));
-    if (kept.length > 0) out.send(by, { kind: 'ack', ids: spansOf(kept.slice(-IDS_MAX)) });
-    this.#repair.offered(by, lacking);
+    stored.push(...this.#queuedAcks.takeFor(by));
+    if (stored.length > 0) out.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
+    this.#repair.receiveOffer(by, lacking);
   }
 
   /** The participants have changed. */
-  changePeers(left: readonly NodeId[], come: readonly NodeId[]): void {
-    for (const id of this.#receipts.change(left, come)) this.#complete(id);
+  changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
+    for (const id of this.#receipts.changePeers(left, joined)) this.#reportComplete(id);
   }
 
-  #askLater(): void {
-    const { out, settings } = this.#shared;
-    const quietUntil = this.#receipts.quietUntil(this.#pacedMs);
+  #scheduleAckRequests(): void {
+    const { effects: out, settings } = this.#context;
+    const quietUntil = this.#receipts.quietUntil(this.#ackDelayMs);
     if (quietUntil === Infinity) return;
-    out.wakeAt('ask', Math.max(quietUntil, out.now + settings.askMs / LOOKS));
+    out.wakeAt('ask', Math.max(quietUntil, out.now + settings.askMs / CHECKS_PER_ASK));
   }
 
   /** How long others may delay their receipts for rumors of this node. */
-  get #pacedMs(): number {
-    const { out, pace, peers } = this.#shared;
+  get #ackDelayMs(): number {
+    const { effects: out, controlDelay: pace, peers } = this.#context;
     return peers.reachesAll ? pace.waitMs(out.now, peers.size) : 0;
   }
 
-  #complete(id: RumorId): void {
-    const { out, peers } = this.#shared;
+  #reportComplete(id: RumorId): void {
+    const { effects: out, peers } = this.#context;
     out.emit({ kind: 'complete', id, nodes: peers.size });
   }
 }
 
 /** Collects ids for a while and then sends them in one message per receiver: at most the latest `IDS_MAX`. */
-class Batch {
+class IdBatches {
   #byPeer: Map<NodeId, RumorName[]> | undefined;
 
   add(peer: NodeId, name: RumorName): void {

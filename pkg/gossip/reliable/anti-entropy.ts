@@ -14,49 +14,49 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { Repair } from './repair.ts';
-import type { Shared } from './shared.ts';
+import type { ReliableContext } from './shared.ts';
 import type { Checksum } from './store.ts';
 
 /** The random share of the time between two comparisons. */
 const JITTER = 0.25;
 
 export class AntiEntropy {
-  readonly #shared: Shared;
+  readonly #context: ReliableContext;
   readonly #repair: Repair;
   /** When this node last told others what it has, without being asked. */
-  #toldAt = -Infinity;
+  #digestSentAt = -Infinity;
 
-  constructor(shared: Shared, repair: Repair) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, repair: Repair) {
+    this.#context = context;
     this.#repair = repair;
   }
 
   /** Starts the timer, as there is something to compare. */
   schedule(): void {
-    const { out, random, settings } = this.#shared;
+    const { effects: out, random, settings } = this.#context;
     if (out.isSet('sync') || settings.syncMs === Infinity) return;
     out.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
   /** Others learn by other means what this node has, so the comparison can wait. */
-  told(now: number): void {
-    this.#toldAt = now;
+  postpone(now: number): void {
+    this.#digestSentAt = now;
   }
 
   /** Called for the timer `sync`. */
-  begin(): void {
-    const { out, peers, settings, store } = this.#shared;
+  sendChecksum(): void {
+    const { effects: out, peers, settings, store } = this.#context;
     store.expire(out.now);
     if (store.size === 0) return;
-    if (out.now - this.#toldAt > settings.syncMs) {
+    if (out.now - this.#digestSentAt > settings.syncMs) {
       for (const peer of peers.draw(1)) out.send(peer, { kind: 'sync', ...store.checksum });
     }
     this.schedule();
   }
 
   /** A peer has sent the checksum of its stored rumors. */
-  compare(from: NodeId, theirs: Checksum): void {
-    const { out, store } = this.#shared;
+  receiveChecksum(from: NodeId, theirs: Checksum): void {
+    const { effects: out, store } = this.#context;
     store.expire(out.now);
     const mine = store.checksum;
     if (mine.count === theirs.count && mine.sum === theirs.sum) return;
@@ -64,9 +64,9 @@ export class AntiEntropy {
   }
 
   /** A peer has listed its stored rumors. */
-  exchange(from: NodeId, theirs: readonly IdSpan[]): void {
-    const { out, store } = this.#shared;
-    this.#repair.announced(from, store.ids.lacks(theirs));
+  receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
+    const { effects: out, store } = this.#context;
+    this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));
     const lacking = store.ids.minus(theirs);
     if (lacking.length > 0) out.send(from, { kind: 'ihave', ids: lacking });
   }

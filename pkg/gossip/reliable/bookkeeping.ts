@@ -11,17 +11,17 @@ import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
-import type { Broadcast } from './broadcast.ts';
+import type { TreeBroadcast } from './broadcast.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { Repair } from './repair.ts';
-import type { Shared } from './shared.ts';
+import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
 /** At most this many rumors are processed together. */
-const TOGETHER = 8;
+const BATCH_MAX = 8;
 
 /** A rumor, and what came with it. */
-export interface Hearing {
+export interface Arrival {
   readonly rumor: StoredRumor;
   /** The sender; absent for a rumor that starts at this node. */
   readonly from?: NodeId;
@@ -35,69 +35,69 @@ export interface Hearing {
 
 /** The parts of the protocol that are told about rumors. */
 interface Parts {
-  readonly broadcast: Broadcast;
+  readonly broadcast: TreeBroadcast;
   readonly repair: Repair;
   readonly acknowledgement: Acknowledgement;
   readonly antiEntropy: AntiEntropy;
 }
 
 export class Bookkeeping {
-  readonly #shared: Shared;
+  readonly #context: ReliableContext;
   readonly #parts: Parts;
   /** Rumors still to be processed, in order of arrival. */
-  #waiting: Hearing[] = [];
+  #waiting: Arrival[] = [];
 
-  constructor(shared: Shared, parts: Parts) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, parts: Parts) {
+    this.#context = context;
     this.#parts = parts;
   }
 
   /** Processes a rumor at the latest when the timer `lazy` fires, or with the next call of `settle`. */
-  note(hearing: Hearing): void {
-    this.#waiting.push(hearing);
-    if (hearing.rumor.direct && this.#waiting.length < TOGETHER) {
-      this.#parts.repair.announceSoon(true);
+  enqueue(arrival: Arrival): void {
+    this.#waiting.push(arrival);
+    if (arrival.rumor.direct && this.#waiting.length < BATCH_MAX) {
+      this.#parts.repair.scheduleAnnouncement(true);
     } else {
-      this.settle();
+      this.flush();
     }
   }
 
   /** Processes all waiting rumors, as the next step may need them. */
-  settle(): void {
+  flush(): void {
     if (this.#waiting.length === 0) return;
-    const hearings = this.#waiting;
+    const arrivals = this.#waiting;
     this.#waiting = [];
-    for (const hearing of hearings) this.#settle(hearing);
+    for (const arrival of arrivals) this.#process(arrival);
   }
 
   /** A rumor that is stored, or will be. */
   find(id: RumorId): StoredRumor | undefined {
     const waiting = this.#waiting.find(({ rumor }) => rumor.id === id);
-    return waiting?.rumor ?? this.#shared.store.get(id);
+    return waiting?.rumor ?? this.#context.store.get(id);
   }
 
   /** Processes the ids that a peer has: news for this node, or receipts for its own rumors. */
-  hearNews(from: NodeId, ids: readonly IdSpan[]): void {
+  receiveIds(from: NodeId, ids: readonly IdSpan[]): void {
     if (ids.length === 0) return;
-    this.#parts.repair.announced(from, ids);
-    this.#parts.acknowledgement.received(from, ids);
+    this.#parts.repair.receiveAnnouncement(from, ids);
+    this.#parts.acknowledgement.receiveAck(from, ids);
   }
 
-  #settle({ rumor, from, at, pushed, has }: Hearing): void {
-    const { pace, store } = this.#shared;
+  #process({ rumor, from, at, pushed, has }: Arrival): void {
+    const { controlDelay: pace, store } = this.#context;
     const { broadcast, repair, acknowledgement, antiEntropy } = this.#parts;
-    pace.count(at);
+    pace.countRumor(at);
     store.add(rumor);
-    repair.spread(rumor);
+    repair.queueAnnouncement(rumor);
     antiEntropy.schedule();
     if (from === undefined) {
-      acknowledgement.expect(rumor);
+      acknowledgement.expectAcks(rumor);
       return;
     }
-    repair.arrived(rumor, from, at);
-    if (pushed && !rumor.direct) broadcast.pushedFirst(rumor, from);
+    repair.recordArrival(rumor, from, at);
+    if (pushed && !rumor.direct) broadcast.onFreshPush(rumor, from);
     broadcast.push(rumor, from);
-    acknowledgement.owe(rumor, from);
-    this.hearNews(from, has);
+    acknowledgement.queueAck(rumor, from);
+    this.receiveIds(from, has);
   }
 }

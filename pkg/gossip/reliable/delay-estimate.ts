@@ -37,23 +37,23 @@ export class DelayEstimate {
   }
 
   waitMs(now: number): number {
-    const waitMs = this.#kept(now) * (this.#meanMs + DEVIATIONS * this.#deviationMs);
+    const waitMs = this.#decayAt(now) * (this.#meanMs + DEVIATIONS * this.#deviationMs);
     return Math.min(this.#maxMs, Math.max(this.#minMs, waitMs));
   }
 
   /** Something has arrived after this many ms. */
   sample(ms: number, now: number): void {
-    const kept = this.#kept(now);
+    const decay = this.#decayAt(now);
     this.#sampledAt = now;
-    this.#meanMs *= kept;
-    this.#deviationMs *= kept;
+    this.#meanMs *= decay;
+    this.#deviationMs *= decay;
     const error = ms - this.#meanMs;
     this.#meanMs += MEAN_GAIN * error;
     this.#deviationMs += DEVIATION_GAIN * (Math.abs(error) - this.#deviationMs);
   }
 
   /** The share of the estimate that still counts. */
-  #kept(now: number): number {
+  #decayAt(now: number): number {
     return 0.5 ** Math.floor((now - this.#sampledAt) / this.#halvedMs);
   }
 }

@@ -1,5 +1,5 @@
 /** A map with a bounded number of entries, which drops the least recently used one. */
-export class Lru<V> {
+export class LruMap<V> {
   readonly #entries = new Map<string, V>();
   readonly #sizeMax: number;
   #latest: string | undefined;

@@ -30,16 +30,16 @@ type MissingSettings = Pick<
 
 interface MissingRumor {
   readonly name: RumorName;
-  readonly heardAt: number;
+  readonly announcedAt: number;
   /** In the order in which they will be asked. */
   announcers: readonly NodeId[];
   dueAt: number;
   /** 0 before the first request. */
   tries: number;
   /** When the last request was sent. */
-  askedAt: number;
+  requestedAt: number;
   /** When each peer was asked. */
-  asked: Map<NodeId, number> | undefined;
+  requestTimes: Map<NodeId, number> | undefined;
   slackMs: number;
   adopt: boolean;
 }
@@ -69,28 +69,32 @@ const DOUBLINGS_MAX = 4;
  * samples. The estimate for payloads decays more slowly: if the network is slow and rumors are rare, a
  * request that is too early costs an additional payload.
  */
-const [LAG_HALVED_MS, ANSWER_HALVED_MS] = [10_000, 1000];
+const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 
 /** Requested more than once, so it is unknown which request was answered (P. Karn, C. Partridge 1987). */
 const AMBIGUOUS = -1;
 
 /** For this many rumors that came by request, the node remembers when it first heard of them. */
-const ASKED_MAX = 64;
+const GRAFTED_MAX = 64;
 
-export class Missing {
+export class MissingRumors {
   readonly #settings: MissingSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
   /** When the node first heard of rumors that came by request before they were pushed. */
-  #asked: Map<RumorId, number> | undefined;
+  #grafted: Map<RumorId, number> | undefined;
   /** How far payloads lag behind announcements, and how long replies take. */
   readonly #lag: DelayEstimate;
-  readonly #answer: DelayEstimate;
+  readonly #replyDelay: DelayEstimate;
 
   constructor(settings: MissingSettings) {
     const { graftMs, graftAgainMs, graftMsMax: maxMs } = settings;
     this.#settings = settings;
-    this.#lag = new DelayEstimate({ minMs: graftMs, maxMs, halvedMs: LAG_HALVED_MS });
-    this.#answer = new DelayEstimate({ minMs: graftAgainMs, maxMs, halvedMs: ANSWER_HALVED_MS });
+    this.#lag = new DelayEstimate({ minMs: graftMs, maxMs, halvedMs: LAG_HALF_LIFE_MS });
+    this.#replyDelay = new DelayEstimate({
+      minMs: graftAgainMs,
+      maxMs,
+      halvedMs: REPLY_HALF_LIFE_MS,
+    });
   }
 
   get size(): number {
@@ -108,7 +112,7 @@ export class Missing {
    * A peer has a rumor that this node lacks.
    * @returns when to request it.
    */
-  announced(name: RumorName, { by, offered, slackMs }: Announcement, now: number): number {
+  recordAnnouncement(name: RumorName, { by, offered, slackMs }: Announcement, now: number): number {
     const { announcersMax, missingMax } = this.#settings;
     const id = rumorId(name);
     let rumor = this.#rumors.get(id);
@@ -116,71 +120,72 @@ export class Missing {
       if (this.#rumors.size >= missingMax) return Infinity;
       rumor = {
         name,
-        heardAt: now,
+        announcedAt: now,
         announcers: [],
         dueAt: Infinity,
         tries: 0,
-        askedAt: -Infinity,
-        asked: undefined,
+        requestedAt: -Infinity,
+        requestTimes: undefined,
         slackMs,
         adopt: true,
       };
       this.#rumors.set(id, rumor);
     }
-    rumor.announcers = withOne(rumor.announcers, { by, first: offered }, announcersMax);
+    rumor.announcers = withAnnouncer(rumor.announcers, { by, first: offered }, announcersMax);
     rumor.slackMs = Math.max(rumor.slackMs, slackMs);
     rumor.adopt &&= !offered;
     // An offered rumor, or one that was already requested, does not arrive by itself, so there is no wait for
     // the payload. A peer that has just announced it is asked without the doubled waits for silent peers.
-    const wait = offered || rumor.tries > 0;
-    const dueAt = wait
-      ? rumor.askedAt + this.#answer.waitMs(now) + rumor.slackMs
+    const skipsLag = offered || rumor.tries > 0;
+    const dueAt = skipsLag
+      ? rumor.requestedAt + this.#replyDelay.waitMs(now) + rumor.slackMs
       : now + this.#lag.waitMs(now);
     rumor.dueAt = Math.min(rumor.dueAt, dueAt);
     return rumor.dueAt;
   }
 
   /** A rumor has arrived for the first time. */
-  arrived(id: RumorId, from: NodeId, now: number): void {
+  recordArrival(id: RumorId, from: NodeId, now: number): void {
     const rumor = this.#rumors.get(id);
     if (rumor === undefined || rumor.tries === 0) {
-      this.#lag.sample(rumor === undefined ? 0 : now - rumor.heardAt, now);
+      this.#lag.sample(rumor === undefined ? 0 : now - rumor.announcedAt, now);
     } else {
-      const askedAt = rumor.asked?.get(from);
-      if (askedAt !== undefined && askedAt !== AMBIGUOUS) this.#answer.sample(now - askedAt, now);
-      if (rumor.adopt) this.#remember(id, rumor.heardAt);
+      const requestedAt = rumor.requestTimes?.get(from);
+      if (requestedAt !== undefined && requestedAt !== AMBIGUOUS)
+        this.#replyDelay.sample(now - requestedAt, now);
+      if (rumor.adopt) this.#rememberGrafted(id, rumor.announcedAt);
     }
     this.#rumors.delete(id);
   }
 
   /** A rumor that this node has was pushed to it, so it would have arrived without a request. */
-  pushedAgain(id: RumorId, now: number): void {
-    const heardAt = this.#asked?.get(id);
-    if (heardAt === undefined) return;
-    this.#asked?.delete(id);
-    this.#lag.sample(now - heardAt, now);
+  recordLatePush(id: RumorId, now: number): void {
+    const announcedAt = this.#grafted?.get(id);
+    if (announcedAt === undefined) return;
+    this.#grafted?.delete(id);
+    this.#lag.sample(now - announcedAt, now);
   }
 
   /** The requests that are due; they count as sent. O(size). */
-  due(now: number): Iterable<RepairRequest> {
+  takeDueRequests(now: number): Iterable<RepairRequest> {
     const { horizonMs, graftsMax } = this.#settings;
     const requests = new Map<string, RepairRequest>();
-    let room = graftsMax - this.#underWay(now);
+    let slots = graftsMax - this.#countInFlight(now);
     for (const [id, rumor] of this.#rumors) {
       if (rumor.dueAt > now) continue;
       const [to, ...others] = rumor.announcers;
-      if (to === undefined || now - rumor.heardAt > horizonMs) {
+      if (to === undefined || now - rumor.announcedAt > horizonMs) {
         this.#rumors.delete(id);
         continue;
       }
       rumor.announcers = [...others, to];
-      if (room > 0) {
-        room -= 1;
+      if (slots > 0) {
+        slots -= 1;
         rumor.tries += 1;
-        rumor.askedAt = now;
-        rumor.asked ??= new Map<NodeId, number>();
-        rumor.asked.set(to, rumor.asked.has(to) ? AMBIGUOUS : now);
-        request(requests, to, rumor);
+        rumor.requestedAt = now;
+        rumor.requestTimes ??= new Map<NodeId, number>();
+        rumor.requestTimes.set(to, rumor.requestTimes.has(to) ? AMBIGUOUS : now);
+        addRequest(requests, to, rumor);
       }
       rumor.dueAt = now + this.#waitMs(rumor, now);
     }
@@ -188,11 +193,11 @@ export class Missing {
   }
 
   /** The participants have changed. */
-  keep(isMember: (id: NodeId) => boolean): void {
+  retainPeers(isMember: (id: NodeId) => boolean): void {
     for (const rumor of this.#rumors.values()) rumor.announcers = rumor.announcers.filter(isMember);
   }
 
-  #underWay(now: number): number {
+  #countInFlight(now: number): number {
     let count = 0;
     for (const { tries, dueAt } of this.#rumors.values()) if (tries > 0 && dueAt > now) count += 1;
     return count;
@@ -200,18 +205,20 @@ export class Missing {
 
   #waitMs({ tries, slackMs }: MissingRumor, now: number): number {
     const doublings = Math.min(Math.max(0, tries - 1) >> 1, DOUBLINGS_MAX);
-    return slackMs + Math.min(this.#settings.graftMsMax, this.#answer.waitMs(now) * 2 ** doublings);
+    return (
+      slackMs + Math.min(this.#settings.graftMsMax, this.#replyDelay.waitMs(now) * 2 ** doublings)
+    );
   }
 
-  #remember(id: RumorId, heardAt: number): void {
-    const asked = (this.#asked ??= new Map<RumorId, number>());
-    if (asked.size >= ASKED_MAX) asked.clear();
-    asked.set(id, heardAt);
+  #rememberGrafted(id: RumorId, announcedAt: number): void {
+    const grafted = (this.#grafted ??= new Map<RumorId, number>());
+    if (grafted.size >= GRAFTED_MAX) grafted.clear();
+    grafted.set(id, announcedAt);
   }
 }
 
 /** The list with one more announcer, if there is room. The one to be asked first always has room. */
-function withOne(
+function withAnnouncer(
   announcers: readonly NodeId[],
   { by, first }: { readonly by: NodeId; readonly first: boolean },
   sizeMax: number,
@@ -221,7 +228,7 @@ function withOne(
   return [...announcers, by];
 }
 
-function request(requests: Map<string, RepairRequest>, to: NodeId, rumor: MissingRumor): void {
+function addRequest(requests: Map<string, RepairRequest>, to: NodeId, rumor: MissingRumor): void {
   const { name, adopt } = rumor;
   const key = `${to} ${adopt}`;
   const known = requests.get(key);

@@ -7,7 +7,7 @@ import type { ReliableSettings } from './settings.ts';
 type PaceSettings = Pick<ReliableSettings, 'paceMs' | 'paceMsMax'>;
 
 /** After this many ms without a rumor, the rate is 1/e of its earlier value. */
-const FADE_MS = 1000;
+const RATE_DECAY_MS = 1000;
 
 export class ControlDelay {
   readonly #settings: PaceSettings;
@@ -19,7 +19,7 @@ export class ControlDelay {
   }
 
   /** Counts a new rumor. Waits computed for this rumor itself do not include it. */
-  count(now: number): void {
+  countRumor(now: number): void {
     this.#rate = this.#rateAt(now) + 1;
     this.#countedAt = now;
   }
@@ -35,6 +35,6 @@ export class ControlDelay {
 
   /** The recent number of rumors per second. */
   #rateAt(now: number): number {
-    return this.#rate * Math.exp((this.#countedAt - now) / FADE_MS);
+    return this.#rate * Math.exp((this.#countedAt - now) / RATE_DECAY_MS);
   }
 }

@@ -6,7 +6,7 @@ import type { GossipOptions } from '../gossip.ts';
 import { samplePeers } from '../sample.ts';
 
 /** The member sets of lists in use. Nodes of a simulation share a list, and so its set. */
-const MEMBERS = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();
+const MEMBER_SETS = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();
 
 /**
  * Chooses the peers that a node contacts on its own initiative. All nodes must eventually see the same
@@ -14,7 +14,7 @@ const MEMBERS = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();
  */
 export type Overlay = (self: NodeId, others: ReadonlySet<NodeId>) => readonly NodeId[];
 
-export class Peers {
+export class PeerSet {
   readonly self: NodeId;
   readonly #random: Random;
   readonly #policy: GossipOptions['fanOut'];
@@ -32,12 +32,12 @@ export class Peers {
   }
 
   /** The participants have changed. The list is kept, not copied. O(n). */
-  change(list: readonly NodeId[]): { readonly left: NodeId[]; readonly come: NodeId[] } {
+  change(list: readonly NodeId[]): { readonly left: NodeId[]; readonly joined: NodeId[] } {
     const before = this.#members();
     this.#list = list;
     this.#neighbours = undefined;
     const after = this.#members();
-    return { left: this.#minus(before, after), come: this.#minus(after, before) };
+    return { left: this.#minus(before, after), joined: this.#minus(after, before) };
   }
 
   has(id: NodeId): boolean {
@@ -81,10 +81,10 @@ export class Peers {
   }
 
   #members(): ReadonlySet<NodeId> {
-    let members = MEMBERS.get(this.#list);
+    let members = MEMBER_SETS.get(this.#list);
     if (members === undefined) {
       members = new Set(this.#list);
-      MEMBERS.set(this.#list, members);
+      MEMBER_SETS.set(this.#list, members);
     }
     return members;
   }

@@ -20,47 +20,50 @@ import type { ReliableSettings } from './settings.ts';
 type ReceiptSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
 
 /** A rumor that some peers have not acknowledged. */
-interface Pending {
+interface PendingRumor {
   readonly name: RumorName;
   /** The number of missing receipts. */
-  owed: number;
+  missingAcks: number;
   readonly bornAt: number;
   /** When the first question about it was sent. */
-  askedAt: number | undefined;
+  requestedAt: number | undefined;
   /** When this many receipts are missing, half of them have arrived. */
   readonly half: number;
   /** No questions about it are sent before this time. */
   quietUntil: number;
 }
 
-interface Debtor {
-  readonly owes: Set<RumorId>;
-  askAt: number;
+interface SilentPeer {
+  readonly unacked: Set<RumorId>;
+  nextRequestAt: number;
   waitMs: number;
 }
 
 /** The share of `askMs` for which there are no questions after a new receipt. */
-const QUIET = 1 / 4;
+const QUIET_SHARE = 1 / 4;
 /** A rumor is late after this many times the usual delay of half of its receipts. */
-const LONG = 3;
+const LATE_FACTOR = 3;
 
 /** Which peer to ask about which rumors. */
-export interface Question {
+export interface AckRequest {
   readonly to: NodeId;
   readonly names: readonly RumorName[];
 }
 
-export class Receipts {
+export class AckTracker {
   readonly #settings: ReceiptSettings;
   /** The usual time until half of the receipts for a rumor have arrived. */
-  readonly #halfMs: Median;
-  #pending: Map<RumorId, Pending> | undefined;
-  #debtors: Map<NodeId, Debtor> | undefined;
+  readonly #halfAckedMs: RunningMedian;
+  #pending: Map<RumorId, PendingRumor> | undefined;
+  #silentPeers: Map<NodeId, SilentPeer> | undefined;
 
   constructor(settings: ReceiptSettings) {
     this.#settings = settings;
     const { askMs, askMsMax } = settings;
-    this.#halfMs = new Median({ min: askMs / LONG, max: askMsMax / LONG });
+    this.#halfAckedMs = new RunningMedian({
+      min: askMs / LATE_FACTOR,
+      max: askMsMax / LATE_FACTOR,
+    });
   }
 
   /** The number of rumors with missing receipts. */
@@ -74,84 +77,85 @@ export class Receipts {
    */
   expect(name: RumorName, by: readonly NodeId[], now: number): void {
     const id = rumorId(name);
-    const pending = (this.#pending ??= new Map<RumorId, Pending>());
+    const pending = (this.#pending ??= new Map<RumorId, PendingRumor>());
     pending.set(id, {
       name,
-      owed: by.length,
+      missingAcks: by.length,
       bornAt: now,
-      askedAt: undefined,
+      requestedAt: undefined,
       half: Math.floor(by.length / 2),
       quietUntil: now,
     });
-    for (const peer of by) this.#debtor(peer).owes.add(id);
+    for (const peer of by) this.#silentPeer(peer).unacked.add(id);
   }
 
   /**
    * A peer has a rumor.
    * @returns whether that is news, and whether all peers have it now; then it is forgotten.
    */
-  received(
+  recordAck(
     id: RumorId,
     from: NodeId,
     now: number,
   ): { readonly news: boolean; readonly complete: boolean } {
     const { askMs } = this.#settings;
-    const [pending, debtor] = [this.#pending?.get(id), this.#debtors?.get(from)];
-    if (pending === undefined || debtor?.owes.delete(id) !== true) {
+    const [pending, silent] = [this.#pending?.get(id), this.#silentPeers?.get(from)];
+    if (pending === undefined || silent?.unacked.delete(id) !== true) {
       return { news: false, complete: false };
     }
-    this.heard(from, now);
-    if (debtor.owes.size === 0) this.#debtors?.delete(from);
-    pending.quietUntil = now + QUIET * askMs;
-    const complete = this.#settle(id, pending);
+    this.markAlive(from, now);
+    if (silent.unacked.size === 0) this.#silentPeers?.delete(from);
+    pending.quietUntil = now + QUIET_SHARE * askMs;
+    const complete = this.#countAck(id, pending);
     // One sample per rumor: the last receipts of a broadcast are always late.
-    if (pending.owed === pending.half) {
-      this.#halfMs.sample(now - (pending.askedAt ?? pending.bornAt));
+    if (pending.missingAcks === pending.half) {
+      this.#halfAckedMs.sample(now - (pending.requestedAt ?? pending.bornAt));
     }
     return { news: true, complete };
   }
 
   /** A peer is alive: if receipts of it are still missing, it is asked again soon. */
-  heard(from: NodeId, now: number): void {
+  markAlive(from: NodeId, now: number): void {
     const { askMs } = this.#settings;
-    const debtor = this.#debtors?.get(from);
-    if (debtor === undefined) return;
-    debtor.waitMs = askMs;
-    debtor.askAt = Math.min(debtor.askAt, now + askMs);
+    const silent = this.#silentPeers?.get(from);
+    if (silent === undefined) return;
+    silent.waitMs = askMs;
+    silent.nextRequestAt = Math.min(silent.nextRequestAt, now + askMs);
   }
 
   /**
    * The questions that are due; they count as sent. O(rumors + peers).
-   * @param pacedMs How long receipts may be delayed by their senders.
+   * @param ackDelayMs How long receipts may be delayed by their senders.
    */
-  due(now: number, pacedMs = 0): Question[] {
+  takeDueRequests(now: number, ackDelayMs = 0): AckRequest[] {
     const { asksMax, askMsMax } = this.#settings;
-    const questions: Question[] = [];
-    for (const [to, debtor] of this.#debtors ?? []) {
-      if (debtor.askAt > now) continue;
-      const names = this.#ask(debtor, now, pacedMs);
+    const requests: AckRequest[] = [];
+    for (const [to, silent] of this.#silentPeers ?? []) {
+      if (silent.nextRequestAt > now) continue;
+      const names = this.#overdueRumors(silent, now, ackDelayMs);
       if (names.length === 0) continue;
-      debtor.askAt = now + debtor.waitMs;
-      debtor.waitMs = Math.min(askMsMax, 2 * debtor.waitMs);
-      questions.push({ to, names });
-      if (questions.length === asksMax) break;
+      silent.nextRequestAt = now + silent.waitMs;
+      silent.waitMs = Math.min(askMsMax, 2 * silent.waitMs);
+      requests.push({ to, names });
+      if (requests.length === asksMax) break;
     }
-    return questions;
+    return requests;
   }
 
   /** The earliest time for the next question; Infinity when no receipts are missing. */
-  quietUntil(pacedMs: number): number {
-    for (const { bornAt } of this.#pending?.values() ?? []) return bornAt + this.#patience(pacedMs);
+  quietUntil(ackDelayMs: number): number {
+    for (const { bornAt } of this.#pending?.values() ?? [])
+      return bornAt + this.#ackTimeoutMs(ackDelayMs);
     return Infinity;
   }
 
   /** Gives up rumors that are no longer stored, as they could not be sent any more. */
-  giveUp(isKept: (id: RumorId) => boolean): void {
+  giveUp(isStored: (id: RumorId) => boolean): void {
     for (const id of this.#pending?.keys() ?? []) {
-      if (isKept(id)) continue;
+      if (isStored(id)) continue;
       this.#pending?.delete(id);
-      for (const [peer, { owes }] of this.#debtors ?? []) {
-        if (owes.delete(id) && owes.size === 0) this.#debtors?.delete(peer);
+      for (const [peer, { unacked: owes }] of this.#silentPeers ?? []) {
+        if (owes.delete(id) && owes.size === 0) this.#silentPeers?.delete(peer);
       }
     }
   }
@@ -160,62 +164,62 @@ export class Receipts {
    * The participants have changed.
    * @returns the rumors that all of them have now.
    */
-  change(left: readonly NodeId[], come: readonly NodeId[]): RumorId[] {
+  changePeers(left: readonly NodeId[], joined: readonly NodeId[]): RumorId[] {
     for (const [id, pending] of this.#pending ?? []) {
-      pending.owed += come.length;
-      for (const peer of come) this.#debtor(peer).owes.add(id);
+      pending.missingAcks += joined.length;
+      for (const peer of joined) this.#silentPeer(peer).unacked.add(id);
     }
     const complete: RumorId[] = [];
     for (const peer of left) {
-      for (const id of this.#debtors?.get(peer)?.owes ?? []) {
+      for (const id of this.#silentPeers?.get(peer)?.unacked ?? []) {
         const pending = this.#pending?.get(id);
-        if (pending !== undefined && this.#settle(id, pending)) complete.push(id);
+        if (pending !== undefined && this.#countAck(id, pending)) complete.push(id);
       }
-      this.#debtors?.delete(peer);
+      this.#silentPeers?.delete(peer);
     }
     return complete;
   }
 
   /** The rumors about which a peer is asked now. */
-  #ask({ owes }: Debtor, now: number, pacedMs: number): RumorName[] {
-    const bornBy = now - this.#patience(pacedMs);
+  #overdueRumors({ unacked: owes }: SilentPeer, now: number, ackDelayMs: number): RumorName[] {
+    const bornBy = now - this.#ackTimeoutMs(ackDelayMs);
     const names: RumorName[] = [];
     for (const id of owes) {
       const pending = this.#pending?.get(id);
       if (pending === undefined || pending.bornAt > bornBy) break;
       if (pending.quietUntil > now) continue;
-      pending.askedAt ??= now;
+      pending.requestedAt ??= now;
       names.push(pending.name);
     }
     return names;
   }
 
   /** How old a rumor must be before the first question about it. */
-  #patience(pacedMs: number): number {
-    return Math.max(this.#settings.askMs + pacedMs, LONG * this.#halfMs.estimate);
+  #ackTimeoutMs(ackDelayMs: number): number {
+    return Math.max(this.#settings.askMs + ackDelayMs, LATE_FACTOR * this.#halfAckedMs.estimate);
   }
 
-  #debtor(peer: NodeId): Debtor {
-    const debtors = (this.#debtors ??= new Map<NodeId, Debtor>());
-    let debtor = debtors.get(peer);
-    if (debtor === undefined) {
-      debtor = { owes: new Set<RumorId>(), askAt: 0, waitMs: this.#settings.askMs };
-      debtors.set(peer, debtor);
+  #silentPeer(peer: NodeId): SilentPeer {
+    const silentPeers = (this.#silentPeers ??= new Map<NodeId, SilentPeer>());
+    let silent = silentPeers.get(peer);
+    if (silent === undefined) {
+      silent = { unacked: new Set<RumorId>(), nextRequestAt: 0, waitMs: this.#settings.askMs };
+      silentPeers.set(peer, silent);
     }
-    return debtor;
+    return silent;
   }
 
   /**
    * One receipt fewer is missing.
    * @returns whether it was the last.
    */
-  #settle(id: RumorId, pending: Pending): boolean {
-    pending.owed -= 1;
-    return pending.owed === 0 && this.#pending?.delete(id) === true;
+  #countAck(id: RumorId, pending: PendingRumor): boolean {
+    pending.missingAcks -= 1;
+    return pending.missingAcks === 0 && this.#pending?.delete(id) === true;
   }
 }
 
-const STEP = 1.25;
+const MEDIAN_STEP = 1.25;
 
 /**
  * A running estimate of a median, within bounds. Each sample above the estimate raises it by a fixed share,
@@ -225,7 +229,7 @@ const STEP = 1.25;
  * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Here steps
  * are a share of the estimate, as delays range from milliseconds to seconds.
  */
-export class Median {
+export class RunningMedian {
   readonly #min: number;
   readonly #max: number;
   #estimate: number;
@@ -242,7 +246,7 @@ export class Median {
   }
 
   sample(value: number): void {
-    const next = this.#estimate * (value > this.#estimate ? STEP : 1 / STEP);
+    const next = this.#estimate * (value > this.#estimate ? MEDIAN_STEP : 1 / MEDIAN_STEP);
     this.#estimate = Math.min(this.#max, Math.max(this.#min, next));
   }
 }

@@ -6,30 +6,30 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
-import type { Broadcast } from './broadcast.ts';
+import type { TreeBroadcast } from './broadcast.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
-import { Missing, type Announcement } from './missing.ts';
-import type { Shared } from './shared.ts';
+import { MissingRumors, type Announcement } from './missing.ts';
+import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
 /** The wait for a large payload grows by 1 ms per this many bytes: 10 MB/s. */
 const BYTES_PER_MS = 10_000;
 
 export class Repair {
-  readonly #shared: Shared;
-  readonly #broadcast: Broadcast;
-  readonly #missing: Missing;
+  readonly #context: ReliableContext;
+  readonly #broadcast: TreeBroadcast;
+  readonly #missing: MissingRumors;
   /** Received since the last announcement. */
-  #fresh: RumorName[] = [];
+  #unannounced: RumorName[] = [];
   /** The origins of the direct ones among these. An announcement serves as their receipt. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
 
-  constructor(shared: Shared, broadcast: Broadcast) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, broadcast: TreeBroadcast) {
+    this.#context = context;
     this.#broadcast = broadcast;
-    this.#missing = new Missing(shared.settings);
+    this.#missing = new MissingRumors(context.settings);
   }
 
   /** The number of rumors that this node knows it lacks. */
@@ -38,26 +38,26 @@ export class Repair {
   }
 
   /** A peer has sent a rumor. */
-  arrived({ id }: StoredRumor, from: NodeId, at: number): void {
-    this.#missing.arrived(id, from, at);
+  recordArrival({ id }: StoredRumor, from: NodeId, at: number): void {
+    this.#missing.recordArrival(id, from, at);
   }
 
   /** This node has a rumor from now on. */
-  spread({ name, root, direct }: StoredRumor): void {
-    const { peers, settings } = this.#shared;
-    const tellRoot = direct && settings.receipts && peers.has(root);
-    if (settings.lazyPeers === 0 && !tellRoot) return;
-    this.#fresh.push(name);
-    if (tellRoot) this.#roots.add(root);
-    this.announceSoon(direct);
+  queueAnnouncement({ name, root, direct }: StoredRumor): void {
+    const { peers, settings } = this.#context;
+    const notifyRoot = direct && settings.receipts && peers.has(root);
+    if (settings.lazyPeers === 0 && !notifyRoot) return;
+    this.#unannounced.push(name);
+    if (notifyRoot) this.#roots.add(root);
+    this.scheduleAnnouncement(direct);
   }
 
   /**
    * @param direct The news is only about rumors whose roots send them to all nodes, so no other node waits
    *   for it.
    */
-  announceSoon(direct: boolean): void {
-    const { out, pace, peers, settings } = this.#shared;
+  scheduleAnnouncement(direct: boolean): void {
+    const { effects: out, controlDelay: pace, peers, settings } = this.#context;
     // The wait for direct rumors never becomes shorter than for those before them.
     if (direct && out.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
@@ -65,64 +65,64 @@ export class Repair {
   }
 
   /** Takes what would be announced next, as all nodes learn it by other means. */
-  takeNews(): readonly IdSpan[] {
-    const { out, settings } = this.#shared;
+  takeUnannounced(): readonly IdSpan[] {
+    const { effects: out, settings } = this.#context;
     // Rumors that are no longer stored are useless to others.
-    const fresh = this.#fresh.slice(-settings.storeMax);
-    this.#fresh = [];
+    const fresh = this.#unannounced.slice(-settings.storeMax);
+    this.#unannounced = [];
     this.#roots.clear();
     out.cancel('lazy');
     return spansOf(fresh);
   }
 
   /** A rumor that this node already has was pushed to it. */
-  pushedAgain(id: RumorId): void {
-    this.#missing.pushedAgain(id, this.#shared.out.now);
+  recordLatePush(id: RumorId): void {
+    this.#missing.recordLatePush(id, this.#context.effects.now);
   }
 
   /** A peer announces rumors, which may already be on their way to this node. */
-  announced(by: NodeId, ids: readonly IdSpan[]): void {
-    const { origin, seen } = this.#shared;
+  receiveAnnouncement(by: NodeId, ids: readonly IdSpan[]): void {
+    const { origin, seen } = this.#context;
     let left = IDS_MAX;
     for (const span of ids) {
       if (span.origin === origin || seen.hasAllUpTo(span)) continue;
-      for (const name of seen.lacking(span)) {
+      for (const name of seen.unseenIn(span)) {
         if (left-- === 0) return;
-        this.#lack(name, { by, offered: false, slackMs: 0 });
+        this.#markMissing(name, { by, offered: false, slackMs: 0 });
       }
     }
   }
 
   /** A peer offers rumors, which it sends only on request. */
-  offered(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
+  receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
     const slackMs = bytes / BYTES_PER_MS;
-    for (const name of names) this.#lack(name, { by, offered: true, slackMs });
-    this.ask();
+    for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
+    this.sendGrafts();
   }
 
   /** Called for the timer `lazy`. */
   announce(): void {
-    const { out, peers, settings } = this.#shared;
+    const { effects: out, peers, settings } = this.#context;
     const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
-    const message = { kind: 'ihave', ids: this.takeNews() } as const;
+    const message = { kind: 'ihave', ids: this.takeUnannounced() } as const;
     if (message.ids.length === 0) return;
     for (const peer of to) out.send(peer, message);
   }
 
   /** Called for the timer `graft`: sends all requests that are due. */
-  ask(): void {
-    const { out } = this.#shared;
-    for (const { to, names, adopt } of this.#missing.due(out.now)) {
+  sendGrafts(): void {
+    const { effects: out } = this.#context;
+    for (const { to, names, adopt } of this.#missing.takeDueRequests(out.now)) {
       this.grafts += names.length;
-      if (adopt) for (const { origin } of names) this.#broadcast.court(origin, to);
+      if (adopt) for (const { origin } of names) this.#broadcast.onGraftSent(origin, to);
       out.send(to, { kind: 'graft', ids: spansOf(names), adopt });
     }
     if (this.#missing.size > 0) out.wakeAt('graft', this.#missing.dueAt);
   }
 
   /** A peer requests rumors. */
-  answer(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
-    const { out, routes, store, settings } = this.#shared;
+  receiveGraft(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
+    const { effects: out, routes, store, settings } = this.#context;
     let [left, bytesLeft] = [settings.graftsMax, settings.answerBytesMax];
     for (const name of namesIn(ids)) {
       const rumor = store.get(rumorId(name));
@@ -133,19 +133,19 @@ export class Repair {
       // If routes are given, nodes do not adopt children. A direct rumor has the tree of its root, which will
       // send the next one to this peer again.
       const child = adopt && routes === undefined && !rumor.direct;
-      if (child) this.#broadcast.adopt(rumor, peer);
-      out.send(peer, this.#broadcast.message(rumor, child));
+      if (child) this.#broadcast.addChild(rumor, peer);
+      out.send(peer, this.#broadcast.rumorMessage(rumor, child));
     }
   }
 
   /** The participants have changed. */
-  keepPeers(): void {
-    this.#missing.keep((id) => this.#shared.peers.has(id));
+  dropDepartedPeers(): void {
+    this.#missing.retainPeers((id) => this.#context.peers.has(id));
   }
 
-  #lack(name: RumorName, announcement: Announcement): void {
-    const { out, origin, seen } = this.#shared;
+  #markMissing(name: RumorName, announcement: Announcement): void {
+    const { effects: out, origin, seen } = this.#context;
     if (name.origin === origin || seen.has(name, out.now)) return;
-    out.wakeAt('graft', this.#missing.announced(name, announcement, out.now));
+    out.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, out.now));
   }
 }

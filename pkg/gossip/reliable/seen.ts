@@ -8,7 +8,7 @@
  */
 import type { RumorName } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
-import { Lru } from './lru.ts';
+import { LruMap } from './lru.ts';
 import type { ReliableSettings } from './settings.ts';
 
 /** The counters from `first` to `last`; `gapAt` is when the gap below was found. */
@@ -42,7 +42,7 @@ export class CounterSet {
 
   has(counter: number): boolean {
     if (counter <= this.#watermark) return true;
-    const run = this.#runs[this.#below(counter)];
+    const run = this.#runs[this.#runIndexAt(counter)];
     return run !== undefined && counter <= run.last;
   }
 
@@ -81,7 +81,7 @@ export class CounterSet {
   }
 
   #insert(counter: number, now: number, runsMax: number): void {
-    const index = this.#below(counter);
+    const index = this.#runIndexAt(counter);
     const [under, over] = [this.#runs[index], this.#runs[index + 1]];
     const lastUnder = under?.last ?? this.#watermark;
     const touchesOver = over?.first === counter + 1;
@@ -104,7 +104,7 @@ export class CounterSet {
   }
 
   /** The index of the last run that begins at or below a counter; -1 when there is none. */
-  #below(counter: number): number {
+  #runIndexAt(counter: number): number {
     let index = this.#runs.length - 1;
     while (index >= 0 && (this.#runs[index]?.first ?? 0) > counter) index -= 1;
     return index;
@@ -113,15 +113,15 @@ export class CounterSet {
 
 type SeenSettings = Pick<ReliableSettings, 'originsMax' | 'runsMax' | 'horizonMs'>;
 
-const NOTHING = new CounterSet();
+const NO_COUNTERS = new CounterSet();
 
-export class Seen {
+export class SeenIds {
   readonly #settings: SeenSettings;
-  readonly #origins: Lru<CounterSet>;
+  readonly #origins: LruMap<CounterSet>;
 
   constructor(settings: SeenSettings) {
     this.#settings = settings;
-    this.#origins = new Lru(settings.originsMax);
+    this.#origins = new LruMap(settings.originsMax);
   }
 
   has({ origin, counter }: RumorName, now: number): boolean {
@@ -145,8 +145,8 @@ export class Seen {
   }
 
   /** The ids of a span that were not received. Counters up to the watermark take no time. */
-  *lacking({ origin, runs }: IdSpan): Generator<RumorName> {
-    const counters = this.#origins.peek(origin) ?? NOTHING;
+  *unseenIn({ origin, runs }: IdSpan): Generator<RumorName> {
+    const counters = this.#origins.peek(origin) ?? NO_COUNTERS;
     for (let i = 0; i < runs.length; i += 2) {
       for (const counter of counters.missingIn(runs[i] ?? 0, runs[i + 1] ?? 0)) {
         yield { origin, counter };

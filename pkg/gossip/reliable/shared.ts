@@ -3,8 +3,8 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { StepEffects } from './step-effects.ts';
 import type { ControlDelay } from './pace.ts';
-import type { Peers } from './peers.ts';
-import type { Seen } from './seen.ts';
+import type { PeerSet } from './peers.ts';
+import type { SeenIds } from './seen.ts';
 import type { ReliableSettings } from './settings.ts';
 import type { RumorStore, StoredRumor } from './store.ts';
 
@@ -14,16 +14,16 @@ import type { RumorStore, StoredRumor } from './store.ts';
  */
 export type RumorRoutes = (rumor: StoredRumor, from: NodeId | undefined) => readonly NodeId[];
 
-export interface Shared {
+export interface ReliableContext {
   /** The origin in the ids of this node's own rumors. */
   readonly origin: string;
   readonly settings: ReliableSettings;
   readonly random: Random;
-  readonly peers: Peers;
-  readonly out: StepEffects;
-  readonly pace: ControlDelay;
+  readonly peers: PeerSet;
+  readonly effects: StepEffects;
+  readonly controlDelay: ControlDelay;
   /** The rumors received from others. */
-  readonly seen: Seen;
+  readonly seen: SeenIds;
   readonly store: RumorStore;
   /** Absent: the protocol builds trees. */
   readonly routes: RumorRoutes | undefined;

@@ -7,10 +7,10 @@ import type { ReliableMessage } from './message.ts';
 export type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 
 /** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
-const AGAIN_MS = 1;
+const TIMER_MIN_MS = 1;
 
 /** The timers that ask for something that has not arrived. */
-const ASKING: readonly TimerName[] = ['graft', 'ask'];
+const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
 
 /** If a timer is later than this, the process was busy, and what the timer would ask for may have arrived. */
 const LATE_MS = 20;
@@ -48,7 +48,7 @@ export class StepEffects {
   wakeAt(timer: TimerName, at: number): void {
     if ((this.#dueAt.get(timer) ?? Infinity) <= at) return;
     this.#dueAt.set(timer, at);
-    const afterMs = millis(Math.max(AGAIN_MS, at - this.#now));
+    const afterMs = millis(Math.max(TIMER_MIN_MS, at - this.#now));
     this.#effects.push({ kind: 'setTimer', timer, afterMs });
   }
 
@@ -66,15 +66,15 @@ export class StepEffects {
    * the queue behind it were processed.
    * @returns its name; undefined for one that waits again, or that belongs to another protocol.
    */
-  fired(timer: string): TimerName | undefined {
+  onTimer(timer: string): TimerName | undefined {
     for (const [name, dueAt] of this.#dueAt) {
       if (name !== timer) continue;
       this.#dueAt.delete(name);
       const waited = this.#postponed.delete(name);
-      const late = this.#now - dueAt > LATE_MS && ASKING.includes(name);
+      const late = this.#now - dueAt > LATE_MS && REQUEST_TIMERS.includes(name);
       if (waited || !late) return name;
       this.#postponed.add(name);
-      this.wakeAfter(name, AGAIN_MS);
+      this.wakeAfter(name, TIMER_MIN_MS);
       return undefined;
     }
     return undefined;

@@ -57,7 +57,7 @@ export class RumorStore {
     const { storeMax, storeBytesMax } = this.#settings;
     this.#rumors.set(rumor.id, rumor);
     this.#ids.add(rumor.name);
-    this.#count(rumor, 1);
+    this.#updateTotals(rumor, 1);
     for (const oldest of this.#rumors.values()) {
       if (oldest === rumor) return;
       if (this.#rumors.size <= storeMax && this.#bytes <= storeBytesMax) return;
@@ -84,10 +84,10 @@ export class RumorStore {
   #remove(rumor: StoredRumor): void {
     this.#rumors.delete(rumor.id);
     this.#ids.delete(rumor.name);
-    this.#count(rumor, -1);
+    this.#updateTotals(rumor, -1);
   }
 
-  #count({ id, bytes }: StoredRumor, sign: 1 | -1): void {
+  #updateTotals({ id, bytes }: StoredRumor, sign: 1 | -1): void {
     this.#bytes += sign * bytes;
     this.#sum = (this.#sum + sign * textHash(id)) >>> 0;
   }
@@ -133,12 +133,12 @@ export class SpanSet {
 
   /** The ids in this set that are not in `spans`. O(runs). */
   minus(spans: readonly IdSpan[]): IdSpan[] {
-    return minus(this.spans, spans);
+    return subtractSpans(this.spans, spans);
   }
 
   /** The ids in `spans` that are not in this set. O(runs). */
-  lacks(spans: readonly IdSpan[]): IdSpan[] {
-    return minus(spans, this.spans);
+  missingFrom(spans: readonly IdSpan[]): IdSpan[] {
+    return subtractSpans(spans, this.spans);
   }
 }
 
@@ -153,15 +153,15 @@ function runAt(runs: readonly number[], counter: number): number {
   return 2 * (low - 1);
 }
 
-function minus(these: readonly IdSpan[], those: readonly IdSpan[]): IdSpan[] {
+function subtractSpans(these: readonly IdSpan[], those: readonly IdSpan[]): IdSpan[] {
   const others = new Map(those.map(({ origin, runs }) => [origin, runs]));
   return these
-    .map(({ origin, runs }) => ({ origin, runs: runsMinus(runs, others.get(origin) ?? []) }))
+    .map(({ origin, runs }) => ({ origin, runs: subtractRuns(runs, others.get(origin) ?? []) }))
     .filter(({ runs }) => runs.length > 0);
 }
 
 /** Both lists are ascending. */
-function runsMinus(these: readonly number[], those: readonly number[]): number[] {
+function subtractRuns(these: readonly number[], those: readonly number[]): number[] {
   const left: number[] = [];
   let other = 0;
   for (let i = 0; i < these.length; i += 2) {

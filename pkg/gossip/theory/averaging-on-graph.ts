@@ -32,12 +32,13 @@ export function expectedShares({
   random,
 }: SharesOptions): readonly number[] {
   const n = graph.length;
-  const edges = graph.reduce((sum, near) => sum + near.length, 0);
+  const edges = graph.reduce((sum, neighbours) => sum + neighbours.length, 0);
   const last = Math.min(cycles, Math.floor(WORK_MAX / (2 * n * (edges + n))));
   if (n < 2 || last < 1) return [];
-  const moment = new Moment(graph, inputs);
+  const moment = new SecondMoments(graph, inputs);
   const first = moment.trace;
-  const turn = protocol === 'push-sum' ? moment.give.bind(moment) : moment.exchange.bind(moment);
+  const turn =
+    protocol === 'push-sum' ? moment.pushHalf.bind(moment) : moment.exchange.bind(moment);
   const shares = [1];
   const nodes = graph.map((_, i) => i);
   for (let cycle = 1; cycle <= last; cycle++) {
@@ -50,7 +51,7 @@ export function expectedShares({
 }
 
 /** The matrix Y. */
-class Moment {
+class SecondMoments {
   readonly #graph: Graph;
   readonly #n: number;
   readonly #y: Float64Array;
@@ -78,55 +79,58 @@ class Moment {
   }
 
   /** Push-sum: node i gives half of what it has to one neighbour. */
-  give(i: number): void {
-    const near = this.#graph[i] ?? [];
-    if (near.length === 0) return;
-    const chance = 1 / near.length;
+  pushHalf(i: number): void {
+    const neighbours = this.#graph[i] ?? [];
+    if (neighbours.length === 0) return;
+    const probability = 1 / neighbours.length;
     const row = this.#row(i);
     const own = row[i] ?? 0;
     // What j gets is y_i / 2 with this chance, and at most one of them gets it.
-    for (const j of near) {
+    for (const j of neighbours) {
       for (let k = 0; k < this.#n; k++) {
-        if (k !== i && k !== j) this.#add(j, k, (chance * (row[k] ?? 0)) / 2);
+        if (k !== i && k !== j) this.#add(j, k, (probability * (row[k] ?? 0)) / 2);
       }
-      this.#y[j * this.#n + j] = this.#at(j, j) + chance * ((row[j] ?? 0) + own / 4);
+      this.#y[j * this.#n + j] = this.#at(j, j) + probability * ((row[j] ?? 0) + own / 4);
     }
     for (let k = 0; k < this.#n; k++) if (k !== i) this.#put(i, k, (row[k] ?? 0) / 2);
-    for (const j of near) this.#put(i, j, this.#at(i, j) + (chance * own) / 4);
+    for (const j of neighbours) this.#put(i, j, this.#at(i, j) + (probability * own) / 4);
     this.#put(i, i, own / 4);
   }
 
   /** Push-pull and pairwise: node i and one neighbour both take the mean of their values. */
   exchange(i: number): void {
-    const near = this.#graph[i] ?? [];
-    if (near.length === 0) return;
+    const neighbours = this.#graph[i] ?? [];
+    if (neighbours.length === 0) return;
     const n = this.#n;
-    const chance = 1 / near.length;
+    const probability = 1 / neighbours.length;
     const row = this.#row(i);
     const own = row[i] ?? 0;
-    const met = new Float64Array(n);
+    const neighbourMean = new Float64Array(n);
     let square = 0;
-    for (const j of near) {
+    for (const j of neighbours) {
       const value = this.#at(j, j);
-      square += (chance * (own + 2 * (row[j] ?? 0) + value)) / 4;
-      for (let k = 0; k < n; k++) met[k] = (met[k] ?? 0) + chance * this.#at(j, k);
+      square += (probability * (own + 2 * (row[j] ?? 0) + value)) / 4;
+      for (let k = 0; k < n; k++)
+        neighbourMean[k] = (neighbourMean[k] ?? 0) + probability * this.#at(j, k);
     }
-    const squares = near.map((j) => this.#at(j, j));
-    const rows = near.map((j) => this.#row(j));
-    for (const [place, j] of near.entries()) {
-      const before = rows[place] ?? [];
+    const squares = neighbours.map((j) => this.#at(j, j));
+    const rows = neighbours.map((j) => this.#row(j));
+    for (const [index, j] of neighbours.entries()) {
+      const before = rows[index] ?? [];
       for (let k = 0; k < n; k++) {
-        if (k !== i && k !== j) this.#add(j, k, (chance * ((row[k] ?? 0) - (before[k] ?? 0))) / 2);
+        if (k !== i && k !== j)
+          this.#add(j, k, (probability * ((row[k] ?? 0) - (before[k] ?? 0))) / 2);
       }
     }
-    for (const [place, j] of near.entries()) {
-      const value = squares[place] ?? 0;
+    for (const [index, j] of neighbours.entries()) {
+      const value = squares[index] ?? 0;
       const mean = (own + 2 * (row[j] ?? 0) + value) / 4;
-      this.#y[j * n + j] = (1 - chance) * value + chance * mean;
+      this.#y[j * n + j] = (1 - probability) * value + probability * mean;
     }
-    for (let k = 0; k < n; k++) if (k !== i) this.#put(i, k, ((row[k] ?? 0) + (met[k] ?? 0)) / 2);
-    for (const [place, j] of near.entries()) {
-      this.#put(i, j, this.#at(i, j) + (chance * (own - (squares[place] ?? 0))) / 4);
+    for (let k = 0; k < n; k++)
+      if (k !== i) this.#put(i, k, ((row[k] ?? 0) + (neighbourMean[k] ?? 0)) / 2);
+    for (const [index, j] of neighbours.entries()) {
+      this.#put(i, j, this.#at(i, j) + (probability * (own - (squares[index] ?? 0))) / 4);
     }
     this.#y[i * n + i] = square;
   }

@@ -36,14 +36,15 @@ export function quantileOf(distribution: Probabilities, share: number): number {
  * measure of asymptotic efficiency for tests of a hypothesis based on the sum of observations".
  */
 export function tailBound(distribution: Probabilities, times: number, sum: number): number {
-  const wanted = sum / times;
+  const target = sum / times;
   const values = [...distribution.keys()].filter((value) => (distribution[value] ?? 0) > 0);
   const [least = 0, most = 0] = [values[0], values.at(-1)];
   // Rounding: the sum of the probabilities is not exactly 1, so the mean is not exact either.
-  if (wanted < least - 1e-9 || wanted > most + 1e-9) return 0;
-  const logAt = (t: number): number => times * logMoment(distribution, values, { t, wanted });
+  if (target < least - 1e-9 || target > most + 1e-9) return 0;
+  const logAt = (t: number): number =>
+    times * logMoment(distribution, values, { t, wanted: target });
   // The function is convex in t, and its minimum is on the side of the mean on which the sum lies.
-  let [low, high] = wanted < meanOf(distribution) ? [-TILT_MAX, 0] : [0, TILT_MAX];
+  let [low, high] = target < meanOf(distribution) ? [-TILT_MAX, 0] : [0, TILT_MAX];
   for (let step = 0; step < 100; step++) {
     const [left, right] = [low + (high - low) / 3, high - (high - low) / 3];
     if (logAt(left) < logAt(right)) high = right;
@@ -59,17 +60,21 @@ const TILT_MAX = 100;
 function logMoment(
   distribution: Probabilities,
   values: readonly number[],
-  { t, wanted }: { readonly t: number; readonly wanted: number },
+  { t, wanted: target }: { readonly t: number; readonly wanted: number },
 ): number {
-  const largest = Math.max(t * ((values[0] ?? 0) - wanted), t * ((values.at(-1) ?? 0) - wanted));
+  const largest = Math.max(t * ((values[0] ?? 0) - target), t * ((values.at(-1) ?? 0) - target));
   let sum = 0;
   for (const value of values) {
-    sum += (distribution[value] ?? 0) * Math.exp(t * (value - wanted) - largest);
+    sum += (distribution[value] ?? 0) * Math.exp(t * (value - target) - largest);
   }
   return largest + Math.log(sum);
 }
 
-export function addTo(distribution: Probabilities, index: number, probability: number): void {
+export function addProbability(
+  distribution: Probabilities,
+  index: number,
+  probability: number,
+): void {
   distribution[index] = (distribution[index] ?? 0) + probability;
 }
 
@@ -77,14 +82,14 @@ export function addTo(distribution: Probabilities, index: number, probability: n
  * The number of successes in `trials` independent trials with probability `chance`. Computed from the most
  * likely number outwards, so that nothing underflows before it is negligible. O(trials).
  */
-export function binomial(trials: number, chance: number): Probabilities {
+export function binomial(trials: number, probability: number): Probabilities {
   const result = new Float64Array(trials + 1);
-  if (chance >= 1) {
+  if (probability >= 1) {
     result[trials] = 1;
     return result;
   }
-  const mode = Math.min(trials, Math.floor((trials + 1) * chance));
-  const odds = chance / (1 - chance);
+  const mode = Math.min(trials, Math.floor((trials + 1) * probability));
+  const odds = probability / (1 - probability);
   result[mode] = 1;
   for (let i = mode; i < trials; i++) {
     result[i + 1] = ((result[i] ?? 0) * odds * (trials - i)) / (i + 1);

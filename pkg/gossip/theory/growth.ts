@@ -28,16 +28,16 @@ export interface GrowthStep {
 }
 
 /** The probability that a node that lacks the rumor hears it in this step. */
-export function chanceToHear(
+export function hearingProbability(
   { mode, n, fanOut, loss }: SpreadingModel,
   telling: GrowthStep['telling'],
 ): number {
   const arrives = 1 - loss;
-  const told = Math.min(1, (fanOut * arrives) / (n - 1));
-  const untold = mode === 'pull' ? 1 : (1 - told) ** telling;
+  const pushHit = Math.min(1, (fanOut * arrives) / (n - 1));
+  const pushMiss = mode === 'pull' ? 1 : (1 - pushHit) ** telling;
   // A request and its answer have to arrive.
-  const asked = mode === 'pull' || mode === 'push-pull' ? (telling / (n - 1)) * arrives ** 2 : 0;
-  return 1 - untold * (1 - asked);
+  const pullHit = mode === 'pull' || mode === 'push-pull' ? (telling / (n - 1)) * arrives ** 2 : 0;
+  return 1 - pushMiss * (1 - pullHit);
 }
 
 /**
@@ -46,10 +46,10 @@ export function chanceToHear(
  * Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few tell, the same bound for
  * the messages is better: each tells a new node with a known probability at least, or at most.
  */
-export function stepBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
+export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
   const { telling, lacking } = step;
-  const byNodes = binomialBound(lacking, chanceToHear(spreading, telling), heard);
+  const byNodes = binomialBound(lacking, hearingProbability(spreading, telling), heard);
   if (mode === 'pull' || mode === 'push-pull') return byNodes;
   const messages = telling * fanOut;
   const [least, most] = [lacking - heard, lacking].map((left) => ((1 - loss) * left) / (n - 1));
@@ -60,15 +60,16 @@ export function stepBound(spreading: SpreadingModel, step: GrowthStep, heard: nu
 }
 
 /** Chernoff's bound for a number of successes in independent trials. */
-function binomialBound(trials: number, chance: number, successes: number): number {
+function binomialBound(trials: number, probability: number, successes: number): number {
   if (trials === 0) return successes === 0 ? 1 : 0;
   const share = successes / trials;
-  const divergence = relative(share, chance) + relative(1 - share, 1 - chance);
+  const divergence =
+    divergenceTerm(share, probability) + divergenceTerm(1 - share, 1 - probability);
   return Math.min(1, Math.exp(-trials * divergence));
 }
 
-function relative(share: number, chance: number): number {
-  return share <= 0 ? 0 : share * Math.log(share / chance);
+function divergenceTerm(share: number, probability: number): number {
+  return share <= 0 ? 0 : share * Math.log(share / probability);
 }
 
 /** A step with what came of it. */
@@ -82,12 +83,12 @@ export interface MeasuredStep extends GrowthStep {
  * 1975, "On tail probabilities for martingales").
  */
 export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
-  const single = steps.map((step) => stepBound(spreading, step, step.heard));
+  const single = steps.map((step) => stepTailBound(spreading, step, step.heard));
   let [distance, variance] = [0, 0];
   for (const { telling, lacking, heard } of steps) {
-    const chance = chanceToHear(spreading, telling);
-    distance += heard - lacking * chance;
-    variance += lacking * chance * (1 - chance);
+    const probability = hearingProbability(spreading, telling);
+    distance += heard - lacking * probability;
+    variance += lacking * probability * (1 - probability);
   }
   const sum =
     distance === 0 ? 1 : Math.exp(-(distance ** 2) / 2 / (variance + Math.abs(distance) / 3));
@@ -96,7 +97,7 @@ export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep
 }
 
 /** An expected number of nodes below this counts as none. */
-const NOBODY = 1e-3;
+const NEGLIGIBLE_NODES = 1e-3;
 
 /** The most steps that are computed: a rumor may hardly grow. */
 const STEPS_MAX = 10_000;
@@ -107,13 +108,13 @@ const STEPS_MAX = 10_000;
  */
 export function expectedGrowth(spreading: SpreadingModel, living: number): readonly number[] {
   const growth = [1];
-  let [telling, knowing] = [1, 1];
+  let [telling, informed] = [1, 1];
   while (growth.length <= STEPS_MAX) {
-    const heard = (living - knowing) * chanceToHear(spreading, telling);
-    if (heard < NOBODY) break;
-    knowing += heard;
-    telling = spreading.mode === 'spec' ? heard : knowing;
-    growth.push(knowing);
+    const heard = (living - informed) * hearingProbability(spreading, telling);
+    if (heard < NEGLIGIBLE_NODES) break;
+    informed += heard;
+    telling = spreading.mode === 'spec' ? heard : informed;
+    growth.push(informed);
   }
   return growth;
 }
@@ -125,7 +126,7 @@ export function expectedGrowth(spreading: SpreadingModel, living: number): reado
  */
 export function expectedRounds(spreading: SpreadingModel, living: number): number {
   return expectedGrowth(spreading, living).reduce(
-    (sum, knowing) => sum + 1 - Math.exp(knowing - living),
+    (sum, informed) => sum + 1 - Math.exp(informed - living),
     0,
   );
 }

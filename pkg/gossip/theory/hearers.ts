@@ -22,7 +22,7 @@ export interface Expectation {
   readonly variance: number;
 }
 
-export interface HearersOptions {
+export interface GraphGrowthOptions {
   /** Absent: all speak to all. */
   readonly graph: Graph | undefined;
   readonly nodes: number;
@@ -43,24 +43,24 @@ export interface RoundState {
   readonly isCut: (from: number, to: number) => boolean;
 }
 
-export class Hearers {
-  readonly #options: HearersOptions;
+export class GraphGrowth {
+  readonly #options: GraphGrowthOptions;
   readonly #pushes: boolean;
   readonly #pulls: boolean;
   /** For each node, the nodes that can ask it. */
-  readonly #askers: Graph;
+  readonly #pullers: Graph;
   /** For nodes that could hear it: the probability that no neighbour tells them, and how many they could ask. */
   readonly #missed: Float64Array;
-  readonly #askable: Int32Array;
+  readonly #pullable: Int32Array;
 
-  constructor(options: HearersOptions) {
+  constructor(options: GraphGrowthOptions) {
     const { graph = [], mode } = options;
     this.#options = options;
     this.#pushes = mode !== 'pull';
     this.#pulls = mode === 'pull' || mode === 'push-pull';
-    this.#askers = this.#pulls ? inNeighbours(graph) : [];
+    this.#pullers = this.#pulls ? inNeighbours(graph) : [];
     this.#missed = new Float64Array(graph.length).fill(1);
-    this.#askable = new Int32Array(graph.length);
+    this.#pullable = new Int32Array(graph.length);
   }
 
   /** O(edges of those that tell). */
@@ -68,54 +68,57 @@ export class Hearers {
     const { graph, nodes } = this.#options;
     if (graph === undefined) {
       const others = nodes - 1;
-      const chance = this.#chance(
-        (1 - this.#reach(others)) ** telling.length,
+      const probability = this.#hearingProbability(
+        (1 - this.#pushProbability(others)) ** telling.length,
         telling.length / others,
       );
-      return { expected: lacking * chance, variance: lacking * chance * (1 - chance) };
+      return {
+        expected: lacking * probability,
+        variance: lacking * probability * (1 - probability),
+      };
     }
     const touched: number[] = [];
     const touch = (node: number): void => {
-      if (this.#missed[node] === 1 && this.#askable[node] === 0) touched.push(node);
+      if (this.#missed[node] === 1 && this.#pullable[node] === 0) touched.push(node);
     };
     for (const from of telling) {
-      const near = graph[from] ?? [];
-      const missed = 1 - this.#reach(near.length);
-      for (const to of this.#pushes ? near : []) {
+      const neighbours = graph[from] ?? [];
+      const missed = 1 - this.#pushProbability(neighbours.length);
+      for (const to of this.#pushes ? neighbours : []) {
         if (missed === 1 || !lacks(to) || isCut(from, to)) continue;
         touch(to);
         this.#missed[to] = (this.#missed[to] ?? 1) * missed;
       }
-      for (const asker of this.#askers[from] ?? []) {
-        if (!lacks(asker) || isCut(from, asker) || isCut(asker, from)) continue;
-        touch(asker);
-        this.#askable[asker] = (this.#askable[asker] ?? 0) + 1;
+      for (const puller of this.#pullers[from] ?? []) {
+        if (!lacks(puller) || isCut(from, puller) || isCut(puller, from)) continue;
+        touch(puller);
+        this.#pullable[puller] = (this.#pullable[puller] ?? 0) + 1;
       }
     }
     let [expected, variance] = [0, 0];
     for (const node of touched) {
-      const share = (this.#askable[node] ?? 0) / Math.max(1, graph[node]?.length ?? 1);
-      const chance = this.#chance(this.#missed[node] ?? 1, share);
-      expected += chance;
-      variance += chance * (1 - chance);
+      const share = (this.#pullable[node] ?? 0) / Math.max(1, graph[node]?.length ?? 1);
+      const probability = this.#hearingProbability(this.#missed[node] ?? 1, share);
+      expected += probability;
+      variance += probability * (1 - probability);
       this.#missed[node] = 1;
-      this.#askable[node] = 0;
+      this.#pullable[node] = 0;
     }
     return { expected, variance };
   }
 
   /** The probability that a node with this many neighbours reaches a certain one of them. */
-  #reach(neighbours: number): number {
+  #pushProbability(neighbours: number): number {
     const { fanOut, loss } = this.#options;
     return (1 - loss) * Math.min(1, fanOut / neighbours);
   }
 
   /**
-   * @param missed The probability that a node is not told. @param askable The share of its neighbours that
+   * @param missed The probability that a node is not told. @param pullable The share of its neighbours that
    * could answer it.
    */
-  #chance(missed: number, askable: number): number {
-    const answered = this.#pulls ? (1 - this.#options.loss) ** 2 * askable : 0;
+  #hearingProbability(missed: number, pullable: number): number {
+    const answered = this.#pulls ? (1 - this.#options.loss) ** 2 * pullable : 0;
     return 1 - (this.#pushes ? missed : 1) * (1 - answered);
   }
 }
@@ -126,7 +129,7 @@ export interface Round extends Expectation {
 }
 
 /** The bound is for a variance that is known before. So it is used for 1, 1.1, 1.1^2, ..., each with a smaller share. */
-const FINER = 1.1;
+const VARIANCE_STEP = 1.1;
 
 /**
  * An upper bound for the probability that all rounds together are so far from their mean, by Bernstein's inequality for
@@ -141,7 +144,7 @@ export function chanceOfAll(rounds: Iterable<Round>): number {
   const x = Math.abs(distance);
   // Rounding errors are no evidence.
   if (x < 1e-6) return 1;
-  const place = Math.max(0, Math.ceil(Math.log(variance) / Math.log(FINER)));
-  const shares = (place + 1) * (place + 2);
-  return Math.min(1, 2 * shares * Math.exp((-x * x) / 2 / (FINER ** place + x / 3)));
+  const level = Math.max(0, Math.ceil(Math.log(variance) / Math.log(VARIANCE_STEP)));
+  const shares = (level + 1) * (level + 2);
+  return Math.min(1, 2 * shares * Math.exp((-x * x) / 2 / (VARIANCE_STEP ** level + x / 3)));
 }

@@ -11,9 +11,9 @@
  * n: A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale
  * systems".
  */
-import { addTo, binomial, meanOf, type Probabilities } from './distribution.ts';
+import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
 
-export interface InfectAndDie {
+export interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
   readonly n: number;
   /** The number of peers that each node tells, an integer. More than n - 1 means n - 1. */
@@ -36,28 +36,30 @@ export interface Reach {
 }
 
 /** O(n^2 fanOut) time, O(n fanOut) memory. */
-export function infectAndDie({ n, fanOut, loss }: InfectAndDie): Reach {
-  const told = Math.min(fanOut, n - 1);
-  const fresh = Array.from({ length: n + 1 }, (_, know) =>
-    know === 0 ? new Float64Array(1) : newlyTold({ n, know, told, loss }),
+export function infectAndDie({ n, fanOut, loss }: InfectAndDieModel): Reach {
+  const targets = Math.min(fanOut, n - 1);
+  const fresh = Array.from({ length: n + 1 }, (_, informed) =>
+    informed === 0
+      ? new Float64Array(1)
+      : newlyInformed({ n, know: informed, told: targets, loss }),
   );
   const nodes = new Float64Array(n + 1);
-  let know = new Float64Array(n + 1);
-  know[1] = 1;
-  for (let spoken = 0; spoken < n; spoken++) {
+  let informed = new Float64Array(n + 1);
+  informed[1] = 1;
+  for (let senders = 0; senders < n; senders++) {
     const next = new Float64Array(n + 1);
-    for (let c = spoken + 1; c <= n; c++) {
-      const probability = know[c] ?? 0;
+    for (let c = senders + 1; c <= n; c++) {
+      const probability = informed[c] ?? 0;
       if (probability === 0) continue;
       const steps = fresh[c] ?? next;
       for (let more = 0; more < steps.length; more++) {
-        addTo(next, c + more, probability * (steps[more] ?? 0));
+        addProbability(next, c + more, probability * (steps[more] ?? 0));
       }
     }
     // All informed nodes have sent.
-    nodes[spoken + 1] = next[spoken + 1] ?? 0;
-    next[spoken + 1] = 0;
-    know = next;
+    nodes[senders + 1] = next[senders + 1] ?? 0;
+    next[senders + 1] = 0;
+    informed = next;
   }
   return reachOf(nodes);
 }
@@ -71,10 +73,10 @@ export function reachOf(nodes: Probabilities): Reach {
 /**
  * The distribution of the number of newly informed nodes after one sender, when `know` nodes know the rumor.
  */
-function newlyTold({
+function newlyInformed({
   n,
-  know,
-  told,
+  know: informed,
+  told: targets,
   loss,
 }: {
   readonly n: number;
@@ -82,16 +84,16 @@ function newlyTold({
   readonly told: number;
   readonly loss: number;
 }): Probabilities {
-  const most = Math.min(told, n - know);
+  const most = Math.min(targets, n - informed);
   // How many of the drawn nodes do not know the rumor yet.
   let drawn = new Float64Array(most + 1);
   drawn[0] = 1;
-  for (let draw = 0; draw < told; draw++) {
+  for (let draw = 0; draw < targets; draw++) {
     const next = new Float64Array(most + 1);
     for (let got = 0; got <= Math.min(draw, most); got++) {
-      const hit = (n - know - got) / (n - 1 - draw);
-      if (got < most) addTo(next, got + 1, (drawn[got] ?? 0) * hit);
-      addTo(next, got, (drawn[got] ?? 0) * Math.max(0, 1 - hit));
+      const hit = (n - informed - got) / (n - 1 - draw);
+      if (got < most) addProbability(next, got + 1, (drawn[got] ?? 0) * hit);
+      addProbability(next, got, (drawn[got] ?? 0) * Math.max(0, 1 - hit));
     }
     drawn = next;
   }
@@ -100,7 +102,7 @@ function newlyTold({
   for (let got = 0; got <= most; got++) {
     const arrived = binomial(got, 1 - loss);
     for (let more = 0; more <= got; more++) {
-      addTo(result, more, (drawn[got] ?? 0) * (arrived[more] ?? 0));
+      addProbability(result, more, (drawn[got] ?? 0) * (arrived[more] ?? 0));
     }
   }
   return result;

@@ -13,12 +13,12 @@
  * pull, less than one for push-pull.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
-import { addTo, binomial, type Probabilities } from './distribution.ts';
+import { addProbability, binomial, type Probabilities } from './distribution.ts';
 
 /** The most nodes for which the chain is computed: it takes some seconds at most. */
 export const EXACT_NODES_MAX = 1000;
 
-export interface RoundsToAll {
+export interface RoundsModel {
   readonly mode: MongeringMode;
   /** The number of nodes, from 2 to `EXACT_NODES_MAX`. */
   readonly n: number;
@@ -30,29 +30,29 @@ export interface RoundsToAll {
 const TAIL = 1e-12;
 
 /** The distribution of the first round after which all nodes know the rumor. O(n^3). */
-export function roundsToAll({ mode, n, loss }: RoundsToAll): Probabilities {
-  const rows = Array.from({ length: n }, (_, know) =>
-    know === 0 ? new Float64Array(1) : afterRound({ mode, n, loss }, know),
+export function roundsToAll({ mode, n, loss }: RoundsModel): Probabilities {
+  const rows = Array.from({ length: n }, (_, informed) =>
+    informed === 0 ? new Float64Array(1) : afterRound({ mode, n, loss }, informed),
   );
   const result: number[] = [0];
-  let know = new Float64Array(n + 1);
-  know[1] = 1;
+  let informed = new Float64Array(n + 1);
+  informed[1] = 1;
   for (let rest = 1; rest > TAIL;) {
     const next = new Float64Array(n + 1);
     for (let c = 1; c < n; c++) {
-      const probability = know[c] ?? 0;
+      const probability = informed[c] ?? 0;
       const row = rows[c] ?? next;
       // Even many such terms together do not change any digit that is kept.
       if (probability < TAIL / n / n) continue;
       for (let more = 0; more < row.length; more++) {
-        addTo(next, c + more, probability * (row[more] ?? 0));
+        addProbability(next, c + more, probability * (row[more] ?? 0));
       }
     }
     const done = next[n] ?? 0;
     result.push(done);
     next[n] = 0;
     rest = next.reduce((sum, probability) => sum + probability, 0);
-    know = next;
+    informed = next;
   }
   return Float64Array.from(result);
 }
@@ -73,20 +73,20 @@ export function roundsFormula(mode: MongeringMode, n: number): number {
  * The distribution of the number of newly informed nodes in a round that begins with `know` informed ones:
  * entries 0 to n - know.
  */
-function afterRound({ mode, n, loss }: RoundsToAll, know: number): Probabilities {
-  const unknown = n - know;
-  const asked = (know / (n - 1)) * (1 - loss) ** 2;
-  let fresh = mode === 'push' ? new Float64Array(unknown + 1) : binomial(unknown, asked);
+function afterRound({ mode, n, loss }: RoundsModel, informed: number): Probabilities {
+  const uninformed = n - informed;
+  const pullHit = (informed / (n - 1)) * (1 - loss) ** 2;
+  let fresh = mode === 'push' ? new Float64Array(uninformed + 1) : binomial(uninformed, pullHit);
   if (mode === 'push') fresh[0] = 1;
   if (mode === 'pull') return fresh;
-  for (let call = 0; call < know; call++) {
-    const next = new Float64Array(unknown + 1);
-    for (let more = 0; more <= unknown; more++) {
+  for (let call = 0; call < informed; call++) {
+    const next = new Float64Array(uninformed + 1);
+    for (let more = 0; more <= uninformed; more++) {
       const probability = fresh[more] ?? 0;
       if (probability === 0) continue;
-      const hit = ((unknown - more) / (n - 1)) * (1 - loss);
-      addTo(next, more, probability * (1 - hit));
-      if (more < unknown) addTo(next, more + 1, probability * hit);
+      const hit = ((uninformed - more) / (n - 1)) * (1 - loss);
+      addProbability(next, more, probability * (1 - hit));
+      if (more < uninformed) addProbability(next, more + 1, probability * hit);
     }
     fresh = next;
   }

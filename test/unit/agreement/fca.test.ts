@@ -4,8 +4,8 @@ import { rational } from '../../../pkg/agreement/arithmetic.ts';
 import {
   meanOfAcceptable,
   spreadBound,
-  strayBound,
-  strayBoundOf,
+  fcaInputMargin,
+  fcaRoundMargin,
 } from '../../../pkg/agreement/fca.ts';
 import { ONE, ZERO, compare, fraction, max, sub, toText } from '../../../pkg/agreement/rational.ts';
 import type { Rational } from '../../../pkg/agreement/rational.ts';
@@ -90,7 +90,7 @@ describe('bounds of FCA', () => {
   });
 
   it('let values stray by t/n of the bound in a round, and by t/(n - 2t) of the first in all', () => {
-    expect(toText(strayBoundOf(plan, 0))).to.equal('1');
-    expect(toText(strayBound(plan))).to.equal('5/3');
+    expect(toText(fcaRoundMargin(plan, 0))).to.equal('1');
+    expect(toText(fcaInputMargin(plan))).to.equal('5/3');
   });
 });

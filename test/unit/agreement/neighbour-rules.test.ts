@@ -2,12 +2,12 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { float, rational } from '../../../pkg/agreement/arithmetic.ts';
-import { NEIGHBOUR_RULES, nextAmongNeighbours } from '../../../pkg/agreement/neighbour-rules.ts';
+import { NEIGHBOUR_RULES, applyNeighbourRule } from '../../../pkg/agreement/neighbour-rules.ts';
 import { RULES, isAverage, type NeighbourRuleName } from '../../../pkg/agreement/plan.ts';
 import { fraction, toText } from '../../../pkg/agreement/rational.ts';
 
 const next = (rule: NeighbourRuleName, f: number, own: number, others: readonly number[]): number =>
-  nextAmongNeighbours(float, { rule, f }, own, others);
+  applyNeighbourRule(float, { rule, f }, own, others);
 
 describe('the rules of graphs', () => {
   const table: readonly (readonly [NeighbourRuleName, number, number, number[], number])[] = [
@@ -37,7 +37,7 @@ describe('the rules of graphs', () => {
   it('are exact in fractions', () => {
     const third = fraction(1n, 3n);
     const values = [third, fraction(1n), fraction(2n)];
-    const value = nextAmongNeighbours(rational, { rule: 'w-msr', f: 1 }, third, values);
+    const value = applyNeighbourRule(rational, { rule: 'w-msr', f: 1 }, third, values);
     expect(toText(value)).to.equal('5/9');
   });
 

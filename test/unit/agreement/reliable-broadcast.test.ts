@@ -66,7 +66,10 @@ class Rig {
     }
   }
 
-  #follow(self: NodeId, { say, delivered }: ReturnType<ReliableBroadcast<number>['start']>): void {
+  #follow(
+    self: NodeId,
+    { send: say, delivered }: ReturnType<ReliableBroadcast<number>['start']>,
+  ): void {
     for (const step of say) {
       for (const to of this.ids) {
         if (to === self) continue;
@@ -142,6 +145,6 @@ describe('a reliable broadcast among n > 3t nodes', () => {
     const node = new ReliableBroadcast<number>({ self: idOf(0), n: 4, t: 1, key: String });
     const forged: Step = { kind: 'init', origin: idOf(1), round: 0, value: 5 };
     expect(node.receive(idOf(2), forged)).to.deep.equal({ say: [], delivered: undefined });
-    expect(node.receive(idOf(1), forged).say).to.deep.equal([{ ...forged, kind: 'echo' }]);
+    expect(node.receive(idOf(1), forged).send).to.deep.equal([{ ...forged, kind: 'echo' }]);
   });
 });

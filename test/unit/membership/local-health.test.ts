@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
-import { Effects } from '../../../pkg/membership/effects.ts';
+import { MembershipEffects } from '../../../pkg/membership/effects.ts';
 import { LocalHealth } from '../../../pkg/membership/local-health.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../pkg/membership/settings.ts';
 
 function healthOf() {
-  const effects = new Effects();
+  const effects = new MembershipEffects();
   effects.begin(millis(0));
   return { effects, health: new LocalHealth(effects, MEMBERSHIP_DEFAULTS) };
 }
@@ -21,19 +21,19 @@ describe('LocalHealth', () => {
 
   it('makes times (score + 1) times as long', () => {
     const { health } = healthOf();
-    expect(health.scaled(100)).to.equal(100);
+    expect(health.scale(100)).to.equal(100);
     health.add(8);
-    expect(health.scaled(100)).to.equal(900);
+    expect(health.scale(100)).to.equal(900);
   });
 
   it('takes lateness for a sign of sickness, from a bound on, and one event for at most two points', () => {
     const { health } = healthOf();
     const { lagMs } = MEMBERSHIP_DEFAULTS;
-    expect(health.late(lagMs - 1)).to.equal(false);
+    expect(health.recordLateness(lagMs - 1)).to.equal(false);
     expect(health.score).to.equal(0);
-    expect(health.late(lagMs)).to.equal(true);
+    expect(health.recordLateness(lagMs)).to.equal(true);
     expect(health.score).to.equal(1);
-    health.late(100 * lagMs);
+    health.recordLateness(100 * lagMs);
     expect(health.score).to.equal(3);
   });
 });

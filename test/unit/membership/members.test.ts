@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { Members, type Member } from '../../../pkg/membership/members.ts';
+import { MemberTable, type Member } from '../../../pkg/membership/members.ts';
 import type { MemberState } from '../../../pkg/membership/record.ts';
 import { idOf } from '../../support/membership.ts';
 
@@ -24,11 +24,11 @@ describe('Members', () => {
   it('has a checksum of those who live and their incarnations, and of nothing else', () => {
     fc.assert(
       fc.property(fc.array(record, { maxLength: 30 }), (records) => {
-        const members = new Members(idOf(0), member('alive'));
+        const members = new MemberTable(idOf(0), member('alive'));
         for (const [index, state, incarnation] of records) {
           members.put(idOf(index), member(state, incarnation));
         }
-        const fresh = new Members(idOf(0), member('alive'));
+        const fresh = new MemberTable(idOf(0), member('alive'));
         for (const id of members.ids.toReversed()) {
           const known = members.get(id)!;
           if (known.state === 'suspect') fresh.put(id, member('alive', known.incarnation));
@@ -47,7 +47,7 @@ describe('Members', () => {
       [2, 1],
       [11, 1],
     ].map(([index, incarnation]) => {
-      const members = new Members(idOf(0), member('alive'));
+      const members = new MemberTable(idOf(0), member('alive'));
       members.put(idOf(index!), member('alive', incarnation));
       return members.checksum;
     });
@@ -55,7 +55,7 @@ describe('Members', () => {
   });
 
   it('tells the living from those who are gone, and is neither itself', () => {
-    const members = new Members(idOf(0), member('alive'));
+    const members = new MemberTable(idOf(0), member('alive'));
     members.put(idOf(1), member('suspect'));
     members.put(idOf(2), member('dead'));
     members.put(idOf(3), member('left'));
@@ -67,20 +67,20 @@ describe('Members', () => {
   });
 
   it('turns to those who have spoken to it, and to others only where these are too few', () => {
-    const members = new Members(idOf(0), member('alive'));
+    const members = new MemberTable(idOf(0), member('alive'));
     for (let index = 1; index <= 9; index++) members.put(idOf(index), member('alive'));
     const drawn = (count: number, except?: NodeId): ReadonlySet<NodeId> =>
       new Set(
         Array.from({ length: 100 }, (_, seed) =>
-          members.some(count, Random.fromSeed(seed), except),
+          members.sample(count, Random.fromSeed(seed), except),
         ).flat(),
       );
     expect(drawn(2).size).to.equal(9);
-    for (const index of [1, 2, 3, 10]) members.meet(idOf(index));
+    for (const index of [1, 2, 3, 10]) members.markContact(idOf(index));
     expect(drawn(2)).to.deep.equal(new Set([idOf(1), idOf(2), idOf(3)]));
     expect(drawn(2, idOf(3))).to.deep.equal(new Set([idOf(1), idOf(2)]));
     for (let seed = 0; seed < 10; seed++) {
-      const some = members.some(3, Random.fromSeed(seed), idOf(3));
+      const some = members.sample(3, Random.fromSeed(seed), idOf(3));
       expect(some)
         .to.have.length(3)
         .and.include.members([idOf(1), idOf(2)]);

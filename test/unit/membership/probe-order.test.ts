@@ -62,11 +62,11 @@ describe('Lap', () => {
   it('has one next who is suspect, and only once in that round', () => {
     const { lap } = lapOf(1);
     const all = IDS.map(() => lap.next());
-    lap.hurry(all[0]!);
+    lap.probeNext(all[0]!);
     expect(lap.next()).to.equal(all[0]);
     const { lap: again } = lapOf(1);
     expect(again.next()).to.equal(all[0]);
-    again.hurry(all[7]!);
+    again.probeNext(all[7]!);
     const rest = IDS.slice(1).map(() => again.next());
     expect(rest[0]).to.equal(all[7]);
     expect(new Set(rest).size).to.equal(9);

@@ -5,7 +5,7 @@ import {
   hear,
   hearOfSelf,
   isLiving,
-  join,
+  joinClaims,
   type MemberClaim,
   type MemberState,
 } from '../../../pkg/membership/record.ts';
@@ -22,10 +22,11 @@ const at = (words: string): MemberClaim | undefined =>
 describe('join', () => {
   it('is commutative, associative and idempotent: a semilattice', () => {
     for (const a of CLAIMS) {
-      expect(join(a, a)).to.equal(a);
+      expect(joinClaims(a, a)).to.equal(a);
       for (const b of CLAIMS) {
-        expect(join(a, b)).to.equal(join(b, a));
-        for (const c of CLAIMS) expect(join(a, join(b, c))).to.equal(join(join(a, b), c));
+        expect(joinClaims(a, b)).to.equal(joinClaims(b, a));
+        for (const c of CLAIMS)
+          expect(joinClaims(a, joinClaims(b, c))).to.equal(joinClaims(joinClaims(a, b), c));
       }
     }
   });
@@ -64,8 +65,9 @@ describe('hear', () => {
       for (const heard of CLAIMS) {
         const { known: then, say } = hear(known, heard);
         expect(compareClaims(then, known)).to.be.at.least(0);
-        expect(compareClaims(then, join(known, heard))).to.be.at.most(0);
-        if (!(isLiving(known) && heard.state === 'dead')) expect(then).to.equal(join(known, heard));
+        expect(compareClaims(then, joinClaims(known, heard))).to.be.at.most(0);
+        if (!(isLiving(known) && heard.state === 'dead'))
+          expect(then).to.equal(joinClaims(known, heard));
         expect(say === 'pass on').to.equal(compareClaims(then, known) > 0);
       }
     }
@@ -91,7 +93,7 @@ describe('hearOfSelf', () => {
       for (const heard of CLAIMS) {
         const { known } = hearOfSelf(own, heard);
         expect(known.state).to.equal('alive');
-        expect(compareClaims(known, join(own, heard))).to.be.at.least(0);
+        expect(compareClaims(known, joinClaims(own, heard))).to.be.at.least(0);
         const needed = heard.incarnation > own.incarnation || heard.state !== 'alive';
         const refuted = needed && heard.incarnation >= own.incarnation;
         expect(known.incarnation).to.equal(refuted ? heard.incarnation + 1 : own.incarnation);

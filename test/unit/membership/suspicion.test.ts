@@ -15,13 +15,16 @@ describe('suspicionMs', () => {
     [9, 4],
   ] as const) {
     it(`is ${seconds} s after ${confirmations} of 3 confirmations, from 24 down to 4 s`, () => {
-      const ms = suspicionMs({ minMs: 4000, maxMs: 24_000, wanted: 3 }, confirmations);
+      const ms = suspicionMs(
+        { minMs: 4000, maxMs: 24_000, expectedConfirmations: 3 },
+        confirmations,
+      );
       expect(ms / 1000).to.be.closeTo(seconds, 0.005);
     });
   }
 
   it('is the shortest when nobody is there to confirm', () => {
-    expect(suspicionMs({ minMs: 1, maxMs: 5, wanted: 0 }, 0)).to.equal(1);
+    expect(suspicionMs({ minMs: 1, maxMs: 5, expectedConfirmations: 0 }, 0)).to.equal(1);
   });
 });
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../pkg/core/random.ts';
 import { DelayEstimate } from '../../../../pkg/gossip/reliable/delay-estimate.ts';
-import { Median } from '../../../../pkg/gossip/reliable/receipts.ts';
+import { RunningMedian } from '../../../../pkg/gossip/reliable/receipts.ts';
 
 describe('DelayEstimate', () => {
   const bounds = { minMs: 50, maxMs: 2000 };
@@ -48,7 +48,7 @@ describe('DelayEstimate', () => {
 describe('Median', () => {
   it('finds its way to the median, within a step or two', () => {
     const random = Random.fromSeed(1);
-    const median = new Median({ min: 10, max: 10_000 });
+    const median = new RunningMedian({ min: 10, max: 10_000 });
     let sum = 0;
     for (let i = 0; i < 2000; i++) {
       median.sample(random.uniform(500, 700));
@@ -58,7 +58,7 @@ describe('Median', () => {
   });
 
   it('is not carried away by a few samples of something else, and stays within its bounds', () => {
-    const median = new Median({ min: 10, max: 100 });
+    const median = new RunningMedian({ min: 10, max: 100 });
     for (let i = 0; i < 5; i++) median.sample(1e9);
     // 10 * 1.25^5.
     expect(median.estimate).to.be.closeTo(30.5, 0.1);

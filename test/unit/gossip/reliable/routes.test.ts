@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../pkg/core/ids.ts';
-import { CounterSet, Seen } from '../../../../pkg/gossip/reliable/seen.ts';
+import { CounterSet, SeenIds } from '../../../../pkg/gossip/reliable/seen.ts';
 import { namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
 import {
   Reliable,
@@ -23,14 +23,14 @@ describe('what was heard', () => {
   it('is told in spans, and compared with those of others', () => {
     fc.assert(
       fc.property(some, some, (mine, theirs) => {
-        const seen = new Seen(SETTINGS);
+        const seen = new SeenIds(SETTINGS);
         for (const name of mine) seen.add(name, 0);
         const told = [...namesIn(seen.spans())].map(({ origin, counter }) => `${origin}${counter}`);
         expect(new Set(told)).to.deep.equal(
           new Set(mine.map(({ origin, counter }) => `${origin}${counter}`)),
         );
         const lacking = spansOf(theirs).flatMap((span) => {
-          const names = [...seen.lacking(span)];
+          const names = [...seen.unseenIn(span)];
           if (seen.hasAllUpTo(span)) expect(names).to.deep.equal([]);
           return names.map(({ origin, counter }) => `${origin}${counter}`);
         });

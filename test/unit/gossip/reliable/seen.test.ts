@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { Seen, CounterSet } from '../../../../pkg/gossip/reliable/seen.ts';
+import { SeenIds, CounterSet } from '../../../../pkg/gossip/reliable/seen.ts';
 
 const name = (counter: number, origin = 'n1') => ({ origin, counter });
 
@@ -58,7 +58,7 @@ describe('Seen', () => {
   const settings = { originsMax: 3, runsMax: 100, horizonMs: 1000 };
 
   it('takes an id for new once', () => {
-    const seen = new Seen(settings);
+    const seen = new SeenIds(settings);
     expect(seen.add(name(2), 0)).to.equal(true);
     expect(seen.add(name(2), 0)).to.equal(false);
     expect(seen.add(name(2, 'n2'), 0)).to.equal(true);
@@ -66,7 +66,7 @@ describe('Seen', () => {
   });
 
   it('gives up a gap when it is older than the horizon, and not before', () => {
-    const seen = new Seen(settings);
+    const seen = new SeenIds(settings);
     seen.add(name(5), 100);
     expect(seen.has(name(4), 1100)).to.equal(false);
     expect(seen.has(name(4), 1101)).to.equal(true);
@@ -74,7 +74,7 @@ describe('Seen', () => {
   });
 
   it('counts the age of a gap from when it was found, also when it is split', () => {
-    const seen = new Seen(settings);
+    const seen = new SeenIds(settings);
     seen.add(name(9), 0);
     seen.add(name(5), 900);
     seen.add(name(12), 900);
@@ -83,7 +83,7 @@ describe('Seen', () => {
   });
 
   it('forgets the origin that was silent for longest', () => {
-    const seen = new Seen(settings);
+    const seen = new SeenIds(settings);
     for (const origin of ['a', 'b', 'c']) seen.add(name(1, origin), 0);
     seen.has(name(1, 'a'), 0);
     seen.add(name(1, 'd'), 0);

@@ -41,7 +41,7 @@ describe('SpanSet', () => {
         expect(idsOf(namesIn(set.minus(spans)))).to.deep.equal(
           own.filter((id) => !other.includes(id)),
         );
-        expect(idsOf(namesIn(set.lacks(spans)))).to.deep.equal(
+        expect(idsOf(namesIn(set.missingFrom(spans)))).to.deep.equal(
           other.filter((id) => !own.includes(id)),
         );
       }),
@@ -50,7 +50,7 @@ describe('SpanSet', () => {
 
   it('misses nothing of what it is told in another order', () => {
     const set = setOf([{ origin: 'a', counter: 5 }]);
-    const lacking = set.lacks([{ origin: 'a', runs: [7, 8, 1, 2] }]);
+    const lacking = set.missingFrom([{ origin: 'a', runs: [7, 8, 1, 2] }]);
     expect(idsOf(namesIn(lacking))).to.deep.equal(['a:1', 'a:2', 'a:7', 'a:8']);
   });
 });

@@ -3,10 +3,10 @@ import { describe, it } from 'mocha';
 import { binomial, meanOf } from '../../../../pkg/gossip/theory/distribution.ts';
 import {
   chanceOf,
-  chanceToHear,
+  hearingProbability,
   expectedGrowth,
   expectedRounds,
-  stepBound,
+  stepTailBound,
   type MeasuredStep,
   type SpreadingModel,
 } from '../../../../pkg/gossip/theory/growth.ts';
@@ -41,13 +41,13 @@ describe('the growth of a rumor, step by step', () => {
   it('bounds the probability of a step, which with pull is binomial', () => {
     const pull: SpreadingModel = { mode: 'pull', n: 101, fanOut: 1, loss: 0.1 };
     const step = { telling: 40, lacking: 61 };
-    const chances = [...binomial(61, chanceToHear(pull, 40))];
+    const chances = [...binomial(61, hearingProbability(pull, 40))];
     const mean = meanOf(Float64Array.from(chances));
     for (const heard of [0, 5, 15, 25, 40, 61]) {
       const tail = chances
         .filter((_, i) => (heard < mean ? i <= heard : i >= heard))
         .reduce((sum, chance) => sum + chance, 0);
-      const bound = stepBound(pull, step, heard);
+      const bound = stepTailBound(pull, step, heard);
       expect(bound, `${heard} nodes`).to.be.at.least(tail * (1 - 1e-9));
       // Chernoff's bound has the right exponent.
       expect(Math.log(bound)).to.be.below(0.4 * Math.log(tail) + 1e-9);
@@ -56,13 +56,13 @@ describe('the growth of a rumor, step by step', () => {
 
   it('finds it unlikely that nobody hears the first node, only as far as messages may be lost', () => {
     const step = { telling: 1, lacking: 299 };
-    expect(stepBound(SPEC, step, 0)).to.be.closeTo(0.1 ** 6, 1e-7);
-    expect(stepBound({ ...SPEC, loss: 0 }, step, 0)).to.be.below(1e-9);
-    expect(stepBound(SPEC, step, 6)).to.be.above(0.1);
+    expect(stepTailBound(SPEC, step, 0)).to.be.closeTo(0.1 ** 6, 1e-7);
+    expect(stepTailBound({ ...SPEC, loss: 0 }, step, 0)).to.be.below(1e-9);
+    expect(stepTailBound(SPEC, step, 6)).to.be.above(0.1);
   });
 
   it('finds many small deviations to the same side unlikely, and to both sides not', () => {
-    const mean = 299 * chanceToHear(SPEC, 20);
+    const mean = 299 * hearingProbability(SPEC, 20);
     const [more, less] = [Math.round(mean + 12), Math.round(mean - 12)];
     expect(chanceOf(SPEC, steps(more))).to.be.above(0.1);
     expect(chanceOf(SPEC, steps(...Array<number>(20).fill(more)))).to.be.below(1e-6);
