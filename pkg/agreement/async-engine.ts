@@ -1,7 +1,7 @@
 /**
- * The asynchronous engine: a round is complete with the first n - f values, including the node's own. It uses
- * a clock only if the network may lose messages (`plan.resendMs`): then a node that makes no progress asks
- * again, which turns a fair-lossy link into a reliable one.
+ * Asynchronous rounds: a round is complete with the first n - f values, including the node's own. Timers are
+ * used only if the network may lose messages (`plan.resendMs`): a node that makes no progress then requests the
+ * missing values again, which turns a fair-lossy link into a reliable one.
  */
 import { compareNodeIds, type Millis } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
@@ -33,7 +33,7 @@ export class AsyncEngine<V> extends ValueEngine<V> {
       this.addEffect({ kind: 'clearTimer', timer: RESEND_TIMER });
   }
 
-  /** A round uses its first n - f - 1 values of others, in any order, and ignores later ones. */
+  /** A round uses the first n - f - 1 values from peers, in any order, and ignores later values. */
   protected override expectations(): Json {
     const others = quorumOf(this.setting) - 1;
     return this.inbox

@@ -4,8 +4,8 @@ import { ALGORITHMS } from './algorithms/registry.ts';
 import type { AgreementPlan } from './plan.ts';
 
 /**
- * The nodes whose values do not count, and from which nothing is required. If faulty nodes only omit messages
- * there are none: their values are as valid as any others, and must converge too.
+ * The nodes whose values do not count, and of which nothing is required. There are none if faulty nodes only
+ * omit messages: their values are as valid as any others, and must converge too.
  */
 export function deceiversOf({ model, liars }: AgreementPlan): readonly NodeId[] {
   return ALGORITHMS[model].tolerates === 'lies' ? liars : [];

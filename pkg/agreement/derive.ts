@@ -1,6 +1,6 @@
 /**
- * Computes the value at the end of a round from what the node has received. A single pure function, which
- * both the engines and the integrity check use: the fact `round` contains its input as `heard`.
+ * The step from one round to the next. The engines and the integrity check share it: the fact `round` records
+ * its input as `heard`.
  */
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -11,7 +11,7 @@ import type { OwnRule } from './own-rule.ts';
 import { settingOfPlan, type AgreementPlan } from './plan.ts';
 import { nextValue } from './rules.ts';
 
-/** What a node has at the end of a round. */
+/** What a node has received by the end of a round. */
 export interface RoundInput<V> {
   readonly self: NodeId;
   /** The round that ends. */
@@ -21,8 +21,9 @@ export interface RoundInput<V> {
 }
 
 /**
+ * The node's next value, by the algorithm and the rule of the plan.
  * @param ownRule The function behind `rule: own`.
- * @throws {InvariantError} when nothing was heard.
+ * @throws {InvariantError} when `heard` is empty.
  */
 export function derive<V>(
   arithmetic: Arithmetic<V>,
@@ -30,7 +31,7 @@ export function derive<V>(
   { self, round, heard }: RoundInput<V>,
   ownRule?: OwnRule,
 ): V {
-  // The rules of graphs treat the node's own value separately. The order of the others makes no difference.
+  // The neighbour rules treat the node's own value separately. The order of the others makes no difference.
   const ownFirst = heard.toSorted(([a], [b]) => Number(b === self) - Number(a === self));
   const values = ownFirst.map(([, value]) => value);
   const [own] = values;

@@ -1,6 +1,6 @@
 /**
- * How many rounds a node needs under `stop: local`, estimated from the values of round 0 (Dolev, Lynch,
- * Pinter, Stark, Weihl 1986). A single pure function, which both the engine and the integrity check use.
+ * How many rounds a node needs under `stop: local`, estimated from the values of round 0 (Dolev, Lynch, Pinter,
+ * Stark, Weihl 1986). The engine and the integrity check share this function.
  */
 import { invariant } from '../core/errors.ts';
 import type { Arithmetic } from './arithmetic.ts';
@@ -9,10 +9,9 @@ import { roundsGoal, roundsToReach } from './rounds.ts';
 import { spread } from './spread.ts';
 
 /**
- * H: the number of rounds after round 0 that reduce any spread within the received values to epsilon. Liars
- * can raise it without limit, but it never exceeds what `maxRounds` leaves. The configuration requires that
- * `maxRounds` is enough for the inputs (`experiments/agreement/rules/numbers.ts`), so all nodes are within
- * epsilon by then.
+ * H: the number of rounds after round 0 that reduce the spread of the received values to epsilon. Liars could
+ * raise H without limit, so it is capped at `maxRounds - 1`. The configuration requires that `maxRounds` is
+ * enough for the inputs (`experiments/agreement/rules/numbers.ts`), so all nodes are within epsilon by then.
  */
 export function estimatedRounds<V>(
   { toExact, parse }: Pick<Arithmetic<V>, 'toExact' | 'parse'>,

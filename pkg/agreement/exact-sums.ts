@@ -1,7 +1,7 @@
 /**
- * Exact sums and means of doubles, rounded only once, to the nearest double. A plain sum of 1e16, 1, -1e16
- * and 1 is 1, as the first 1 is lost; here it is 2. The result does not depend on the order of the values,
- * the mean of equal values is their value, and intermediate results cannot overflow.
+ * Sums and means of doubles, computed exactly and rounded only once, to the nearest double. A plain sum of 1e16,
+ * 1, -1e16 and 1 is 1, as the first 1 is lost; here it is 2. The result does not depend on the order of the
+ * values, the mean of equal values is their value, and intermediate results cannot overflow.
  */
 import { div, fraction, fromNumber, sum, toNumber } from './rational.ts';
 

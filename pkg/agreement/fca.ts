@@ -1,37 +1,37 @@
 /**
- * FCA, the fast convergence algorithm: a value that is far from most others cannot be honest, and is replaced
- * by the mean of the values that are near enough.
+ * FCA, the fast convergence algorithm: a value that is far from most others cannot be honest, and is replaced by
+ * the mean of the acceptable values.
  *
- * In round r all nodes know a bound d_r on the distance between honest values. A received value is acceptable
- * if at least n - t received values, including itself, lie within d_r of it. Values that are not acceptable
- * or are missing are replaced by the mean of the acceptable ones. The next value is the mean of all n, which
- * equals the mean of the acceptable ones.
+ * In round r all nodes know a bound d_r on the distance between honest values. A received value is acceptable if
+ * at least n - t received values, including itself, lie within d_r of it. Values that are not acceptable or are
+ * missing are replaced by the mean of the acceptable ones. The next value is the mean of all n, which equals the
+ * mean of the acceptable ones.
  *
  * Convergence, n > 3t: d_(r+1) = (2t / n) d_r. At any two honest nodes p and q, all honest values are
  * acceptable, and the same. Let x and y be the values that liar j sent to them (or their replacements).
  * - Both acceptable: each lies within d_r of at least n - 2t honest values. As 2 (n - 2t) > n - t, they share
  *   one of these, so |x - y| <= 2 d_r.
  * - y acceptable, and x replaced by the mean of the values that p accepted: in the same way, each of these
- *   values shares an honest value with y, or it is honest itself and so within d_r of one that is within d_r
- *   of y. So |x - y| <= 2 d_r.
+ *   values shares an honest value with y, or it is honest itself and so within d_r of one that is within d_r of
+ *   y. So |x - y| <= 2 d_r.
  * - Both replaced: |x - y| is e, the difference between the two next values.
  *
- * With a liars of the first two kinds and b of the third, n e <= 2 a d_r + b e. So e <= 2 a d_r / (n - b),
- * which is largest for a = t, b = 0: e <= (2t / n) d_r. The spread before round r is therefore at most (2t /
- * n)^r d_0. This is attained in every round: the liars stay on both sides of a cluster of n - 2t correct
- * values, and the other t correct ones are on one side of it (`faults/adversaries/value-lies.ts`). But it bounds
- * the spread only through d_r: a round that begins with a smaller spread may widen it.
+ * With a liars of the first two kinds and b of the third, n e <= 2 a d_r + b e. So e <= 2 a d_r / (n - b), which
+ * is largest for a = t, b = 0: e <= (2t / n) d_r. The spread before round r is therefore at most (2t / n)^r d_0.
+ * This is attained in every round: the liars stay on both sides of a cluster of n - 2t correct values, and the
+ * other t correct ones are on one side of it (`faults/adversaries/value-lies.ts`). But the algorithm bounds the
+ * spread only through d_r: a round that begins with a smaller spread may widen it.
  *
  * Validity is weaker than in other algorithms: an acceptable lie is within d_r of honest values, but may be
- * outside their range. A mean with a <= t such values among at least n - t + a leaves the range of round r by
- * at most t d_r / n, which is d_(r+1) / 2. Over all rounds, values leave the range of the inputs by at most
- * d_0 t / (n - 2t), the sum of this geometric series.
+ * outside their range. A mean with a <= t such values among at least n - t + a leaves the range of round r by at
+ * most t d_r / n, which is d_(r+1) / 2. Over all rounds, values leave the range of the inputs by at most d_0
+ * t / (n - 2t), the sum of this geometric series.
  *
  * With more than t liars the algorithm degrades gracefully: values far from most others are still excluded,
  * whatever t is. If no value is acceptable, a node keeps its own.
  *
- * Distances are compared with d_r exactly, as rounding could exclude an honest value. So the algorithm
- * requires fractions.
+ * Distances are compared with d_r exactly, as rounding could exclude an honest value. So the algorithm requires
+ * fractions.
  *
  * Source: S. Mahaney, F. Schneider, "Inexact agreement: accuracy, precision, and graceful degradation", PODC
  * 1985. The derivation is ours.
@@ -63,9 +63,9 @@ export function fcaRoundMargin(plan: FcaParameters, round: number): Rational {
 }
 
 /**
- * The next value. O(m log m) for m values.
+ * The next value: the mean of the acceptable values, or `own` if there are none. O(m log m) for m values.
  * @param values The received values, the node's own first.
- * @param near How many received values must lie within `bound` of an acceptable one.
+ * @param options.near How many received values must lie within `bound` of an acceptable one.
  */
 export function meanOfAcceptable<V>(
   arithmetic: Arithmetic<V>,

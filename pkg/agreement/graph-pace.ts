@@ -3,20 +3,19 @@
  * shrink in every round, but it shrinks in every block of l rounds, by the factor 1 - alpha^l / 2.
  *
  * Proof: divide the range [low, high] at its midpoint. Within l rounds, the nodes above it propagate to those
- * below, or the reverse (`topology/propagation.ts`). Assume the former. A node above keeps its own value with
- * a weight of at least alpha. A node that hears f + 1 values of at least x keeps one of them with that
- * weight, as only f are dropped on that side, and everything else that it keeps is at least low. So after l
- * rounds all nodes are above low by at least alpha^l times half the range, while high has not grown.
+ * below, or the reverse (`topology/propagation.ts`). Assume the former. A node above keeps its own value with a
+ * weight of at least alpha. A node that receives f + 1 values of at least x keeps one of them with that weight,
+ * as only f are dropped on that side, and everything else that it keeps is at least low. So after l rounds all
+ * nodes are above low by at least alpha^l times half the range, while high has not grown.
  *
- * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same holds for W-MSR, whose lists
- * are longer. The bound is usually far from tight: it proves that a run ends, and an upper limit for its
- * length.
+ * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same holds for W-MSR, whose lists are
+ * longer. The bound is usually far from tight: it proves that a run ends, and limits its length.
  */
 import { heardBy } from './neighbours.ts';
 import type { AgreementPlan } from './plan.ts';
 import { ONE, compare, fraction, sub, type Rational } from './rational.ts';
 
-/** In this many consecutive rounds, the range shrinks at least by this factor. */
+/** In any `rounds` consecutive rounds, the range shrinks to at most `factor` times its size. */
 export interface GraphPace {
   readonly rounds: number;
   readonly factor: Rational;
@@ -36,12 +35,11 @@ export function graphPace(plan: GraphPlan): GraphPace | undefined {
 }
 
 /**
- * The number of rounds after which nodes with an initial spread of `spread` are proven to be within
- * `epsilon`.
- * @param maxRounds The largest answer wanted.
+ * The number of rounds after which nodes with an initial spread of `spread` are proven to be within `epsilon`.
+ * @param maxRounds The largest result of interest.
  * @returns undefined when that is not proven within `maxRounds`.
  *
- * Uses bisection: exact powers of factors near 1 are long numbers, and it needs only few of them.
+ * Exact powers of factors near 1 are long numbers, so this uses bisection, which needs few of them.
  */
 export function roundsAtPace(
   { rounds, factor }: GraphPace,

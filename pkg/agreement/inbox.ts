@@ -1,16 +1,16 @@
 /**
- * The values received from others so far, by round.
+ * The values that a node has received from its peers, by round.
  *
- * Values of later rounds wait here until their round begins. (If a node returned them to the channel they
- * came from, it could hang.) A sender counts once per round. Values of past rounds are counted and dropped.
- * Bounded: at most `n` values for each of `maxRounds` rounds.
+ * Values of later rounds wait here until their round begins. (If a node returned them to the channel they came
+ * from, it could hang.) A sender counts once per round. Values of past rounds are counted and dropped. Bounded:
+ * at most `n` values for each of `maxRounds` rounds.
  */
 import type { NodeId } from '../core/ids.ts';
 
 /** A value with its sender. */
 export type Heard<V> = readonly [from: NodeId, value: V];
 
-/** Messages that were not simply used in the current round, by reason. */
+/** Counts the messages that were not a first, valid value for the current round, by reason. */
 export interface InboxCounters {
   /** For a round that was over. */
   late: number;
@@ -20,7 +20,7 @@ export interface InboxCounters {
   duplicate: number;
   /** Beyond the last possible round of this run; ignored. */
   beyond: number;
-  /** Not a number of this run's arithmetic, or from a node that this one does not hear; ignored. */
+  /** Not a number of this run's arithmetic, or from a node that is not one of this node's senders; ignored. */
   malformed: number;
 }
 
@@ -34,13 +34,13 @@ export class Inbox<V> {
     this.#maxRounds = maxRounds;
   }
 
-  /** Makes `round` the current one, and drops the values of earlier ones. */
+  /** Makes `round` the current round, and drops the values of earlier rounds. */
   open(round: number): void {
     for (let past = this.#round; past < round; past++) this.#valuesByRound.delete(past);
     this.#round = round;
   }
 
-  /** Stores a value. O(1). */
+  /** Stores a value, or counts why it is ignored. O(1). */
   record(round: number, from: NodeId, value: V): void {
     if (round < this.#round) {
       this.counters.late += 1;
@@ -57,7 +57,7 @@ export class Inbox<V> {
     }
   }
 
-  /** Stores the frozen value of a halted sender for the current round, unless there is one already. */
+  /** Stores the frozen value of a halted sender for the current round, unless that sender already has a value. */
   recordFrozen(from: NodeId, value: V): void {
     const values = this.#valuesOf(this.#round);
     if (!values.has(from)) values.set(from, value);

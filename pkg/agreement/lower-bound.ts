@@ -16,9 +16,9 @@ import type { Model, AgreementSetting } from './plan.ts';
 import { ONE, ZERO, compare, fraction, mul, type Rational } from './rational.ts';
 
 /**
- * Models that the theorems do not cover. In the first four, a round takes several messages one after the
- * other. In sync-fca, values may leave the range of the inputs. In sync-crash, a crash keeps the order of
- * sending, while the theorem allows any messages to be omitted.
+ * Models that the theorems do not cover. In the first four, a round has several communication steps. In
+ * sync-fca, values may leave the range of the inputs. In sync-crash, a crash keeps the order of sending, while
+ * the theorem allows any messages to be omitted.
  */
 const NOT_COVERED: readonly Model[] = [
   'async-witness',
@@ -30,12 +30,12 @@ const NOT_COVERED: readonly Model[] = [
 ];
 
 /**
- * The lower bound for the faults of an algorithm; 0 where none is known. Bounds for synchronous rounds also
- * hold for asynchronous ones: their runs include those in which all messages are in time, and omitted
- * messages count as slow.
+ * The lower bound on spread(after `rounds` rounds) / spread(inputs) under the faults of a setting; 0 where none
+ * is known. Bounds for synchronous rounds also hold for asynchronous ones: their runs include those in which all
+ * messages are in time, and omitted messages count as slow.
  * - Liars: max t_1 ... t_R / (n + t)^R over t_1 + ... + t_R <= t (section 7).
- * - Omissions, and crashes without a clock: 1 / (3 m (2 m + 3)^(R - 1)), where m = ceil(n / floor(f/R)) and n
- *   > f + 1 (claim 5).
+ * - Omissions, and crashes without a clock: 1 / (3 m (2 m + 3)^(R - 1)), where m = ceil(n / floor(f/R)) and
+ *   n > f + 1 (claim 5).
  *
  * Both are 0 beyond f rounds.
  *
@@ -54,9 +54,9 @@ export function leastRatio(setting: AgreementSetting, rounds: number): Rational 
 }
 
 /**
- * The number of rounds that every algorithm needs in the worst case, with the faults of this one.
+ * The number of rounds that every algorithm needs in the worst case, under the faults of this setting.
  *
- * @returns 0 when the inputs are already close enough; 1 when no more is known.
+ * @returns 0 when the inputs are already close enough; 1 when no better bound is known.
  * @throws {InvariantError} when epsilon is not above 0.
  */
 export function lowerBoundRounds(

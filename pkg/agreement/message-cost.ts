@@ -17,14 +17,15 @@ export function planMessagesPerRound(plan: AgreementPlan): number {
   return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
 }
 
-/** The formula of an algorithm, without the rest of the text on its page. */
+/** An algorithm's formula for the messages per round, without the explanation that follows it in the documents. */
 export function messageFormula(model: Model): string {
   const [formula = ''] = ALGORITHMS[model].page.messages.split(':');
   return formula;
 }
 
 /**
- * How often a node sends a message to all its receivers. In every algorithm this is the same for all nodes.
+ * How often per round a node sends a message to all its receivers. In every algorithm this is the same for all
+ * nodes.
  */
 function broadcastsPerRound(plan: AgreementPlan): number {
   const setting = settingOfPlan(plan);

@@ -1,9 +1,9 @@
 /**
  * The two operations on sorted multisets from which the rules in the literature are built: reduce^t (drop the
- * extremes, where lies do harm) and select_k (keep every k-th value, so that k different values change at
- * most one selected value).
+ * extremes, where lies do harm) and select_k (keep every k-th value, so that k different values change at most
+ * one selected value).
  *
- * Also computes how faults are distributed over rounds in the worst case.
+ * `largestProduct` gives the worst distribution of faults over rounds.
  *
  * Source: Dolev, Lynch, Pinter, Stark, Weihl 1986.
  */
@@ -35,7 +35,7 @@ export function selectedCount(m: number, k: number): number {
   return k === 0 ? m : Math.floor((m - 1) / k) + 1;
 }
 
-/** The largest product of `count` integers with this sum: they differ by at most 1. */
+/** The largest product of `count` integers that add up to `sum`. Its factors differ by at most 1. */
 export function largestProduct(sum: number, count: number): bigint {
   const [less, more] = [Math.floor(sum / count), sum % count];
   return BigInt(less + 1) ** BigInt(more) * BigInt(less) ** BigInt(count - more);

@@ -1,6 +1,6 @@
 /**
- * The rules for incomplete graphs. Both drop as many of the neighbours' values on each side as there may be
- * liars, and take the mean of the rest and the node's own value, with equal weights. They have no memory of
+ * The neighbour rules, for incomplete graphs. Both drop as many of the neighbours' values on each side as there
+ * may be liars, and take the unweighted mean of the rest and the node's own value. They have no memory of
  * earlier rounds, and do not stop by themselves.
  *
  * Source: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (W-MSR); Vaidya, Tseng, Liang 2012 (IABC, algorithm 1).
@@ -12,7 +12,7 @@ import type { NeighbourRuleName } from './plan.ts';
 /** Which values of its neighbours a node includes in the mean. */
 export interface NeighbourRule {
   readonly name: NeighbourRuleName;
-  /** What it computes, for help texts and generated documents. */
+  /** What the rule computes, for help texts and generated documents. */
   readonly summary: string;
   /**
    * @param others The neighbours' values, ascending; not modified.
@@ -43,13 +43,13 @@ export const NEIGHBOUR_RULES: Readonly<Record<NeighbourRuleName, NeighbourRule>>
     name: 'iabc',
     summary:
       'the mean of the own value and those of the neighbours, without their f lowest and f highest',
-    // Outside its condition a node may hear 2f values or fewer. Then it drops as many as it can.
+    // On a graph that violates IABC's condition a node may receive 2f values or fewer, and then drops them all.
     keep: (_, __, others, f) => reduce(others, Math.min(f, Math.ceil(others.length / 2))),
   },
 });
 
 /**
- * The value at the end of a round. It lies between the lowest and the highest of the honest values from which
+ * The next value by a neighbour rule. It lies between the lowest and the highest of the honest values from which
  * it was computed, as long as at most f neighbours lie.
  * @param others The neighbours' values, in any order; not modified.
  */

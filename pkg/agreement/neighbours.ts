@@ -1,4 +1,4 @@
-/** Which nodes hear each other: all, or the neighbours in the plan's graph. */
+/** Which nodes exchange values: all of them, or the neighbours in the plan's graph. */
 import type { NodeId } from '../core/ids.ts';
 import type { AgreementPlan } from './plan.ts';
 

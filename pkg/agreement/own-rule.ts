@@ -1,6 +1,6 @@
 /**
- * An averaging rule of the user's own (`rule: own`). The function is passed separately: a plan is
- * data, and has only its code.
+ * User-defined averaging rules (`rule: own`). The function is passed alongside the plan, because a plan is plain
+ * data and holds only the rule's source code.
  */
 import { invariant } from '../core/errors.ts';
 import type { Arithmetic } from './arithmetic.ts';
@@ -13,7 +13,7 @@ export interface RuleContext {
   readonly f: number;
   /** The value that the node holds. */
   readonly own: number;
-  /** All values that the node received, its own included, ascending: also those that the model drops. */
+  /** All values that the node received, its own included, ascending, before the model drops any. */
   readonly heard: readonly number[];
 }
 
@@ -25,9 +25,9 @@ export interface RuleContext {
 export type OwnRule = (values: readonly number[], context: RuleContext) => number;
 
 /**
- * The next value by a rule of the user's own, with its result moved back into the range of the values where only
- * rounding has moved it out: in doubles, the mean of three times 0.1 is above 0.1. It is never -0, and neither is
- * what the rule gets, as that would depend on the order of 0 and -0, which compare as equal.
+ * The next value by a user-defined rule. A result that leaves the range of the values only through rounding is
+ * clamped to that range: in doubles, the mean of three times 0.1 is above 0.1. Neither the rule's arguments nor
+ * the result are ever -0, as the sign would depend on the order of 0 and -0, which compare as equal.
  *
  * @param arithmetic `float`, whose values are numbers in JSON as well.
  */
@@ -49,12 +49,11 @@ export function applyOwnRule<V>(
   return next;
 }
 
-/** How far a result lies outside the range of the values. */
 function distanceOutside(result: number, low: number, high: number): number {
   return Math.max(low - result, result - high, 0);
 }
 
-/** The error of a mean of `count` doubles; see `roundingOf` in `experiments/agreement/checks/contraction.ts`. */
+/** The largest rounding error of a mean of `count` doubles, as in `experiments/agreement/checks/contraction.ts`. */
 function roundingError(count: number, low: number, high: number): number {
   return count * (Math.max(Math.abs(low), Math.abs(high)) * 2 ** -51 + Number.MIN_VALUE);
 }

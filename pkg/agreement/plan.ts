@@ -17,16 +17,15 @@ export type AverageName = 'mean' | 'midpoint' | 'select' | 'median';
 /** How a node averages the values of its neighbours in a graph. */
 export type NeighbourRuleName = 'w-msr' | 'iabc';
 
-/** The rules that the lab has. */
 export type BuiltInRule = AverageName | NeighbourRuleName;
 
-/** `own`: a function of the user's (`own-rule.ts`). */
+/** `own`: a user-defined function (`own-rule.ts`). */
 export type RuleName = BuiltInRule | 'own';
 
 /** Who decides when the run stops: the oracle (`master`), a fixed number of rounds, or each node. */
 export type StopKind = 'master' | 'rounds' | 'local';
 
-/** Each one is described in `algorithms`. */
+/** Each model is described in the folder `algorithms`. */
 export const MODELS = [
   'sync-crash',
   'async-crash',
@@ -55,7 +54,7 @@ export interface AgreementSetting {
   readonly f: number;
   /** In sync-mixed: f by kind of fault. */
   readonly mixed?: FaultMix | undefined;
-  /** The contraction factor of one round that a rule of the user's own claims to have. */
+  /** The contraction factor of one round that a user-defined rule claims. */
   readonly claimed?: Rational | undefined;
 }
 
@@ -85,7 +84,7 @@ export function settingOfPlan({
   };
 }
 
-/** Whether a rule of the lab trims and averages all received values, independent of their senders. */
+/** Whether the rule is built in, and trims and averages all received values regardless of their senders. */
 export function isAverage(rule: RuleName): rule is AverageName {
   return rule !== 'w-msr' && rule !== 'iabc' && rule !== 'own';
 }
@@ -94,7 +93,7 @@ export interface AgreementPlan {
   readonly experiment: 'agreement';
   /** All nodes of the experiment, in id order; n is their number. */
   readonly ids: readonly NodeId[];
-  /** On an incomplete graph: the nodes to which each one sends. Absent: all send to all. */
+  /** On an incomplete graph: the receivers of each node. Absent: all send to all. */
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   /**
    * On an incomplete graph that tolerates f liars: the number of rounds in which one part of the honest nodes
@@ -105,9 +104,9 @@ export interface AgreementPlan {
   readonly inputs: Readonly<Record<string, ValueJson>>;
   readonly model: Model;
   readonly rule: RuleName;
-  /** With `rule: own`: the user's file with all that it imports, as one text. */
+  /** With `rule: own`: the user's file, bundled with its imports. */
   readonly code?: string;
-  /** With `rule: own`: the contraction factor of one round that it claims, as a text such as "1/2". */
+  /** With `rule: own`: the contraction factor of one round that the rule claims, such as "1/2". */
   readonly claimed?: string;
   readonly f: number;
   /** In sync-mixed: f by kind of fault. */
@@ -127,8 +126,8 @@ export interface AgreementPlan {
   /** In synchronous models: the longest duration of a round. */
   readonly roundMs: Millis;
   /**
-   * If the network may lose messages: how long a node waits without progress before it asks again. Absent:
-   * nothing is repeated.
+   * If the network may lose messages: how long a node waits without progress before it requests missing values
+   * again. Absent: nothing is repeated.
    */
   readonly resendMs?: Millis;
   /** The Byzantine nodes. */

@@ -20,13 +20,13 @@ import { parseValueMessage, VALUE_SHAPE } from './value-message.ts';
 import { WitnessEngine } from './witness/engine.ts';
 import { parseWitnessMessage, WITNESS_SHAPE } from './witness/message.ts';
 
-/** How an algorithm is run. */
+/** The engine and the message parser of an algorithm. */
 interface Protocol {
-  /** A description of its messages, for errors. */
+  /** Describes the expected messages in error messages. */
   readonly expects: string;
   /**
    * Parses an incoming message.
-   * @returns undefined when it has another shape. The process checks whether a value is a usable number,
+   * @returns undefined when the message is malformed. The process checks whether a value is a usable number,
    *   since a liar may send NaN in a well-formed message.
    */
   parse(body: unknown): AgreementMessage | undefined;
@@ -83,7 +83,7 @@ export function isSynchronous({ model }: Pick<AgreementPlan, 'model'>): boolean 
 
 /**
  * The process of node `self`, which must be one of `plan.ids`.
- * @param memory The memory of an earlier process of this node; absent: this is the first one.
+ * @param memory The memory of an earlier process of this node; absent on the first start.
  * @param ownRule The function behind `rule: own`.
  */
 export function agreementProcess(

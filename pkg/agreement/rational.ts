@@ -1,7 +1,6 @@
 /**
- * Exact fractions. Bounds are computed and measured spreads are compared in this arithmetic, so that a
- * verdict never depends on rounding. It is not fast: in a long run the numbers grow by a few digits per
- * round.
+ * Exact fractions. Bounds are computed and measured spreads are compared in this arithmetic, so that a verdict
+ * never depends on rounding. They are not fast: in a long run the numbers grow by a few digits per round.
  */
 
 /** The fraction n/d in lowest terms with d > 0. Always create it with `fraction`. */
@@ -48,8 +47,8 @@ export function div(a: Rational, b: Rational): Rational {
 }
 
 /**
- * The sum of all values; 0 for an empty list. It reduces the fraction only once, so it is cheaper than
- * repeated `add`.
+ * The sum of all values; 0 for an empty list. It reduces the fraction only once, so it is cheaper than repeated
+ * `add`.
  */
 export function sum(values: readonly Rational[]): Rational {
   let n = 0n;
@@ -85,8 +84,8 @@ export function fromNumber(value: number): Rational {
   if (!Number.isFinite(value)) throw new RangeError(`${value} is not a fraction`);
   let numerator = value;
   let halvings = 0n;
-  // Doubling a double that is not an integer is exact. The first integer reached is odd, so the fraction is
-  // in lowest terms. At most 1074 doublings.
+  // Doubling a double that is not an integer is exact. The first integer reached is odd, so the fraction is in
+  // lowest terms. At most 1074 doublings.
   while (!Number.isInteger(numerator)) {
     numerator *= 2;
     halvings += 1n;
@@ -99,8 +98,8 @@ const FRACTION = /^(-?\d+)\/(\d+)$/;
 
 /**
  * The exact value of a text: an integer "-3", a decimal "0.3" or "1e-3", or a fraction "4/5".
- * @returns undefined when the text is anything else, has a denominator of 0, is longer than `TEXT_CHARS_MAX`
- *   or has an exponent beyond `EXPONENT_MAX`. Never throws, as texts come from peers.
+ * @returns undefined when the text is anything else, has a denominator of 0, is longer than `TEXT_CHARS_MAX` or
+ *   has an exponent beyond `EXPONENT_MAX`. Never throws, as texts come from peers.
  */
 export function fromText(text: string): Rational | undefined {
   if (text.length > TEXT_CHARS_MAX) return undefined;
@@ -120,7 +119,7 @@ export function fromText(text: string): Rational | undefined {
     : fraction(digits, 10n ** BigInt(-shift));
 }
 
-/** Converts a number as people type it, " 1/2" or "+0.5", to the form that `fromText` accepts. */
+/** Converts a number as people type it, such as " 1/2" or "+0.5", to the form that `fromText` accepts. */
 export function tidied(text: string): string {
   return text
     .trim()

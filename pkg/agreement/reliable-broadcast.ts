@@ -1,22 +1,23 @@
 /**
- * Reliable broadcast among n > 3t nodes of which t may lie. Either all correct nodes deliver the same value
- * of a broadcast, or none delivers any. If the origin is correct, all deliver its value. No clock is needed.
- * A broadcast costs at most (n - 1) + 2 n (n - 1) messages: a node that delivers before it hears from the
- * origin does not send an echo.
+ * Reliable broadcast among n > 3t nodes of which t may lie. Either all correct nodes deliver the same value of a
+ * broadcast, or none delivers any. If the origin is correct, all deliver its value. No clock is needed. A
+ * broadcast costs at most (n - 1) + 2 n (n - 1) messages: a node that delivers before it receives the origin's
+ * `init` does not send an echo.
  *
  * Source: G. Bracha, "Asynchronous Byzantine agreement protocols", Information and Computation 75 (1987).
  *
- * This is a pure part of a process, which handles all broadcasts of a run. A broadcast is identified by its
- * origin and round, and a correct origin starts one per round. Bounded: at most n broadcasts for each of
- * `maxRounds` rounds, each with one echo and one ready per node. After the delivery only a mark remains.
+ * One `ReliableBroadcast` handles all broadcasts of a run at one node; its owner sends the messages. A broadcast
+ * is identified by its origin and round, and a correct origin starts one per round. Bounded: at most n
+ * broadcasts for each of `maxRounds` rounds, each with one echo and one ready per node. After delivery, only a
+ * marker remains of a broadcast.
  */
 import type { NodeId } from '../core/ids.ts';
 
 /** A message of one broadcast. `V` must have exactly one `key` for each value. */
 export interface BroadcastStep<V> {
   /**
-   * `init`: the value, from its origin; `echo`: I have received this value; `ready`: I know that enough nodes
-   * have.
+   * `init`: the value, from its origin; `echo`: the sender has received this value from the origin; `ready`: the
+   * sender knows that enough nodes have echoed it.
    */
   readonly kind: 'init' | 'echo' | 'ready';
   readonly origin: NodeId;
@@ -24,7 +25,7 @@ export interface BroadcastStep<V> {
   readonly value: V;
 }
 
-/** The result of a message: the messages to send to all others, and what is delivered. */
+/** The result of a step: the messages to send to all peers, and the value delivered, if any. */
 export interface BroadcastProgress<V> {
   readonly send: readonly BroadcastStep<V>[];
   readonly delivered: BroadcastStep<V> | undefined;
@@ -45,10 +46,10 @@ export class ReliableBroadcast<V> {
   readonly #echoQuorum: number;
   readonly #amplifyThreshold: number;
   readonly #deliverThreshold: number;
-  /** `over` after the delivery. */
+  /** The state of each broadcast, by `round:origin`; `over` after delivery. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
-  /** @param t The most nodes that lie. Nothing is guaranteed unless n > 3t. */
+  /** @param options.t The most nodes that lie. Nothing is guaranteed unless n > 3t. */
   constructor(options: {
     readonly self: NodeId;
     readonly n: number;
@@ -71,10 +72,7 @@ export class ReliableBroadcast<V> {
     return { send: [init, ...say], delivered };
   }
 
-  /**
-   * Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no
-   * effect.
-   */
+  /** Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no effect. */
   receive(from: NodeId, step: BroadcastStep<V>): BroadcastProgress<V> {
     const { origin, round } = step;
     const instance = this.#instanceOf(`${round}:${origin}`);
@@ -123,7 +121,7 @@ export class ReliableBroadcast<V> {
     return { send: [], delivered: { ...step, kind: 'ready' } };
   }
 
-  /** Sends a message to all others, and counts it at this node too. */
+  /** Sends this node's echo or ready to all peers, and counts it locally too. */
   #castVote(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
     const votes = own.kind === 'echo' ? instance.echoes : instance.readies;
     const { send: say, delivered } = this.#countVote(instance, votes, this.#self, own);
@@ -155,7 +153,7 @@ class Votes<V> {
     this.#key = key;
   }
 
-  /** @returns false when this node has voted before. */
+  /** @returns false when `from` has voted before. */
   add(from: NodeId, value: V): boolean {
     if (this.#votes.has(from)) return false;
     const key = this.#key(value);

@@ -1,4 +1,4 @@
-/** How many faults each model tolerates. A run with more is refused, or marked as outside its model. */
+/** How many faults each model tolerates. A run with more faults is refused, or marked as outside its model. */
 import { ALGORITHMS } from './algorithms/registry.ts';
 import type { Model, AgreementSetting, StopKind } from './plan.ts';
 import type { Resilience } from './algorithms/algorithm.ts';

@@ -1,21 +1,20 @@
 /**
- * The common part of all round-based engines of approximate agreement: it begins and ends rounds, and
- * implements the ways to stop. Subclasses send the value of a round, and decide when enough values have
- * arrived: `value-engine.ts` sends it to all, `witness/engine.ts` uses reliable broadcast, and
- * `gradecast/engine.ts` three phases.
+ * The base class of all engines of approximate agreement: it begins and ends rounds, and implements the stop
+ * modes. A subclass disseminates the value of a round and decides when enough values have arrived: `ValueEngine`
+ * by plain messages, `WitnessEngine` by reliable broadcast, `GradecastEngine` by gradecast, and `BinaryEngine`
+ * and `DelphiEngine` by echoes.
  *
- * Round r starts with value v_r (v_0 is the input). The node sends v_r to all, collects the values of round
- * r, and applies the rule to get v_(r+1).
+ * Round r starts with value v_r (v_0 is the input). The node sends v_r to all, collects the values of round r,
+ * and applies the rule to get v_(r+1).
  *
- * The ways to stop:
+ * The stop modes (`plan.stop`):
  * - `rounds`: decides v_R.
- * - `local` (Dolev, Lynch, Pinter, Stark, Weihl 1986): round 0 trims more, and estimates the number H of
- *   further rounds from the spread of its values. After the rounds 1..H the node sends HALTED and decides
- *   v_(H+1).
- * - `master`: an oracle that sees all nodes chooses the round whose value is decided. This is not a
- *   distributed protocol, and is labelled so.
+ * - `local` (Dolev, Lynch, Pinter, Stark, Weihl 1986): round 0 trims more, and estimates the number H of further
+ *   rounds from the spread of its values. After the rounds 1..H the node sends HALTED and decides v_(H+1).
+ * - `master`: an oracle that sees all nodes chooses the round whose value is decided. This is not a distributed
+ *   protocol, and is labelled as such.
  *
- * Facts: `round`, `estimate`, `decide`, `exhausted`, `resume`, and `missing` from the synchronous engine. A
+ * Facts: `round`, `estimate`, `decide`, `exhausted`, `resume`, and `missing` from the synchronous engines. A
  * fact is emitted before any message that depends on it. So a program that writes facts to stable storage
  * (`memory.ts`) can continue after a crash without contradicting itself.
  */
@@ -35,13 +34,13 @@ export interface EngineOptions<V> {
   readonly self: NodeId;
   readonly plan: AgreementPlan;
   readonly arithmetic: Arithmetic<V>;
-  /** Present when this process continues the work of one that was killed. */
+  /** Present when this process continues the work of a killed process. */
   readonly memory?: Memory | undefined;
   /** The function behind `rule: own`. */
   readonly ownRule?: OwnRule | undefined;
 }
 
-/** The command of the oracle: decide the value held at the start of `round`. */
+/** The oracle's command `stop {round}`: decide the value held at the start of `round`. */
 export const STOP_COMMAND = 'stop';
 
 export abstract class RoundEngine<V, M> implements Explorable<M> {
@@ -49,7 +48,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   protected readonly plan: AgreementPlan;
   /** The nodes to which this node sends. */
   protected readonly peers: readonly NodeId[];
-  /** The nodes from which it receives. On a complete graph they are the same. */
+  /** The nodes from which this node receives. On a complete graph, the same as `peers`. */
   protected readonly senders: readonly NodeId[];
   protected readonly setting: AgreementSetting;
   protected readonly arithmetic: Arithmetic<V>;
@@ -79,11 +78,11 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
 
   /** Round `round` has begun, and its value is known: drops the data of earlier rounds. */
   protected abstract onRoundStart(): void;
-  /** Sends the value of the current round to the others, and waits. */
+  /** Sends the value of the current round to the peers, and starts the round's timer if there is one. */
   protected abstract sendValue(now: Millis): void;
-  /** A message has arrived. Also called after the decision, as others may still need replies of this node. */
+  /** Handles a message. Also called after the decision, as slower nodes may still need this node's replies. */
   protected abstract receive(from: NodeId, message: M, now: Millis): void;
-  /** The values from which the next one is computed; undefined while the round is not over. */
+  /** The values from which the next value is computed; undefined while the round is incomplete. */
   protected abstract gather(own: V, now: Millis): readonly Heard<V>[] | undefined;
   /** A timer of this engine has fired while the engine runs. */
   protected abstract onTimer(timer: string, now: Millis): void;
@@ -91,7 +90,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   protected abstract clearTimers(): void;
   /** The fields of the engine that affect its future behaviour, for `fingerprint`. */
   protected abstract prospects(): Json;
-  /** For `view`: messages that were not simply used, by reason. */
+  /** For `view`: the numbers of irregular messages, by reason. */
   protected abstract counters(): JsonObject;
 
   step(event: Event<M>, now: Millis): readonly Effect<M>[] {
@@ -164,12 +163,12 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     for (const to of peers) this.addEffect({ kind: 'send', to, body });
   }
 
-  /** This node has decided after its last round. */
+  /** Called when the node has decided because it reached its last round. */
   protected onHalt(): void {
     // Most engines have nothing more to send.
   }
 
-  /** Continues after a restart: sends what others lack, and asks for what this node lacks. */
+  /** Continues after a restart: sends what the peers lack, and requests what this node lacks. */
   protected onResume(now: Millis): void {
     this.sendValue(now);
   }
@@ -237,11 +236,10 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     this.#decideOrSend(now, () => this.sendValue(now));
   }
 
-  /** Processes the current round: decides, gives up, or sends the value and waits. */
+  /** Decides if this is the last round, gives up at `maxRounds`, and otherwise sends the value. */
   #decideOrSend(now: Millis, send: (now: Millis) => void): void {
     if (this.round === this.#lastRound) {
-      // The decision comes first: a node that crashes while it sends HALTED has decided, and others rely on
-      // it.
+      // The decision comes first: a node that crashes while it sends HALTED has decided, and its peers rely on that.
       this.#decide(this.round);
       this.onHalt();
     } else if (this.round >= this.plan.maxRounds) {

@@ -1,8 +1,4 @@
-/**
- * How many rounds are enough. They are counted by repeated exact multiplication, not by logarithms. For a
- * ratio of 125 and a factor of 1/5, logarithms give 4 instead of 3. For 6^20 + 1 and 1/6 they give 20 instead
- * of 21, so the run would end too early. `lower-bound.ts` computes how many rounds are necessary.
- */
+/** The contraction of a whole run, and the number of rounds that follows from it. */
 import { ALGORITHMS } from './algorithms/registry.ts';
 import type { ArithmeticName } from './arithmetic.ts';
 import { provenFactor } from './contraction.ts';
@@ -14,8 +10,8 @@ import { resilience } from './resilience.ts';
 /**
  * The largest possible spread(after `rounds` rounds) / spread(before the first).
  *
- * If each fault can do harm only once, it is given by `Algorithm.ratios`, for the rules of the lab. Otherwise it
- * is provenFactor^rounds, which a fixed adversary attains.
+ * If each fault can do harm only once, the ratio of a built-in rule is given by `Algorithm.runRatios`. Otherwise
+ * it is provenFactor^rounds, which a fixed adversary attains.
  *
  * @param rounds At least 0; 0 rounds give 1.
  * @returns undefined when no factor is proven or the setting is outside its model. O(f^2 min(rounds, f)) for
@@ -43,9 +39,9 @@ export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rati
  *
  * @param spread Spread of the inputs, at least 0.
  * @param epsilon At least 0; 0 can only be reached by an exact rule.
- * @param maxRounds The largest answer wanted, which also bounds the time.
- * @returns 0 when the inputs are already close enough; undefined when R is above `maxRounds`, no factor below
- *   1 is proven, or the setting is outside its model.
+ * @param maxRounds The largest R of interest, which also bounds the running time.
+ * @returns 0 when the inputs are already close enough; undefined when R is above `maxRounds`, no factor below 1
+ *   is proven, or the setting is outside its model.
  */
 export function roundsToReach(
   setting: AgreementSetting,
@@ -70,19 +66,19 @@ export function roundsToReach(
 }
 
 /**
- * The spread for which a run computes its number of rounds. With doubles, a spread that is epsilon in theory
- * may be slightly larger (0.12 - 0.11 with epsilon 0.01). So the goal is a millionth below epsilon, which
- * costs one more round if theory ends exactly at epsilon.
+ * The spread for which a run computes its number of rounds. With doubles, a spread that is epsilon in theory may
+ * be slightly larger (0.12 - 0.11 with epsilon 0.01). So the target is a millionth below epsilon, which costs
+ * one more round if theory ends exactly at epsilon.
  *
- * This margin is enough while epsilon > n^2 M 2^-31 for values of size at most M. Rounding widens the spread
- * by at most n M 2^-51 per round (`experiments/agreement/checks/contraction.ts`). As every relevant factor is
- * at most 1 - 1/n, all rounds together widen it by at most n times as much.
+ * This margin is enough while epsilon > n^2 M 2^-31 for values of size at most M. Rounding widens the spread by
+ * at most n M 2^-51 per round (`experiments/agreement/checks/contraction.ts`). As every relevant factor is at
+ * most 1 - 1/n, all rounds together widen it by at most n times as much.
  */
 export function roundsGoal(arithmetic: ArithmeticName, epsilon: Rational): Rational {
   return arithmetic === 'float' ? mul(epsilon, fraction(999_999n, 1_000_000n)) : epsilon;
 }
 
-/** See `Algorithm.ratios`. Nothing of the kind is known of a rule of the user's own. */
+/** See `Algorithm.runRatios`. No such ratios are known for a user-defined rule. */
 function runRatiosOf(setting: AgreementSetting): Iterable<Rational> | undefined {
   return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].runRatios?.(setting);
 }

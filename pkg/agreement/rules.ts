@@ -1,7 +1,7 @@
 /**
  * How a node computes its next value: it sorts the received values, trims them according to the model, and
  * averages them by the rule. The algorithm determines how many values are trimmed, selected and waited for
- * (`algorithms`). `contraction.ts` tells how fast the rules converge.
+ * (`algorithms`). `provenFactor` gives the rate at which the rules converge.
  *
  * Source: Dolev, Lynch, Pinter, Stark, Weihl 1986 (`select`); Welch and Lynch 1988 (`midpoint`).
  */
@@ -13,10 +13,10 @@ import { isAverage, type AverageName, type AgreementSetting } from './plan.ts';
 import { applyNeighbourRule } from './neighbour-rules.ts';
 import { applyOwnRule, type OwnRule } from './own-rule.ts';
 
-/** One way to average. */
+/** A way to average the values that are left after trimming. */
 export interface AveragingRule {
   readonly name: AverageName;
-  /** What it computes, for help texts and generated documents. */
+  /** What the rule computes, for help texts and generated documents. */
   readonly summary: string;
   /**
    * @param trimmed Ascending, already trimmed, at least one value; not modified.
@@ -61,17 +61,17 @@ export const AVERAGING_RULES: Readonly<Record<AverageName, AveragingRule>> = Obj
  * The value at the end of a round.
  *
  * It lies inside the range of the values left after trimming. Outside the model (more faults than
- * `resilience` allows, on request) trimming might leave nothing. Then as many as possible are trimmed,
- * floor((m - 1) / 2) of m values on each side, and no guarantee holds.
+ * `checkResilience` allows, if the user insists) trimming might leave nothing. Then as many as possible are
+ * trimmed, floor((m - 1) / 2) of m values on each side, and no guarantee holds.
  *
- * The result does not depend on the order of `values`; for the rules of graphs, on that of the others. O(m
- * log m).
+ * The result does not depend on the order of `values`; the neighbour rules only need the node's own value first.
+ * O(m log m).
  *
  * @param values One per sender, in any order, except that the node's own value is the first; not modified.
- * @param estimating True in round 0 of `stop: local`. Its result must lie inside the range that every other
- *   node sees, so that the estimate of the spread holds for all later rounds. Unlike DLPSW, who average all
- *   remaining values in that round of their asynchronous algorithm, `select` selects in round 0 as well. Both
- *   stay in that range.
+ * @param estimating True in round 0 of `stop: local`. Its result must lie inside the range that every other node
+ *   sees, so that the estimate of the spread holds for all later rounds. Unlike DLPSW, who average all remaining
+ *   values in that round of their asynchronous algorithm, `select` selects in round 0 as well. Both stay in that
+ *   range.
  * @param ownRule The function behind `rule: own`.
  * @throws {InvariantError} when there are no values.
  */
@@ -100,7 +100,7 @@ export function nextValue<V>(
   return applyOwnRule(arithmetic, ownRule, trimmed, { n, f, own, heard: sorted });
 }
 
-/** Replacements for missing values, if the algorithm has them: the same at all nodes. */
+/** One 0 for each missing value, if the algorithm replaces missing values by 0. */
 function zerosForMissing<V>(
   arithmetic: Arithmetic<V>,
   setting: AgreementSetting,

@@ -1,17 +1,17 @@
 /**
- * The synchronous engine: round r ends when all expected values have arrived, and at the latest at `start +
- * (r + 1) * roundMs`.
+ * Synchronous rounds: round r ends when all expected values have arrived, and at the latest at
+ * `start + (r + 1) * roundMs`.
  *
- * The deadlines are absolute, so that a node that had to wait for a silent one is still in time for those
- * that had not. Every correct node begins round r by `start + r * roundMs`. So its value arrives before the
- * deadline of the others if `roundMs` covers the longest delay plus the skew of the starts.
+ * The deadlines are absolute, so that a node that had to wait for a silent peer is still in time for nodes that
+ * did not have to wait. Every correct node begins round r by `start + r * roundMs`. So its value arrives before
+ * the deadline of the others if `roundMs` covers the longest delay plus the skew of the starts.
  *
- * In a synchronous model silence proves a fault, so nodes do not wait again for one that missed a deadline
- * (but use what it still sends in time). If the network may lose messages, silence proves nothing, and nodes
- * wait for all others in every round.
+ * In a synchronous model silence proves a fault, so a node never waits again for a peer that missed a deadline
+ * (but uses the values that the peer still sends in time). If the network may lose messages, silence proves
+ * nothing, and nodes wait for all others in every round.
  *
  * If nodes may lie, a missing value is replaced by the node's own (Dolev et al. 1986: "default"). So the rule
- * always gets one value per node that this one hears, plus its own.
+ * always gets one value per sender, plus the node's own.
  *
  * On an incomplete graph a node sends only to its out-neighbours, and waits only for its in-neighbours.
  */

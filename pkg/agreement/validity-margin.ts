@@ -1,4 +1,4 @@
-/** How far the values of an algorithm may lie outside the range of honest ones, if that is proven. */
+/** Relaxed validity: the proven distance by which FCA and Delphi may leave the range of the honest values. */
 import { Grid, validityRelaxation } from './delphi/grid.ts';
 import { fcaInputMargin, fcaRoundMargin } from './fca.ts';
 import type { AgreementPlan } from './plan.ts';
@@ -6,16 +6,16 @@ import { ZERO, type Rational } from './rational.ts';
 import { exactReader, spread } from './spread.ts';
 
 export interface ValidityMargin {
-  /** How far outside the range of the honest inputs, in any round. */
+  /** How far values may lie outside the range of the honest inputs, in any round. */
   readonly ofInputs: Rational;
   /**
-   * How far values of the next round may lie outside the range of the honest values of `round`. Absent:
-   * nothing is proven.
+   * How far values of the next round may lie outside the range of the honest values of `round`. Absent: nothing
+   * is proven.
    */
   ofRound?(round: number): Rational;
 }
 
-/** undefined when no value may leave those ranges. */
+/** @returns undefined for algorithms with strict validity, whose values never leave the honest range. */
 export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined {
   if (plan.model === 'async-delphi' && plan.delphi !== undefined) {
     return { ofInputs: validityRelaxation(new Grid(plan.delphi), honestSpread(plan)) };

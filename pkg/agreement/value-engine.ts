@@ -1,9 +1,10 @@
 /**
- * Rounds in which each node simply sends its value to all. The two timing models (`async-engine.ts`,
- * `sync-engine.ts`) only decide when a round is complete.
+ * The algorithms in which each node simply sends its value to all: those of Dolev, Lynch, Pinter, Stark, Weihl
+ * 1986 and their relatives. `ValueEngine` exchanges the values; `SyncEngine` and `AsyncEngine` decide when a
+ * round is complete.
  *
- * A node that halts by its own estimate announces it once. Its value is frozen from then on, and replaces the
- * messages that it no longer sends (Dolev, Lynch, Pinter, Stark, Weihl 1986).
+ * A node that halts by its own estimate announces that once. Its value is frozen from then on, and receivers use
+ * it in place of the messages that the node no longer sends.
  */
 import type { Millis, NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
@@ -23,7 +24,7 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
     this.#senderSet = new Set(this.senders);
   }
 
-  /** The value of the current round was sent: sets timers. */
+  /** Called once the value of the current round has been sent. */
   protected abstract startTimer(now: Millis): void;
   /** The parts of the inbox and of the timing model that affect future behaviour. */
   protected abstract expectations(): Json;
@@ -40,7 +41,7 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
     this.startTimer(now);
   }
 
-  /** The others repeat what they sent to the earlier process. */
+  /** Asks the peers to repeat what they sent to this node's previous process. */
   protected override onResume(now: Millis): void {
     this.#send(this.peers, 'again', this.round);
     this.startTimer(now);
@@ -78,17 +79,17 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
     };
   }
 
-  /** The values that wait for a round, in the form of a fingerprint. */
+  /** Received values as plain data, for a fingerprint. */
   protected listed(heard: readonly Heard<V>[]): Json {
     return heard.map(([from, value]) => [from, this.arithmetic.toJson(value)]);
   }
 
-  /** Sends the current value again to one peer, and asks for its value. */
+  /** Resends the current value to one peer, and requests that peer's value. */
   protected requestValue(to: NodeId): void {
     this.#send([to], 'again', this.round);
   }
 
-  /** Replies to a peer that lacks this node's value of `round`, if it has been sent already. */
+  /** Replies to a peer that lacks this node's value of `round`, if the node has reached that round. */
   #resendValue(to: NodeId, round: number): void {
     if (this.hasDecided && this.plan.stop === 'local' && round >= this.round) {
       this.#send([to], 'halted', this.round);

@@ -1,10 +1,10 @@
 /**
- * The worst that one round can do, by exhaustive search, from the definition of the models and without any of the
- * formulas of `contraction.ts`.
+ * Finds the worst case of one round by exhaustive search. It uses only the definition of the models, and none of
+ * the formulas behind `provenFactor`.
  *
- * Inputs and lies are 0 or 1 only. For the rules of the lab that is enough: each is, for a given number of values,
- * linear in the sorted values, so it commutes with cutting the values at a threshold, and a spread over real values
- * is an average of spreads over such cuts. A rule of the user's own may do worse for other inputs.
+ * Inputs and lies are 0 or 1 only. That is enough for the built-in rules: for a given number of values each rule
+ * is linear in the sorted values, so it commutes with thresholding, and a spread over real values is an average
+ * of spreads over thresholded values. A user-defined rule may do worse for other inputs.
  */
 import { rational } from './arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from './plan.ts';
@@ -12,35 +12,35 @@ import { ONE, ZERO, compare, sub } from './rational.ts';
 import type { Rational } from './rational.ts';
 import { nextValue } from './rules.ts';
 
-/** How many nodes have each input, or how many values of each kind there are. */
+/** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface RoundCounts {
   readonly zeros: number;
   readonly ones: number;
 }
 
-/** What one node may end a round with: its own input, and how many of each value it heard. */
+/** The values that one node may hold at the end of a round. */
 export interface NodeView extends RoundCounts {
-  /** It is counted among them. */
+  /** The node's own input, which is included in the counts. */
   readonly own: number;
 }
 
-/** One choice of inputs of the surviving correct nodes, and everything that one of them might then hold. */
+/** One choice of inputs for the surviving correct nodes, with every view that one of these nodes may get. */
 interface Scenario extends RoundCounts {
-  /** Those of correct nodes that crash in the round. */
+  /** The inputs of the nodes that crash in the round. */
   readonly dying?: RoundCounts;
   readonly views: readonly NodeView[];
 }
 
-/** How a node turns a multiset of 0 and 1 into its next value. Mutants are such functions. */
+/** How a node turns a multiset of 0 and 1 into its next value. */
 export type NextValue = (received: readonly number[], own: number) => Rational;
 
-/** What a node holds at the end of a round, and its next value. */
+/** A node's view at the end of a round, and the next value that follows from it. */
 export interface RoundStep {
   readonly held: NodeView;
   readonly value: Rational;
 }
 
-/** Two nodes that are far apart after a round. */
+/** The two nodes whose values differ most after a round. */
 export interface Divergence {
   /** The inputs of all correct nodes. */
   readonly inputs: RoundCounts;
@@ -51,13 +51,13 @@ export interface Divergence {
 export interface WorstRound {
   /** Largest spread(after) / spread(before). */
   readonly factor: Rational;
-  /** How the nodes get there; absent when the factor is 0. */
+  /** An execution that attains the factor; absent when the factor is 0. */
   readonly parting?: Divergence;
-  /** Whether nodes that agreed were left where they were. */
+  /** Validity: whether nodes with equal inputs always keep that value. */
   readonly valid: boolean;
 }
 
-/** The shipped rule. */
+/** The built-in rule of a setting, as a `NextValue`. */
 export function shipped(setting: AgreementSetting, estimating = false): NextValue {
   return (received) => {
     const values = received.map((value) => (value === 0 ? ZERO : ONE));
@@ -89,7 +89,7 @@ export function worstRound(
   return { ...worst, valid };
 }
 
-/** Whether every possible next value lies in the range of what every possible other node holds. */
+/** Whether every possible next value lies in the range of every possible view. */
 export function staysInEveryRange(
   setting: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   next: NextValue,
@@ -119,7 +119,7 @@ function memoize(next: NextValue): (held: NodeView) => Rational {
   };
 }
 
-/** Pairs of different nodes, among them the one whose next values differ most. */
+/** Candidate pairs of distinct nodes, among them the pair whose next values differ most. */
 function extremePairs(
   { zeros, ones, views: holdings }: Scenario,
   next: (held: NodeView) => Rational,
@@ -134,7 +134,7 @@ function extremePairs(
   const pairs = [
     [ofZeros?.low, ofOnes?.high],
     [ofOnes?.low, ofZeros?.high],
-    // Two of the same input.
+    // Two nodes with the same input.
     ...(zeros > 1 ? [[ofZeros?.low, ofZeros?.high]] : []),
     ...(ones > 1 ? [[ofOnes?.low, ofOnes?.high]] : []),
   ];
@@ -165,7 +165,7 @@ function scenariosOf(
   return worlds(n, f, crashing);
 }
 
-/** A liar tells each node something else. */
+/** Each liar may send a different value to each node. */
 const byzantineScenarios: ScenarioSource = (n, f) =>
   mixedScenarios(n, { asymmetric: f, symmetric: 0, benign: 0 });
 
@@ -180,7 +180,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
         ),
       })),
     ),
-  // No crash is needed: f messages late for each node do the same.
+  // No crash is needed: delaying f messages to each node has the same effect.
   'async-crash': (n, f) =>
     splits(n).map((all) => ({
       ...all,
@@ -192,7 +192,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
   'sync-mixed': byzantineScenarios,
   // If a liar is not graded everywhere, some nodes hold a 0 in place of its value.
   'sync-gradecast': byzantineScenarios,
-  // Faulty nodes reach only some of the others, but have good values, and must come to agree as well.
+  // Faulty nodes reach only some of the others, but their values are valid, and they must agree as well.
   'sync-omission': (n, f) =>
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({
@@ -218,7 +218,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     })),
 };
 
-/** The benign are gone, the symmetric tell all the same, the asymmetric each something else. */
+/** Benign nodes are silent, symmetric nodes send one lie to all, and asymmetric nodes any lie to each node. */
 function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix): Scenario[] {
   return splits(n - asymmetric - symmetric - benign).flatMap((correct) =>
     splits(symmetric).map((symmetricLies) => ({
@@ -241,14 +241,14 @@ function splits(count: number): RoundCounts[] {
   return Array.from({ length: count + 1 }, (_, ones) => ({ zeros: count - ones, ones }));
 }
 
-/** Every subset of these values, up to exchange of equals. */
+/** Every sub-multiset of these values. */
 function subsets({ zeros, ones }: RoundCounts): RoundCounts[] {
   return Array.from({ length: zeros + 1 }, (_, z) =>
     Array.from({ length: ones + 1 }, (__, o) => ({ zeros: z, ones: o })),
   ).flat();
 }
 
-/** Every choice of `size` of these values that contains the own one. */
+/** Every sub-multiset of `size` values that contains `own`. */
 function subsetsWithOwn(from: RoundCounts, own: number, size: number): RoundCounts[] {
   return splits(size).filter(
     ({ zeros, ones }) =>
@@ -256,7 +256,6 @@ function subsetsWithOwn(from: RoundCounts, own: number, size: number): RoundCoun
   );
 }
 
-/** The inputs that some node has. */
 function distinctInputs({ zeros, ones }: RoundCounts): number[] {
   return [...(zeros > 0 ? [0] : []), ...(ones > 0 ? [1] : [])];
 }

@@ -1,14 +1,11 @@
-/**
- * Parses the commands of gossip processes (`gossip.ts`). They come from the surrounding program, so errors in
- * them are bugs of that program and are thrown.
- */
+/** Parsers of the commands. Commands come from the surrounding program, so a malformed command is a bug and throws. */
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import { list, object, that, type TypeOf } from '../wire/schema.ts';
 import { asNodeId } from '../wire/shape.ts';
 import { isPayload } from './payload.ts';
 
-/** The most nodes that may take part. */
+/** The most participants. */
 const PEERS_MAX = 10_000_000;
 
 const publishArgs = object({ payload: that(isPayload, 'data of JSON') });
@@ -23,7 +20,7 @@ export function publishedPayload(args: Json): Json {
   return publishArgs(args, 'publish').payload;
 }
 
-/** A node that has two ids. */
+/** The old and the new id of one peer. */
 export type PeerRename = TypeOf<typeof renameArgs>;
 
 /**

@@ -1,4 +1,4 @@
-/** Which edges are cut at a moment of the run, by the numbers of their nodes. */
+/** Tracks which edges the schedule of faults has cut at the current time. Nodes are given by their index. */
 import type { NodeId } from '../core/ids.ts';
 import { cutsEdge } from '../faults/schedule.ts';
 import type { EdgeCut } from './plan.ts';
@@ -17,6 +17,7 @@ export class EdgeCuts {
     return this.#cuts.length > 0;
   }
 
+  /** Moves to the time `now`, to which all later queries refer. */
   advance(now: number): void {
     this.#active = this.#cuts.filter(
       ({ atMs, untilMs = Infinity }) => atMs <= now && now < untilMs,

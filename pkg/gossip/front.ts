@@ -1,34 +1,34 @@
 /**
- * Tells when a rumor has ended: no node that still spreads it can reach a living node that lacks it. Without this,
- * a run with one unreachable node would go on for ever.
+ * Detects that a rumor has died out: no node that still spreads it can reach a live, uninformed node. Without
+ * this, a run with one unreachable node would never end.
  */
 
 export interface FrontierOptions {
-  /** The nodes that a node could tell the rumor, or that could ask it; undefined: all. */
+  /** The nodes to which `node` could push the rumor, or that could pull it from `node`; undefined: all. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
-  /** Whether a node still tells the rumor. */
+  /** Whether a node still spreads the rumor. */
   readonly tells: (node: number) => boolean;
-  /** Whether a living node lacks it. */
+  /** Whether a node is alive and lacks the rumor. */
   readonly lacks: (node: number) => boolean;
-  /** Whether any does. */
+  /** Whether any live node lacks the rumor. */
   readonly isLacked: () => boolean;
 }
 
 export class Front {
   readonly #options: FrontierOptions;
-  /** The nodes that may still tell the rumor to a node that lacks it. */
+  /** The informed nodes that may still have an uninformed node in their audience. */
   readonly #nodes: number[] = [];
 
   constructor(options: FrontierOptions) {
     this.#options = options;
   }
 
-  /** These know the rumor now. */
+  /** Adds newly informed nodes. */
   add(nodes: Iterable<number>): void {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** A node that has no audience left never gets one again, so this takes O(edges) in the whole run. */
+  /** A node that has no audience left never regains one, so this takes O(edges) in the whole run. */
   get isOver(): boolean {
     if (!this.#options.isLacked()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {

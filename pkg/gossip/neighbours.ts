@@ -4,10 +4,10 @@ import { buildTopology } from '../topology/build.ts';
 import type { Graph } from '../topology/graph.ts';
 import type { TopologySpec } from '../topology/spec.ts';
 
-/** By topology: in a simulation, all nodes have the same plan. */
+/** Each graph is built once, as all nodes of a simulation share one plan. */
 const graphCache = new WeakMap<TopologySpec, Graph>();
 
-/** The graph; undefined where all speak to all, which would be far too many edges to write down. */
+/** @returns undefined for a complete graph, which has far too many edges to store. */
 export function graphOf(topology: TopologySpec | undefined, n: number): Graph | undefined {
   if (topology === undefined || topology.kind === 'complete') return undefined;
   const known = graphCache.get(topology);
@@ -17,7 +17,10 @@ export function graphOf(topology: TopologySpec | undefined, n: number): Graph | 
   return graph;
 }
 
-/** A node and those that it can speak to. @param self Its place among all ids. */
+/**
+ * The ids of a node and of the neighbours to which it can send.
+ * @param self The node's index in `ids`.
+ */
 export function neighbourhoodOf(
   self: number,
   ids: readonly NodeId[],

@@ -6,15 +6,12 @@ import { LEVELS_READ_MAX, isArray, isPlainObject } from '../wire/values/plain.ts
 const OVERHEAD_BYTES = 2;
 const NUMBER_BYTES = 8;
 
-/**
- * Whether a value may be a payload: JSON data that is not nested more deeply than the readers of the codec
- * support.
- */
+/** Whether a value may be a payload: JSON data that is not nested more deeply than the readers of the codec support. */
 export function isPayload(value: unknown): value is Json {
   return isJsonAtDepth(value, 0);
 }
 
-/** The approximate size of a payload in bytes, on the wire and in memory. O(values): texts are not read. */
+/** The approximate size of a payload in bytes, on the wire and in memory. O(values): strings are not scanned. */
 export function payloadBytes(payload: Json): number {
   if (typeof payload === 'string') return OVERHEAD_BYTES + payload.length;
   if (typeof payload === 'number') return OVERHEAD_BYTES + NUMBER_BYTES;

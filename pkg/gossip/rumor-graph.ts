@@ -1,4 +1,7 @@
-/** The graph as a rumor meets it, with dead nodes and cut edges: which nodes it can reach, and what theory expects. */
+/**
+ * The graph on which a rumor spreads, with its dead nodes and cut edges: which nodes the rumor can still reach,
+ * and how fast theory expects it to grow.
+ */
 import { inNeighbours, type Graph } from '../topology/graph.ts';
 import { reachableFrom } from '../topology/reach.ts';
 import type { EdgeCuts } from './edge-cuts.ts';
@@ -16,13 +19,13 @@ export interface RumorGraphOptions {
 }
 
 export class RumorGraph {
-  /** Undefined: theory does not say who tells the rumor. */
+  /** The expected growth per round; undefined where theory cannot know which nodes spread the rumor. */
   readonly hearers: GraphGrowth | undefined;
-  /** Nodes ask for the rumor, and those that know it answer. */
+  /** Whether nodes request the rumor, and informed nodes reply. */
   readonly pulls: boolean;
   readonly isDead: (node: number) => boolean;
   readonly #cuts: EdgeCuts;
-  /** Undefined: all speak to all. */
+  /** Undefined for a complete graph. */
   readonly #graph: Graph | undefined;
   readonly #pushes: boolean;
   readonly #pullers: Graph;
@@ -36,7 +39,7 @@ export class RumorGraph {
     this.#graph = graph;
     this.#pushes = mode !== 'pull';
     this.#pullers = this.pulls ? inNeighbours(graph ?? []) : [];
-    // A node does not report when it stops asking, or that it would not have answered.
+    // A node does not report when it stops pulling, or that it would not have replied to a pull.
     const mayLoseInterest = stop.kind !== 'never' || plan.roundsMax < ROUNDS_MAX;
     if ((this.pulls && mayLoseInterest) || (graph === undefined && cuts.hasCuts)) return;
     if (typeof mode !== 'string' || mode === 'reliable') return;
@@ -46,7 +49,7 @@ export class RumorGraph {
 
   readonly isCut = (from: number, to: number): boolean => this.#cuts.isCut(from, to);
 
-  /** The nodes that a node could still tell the rumor, or that could ask it; undefined: all. */
+  /** The nodes to which `node` could still push the rumor, or that could pull it from `node`; undefined: all. */
   readonly audienceOf = (node: number): readonly number[] | undefined => {
     if (this.#graph === undefined) return undefined;
     const pushTargets = this.#pushes ? (this.#graph[node] ?? []) : [];
@@ -56,7 +59,7 @@ export class RumorGraph {
     return [...pushTargets, ...pullers].filter((other) => !this.#cuts.isCutForGood(node, other));
   };
 
-  /** To how many of the living nodes no path leads from those that know a rumor. */
+  /** How many of the `living` nodes cannot be reached from any informed node. */
   cutOff(informed: readonly number[], living: number): number {
     const sources = informed.filter((node) => !this.isDead(node));
     if (sources.length === 0) return living;

@@ -1,9 +1,9 @@
 /**
- * What a node remembers of received rumors: the ids, so that it takes none for new twice, and the latest
- * payloads, for the reader of the facts.
+ * What a node remembers of received rumors: their ids, so that no rumor is delivered twice, and the latest
+ * payloads, for `payloadOf`.
  *
- * Bounded to 64 payloads and 10,000 origins, each with 1000 gaps in the received counters, none older than
- * ten minutes. `reliable/seen.ts` explains what is forgotten beyond that.
+ * Bounded to 64 payloads and 10,000 origins, each with 1000 gaps in the received counters, none older than ten
+ * minutes. `reliable/seen.ts` explains what is forgotten beyond that.
  */
 import type { Millis } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
@@ -20,7 +20,7 @@ export class RumorMemory {
   readonly #payloads = new Map<RumorId, Json>();
   #heard = 0;
 
-  /** @returns false when it was received before, or has no valid id; then nothing changes. */
+  /** @returns false when the rumor was received before, or has no valid id; then nothing changes. */
   add(id: RumorId, payload: Json, now: Millis): boolean {
     const name = parseRumorId(id);
     if (name === undefined || !this.#seen.add(name, now)) return false;
@@ -37,7 +37,7 @@ export class RumorMemory {
     return this.#payloads.get(id);
   }
 
-  /** The number of rumors received since the start, including own ones. */
+  /** The number of rumors received since the start, including the node's own. */
   get heard(): number {
     return this.#heard;
   }

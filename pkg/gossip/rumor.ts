@@ -1,15 +1,15 @@
-/** A rumor: a piece of information that every node has to receive once. */
+/** A rumor is a piece of information that every node has to receive once. This file defines its id and its payload. */
 import type { Json } from '../core/json.ts';
 
 /**
- * The id of a rumor: `origin:counter`. Every process has its own origin, even after a restart of the same
- * node, and counts from 1. So ids are unique without a clock.
+ * The id of a rumor: `origin:counter`. Every process has its own origin, even after a restart of the same node,
+ * and counts from 1. So ids are unique without a clock.
  */
 export type RumorId = string;
 
 export interface Rumor {
   readonly id: RumorId;
-  /** The number of links on its way to the reader; 0 at its origin. */
+  /** The number of links that the rumor has crossed; 0 at its origin. */
   readonly hops: number;
   readonly payload: Json;
 }
@@ -37,7 +37,7 @@ export function isOrigin(origin: unknown): origin is string {
   return typeof origin === 'string' && origin.length <= ORIGIN_MAX && ORIGIN_PATTERN.test(origin);
 }
 
-/** @returns undefined when it is not the id of a rumor. */
+/** @returns undefined when `id` is not the id of a rumor. */
 export function parseRumorId(id: unknown): RumorName | undefined {
   const [, origin = '', counter] = (typeof id === 'string' && ID_PATTERN.exec(id)) || [];
   if (origin === '' || origin.length > ORIGIN_MAX) return undefined;

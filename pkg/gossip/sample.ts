@@ -3,9 +3,9 @@ import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 
 /**
- * `count` different peers from a list, without `self`, each with the same probability. If there are no more
- * than `count`, all of them. O(count) draws when that is a small share of the list.
- * @param peers Each once; `self` may be among them.
+ * `count` different peers from a list, without `self`, each with the same probability. If there are no more than
+ * `count`, all of them. O(count) draws when that is a small share of the list.
+ * @param options.peers Without duplicates; `self` may be among them.
  */
 export function samplePeers(
   random: Random,

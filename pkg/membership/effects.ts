@@ -1,4 +1,4 @@
-/** Collects the effects of one step from the parts of membership, and knows when their timers are due. */
+/** Collects the effects of one step from the parts of membership, and tracks when their timers are due. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Effect, Fact } from '../core/process.ts';
 import type { MembershipMessage } from './message.ts';
@@ -48,7 +48,7 @@ export class MembershipEffects {
   }
 
   /**
-   * A timer has fired.
+   * Records that a timer has fired.
    * @returns how many ms late it is; undefined when the timer is not running.
    */
   onTimer(timer: string): number | undefined {

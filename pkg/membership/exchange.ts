@@ -1,8 +1,8 @@
 /**
- * Anti-entropy: repairs what news did not reach. Every ping compares views by checksum. If they differ
- * although no news is left to tell, both nodes exchange their whole views (as in Uber's ringpop). From time
- * to time a dead member is contacted, so that the two sides of a healed partition find each other (as in
- * foca, which announces itself to members that are down). Members that have been dead for long enough are
+ * Anti-entropy: repairs the views that piggybacked news did not reach. Every ping compares views by checksum. If
+ * they differ although no news is left to send, both nodes exchange their whole views (as in Uber's ringpop).
+ * From time to time a dead member is contacted, so that the two sides of a healed partition find each other (as
+ * in foca, which announces itself to members that are down). Members that have been dead for long enough are
  * forgotten.
  */
 import type { NodeId } from '../core/ids.ts';
@@ -15,7 +15,7 @@ import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
 import type { Suspicion } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
 
-/** The timer for work on dead members. */
+/** The timer of `sweep`. */
 export const SWEEP_TIMER = 'sweep';
 
 export interface ViewSyncParts {
@@ -41,8 +41,8 @@ export class ViewSync {
   }
 
   /**
-   * Exchanges views with the members that are connected, and with some of the others. In this way, many members
-   * that know only one node, for example the one that started them, learn of each other at once.
+   * Exchanges views with the connected members, and with a sample of the others. In this way, many members that
+   * know only one node, for example the one that started them, learn of each other at once.
    */
   join(connected: readonly NodeId[], unconnected: readonly NodeId[]): void {
     const { settings, random } = this.#parts;
@@ -50,11 +50,11 @@ export class ViewSync {
     for (const id of [...connected.slice(0, INTRODUCTIONS_MAX), ...sample]) this.#sync(id);
   }
 
-  /** Compares views with a node that has sent a ping. */
+  /** Begins an exchange if the checksum in a ping differs from this node's for no known reason. */
   compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;
-    // News that explains the difference may still be on its way.
+    // News that explains the difference may still be in flight.
     if (news.size > 0 || suspicions.size > 0) return;
     if (effects.now - this.#syncedAt < settings.syncMs) return;
     this.#syncedAt = effects.now;
@@ -69,7 +69,7 @@ export class ViewSync {
     }
   }
 
-  /** Forgets members whose time is over, and contacts one dead member. O(gone). */
+  /** Forgets the members whose tombstones have expired, and pings one dead member. O(gone). */
   sweep(): void {
     const { effects, settings, members, news, prober, random } = this.#parts;
     const dead: NodeId[] = [];

@@ -1,9 +1,9 @@
 /**
- * Pings suspects until their time is over, so that no member is declared dead that could answer by now.
- * Regular probes are not enough: an unhealthy node probes less often, while the suspicion time stays the
- * same, and the news that a suspect has refuted may have been lost.
+ * Pings suspects until their suspicion times out, so that no member is declared dead that could answer by now.
+ * Regular probes are not enough: an unhealthy node probes less often, while the suspicion time stays the same,
+ * and the news that a suspect has refuted may have been lost.
  *
- * Lifeguard's buddy system (section IV.C) tells a suspect of the accusation with its next regular ping. Here
+ * Lifeguard's buddy system (section IV.C) notifies a suspect of the accusation with its next regular ping. Here
  * an additional ping does so.
  */
 import type { NodeId } from '../core/ids.ts';
@@ -44,8 +44,9 @@ export class SuspectProber {
   }
 
   /**
-   * Pings the suspects that are in contact with this node. The others would need a new connection to each
-   * node that asks. Of those, it tells one member, which corrects this node if it knows better.
+   * Pings the suspects that are contacts of this node. Any other suspect would need a new connection to each
+   * node that probes it. So those suspicions are sent to one member instead, which corrects this node if it
+   * knows better.
    */
   probeSuspects(): void {
     const { members, suspicions, composer, prober, random } = this.#parts;

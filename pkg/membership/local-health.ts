@@ -1,18 +1,16 @@
 /**
- * The health of this node: a score from 0 (healthy) up to a bound. Its periods and time-outs are (score + 1)
+ * The health of this node: a score from 0 (healthy) up to a bound. Its periods and timeouts are (score + 1)
  * times as long, so an unhealthy node accuses others later.
  *
- * Source: A. Dadgar, J. Phillips, J. Currey 2018, "Lifeguard: Local Health Awareness for More Accurate
- * Failure Detection", section IV.A, as in memberlist: if a probe fails and all helpers sent a nack, that
- * tells something about the target and nothing about this node. Added here: late timers, which a process can
- * measure on its own event loop.
+ * Source: A. Dadgar, J. Phillips, J. Currey 2018, "Lifeguard: Local Health Awareness for More Accurate Failure
+ * Detection", section IV.A, as in memberlist: if a probe fails and all helpers sent a nack, that is evidence
+ * against the target and not against this node. Added here: late timers, which a process can measure on its own
+ * event loop.
  */
 import type { MembershipEffects } from './effects.ts';
 import type { MembershipSettings } from './settings.ts';
 
-/**
- * The most points that one late event costs: a process that was stopped for long is healthy again soon after.
- */
+/** The most points that one late event costs: a process that was stopped for long is healthy again soon after. */
 const LATE_POINTS_MAX = 2;
 
 export class LocalHealth {
@@ -43,8 +41,8 @@ export class LocalHealth {
   }
 
   /**
-   * Something happened this many ms after it was due.
-   * @returns whether that is too late.
+   * Worsens the score if an event came too long after it was due.
+   * @returns whether a delay of `ms` counts as too late.
    */
   recordLateness(ms: number): boolean {
     const points = Math.min(LATE_POINTS_MAX, Math.floor(ms / this.#settings.lagMs));

@@ -12,7 +12,7 @@ import { isLiving } from './record.ts';
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends Standing {
-  /** When it entered this state, by this node's clock and by what others said. */
+  /** When the member entered this state, by this node's clock, corrected by the age that peers reported. */
   readonly since: number;
 }
 
@@ -60,9 +60,9 @@ export class MemberTable {
   }
 
   /**
-   * A 32-bit checksum over live members and their incarnations, equal for nodes with equal views. Suspects
-   * count as alive, so that a suspicion that still spreads makes no difference. Dead members do not count, as
-   * each node forgets them at its own time.
+   * A 32-bit checksum over live members and their incarnations, equal for nodes with equal views. Suspects count
+   * as alive, so that a suspicion that still spreads makes no difference. Dead members do not count, as each
+   * node forgets them at its own time.
    */
   get checksum(): number {
     return this.#checksum >>> 0;
@@ -86,7 +86,7 @@ export class MemberTable {
     }
   }
 
-  /** A member has sent a message to this node. */
+  /** Records that a member has sent a message to this node. */
   markContact(id: NodeId): void {
     if (this.#living.has(id)) this.#contacts.add(id);
   }
@@ -97,9 +97,8 @@ export class MemberTable {
   }
 
   /**
-   * Chooses some other members at random, first those in contact with this node. Others would need a new
-   * connection, and when all nodes look for help at once, making connections would keep them busy. Suspects
-   * come last.
+   * Chooses up to `count` other members at random, contacts first. Others would need a new connection, and when
+   * all nodes look for help at once, making connections would keep them busy. Suspects come last.
    */
   sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
     const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));

@@ -1,4 +1,4 @@
-/** Composes messages: their purpose, this node's claim about itself, and news of others. */
+/** Composes and sends messages: a header, this node's claim about itself, and piggybacked updates about others. */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import type { MembershipEffects } from './effects.ts';
@@ -27,7 +27,7 @@ export class MessageComposer {
   /**
    * Sends a message. A claim against the receiver comes first, so that the receiver can refute it at once
    * (Lifeguard's buddy system). Then come corrections for the receiver, then news.
-   * @param corrections Members about whom the receiver was behind.
+   * @param corrections The members about which the receiver has outdated claims.
    */
   send(to: NodeId, header: Purpose, corrections: readonly NodeId[] = []): void {
     const { members, news, settings } = this.#parts;
@@ -42,7 +42,7 @@ export class MessageComposer {
     ]);
   }
 
-  /** Tells a member about some others, and nothing else. */
+  /** Sends a member the current claims about some other members, without further news. */
   sendUpdates(to: NodeId, about: readonly NodeId[]): void {
     const { updatesMax } = this.#parts.settings;
     const others = about.filter((id) => id !== to);

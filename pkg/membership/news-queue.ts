@@ -1,7 +1,7 @@
 /**
- * The members about whom there is news, and how often it was told. Each piece of news is told lambda *
- * ceil(log10(n + 1)) times (SWIM, section 4.1). News that was told least often goes first, and the newest of
- * those before the others.
+ * SWIM's dissemination buffer: the members about which there is news, and how often that news was sent. Each
+ * piece of news is piggybacked on lambda * ceil(log10(n + 1)) messages (SWIM, section 4.1). News that was sent
+ * least often goes first, and the newest of those before the others.
  *
  * The queue holds ids, and a message takes the current state of each. So newer news about a member replaces
  * older news, and the queue is never longer than the list of members.
@@ -27,8 +27,8 @@ export class NewsQueue {
   }
 
   /**
-   * Takes the news for one message, and counts it as told. O(size log size).
-   * @param limit How often news is told before it is dropped.
+   * Takes the news for one message, and counts it as sent. O(size log size).
+   * @param limit How often news is sent before it is dropped.
    */
   take(count: number, limit: number): NodeId[] {
     const taken = [...this.#transmissions]
@@ -43,7 +43,7 @@ export class NewsQueue {
   }
 }
 
-/** How often news is told among `n` members, including this node. */
+/** How often news is sent among `n` members, including this node. */
 export function transmitLimit(retransmit: number, n: number): number {
   return retransmit * Math.ceil(Math.log10(n + 1));
 }

@@ -10,12 +10,12 @@ export class ProbeOrder {
   readonly #self: NodeId;
   readonly #others: ReadonlySet<NodeId>;
   readonly #random: Random;
-  /** The members still to come in this lap; the next one is the last. Some may have gone meanwhile. */
+  /** The members still to probe in this lap, in reverse order. Some may have gone meanwhile. */
   #remaining: NodeId[] = [];
 
   /**
-   * @param others All members except this node; the owner changes the set. A new member is probed from the
-   *   next lap on.
+   * @param others All members except this node; the owner changes the set. A new member is probed from the next
+   *   lap on.
    */
   constructor(self: NodeId, others: ReadonlySet<NodeId>, random: Random) {
     this.#self = self;
@@ -24,8 +24,8 @@ export class ProbeOrder {
   }
 
   /**
-   * Probes the member next, even if this node does not watch it: another node suspects it, and a second
-   * opinion is needed.
+   * Probes the member next, even if this node does not watch it: another node suspects it, and a second opinion
+   * is needed.
    */
   probeNext(id: NodeId): void {
     this.#remaining = this.#remaining.filter((other) => other !== id);

@@ -1,7 +1,7 @@
 /**
- * The failure detector. In each period it pings one member. If no answer comes within `directMs`, helpers
- * ping it too. Without an answer by the end of the period the member is accused (SWIM, section 3.1). Members
- * whose connection was closed are checked at once, with one ping and no helpers.
+ * The failure detector. In each period it pings one member. If no answer comes within `directMs`, helpers ping
+ * it too. Without an answer by the end of the period the member is accused (SWIM, section 3.1). Members whose
+ * connection was closed are checked at once, with one ping and no helpers.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -14,9 +14,9 @@ import { Relays } from './relays.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
 
-/** The end of a period. */
+/** Fires at the end of a protocol period. */
 export const PERIOD_TIMER = 'period';
-/** The target has not answered the direct ping. */
+/** Fires when the target has not answered the direct ping in time. */
 export const DIRECT_TIMER = 'direct';
 /** The timer of a check is `check:` and the member's id. */
 export const CHECK_TIMER = 'check:';
@@ -46,8 +46,8 @@ export class Prober {
   }
 
   /**
-   * Begins to probe, unless it already does. The first probe comes after a period, as joining members are
-   * busy, and at a random time, so that nodes do not all probe at once.
+   * Begins to probe, unless it already does. The first probe comes after a period, as joining members are busy,
+   * and at a random time, so that nodes do not all probe at once.
    */
   ensureTimer(): void {
     const { effects, settings, random } = this.#parts;
@@ -65,13 +65,13 @@ export class Prober {
     this.#checks.clear();
   }
 
-  /** Ends a period and begins the next one, unless there is nobody to probe. */
+  /** Ends a period and begins the next one, unless there is no member to probe. */
   onPeriodEnd(lateMs: number): void {
     const { effects, settings, members, probeOrder, health, view } = this.#parts;
     const [late, probe] = [health.recordLateness(lateMs), this.#probe];
     if (probe !== undefined && !probe.answered && members.living.has(probe.target)) {
       if (late && !probe.prolonged) {
-        // This node itself was late: the answer may wait behind the timer.
+        // This node itself was late: the answer may be queued behind the timer.
         probe.prolonged = true;
         effects.setTimer(PERIOD_TIMER, settings.directMs);
         return;
@@ -91,7 +91,7 @@ export class Prober {
     effects.setTimer(PERIOD_TIMER, health.scale(timeoutFactor * settings.probeMs));
   }
 
-  /** The target has not answered in time: pings it again, directly and through helpers. */
+  /** Pings a target that has not answered in time again, directly and through helpers (`ping-req`). */
   probeIndirectly(): void {
     const { settings, members, composer, random } = this.#parts;
     const probe = this.#probe;
@@ -114,7 +114,7 @@ export class Prober {
     effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
-  /** The time of a check is over. */
+  /** Accuses a member that has not answered a check, unless this node itself was late. */
   onCheckTimeout(id: NodeId, lateMs: number): void {
     const { effects, settings, health, view } = this.#parts;
     const probe = this.#checks.get(id);
@@ -128,7 +128,7 @@ export class Prober {
     view.accuse(id);
   }
 
-  /** Pings a dead or unreachable member. Its answer tells that it is alive. */
+  /** Pings a dead or suspected member without a timeout. An answer shows that the member is alive. */
   pingOnce(id: NodeId): void {
     this.#ping(id);
   }
@@ -150,7 +150,7 @@ export class Prober {
     if (this.#probe?.sequence === sequence) this.#probe.recordNack(from);
   }
 
-  /** Another node asks this one to probe a member. */
+  /** Probes a member on behalf of another node. */
   receivePingRequest(
     requester: NodeId,
     request: { readonly target: NodeId; readonly sequence: number },
@@ -159,7 +159,6 @@ export class Prober {
     this.#relays.begin({ requester, ...request }, this.#sequence);
   }
 
-  /** A relayed probe was not answered in time. */
   onRelayTimeout(sequence: number): void {
     this.#relays.onTimeout(sequence);
   }
@@ -189,13 +188,13 @@ class Probe {
     this.sequence = sequence;
   }
 
-  /** These members were asked to probe the target as well. */
+  /** Records which members were asked to probe the target as well. */
   setHelpers(helpers: readonly NodeId[]): void {
     this.#helpers = new Set(helpers);
   }
 
   /**
-   * The target has answered, or a helper reports that it has.
+   * Records a pong from the target, or one relayed by a helper.
    * @returns whether that ends the probe.
    */
   recordPong(from: NodeId): boolean {
@@ -215,9 +214,9 @@ class Probe {
 
   /**
    * How much a failed probe counts against this node instead of the target: one point when there were no
-   * helpers, and one per helper when none of them answered. A single answer shows that this node is healthy,
-   * and that the silent helpers may be dead too. (Lifeguard, section IV.A, always counts silent helpers. When
-   * half of all members hang at once, that slows the others down when they are needed most.)
+   * helpers, and one per helper when none of them answered. A single answer shows that this node is healthy, and
+   * that the silent helpers may be dead too. (Lifeguard, section IV.A, always counts silent helpers. When half
+   * of all members hang at once, that slows the others down when they are needed most.)
    */
   get healthPenalty(): number {
     if (this.#helpers.size === 0) return 1;

@@ -1,28 +1,29 @@
 /**
- * Claims about members, and what follows from hearing one: the complete state machine of incarnations, as
- * pure functions.
+ * Claims about members, and what follows from receiving one: the complete state machine of incarnations, as pure
+ * functions.
  *
- * Claims about one member are totally ordered, by incarnation and then alive < suspect < dead < left. The
- * later of two claims is their join: it makes no difference if claims arrive twice or in another order, and
- * no view goes back. Only the member itself raises its incarnation, above everything that it has heard about
- * itself. (A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. There a confirmed death overrides every
- * incarnation, so a process can never return under its name. Here it can.)
+ * Claims about one member are totally ordered, by incarnation and then alive < suspect < dead < left. The later
+ * of two claims is their join: it makes no difference if claims arrive twice or in another order, and no view
+ * goes back. Only the member itself raises its incarnation, above every claim that it has received about itself.
+ * (A. Das, I. Gupta, A. Motivala 2002, "SWIM", section 4.2. There a confirmed death overrides every incarnation,
+ * so a process can never return under its name. Here it can.)
  *
- * One case is not simply the join: a member that this node believes alive does not die of hearsay. If another
- * node reports a death, the member becomes a suspect, and has this node's suspicion time to refute.
+ * One case is not simply the join: a member that this node believes alive is not declared dead on another node's
+ * word. If another node reports a death, the member becomes a suspect, and has this node's suspicion time to
+ * refute.
  */
 
 export type MemberState = 'alive' | 'suspect' | 'dead' | 'left';
 
-/** A state of a member in one of its incarnations. Incarnation 0: the member has not said anything yet. */
+/** A state of a member in one of its incarnations. Incarnation 0: the member has not sent a message yet. */
 export interface MemberClaim {
   readonly state: MemberState;
   readonly incarnation: number;
 }
 
 /**
- * The reaction to a claim: pass it on to others (it was news), correct its sender (which is behind in a way
- * that matters), or nothing.
+ * The reaction to a claim: pass it on to others (it was news), correct its sender (which is behind in a way that
+ * matters), or nothing.
  */
 export type ClaimReaction = 'pass on' | 'correct' | 'nothing';
 
@@ -44,9 +45,9 @@ export function isLiving({ state }: MemberClaim): boolean {
 }
 
 /**
- * The new claim about another member after hearing `heard`; `known` is the claim so far, undefined if there
- * is none. The death of an unknown member is recorded: if it were forgotten, older news could bring the
- * member back to life.
+ * The new claim about another member after `received`; `known` is the claim so far, undefined if there is none.
+ * The death of an unknown member is recorded: if it were forgotten, older news could bring the member back to
+ * life.
  */
 export function hear(
   known: MemberClaim | undefined,
@@ -59,9 +60,10 @@ export function hear(
 }
 
 /**
- * The node's new claim about itself after hearing one. If it hears that it was not alive in some incarnation,
- * or hears of one that it does not know, it takes a higher incarnation. Any evidence counts, so a restarted
- * process with a lower incarnation rises above the earlier process. A node that has left does not react.
+ * The node's new claim about itself after `received`. If that claim says that the node is not alive in its
+ * current incarnation, or names a higher one, the node refutes it by taking a still higher incarnation. Any
+ * evidence counts, so a restarted process with a lower incarnation rises above the earlier process. A node that
+ * has left does not react.
  */
 export function hearOfSelf(
   own: MemberClaim,
@@ -76,12 +78,12 @@ export function hearOfSelf(
   return { known: { state: 'alive', incarnation: received.incarnation + 1 }, say: 'correct' };
 }
 
-/** Accuses a member in its known incarnation. */
+/** The claim that accuses a member in its known incarnation. */
 export function suspected({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'suspect', incarnation };
 }
 
-/** Declares a suspect dead that did not refute. */
+/** The claim that declares a suspect dead, once it has failed to refute. */
 export function buried({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'dead', incarnation };
 }

@@ -1,7 +1,7 @@
 /**
- * Probes on behalf of other nodes. This node pings the target and forwards the answer. If none comes in time
- * it sends a nack, so that the asking node knows that it is not cut off itself (Lifeguard, section IV.A).
- * Memory: the latest `RELAYS_MAX` requests.
+ * Probes on behalf of other nodes. This node pings the target and forwards the answer. If none comes in time it
+ * sends a nack, so that the requester knows that it is not cut off itself (Lifeguard, section IV.A). Memory: the
+ * latest `RELAYS_MAX` requests.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { MembershipEffects } from './effects.ts';
@@ -16,7 +16,7 @@ const RELAYS_MAX = 512;
 interface Relay {
   readonly requester: NodeId;
   readonly target: NodeId;
-  /** The number of the probe at the node that asks. */
+  /** The sequence number of the probe at the requester. */
   readonly sequence: number;
 }
 
@@ -48,7 +48,7 @@ export class Relays {
     effects.setTimer(NACK_TIMER + ping, settings.directMs * settings.nackShare);
   }
 
-  /** A member has answered a ping: forwards the answer if the ping was sent for another node. */
+  /** Forwards a pong if its ping was sent for another node. */
   receivePong(from: NodeId, ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined || relay.target !== from) return;
@@ -57,7 +57,7 @@ export class Relays {
     this.#parts.composer.send(relay.requester, { kind: 'pong', sequence: relay.sequence });
   }
 
-  /** The answer has not come in time. If it comes later, it is still forwarded. */
+  /** Sends the requester a nack. A pong that comes later is still forwarded. */
   onTimeout(ping: number): void {
     const relay = this.#relays.get(ping);
     if (relay === undefined) return;

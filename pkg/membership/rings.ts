@@ -1,8 +1,8 @@
 /**
  * Which members a node watches. Each of ten rings orders all members differently, and each member watches its
  * successor in every ring. So at most ten nodes watch a member, whichever nodes have died, and a node needs ten
- * connections for it instead of one to each member (L. Suresh et al. 2018, "Stable and Consistent Membership
- * at Scale with Rapid", section 4.1).
+ * connections for it instead of one to each member (L. Suresh et al. 2018, "Stable and Consistent Membership at
+ * Scale with Rapid", section 4.1).
  */
 import type { NodeId } from '../core/ids.ts';
 import { hashedFloat, textHash } from '../core/random.ts';
@@ -17,8 +17,8 @@ const FACTORS = Array.from({ length: RINGS }, (_, ring) => (hashedFloat(ring, 0,
 
 /**
  * @param others All members except `self`.
- * @returns the members that `self` watches: at most ten, in no particular order, and all when there are no
- *   more. O(others).
+ * @returns the members that `self` watches: at most ten, in no particular order, and all of them when there are
+ *   ten or fewer. O(others).
  */
 export function watchedBy(self: NodeId, others: ReadonlySet<NodeId>): readonly NodeId[] {
   if (others.size <= RINGS) return [...others];

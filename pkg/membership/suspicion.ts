@@ -57,7 +57,7 @@ export class Suspicion {
   }
 
   /**
-   * Another node accuses the member. At most K + 1 accusers are kept.
+   * Adds an accuser. At most K + 1 accusers are kept.
    * @returns whether that was new.
    */
   confirm(by: NodeId): boolean {
@@ -67,7 +67,7 @@ export class Suspicion {
   }
 
   /**
-   * Another node claims that the member is dead.
+   * Records that another node claims that the member is dead, which confirms the suspicion fully.
    * @returns whether that was new.
    */
   confirmDeath(): boolean {

@@ -27,7 +27,8 @@ export const SUSPICION_TIMER = 'suspect:';
 const PUSH_MS_EACH = 2;
 
 /**
- * This many contacts are told instead of one member drawn from all, because each of them knows fewer members.
+ * News of a join goes to this many contacts per member of `pushPeers`, because each contact knows fewer members
+ * than a member drawn from all.
  */
 const PUSH_CONTACTS = 2;
 
@@ -45,11 +46,11 @@ export interface MembershipViewParts {
 
 export class MembershipView {
   readonly #parts: MembershipViewParts;
-  /** Members that have joined since the last push, whoever reported them. */
+  /** Members that have joined since the last push, whichever node reported them. */
   #joined: NodeId[] = [];
-  /** Those of them that contacted this node themselves: no other node may know them. */
+  /** The joined members that contacted this node themselves, and so may be unknown to all other nodes. */
   #newcomers: NodeId[] = [];
-  /** There is other news than joins, and it is worth new connections. */
+  /** Whether there is news other than joins, which is worth new connections. */
   #urgent = false;
   /** How often this node has refuted a claim about itself. */
   refutations = 0;
@@ -59,17 +60,15 @@ export class MembershipView {
   }
 
   /**
-   * A live member has sent a message to this node.
-   * @param isNew Nothing was known about it before.
+   * Records that a live member has sent a message to this node.
+   * @param isNew Whether the member was unknown before.
    */
   markContact(id: NodeId, isNew: boolean): void {
     if (isNew) this.#newcomers.push(id);
     this.#parts.members.markContact(id);
   }
 
-  /**
-   * These members are connected to this node and know each other. Now the other contacts are told about them.
-   */
+  /** Notifies this node's other contacts of members that are connected to it and already know each other. */
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
     const told = new Set(ids);
@@ -100,7 +99,7 @@ export class MembershipView {
     return say === 'correct';
   }
 
-  /** This node itself has a reason to believe that a member is dead. */
+  /** Suspects a member on this node's own evidence. */
   accuse(id: NodeId): void {
     const { members } = this.#parts;
     const known = members.get(id);
@@ -109,7 +108,7 @@ export class MembershipView {
   }
 
   /**
-   * The time of a suspicion is over.
+   * Declares a suspect dead, unless this node itself was late.
    * @param lateMs How late the timer fired.
    */
   onSuspicionTimeout(id: NodeId, lateMs: number): void {
@@ -117,7 +116,7 @@ export class MembershipView {
     const [known, suspicion] = [members.get(id), suspicions.get(id)];
     if (known === undefined || suspicion === undefined) return;
     if (health.recordLateness(lateMs) && !suspicion.prolonged) {
-      // This node itself was late: a refutation may wait behind the timer.
+      // This node itself was late: a refutation may be queued behind the timer.
       suspicion.prolonged = true;
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;
@@ -125,7 +124,7 @@ export class MembershipView {
     this.#setStatus(id, { ...buried(known), info: known.info }, effects.now);
   }
 
-  /** Such a member does not exist. */
+  /** Removes a member without a tombstone, because its id turned out to be a second name of another member. */
   forget(id: NodeId): void {
     const { members, suspicions, effects, news } = this.#parts;
     members.delete(id);
@@ -134,8 +133,8 @@ export class MembershipView {
   }
 
   /**
-   * Tells others the news. When many members join at once through one node, that node tells all of them, and
-   * no node makes a connection only to pass on the news: making connections is what takes the time.
+   * Pushes the news to other members. When many members join at once through one node, that node notifies all of
+   * them, and no node makes a connection only to pass on the news: making connections is what takes the time.
    */
   push(): void {
     const { members, composer, random, settings } = this.#parts;
@@ -152,7 +151,7 @@ export class MembershipView {
       composer.send(id, { kind: 'news' });
   }
 
-  /** In random order. */
+  /** Up to `INTRODUCTIONS_MAX` contacts, in random order. */
   #sampleContacts(): readonly NodeId[] {
     const { members, random } = this.#parts;
     return random.shuffle([...members.contacts]).slice(0, INTRODUCTIONS_MAX);
@@ -165,7 +164,7 @@ export class MembershipView {
     if (known.incarnation === own.incarnation) return say;
     members.put(members.self, { ...own, ...known });
     this.refutations += 1;
-    // A claim about an earlier process tells nothing about the health of this one.
+    // A claim about an earlier process says nothing about the health of this process.
     if (update.incarnation === own.incarnation) health.add(1);
     effects.emit({ kind: 'refuted', incarnation: known.incarnation });
     for (const accuser of update.by) {
@@ -186,8 +185,8 @@ export class MembershipView {
     if (before > 0) news.add(id);
     effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
     if (suspicion.isConfirmed || suspicion.accusers.includes(members.self)) return;
-    // A member that is not a contact would need a new connection to each node that asks. That could be too
-    // much for one that is merely busy.
+    // A member that is not a contact would need a new connection to each node that probes it. That could
+    // overload a member that is merely busy.
     if (members.contacts.has(id)) probeOrder.probeNext(id);
   }
 

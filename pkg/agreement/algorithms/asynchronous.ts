@@ -1,4 +1,4 @@
-/** The algorithms that assume nothing about time, with their guarantees. */
+/** The algorithms that make no timing assumptions, with their guarantees. */
 import { allToAll, type Algorithm } from './algorithm.ts';
 import { steadyFactor } from './steady-factor.ts';
 import { fraction, ONE } from '../rational.ts';
@@ -13,8 +13,8 @@ export const asyncCrash: Algorithm = {
   asksAgain: true,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // `local` trims f on each side of what may be only n - f values, which must leave n - 3f. Trimming less is
-  // not enough, as two nodes may miss different f values.
+  // `local` trims f on each side of what may be only n - f values, which must leave n - 3f. Trimming less is not
+  // enough, as two nodes may miss different f values.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 2),
   quorum: ({ n, f }) => n - f,
   heard: ({ n, f }) => ({ least: n - f, most: n - f, own: true }),
@@ -48,7 +48,6 @@ export const asyncByzantine: Algorithm = {
   nodesPerFault: () => 5,
   quorum: ({ n, f }) => n - f,
   heard: ({ n, f }) => ({ least: n - f, most: n - f, own: true }),
-  // Two nodes may miss different f values, and receive f different lies.
   missing: 'left out',
   trim: ({ f }, estimating) => (estimating ? 2 * f : f),
   selectStep: ({ f }) => 2 * f,
@@ -142,11 +141,10 @@ export const asyncDelphi: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: () => 0,
-  // The differences of weights are halved (`delphi/grid.ts`). Values need not come closer in each round.
+  // Each round halves the differences between weights (`DelphiGrid`). Values need not come closer in each round.
   factor: () => ONE,
   differsWithoutFaults: true,
-  // One bundle of ECHO and one of ECHO2. More are sent when checkpoints reach their quorum at different
-  // times.
+  // One bundle of ECHO and one of ECHO2. More are sent when checkpoints reach their quorum at different times.
   echoesMore: true,
   messagesPerRound: (setting) => 2 * allToAll(setting),
   page: {

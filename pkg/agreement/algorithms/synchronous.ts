@@ -16,9 +16,8 @@ export const syncCrash: Algorithm = {
   asksAgain: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // With n > 2f, `local` would work if a node with m values trimmed only the f - (n - m) values that others
-  // may still miss. Round 0 trims f instead, as the estimation round demands (`trim` in `algorithm.ts`): the
-  // rule is simpler, but needs more nodes.
+  // With n > 2f, `local` would work if a node with m values trimmed only the f - (n - m) values that others may
+  // still miss. Round 0 trims f instead, as `Algorithm.trim` describes: that is simpler, but needs more nodes.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 1),
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
@@ -41,9 +40,9 @@ export const syncCrash: Algorithm = {
 };
 
 /**
- * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes
- * is no worse than a first round with as many survivors, as no factor decreases with the number of crashes if
- * the number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
+ * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes is
+ * no worse than a first round with as many survivors, as no factor decreases with the number of crashes if the
+ * number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
  */
 function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
   return Array.from(
@@ -53,9 +52,9 @@ function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
 }
 
 /**
- * The f crashes are distributed over the rounds in the worst way: the result is the maximum of the products
- * of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is worse follows round by round.
- * That some run is as bad is checked by trying all runs of up to 5 nodes.
+ * `Algorithm.runRatios` of sync-crash. The f crashes are distributed over the rounds in the worst way: ratio R
+ * is the maximum of the products of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is
+ * worse follows round by round. That some run is as bad is checked by trying all runs of up to 5 nodes.
  *
  * Dynamic programming over the number of crashes left: with `left` of them, n - f + left nodes are alive. A
  * round without a crash makes the ratio 0, so only rounds with crashes are considered. O(f^2) per ratio.
@@ -106,9 +105,8 @@ export const syncOmission: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: ({ f }) => f,
-  // The same as a round in which c nodes crash after reaching only some of the others. But these nodes
-  // continue, so every round may be the worst. The value of a node that omits messages is as valid as any
-  // other.
+  // The same as a round in which c nodes crash after reaching only some of the others. But these nodes continue,
+  // so every round may be the worst. The value of a node that omits messages is as valid as any other.
   factor: ({ rule, n, f }) => {
     if (rule === 'mean') return fraction(BigInt(f), BigInt(n));
     if (rule === 'midpoint') return f === 0 ? ZERO : HALF;
@@ -173,8 +171,8 @@ export const syncByzantine: Algorithm = {
 /**
  * Synchronous rounds with three kinds of faults. Asymmetric nodes send different values to different nodes,
  * symmetric ones send the same lie to all, and all nodes can see that benign ones are faulty (here: they send
- * nothing). If the number of each kind is known, more faults are tolerated than if all are assumed to be of
- * the worst kind.
+ * nothing). If the number of each kind is known, more faults are tolerated than if all are assumed to be of the
+ * worst kind.
  *
  * Source: Kieckhafer and Azadmanesh 1994, IEEE TPDS 5(1).
  */
@@ -208,7 +206,7 @@ export const syncMixed: Algorithm = {
   },
 };
 
-/** Without separate numbers, all faults may be of the worst kind. */
+/** The faults by kind. If the setting does not give them, all faults may be of the worst kind. */
 export function mixOf({ f, mixed }: AgreementSetting): NonNullable<AgreementSetting['mixed']> {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
@@ -231,10 +229,7 @@ function mixedResilience(setting: AgreementSetting): Resilience {
   };
 }
 
-/**
- * After removing benign nodes and trimming a + s values on each side, at most a of the remaining values
- * differ.
- */
+/** After removing benign nodes and trimming a + s values on each side, at most a of the remaining values differ. */
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = mixOf(setting);
   if (asymmetric === 0) return ZERO;
@@ -285,7 +280,7 @@ export const syncGradecast: Algorithm = {
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
-  // As many as were graded. Whether a node was left out correctly follows from which nodes were silent.
+  // One value per graded node. Whether a node was rightly left out follows from which nodes were silent.
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,
@@ -305,8 +300,8 @@ export const syncGradecast: Algorithm = {
 };
 
 /**
- * The worst spread after R rounds. If t_r liars do their harm in round r, a share of t_r / (n - 2t) remains,
- * and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
+ * `Algorithm.runRatios` of sync-gradecast. If t_r liars do their harm in round r, a share of t_r / (n - 2t)
+ * remains, and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
  */
 function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
   const kept = BigInt(n - 2 * f);
@@ -319,9 +314,9 @@ function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void>
 /**
  * Synchronous rounds on an incomplete graph; nodes may lie.
  *
- * If the graph tolerates f liars (`topology/conditions.ts`; n > 3f is necessary), the range of the honest
- * values never grows, and tends to 0. A single round need not shrink it, as a value may take several rounds
- * to reach the other end of the graph. So there is no factor per round.
+ * If the graph tolerates f liars (`topology/conditions.ts`; n > 3f is necessary), the range of the honest values
+ * never grows, and tends to 0. A single round need not shrink it, as a value may take several rounds to reach
+ * the other end of the graph. So there is no factor per round.
  */
 export const syncGraph: Algorithm = {
   model: 'sync-graph',

@@ -1,34 +1,34 @@
 /**
- * One round of binary approximate agreement, at one node. The node sends ECHO of its own value, and of any
- * other value once t + 1 nodes have sent ECHO of it. It sends ECHO2 of the first value with ECHO from n - t
- * nodes. The round ends with v when n - t nodes have sent ECHO2 of v, or with v and w when n - t nodes have
- * sent ECHO of each. The next value is v, or half-way between the two. After the end of its own round the
- * node still replies to others in it.
+ * One round of binary approximate agreement, at one node. The node sends ECHO of its own value, and of any other
+ * value once t + 1 nodes have sent ECHO of it. It sends ECHO2 of the first value with ECHO from n - t nodes. The
+ * round ends with v when n - t nodes have sent ECHO2 of v, or with v and w when n - t nodes have sent ECHO of
+ * each. The next value is v, or halfway between the two. After the round has ended at a node, the node still
+ * takes part in it for the sake of slower nodes.
  *
  * With n > 3t, and correct nodes that begin with one of two values a and b (or all with the same one):
- * - No other value counts. The first correct node to send ECHO of another value would need t + 1 nodes that
- *   did so before, and there are only t liars. So a correct node sends ECHO at most twice, and only a and b
- *   can reach n - t.
- * - No two correct nodes end with different single values. Two quorums of n - t nodes have at least n - 2t >
- *   t nodes in common, so at least one correct one, and a correct node sends ECHO2 only once. So if some node
- *   ends with a, the others end with a or (a + b) / 2. Again two values are left, at half the distance: the
- *   factor is 1/2. Starting from 0 and 1, the values of round r are two neighbouring multiples of 2^-r.
- * - The round ends. At least t + 1 of the 2t + 1 or more correct nodes hold the same value, so all correct
- *   nodes send ECHO of it, and all send ECHO2 of some value. If all send ECHO2 of the same value, that ends
- *   the round. If not, each of a and b has ECHO from n - t nodes at some node, and n - 2t > t of them are
- *   correct. So all correct nodes send ECHO of both, and the round ends with both.
+ * - No other value counts. The first correct node to send ECHO of another value would need t + 1 nodes that did
+ *   so before, and there are only t liars. So a correct node sends ECHO at most twice, and only a and b can
+ *   reach n - t.
+ * - No two correct nodes end with different single values. Two quorums of n - t nodes have at least n - 2t > t
+ *   nodes in common, so at least one correct one, and a correct node sends ECHO2 only once. So if some node ends
+ *   with a, the others end with a or (a + b) / 2. Again two values are left, at half the distance: the factor is
+ *   1/2. Starting from 0 and 1, the values of round r are two neighbouring multiples of 2^-r.
+ * - The round ends. At least t + 1 of the 2t + 1 or more correct nodes hold the same value, so all correct nodes
+ *   send ECHO of it, and all send ECHO2 of some value. If all send ECHO2 of the same value, that ends the round.
+ *   If not, each of a and b has ECHO from n - t nodes at some node, and n - 2t > t of them are correct. So all
+ *   correct nodes send ECHO of both, and the round ends with both.
  *
  * Without liars the factor is 1/2 as well, as a quorum of n can be reached in either of the two ways.
  *
  * Source: BinAA of Bandarupalli, Bhat, Bagchi, Kate, Liu-Zhang, Reiter, "Delphi: Efficient asynchronous
- * approximate agreement for distributed oracles", DSN 2024 (arXiv 2405.02431), algorithm 1. The amplification
- * at t + 1 is that of Mostéfaoui, Moumen, Raynal 2014.
+ * approximate agreement for distributed oracles", DSN 2024 (arXiv 2405.02431), algorithm 1. The amplification at
+ * t + 1 is that of Mostéfaoui, Moumen, Raynal 2014.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Heard } from '../inbox.ts';
 
-/** A message of this node to all others. */
+/** An ECHO or ECHO2, which a node sends to all its peers. */
 export interface EchoVote<V> {
   readonly kind: 'echo' | 'echo2';
   readonly value: V;
@@ -93,8 +93,9 @@ export class EchoRound<V> {
   }
 
   /**
-   * Processes a message of another node. Messages that arrive before the round begins here are stored.
-   * @returns undefined when this sender has already sent all that it may.
+   * Processes a peer's vote, and returns the votes that this node casts in response. Messages that arrive before
+   * the round begins here are stored.
+   * @returns undefined for a duplicate, or when the sender has used up its votes of this kind.
    */
   receive(from: NodeId, { kind, value }: EchoVote<V>): readonly EchoVote<V>[] | undefined {
     const limit = kind === 'echo' ? ECHOES_MAX : 1;
@@ -108,8 +109,8 @@ export class EchoRound<V> {
   }
 
   /**
-   * The result of the round, each value with the nodes that support it; undefined while the round is not
-   * over. With one value these nodes have sent ECHO2 of it, with two values ECHO.
+   * The result of the round, each value with the nodes that support it; undefined while the round is not over.
+   * With one value these nodes have sent ECHO2 of it, with two values ECHO.
    */
   get outcome(): readonly Heard<V>[] | undefined {
     const all = [...this.#support.values()];
@@ -128,9 +129,7 @@ export class EchoRound<V> {
     ];
   }
 
-  /**
-   * All messages that follow from the received ones, and from the messages that this node then sends itself.
-   */
+  /** Casts and returns all votes that follow from the votes so far, including this node's own. */
   #castDueVotes(): readonly EchoVote<V>[] {
     const votes: EchoVote<V>[] = [];
     for (const support of this.#support.values()) {

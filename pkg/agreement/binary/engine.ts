@@ -1,12 +1,12 @@
 /**
- * Binary approximate agreement: inputs 0 and 1, asynchronous, with liars at the optimal n > 3t, and two
- * phases of plain messages per round. `echo-round.ts` describes a round, and why it halves the distance.
+ * Binary approximate agreement: inputs 0 and 1, asynchronous, with liars at the optimal n > 3t, and two phases
+ * of plain messages per round. `EchoRound` describes a round, and why it halves the distance.
  *
  * A node that is in a later round, or has decided, still takes part in the rounds of slower nodes.
  *
- * It reports two facts besides those of every engine, so that the input of other nodes can be checked: `echo`
- * when it sends ECHO of a value that is not its own, and `echo2`. Bounded: for each of `maxRounds` rounds, at
- * most three messages of each node are stored.
+ * The engine reports two facts besides those of `RoundEngine`, so that what other nodes claim to have received
+ * can be checked: `echo` when the node sends ECHO of a value that is not its own, and `echo2`. Bounded: for each
+ * of `maxRounds` rounds, at most three messages of each node are stored.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -17,6 +17,7 @@ import type { BinaryMessage } from './message.ts';
 
 export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
   readonly #ids: ReadonlySet<NodeId>;
+  /** Rounds are never dropped, as slower nodes may still be in them. */
   readonly #rounds = new Map<number, EchoRound<V>>();
   readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
 

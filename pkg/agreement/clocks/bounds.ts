@@ -2,23 +2,24 @@
  * The proven bounds for clocks synchronized by the fault-tolerant midpoint, and the lower bound for all
  * algorithms. All times are in ms.
  *
- * A hardware clock runs at a rate between 1 - rho and 1 + rho, and a message takes between d - eps and d +
- * eps. Clock p shows T^r, the time of round r, at the real time t_p. Let x_p = -t_p, which is larger for
- * clocks that are ahead. All correct clocks show T^r within beta of each other.
+ * A hardware clock runs at a rate between 1 - rho and 1 + rho, and a message takes between d - eps and d + eps.
+ * Clock p shows T^r, the time of round r, at the real time t_p. Let x_p = -t_p, which is larger for clocks that
+ * are ahead. All correct clocks show T^r within beta of each other.
  *
- * 1. The message of q arrives when the clock of p shows T^r + rate_p (delay + x_p - x_q). p assumes the delay
- *    d, so its estimate of x_q - x_p has an error of at most e = eps + rho (d + eps + beta).
- * 2. p corrects its clock by y_p - x_p, where y_p is the midpoint of x_p and its estimates. All y lie within
- *    e of the range of all x, so a correction is at most a = beta + e. They differ by at most beta / 2 + 2e
- *    (`midpoint.ts`). Without faults all nodes trim the same values, and only 2e remains.
- * 3. p shows T^(r+1) at the real time P - y_p, except for its drift since t_p, which is at most rho (P + a) /
- *    (1 - rho). So beta' = beta / 2 + 2e + 2 rho (P + a) / (1 - rho), which tends to about 4 eps + 4 rho P.
+ * 1. The message of q arrives when the clock of p shows T^r + rate_p (delay + x_p - x_q). p assumes the delay d,
+ *    so its estimate of x_q - x_p has an error of at most e = eps + rho (d + eps + beta).
+ * 2. p corrects its clock by y_p - x_p, where y_p is the midpoint of x_p and its estimates. All y lie within e
+ *    of the range of all x, so a correction is at most a = beta + e. They differ by at most beta / 2 + 2e
+ *    (`faultTolerantMidpoint`). Without faults all nodes trim the same values, and only 2e remains.
+ * 3. p shows T^(r+1) at the real time P - y_p, except for its drift since t_p, which is at most rho
+ *    (P + a) / (1 - rho). So beta' = beta / 2 + 2e + 2 rho (P + a) / (1 - rho), which tends to about 4 eps + 4
+ *    rho P.
  * 4. In between, some clocks are corrected and others are not yet. They show T^r + t + x_p or T^r + t + y_p,
- *    except for the drift, so any two of them differ by at most max(beta + e, beta / 2 + 2e) + 2 rho (P + a)
- *    / (1 - rho).
+ *    except for the drift, so any two of them differ by at most max(beta + e, beta / 2 + 2e) + 2 rho
+ *    (P + a) / (1 - rho).
  *
- * Source: Welch and Lynch 1988. Differences: the constants are derived for these rates, for messages to
- * oneself that take no time, and for each round instead of the steady state.
+ * Source: Welch and Lynch 1988. Differences: the constants are derived for these rates, for messages to oneself
+ * that take no time, and for each round instead of the steady state.
  */
 
 /** The parameters on which the bounds depend. */
@@ -41,9 +42,7 @@ export interface RoundBound {
   readonly apartMs: number;
   /** e: the largest error of an estimate of a correct clock. */
   readonly errorMs: number;
-  /**
-   * The largest difference between two correct clocks, at any time from the first one's T^r to its T^(r+1).
-   */
+  /** The largest difference between two correct clocks, at any time from the first clock's T^r to its T^(r+1). */
   readonly skewMs: number;
   /** How much the real duration of the round may differ from the period, for the first and the last clock. */
   readonly rateMs: number;
@@ -55,9 +54,8 @@ export function uncertainty({ delay }: Pick<ClockSetting, 'delay'>): number {
 }
 
 /**
- * No algorithm can guarantee a smaller difference between n clocks, even with perfect clocks and without
- * faults. Source: Lundelius and Lynch, "An upper and lower bound for clock synchronization" (1984): u (1 -
- * 1/n).
+ * No algorithm can guarantee a smaller difference between n clocks, even with perfect clocks and without faults.
+ * Source: Lundelius and Lynch, "An upper and lower bound for clock synchronization" (1984): u (1 - 1/n).
  */
 export function lowerBound(setting: Pick<ClockSetting, 'delay'>, n: number): number {
   return uncertainty(setting) * (1 - 1 / n);
@@ -75,8 +73,8 @@ export function roundBounds(setting: ClockSetting, rounds: number): readonly Rou
 }
 
 /**
- * The limit of the bounds, independent of the initial values. `Infinity` when the drift exceeds the
- * correction.
+ * The steady state: the limit of the bounds, which does not depend on the initial clocks. `Infinity` when the
+ * drift exceeds the correction.
  */
 export function steadyBound(setting: ClockSetting): RoundBound {
   return boundOf(setting, steadyBeta(setting));
@@ -88,8 +86,8 @@ export function neededWait(setting: ClockSetting): number {
 }
 
 /**
- * The shortest period for which these bounds guarantee that every node ends a round before any node begins
- * the next one.
+ * The shortest period for which these bounds guarantee that every node ends a round before any node begins the
+ * next one.
  */
 export function neededPeriod(setting: ClockSetting): number {
   const betaMs = largestBeta(setting);
@@ -121,19 +119,19 @@ function contractionFactor({ f }: ClockSetting): number {
   return f === 0 ? 0 : 1 / 2;
 }
 
-/** beta of round 0: the clock that is furthest ahead is one period away from it. */
+/** beta of round 0: the clock that is furthest ahead is one period before T^0. */
 function initialBeta({ spreadMs, periodMs, drift }: ClockSetting): number {
   return (spreadMs + periodMs) / (1 - drift) - periodMs / (1 + drift);
 }
 
-/** The fixed point of `nextApart`, which is linear in beta. */
+/** The fixed point of `nextBeta`, which is linear in beta. */
 function steadyBeta(setting: ClockSetting): number {
   const least = nextBeta(setting, 0);
   const slope = nextBeta(setting, 1) - least;
   return slope < 1 ? least / (1 - slope) : Infinity;
 }
 
-/** The largest beta of any round: they increase or decrease towards the steady one. */
+/** The largest beta of any round: beta moves monotonically from its initial to its steady value. */
 function largestBeta(setting: ClockSetting): number {
   return Math.max(initialBeta(setting), steadyBeta(setting));
 }

@@ -2,15 +2,15 @@
  * Clock synchronization by the fault-tolerant midpoint, for n > 3f; nodes may lie.
  *
  * A logical clock shows the hardware clock, which drifts, plus a correction. Round r begins when the logical
- * clock shows T^r = T^0 + r P: then the node sends a message to all. For a time W it records when the
- * messages of others arrive. The message of an equal clock would arrive at T^r plus the mean of the known
+ * clock shows T^r = T^0 + r P: then the node sends a message to all. For a time W it records when the messages
+ * of others arrive. The message of a perfectly synchronized clock would arrive at T^r plus the mean of the known
  * delay bounds, so the difference is an estimate of how far the other clock is ahead. The estimate for the
  * node's own clock is 0. A missing message counts as if it had arrived at the end of the wait. The node drops
- * the f lowest and the f highest of the n estimates, and adds the midpoint of the others to its correction.
- * When the clock shows T^R the node is done.
+ * the f lowest and the f highest of the n estimates, and adds the midpoint of the others to its correction. When
+ * the clock shows T^R the node is done.
  *
- * Facts, each with `local` (the hardware clock) and `value` (the logical clock, after the fact), in ms:
- * `clock` at the start; `round` {round}; `adjust` {round, by, heard: [[node, estimate], ...]}.
+ * Facts, each with `local` (the hardware clock) and `value` (the logical clock, after the fact), in ms: `clock`
+ * at the start; `round` {round}; `adjust` {round, by, heard: [[node, estimate], ...]}.
  *
  * Source: Welch and Lynch 1988.
  */
@@ -22,7 +22,7 @@ import type { ClockMessage } from './message.ts';
 import { faultTolerantMidpoint } from './midpoint.ts';
 import { roundTime, type ClocksPlan } from './plan.ts';
 
-/** The timers: the clock shows the time of a round, and the wait for messages is over. */
+/** The first timer fires when the clock shows T^r, the second when the wait W is over. */
 const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
 
 export class ClockNode implements Process<ClockMessage> {
@@ -94,7 +94,7 @@ export class ClockNode implements Process<ClockMessage> {
     this.#awaitRound(now);
   }
 
-  /** The estimates of how far each clock is ahead of this one. */
+  /** The estimates of how far each node's clock is ahead of this node's. */
   #estimates(): readonly (readonly [NodeId, number])[] {
     const { ids, delay, waitMs } = this.#plan;
     const meanDelay = (delay.minMs + delay.maxMs) / 2;

@@ -12,13 +12,13 @@ export interface ClocksPlan extends ClockSetting {
   /** R: how often the clocks are corrected. */
   readonly rounds: number;
   /**
-   * T^0: the clock time at which round 0 begins, in ms, one period after the initial time of the clock that
-   * is furthest ahead.
+   * T^0: the clock time at which round 0 begins, in ms, one period after the initial time of the clock that is
+   * furthest ahead.
    */
   readonly firstMs: number;
   /** W: how long a node collects the messages of a round, by its own clock, in ms. */
   readonly waitMs: number;
-  /** Two-faced nodes; together with those that crash at most f. */
+  /** The two-faced nodes. These and the nodes that crash are at most f. */
   readonly liars: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
   /** Present when the experiment intentionally runs outside its model: the reason. */

@@ -1,8 +1,8 @@
 /**
- * A node whose clock has two faces. To nodes that are ahead it shows a time ahead of all, and to the others
- * one behind all, so that both conclude that they need not move. It sends to the former early and to the
- * latter late, by the largest possible difference between clocks. Like an honest node, it learns from arrival
- * times which nodes are ahead. Its own claims are not recorded as facts of the run.
+ * A two-faced clock: the Byzantine node of clock synchronization. To nodes that are ahead it shows a time ahead
+ * of all, and to the others a time behind all, so that neither group corrects towards the other. To do so it
+ * sends its tick early to the first group and late to the second, by the largest possible difference between
+ * clocks. Like an honest node, it learns from arrival times which nodes are ahead. It emits no facts.
  */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -17,13 +17,13 @@ export class TwoFacedClock implements Process<ClockMessage> {
   readonly #honest: ClockNode;
   readonly #plan: ClocksPlan;
   /**
-   * How far each face is from the clock: the largest difference between correct clocks, so that both messages
-   * are accepted.
+   * How early and how late the ticks are sent: the largest difference between correct clocks, so that both are
+   * still accepted.
    */
   readonly #leadMs: number;
-  /** The other nodes, the one whose clock is furthest ahead first. */
+  /** The peers, in descending order of their clocks. */
   #ranked: readonly NodeId[];
-  /** The round for which it sends early, and the one for which it sends late. */
+  /** The rounds of the next early tick and of the next late tick. */
   #earlyRound = 0;
   #lateRound = 0;
 
@@ -58,7 +58,7 @@ export class TwoFacedClock implements Process<ClockMessage> {
     return to.map((id) => ({ kind: 'send', to: id, body: { kind: 'tick', round } }));
   }
 
-  /** The facts of the honest half tell when to send, and to which nodes. */
+  /** Derives from the facts of the wrapped honest node when to send ticks, and to which peers. */
   #scheduleTicks(fact: Fact): readonly Effect<ClockMessage>[] {
     const { kind, value, heard } = fact;
     if (kind === 'adjust') this.#rankPeers(heard);

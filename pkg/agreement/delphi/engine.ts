@@ -1,11 +1,11 @@
 /**
- * Delphi: asynchronous approximate agreement with liars, n > 3t, and two phases of plain messages per round.
- * In return, validity is relaxed by the spread of the inputs. `grid.ts` converts values to weights of
+ * Delphi: asynchronous approximate agreement with liars, n > 3t, and two phases of plain messages per round. In
+ * return, validity is relaxed by the spread of the inputs. `DelphiGrid` converts values to weights of
  * checkpoints and back, and `BundleRound` agrees on the weights.
  *
- * The value of a round is the output computed from its weights. It reports one fact besides those of every
- * engine: `weights`, the weights at the start of each round. The list of heard values contains only the
- * node's own output.
+ * The value of a round is the output computed from its weights. The engine reports one fact besides those of
+ * `RoundEngine`: `weights`, the weights at the start of each round. The list `heard` of the fact `round`
+ * contains only the node's own output.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -110,6 +110,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
   }
 }
 
+/** The votes of one kind on many checkpoints: a `DelphiMessage` with its weights parsed. */
 export interface Bundle {
   readonly kind: 'echo' | 'echo2';
   readonly values: readonly (readonly [Checkpoint, Rational])[];
@@ -121,16 +122,15 @@ type Votes = readonly EchoVote<Rational>[];
 /**
  * One round of binary agreement on the weights of all checkpoints at once. There are infinitely many
  * checkpoints, but nearly all have weight 0 at all nodes. These share one state, called the rest. When a node
- * first names a checkpoint, the checkpoint gets its own state, a copy of that of the rest, as all messages
- * about the rest were also about this checkpoint. So each checkpoint goes through exactly the steps of
- * `binary/echo-round.ts`, and has the same guarantees as if it had separate messages.
+ * first names a checkpoint, the checkpoint gets its own state, a copy of the rest's state, as all messages about
+ * the rest were also about this checkpoint. So each checkpoint goes through exactly the steps of an `EchoRound`,
+ * and has the same guarantees as if it had separate messages.
  *
  * One message carries ECHO, or ECHO2, of many checkpoints. A message about the rest lists the exceptions, as
  * messages may overtake each other.
  *
- * Bounded: an honest node sends ECHO only of checkpoints that some honest node supports. Except for the rest,
- * it sends ECHO2 only of checkpoints that were named in an ECHO. Messages of a node that names more are
- * ignored.
+ * Bounded: an honest node sends ECHO only of checkpoints that some honest node supports. Except for the rest, it
+ * sends ECHO2 only of checkpoints that were named in an ECHO. Messages of a node that names more are ignored.
  */
 export class BundleRound {
   readonly #rest: EchoRound<Rational>;
@@ -165,7 +165,7 @@ export class BundleRound {
     return this.#bundleVotes(rest, votes);
   }
 
-  /** @returns undefined when this node names more checkpoints than an honest one would. */
+  /** @returns undefined when the sender names more checkpoints than an honest node would. */
   receive(from: NodeId, { kind, values, restBut }: Bundle): readonly Bundle[] | undefined {
     const names = this.#mentionsBySender[kind].get(from) ?? new Set();
     this.#mentionsBySender[kind].set(from, names);
@@ -225,7 +225,7 @@ export class BundleRound {
     return state;
   }
 
-  /** At most one message of each kind. */
+  /** Combines the votes on the rest and on the named checkpoints into at most one message of each kind. */
   #bundleVotes(rest: Votes, votes: ReadonlyMap<Checkpoint, Votes>): readonly Bundle[] {
     return (['echo', 'echo2'] as const).flatMap((kind): readonly Bundle[] => {
       const coversRest = rest.some((vote) => vote.kind === kind);

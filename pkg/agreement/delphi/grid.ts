@@ -4,30 +4,30 @@
  * Level l has checkpoints at all multiples of rho_l = 2^l rho_0, for l = 0 .. L with rho_L >= Delta. On each
  * level a node supports the two checkpoints next to its input with weight 1; the weights of all others are 0.
  * The nodes approximately agree on each weight by binary agreement. Let w_l be the largest weight on level l
- * (w_-1 = 0), and x_l the weighted mean of its checkpoints. The output is the mean of all x_l, weighted by
- * w_l |w_l - w_(l-1)|.
+ * (w_-1 = 0), and x_l the weighted mean of its checkpoints. The output is the mean of all x_l, weighted by w_l
+ * |w_l - w_(l-1)|.
  *
  * Let the honest inputs lie in [m, M] with d = M - m <= Delta, and let l* be the first level with rho_l >= d.
- * - On level l* and above, all honest nodes support a common checkpoint: the next one above m. Its weight
- *   stays 1 by the validity of binary agreement. So levels above l* do not count, and the weights of the
- *   levels up to l* sum to at least 1/2 (the sum over a path from 0 to 1 is above the integral of w dw).
+ * - On level l* and above, all honest nodes support a common checkpoint: the next one above m. Its weight stays
+ *   1 by the validity of binary agreement. So levels above l* do not count, and the weights of the levels up to
+ *   l* sum to at least 1/2 (the sum over a path from 0 to 1 is above the integral of w dw).
  * - Validity, in every round: on levels below l*, checkpoints with a weight are less than rho_l < d from an
  *   input. On l*, the only others are the neighbours of the one with weight 1, so x_l leaves the range by at
  *   most rho_l / 2, and rho_l < 2 d or l* = 0. So the output lies within [m - a, M + a], where a = max(rho_0,
  *   d).
  * - Agreement: after R rounds weights differ by at most e = 2^-R. Let K be the number of checkpoints with a
- *   weight on a level, and D the distance from the first to the last. Relative to their centre, w_l x_l
- *   changes by at most K e D, and the two other factors by 3 e D / 2 each. This gives (K + 3) D e for every
- *   level up to l*, and twice that after dividing by the sum of weights. On levels below l*, K <= 2n and D <=
- *   3 d; on l*, K <= 3 and D <= 5 d, or 3 rho_0 if l* = 0.
+ *   weight on a level, and D the distance from the first to the last. Relative to their centre, w_l x_l changes
+ *   by at most K e D, and the two other factors by 3 e D / 2 each. This gives (K + 3) D e for every level up to
+ *   l*, and twice that after dividing by the sum of weights. On levels below l*, K <= 2n and D <= 3 d; on l*,
+ *   K <= 3 and D <= 5 d, or 3 rho_0 if l* = 0.
  *
- * The paper's code uses n for K, Delta for D, and R = ceil(log2(2 Delta (n + 3) L / epsilon)). The bound
- * derived above may be up to 6 (L + 1) / L <= 12 times as large on the levels below l*, and up to 30 (L + 1)
- * / ((n + 3) L) <= 15 times on l*. So this lab takes 4 more rounds.
+ * The paper's code uses n for K, Delta for D, and R = ceil(log2(2 Delta (n + 3) L / epsilon)). The bound derived
+ * above may be up to 6 (L + 1) / L <= 12 times as large on the levels below l*, and up to 30 (L + 1) / ((n + 3)
+ * L) <= 15 times on l*. So this lab takes 4 more rounds.
  *
  * Source: Bandarupalli, Bhat, Bagchi, Kate, Liu-Zhang, Reiter, "Delphi: Efficient asynchronous approximate
- * agreement for distributed oracles", DSN 2024 (arXiv 2405.02431), and its authors' code, which has no level
- * L and so assumes that inputs are closer than Delta. The derivation is ours.
+ * agreement for distributed oracles", DSN 2024 (arXiv 2405.02431), and its authors' code, which has no level L
+ * and so assumes that inputs are closer than Delta. The derivation is ours.
  */
 import type { ValueJson } from '../arithmetic.ts';
 import { rational } from '../arithmetic.ts';
@@ -50,7 +50,7 @@ export type Weights = ReadonlyMap<Checkpoint, Rational>;
 
 const CHECKPOINT = /^(\d{1,4}):(-?\d{1,400})$/;
 
-/** The number of rounds added to those of the paper: see above. */
+/** The number of rounds added to those of the paper's code; the first comment of this file says why. */
 const EXTRA_ROUNDS = 4;
 
 export function isCheckpoint(value: unknown): value is Checkpoint {
@@ -130,6 +130,7 @@ export class Grid {
     return total.n === 0n ? undefined : div(sum(means), total);
   }
 
+  /** w_l and x_l: the largest weight on a level, and the weighted mean of its checkpoints. */
   #summarizeLevel(
     level: number,
     weights: Weights,
@@ -147,20 +148,17 @@ export class Grid {
     return { heaviest: all.reduce(max, ZERO), mean };
   }
 
+  /** rho_l: the distance between the checkpoints of a level. */
   #spacing(level: number): Rational {
     return mul(this.#rho0, fraction(1n << BigInt(level)));
   }
 }
 
-/**
- * How far outputs may lie outside the range of the honest inputs, if these are at most `apart` from each
- * other.
- */
+/** How far outputs may lie outside the range of the honest inputs, if these have a spread of `inputSpread`. */
 export function validityRelaxation({ rho0 }: Grid, inputSpread: Rational): Rational {
   return max(rho0, inputSpread);
 }
 
-/** The mean of two weights. */
 export function between(a: Rational, b: Rational): Rational {
   return mul(add(a, b), fraction(1n, 2n));
 }

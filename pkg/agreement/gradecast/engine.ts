@@ -1,18 +1,18 @@
 /**
  * Agreement by gradecast: synchronous, with liars, n > 3t, and faster than any rule without memory.
  *
- * An iteration (a round of this lab) has three phases of `roundMs`. Each node sends its value to all (cast).
- * All nodes send what they have received to all (heard). For each node, they vote for the value that n - t
- * nodes have received (vote). A value with n - t votes gets grade 2, and one with t + 1 votes grade 1. If one
- * correct node gives grade 2, all correct nodes give at least grade 1 to the same value. So a liar that makes
- * correct nodes differ gets a grade below 2 from all of them, and they ignore its later values: every liar
- * can do harm only once. A node continues with the trimmed mean of the graded values. Values without a grade
- * count as 0 at all nodes.
+ * An iteration (a round of this lab) has three phases of `roundMs`. Each node sends its value to all (cast). All
+ * nodes send what they have received to all (heard). For each node, they vote for the value that n - t nodes
+ * have received (vote). A value with n - t votes gets grade 2, and one with t + 1 votes grade 1. If one correct
+ * node gives grade 2, all correct nodes give at least grade 1 to the same value. So a liar that makes correct
+ * nodes differ gets a grade below 2 from all of them, and they ignore its later values: every liar can do harm
+ * only once. A node continues with the trimmed mean of the graded values. Values without a grade count as 0 at
+ * all nodes.
  *
  * The messages of all n gradecasts of a phase are combined: an iteration takes 3 n (n - 1) messages.
  *
- * Source: M. Ben-Or, D. Dolev, E. Hoch, "Simple gradecast based algorithms", 2010 (arXiv 1007.1049);
- * gradecast: Feldman and Micali 1988.
+ * Source: M. Ben-Or, D. Dolev, E. Hoch, "Simple gradecast based algorithms", 2010 (arXiv 1007.1049); gradecast:
+ * Feldman and Micali 1988.
  */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -29,7 +29,7 @@ const DEADLINE_TIMER = 'deadline';
 export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   readonly #ids: ReadonlySet<NodeId>;
   readonly #key: (value: V) => string;
-  /** The messages of the current phase and later ones, by step (3 round + phase) and sender. */
+  /** The messages of the current and later phases, by step (3 round + phase) and sender. */
   readonly #messagesByStep = new Map<number, Map<NodeId, GradecastMessage>>();
   /** Nodes that got a grade below 2, and so are known to be faulty. */
   readonly #caught = new Set<NodeId>();
@@ -83,7 +83,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
       if (this.#phase === LAST_PHASE) return this.#grade(tally, own);
       this.#messagesByStep.delete(this.#step);
       this.#phase += 1;
-      // Messages of nodes known to be faulty are not reported, so their casts fail everywhere.
+      // Values of nodes known to be faulty are not quoted, so their casts fail everywhere.
       const quotes =
         this.#phase === 1
           ? this.#quotesWithSupport(tally, 1)
@@ -134,7 +134,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return this.round * PHASES.length + this.#phase;
   }
 
-  /** Sends a message to the others, counts it at this node, and waits until the phase is over. */
+  /** Sends this node's message of the current phase, counts it locally too, and sets the deadline of the phase. */
   #sendPhase(body: GradecastMessage, now: Millis): void {
     this.#messagesOf(this.#step).set(this.self, body);
     this.sendTo(this.peers, Object.freeze(body));
@@ -152,7 +152,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     );
   }
 
-  /** The reports of this phase about each node, one per sender. */
+  /** Counts the values that this phase's messages attribute to each origin, one per sender. */
   #tally(): GradecastTally<V> {
     const tally = new GradecastTally<V>(this.#key);
     for (const [from, message] of this.#messagesOf(this.#step)) {
@@ -172,6 +172,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return tally;
   }
 
+  /** For each origin not known to be faulty, its most reported value if `atLeast` nodes report that value. */
   #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
     const quotes: Quote[] = [];
     for (const id of this.plan.ids) {
@@ -182,7 +183,10 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return quotes;
   }
 
-  /** The node's own value always counts: other nodes lack it only if the network is too slow. */
+  /**
+   * Returns the values of grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value
+   * always counts: other nodes lack it only if the network is too slow.
+   */
   #grade(tally: GradecastTally<V>, own: V): readonly Heard<V>[] {
     const heard: Heard<V>[] = [[this.self, own]];
     for (const id of this.peers) {

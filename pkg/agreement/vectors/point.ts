@@ -41,12 +41,11 @@ export function comparePoints(a: Point, b: Point): number {
   return 0;
 }
 
-/** The midpoint. */
 export function middle(a: Point, b: Point): Point {
   return a.map((coordinate, i) => mul(add(coordinate, b[i] ?? ZERO), HALF));
 }
 
-/** The nearest point whose coordinates are multiples of `step`; of two equally near ones the higher. */
+/** The nearest point whose coordinates are multiples of `step`; ties are rounded up. */
 export function snapToGrid(point: Point, step: Rational): Point {
   return point.map((coordinate) => {
     const { n, d } = add(div(coordinate, step), HALF);
@@ -69,8 +68,8 @@ export interface Extremes {
 }
 
 /**
- * The two points that are farthest apart. Of pairs with the same distance it returns the first in the order
- * of `comparePoints`, so that the result does not depend on the order of arrival. O(n^2 d).
+ * The two points that are farthest apart. Of pairs with the same distance it returns the first in the order of
+ * `comparePoints`, so that the result does not depend on the order of arrival. O(n^2 d).
  * @returns undefined for no points.
  */
 export function extremesOf(points: readonly Point[]): Extremes | undefined {

@@ -4,9 +4,9 @@ import { vectorFactorSquared, type VectorRuleName } from './rules.ts';
 
 /**
  * The smallest R with size * factor^R <= epsilon, with all three squared.
- * @param sizeSquared The size of the inputs, as the rule measures it.
+ * @param sizeSquared The squared size of the inputs, as the rule measures it.
  * @param epsilon Above 0; not squared.
- * @returns undefined when it is more than `maxRounds`.
+ * @returns undefined when R is above `maxRounds`.
  */
 export function vectorRounds(
   { rule, f }: { readonly rule: VectorRuleName; readonly f: number },

@@ -16,14 +16,7 @@ import {
 } from './point.ts';
 
 /**
- * Safe points when one of the received points may be a lie. Any d + 2 points of R^d can be divided into two
- * groups whose convex hulls intersect (Radon 1921). Whichever point is a lie, one of the groups does not
- * contain it. So a common point of the hulls lies in the convex hull of honest points: it is in the safe
- * area.
- *
- * For more than one lie, Radon's theorem has to be replaced by Tverberg's, whose groups must be searched for.
- *
- * The intersections of the hulls, for every d + 2 of the points, each one once.
+ * The Radon point of every d + 2 of the points, without duplicates.
  * @param points In any order.
  * @returns an empty list for fewer than d + 2 points.
  */
@@ -36,7 +29,7 @@ export function safePoints(points: readonly Point[]): readonly Point[] {
 }
 
 /**
- * A common point of the hulls of two groups of the points. O(d^3).
+ * A point in the convex hulls of both groups of a Radon partition. O(d^3).
  * @param points Exactly d + 2. The result is the same for the same points in the same order.
  */
 export function radonPoint(points: readonly Point[]): Point {
@@ -88,11 +81,11 @@ function subsets<T>(items: readonly T[], size: number): readonly (readonly T[])[
 export type VectorValidity = 'hull' | 'box';
 
 export interface VectorRule {
-  /** The worst faults that it tolerates: crashes, or any messages. */
+  /** The worst faults that the rule tolerates. */
   readonly tolerates: 'crashes' | 'lies';
   /** The k of its condition "n > kf", for points with this many coordinates. */
   readonly nodesPerFault: (dimension: number) => number;
-  /** The most faults that it supports, whatever n is. */
+  /** The most faults that the rule supports, whatever n is. */
   readonly faultsMax: number;
   /**
    * The next point.
@@ -105,13 +98,13 @@ export interface VectorRule {
    * without bound.
    */
   readonly snaps: boolean;
-  /** The strongest validity that it guarantees. */
+  /** The strongest validity that the rule guarantees. */
   readonly validity: VectorValidity;
-  /** The square of the size that it reduces; never below the square of the diameter. */
+  /** The square of the size that the rule reduces; never below the square of the diameter. */
   readonly sizeSquared: (points: readonly Point[]) => Rational;
   /**
-   * The factor by which one round reduces `sizeSquared`, at least, if every two nodes have heard a common
-   * node in it (a non-split round).
+   * The factor by which one round reduces `sizeSquared`, at least, if every two nodes have a sender in common (a
+   * non-split round).
    */
   readonly factorSquared: Rational;
 }
@@ -122,11 +115,11 @@ export const VECTOR_RULES = {
    * most sqrt(7/8).
    *
    * Proof: let D be the diameter. Let two nodes receive points with diameters r and s, with a common point z,
-   * and let m and k be their midpoints. The four distances between the end points are at most D, so |m - k|^2
-   * <= D^2 - (r^2 + s^2)/4 (parallelogram law). As z is within r of both end points of r, |m - z|^2 <= 3/4
-   * r^2, and likewise |k - z|^2 <= 3/4 s^2. So |m - k|^2 <= 3/4 (r + s)^2 <= 3/2 (r^2 + s^2). If r^2 + s^2 >=
-   * D^2/2, the first bound gives 7/8 D^2; otherwise the second gives 3/4 D^2. (With a threshold of 4/7
-   * instead of 1/2 they give 6/7, so the bound is not tight.)
+   * and let m and k be their midpoints. The four distances between the end points are at most D, so
+   * |m - k|^2 <= D^2 - (r^2 + s^2)/4 (parallelogram law). As z is within r of both end points of r,
+   * |m - z|^2 <= 3/4 r^2, and likewise |k - z|^2 <= 3/4 s^2. So |m - k|^2 <= 3/4 (r + s)^2 <= 3/2 (r^2 + s^2).
+   * If r^2 + s^2 >= D^2/2, the first bound gives 7/8 D^2; otherwise the second gives 3/4 D^2. (With a threshold
+   * of 4/7 instead of 1/2 they give 6/7, so the bound is not tight.)
    *
    * Source: Függer and Nowak, "Fast multidimensional asymptotic and approximate consensus" (DISC 2018),
    * MidExtremes.
@@ -146,9 +139,9 @@ export const VECTOR_RULES = {
     factorSquared: fraction(7n, 8n),
   },
   /**
-   * The midpoint of each coordinate separately: the centre of the box around the received points. Each side
-   * of the box around all points is halved, as by `midpoint` in plain agreement, and so is its diagonal. The
-   * centre of a box around points may be outside their convex hull.
+   * The midpoint of each coordinate separately: the centre of the box around the received points. Each side of
+   * the box around all points is halved, as by `midpoint` in plain agreement, and so is its diagonal. The centre
+   * of a box around points may be outside their convex hull.
    */
   'coordinate-wise': {
     tolerates: 'crashes',
@@ -165,8 +158,8 @@ export const VECTOR_RULES = {
     factorSquared: fraction(1n, 4n),
   },
   /**
-   * The same if nodes may lie: the f lowest and the f highest values of each coordinate are dropped first.
-   * Each side of the box around the honest points is halved, as by `midpoint` in async-byzantine.
+   * `coordinate-wise` for nodes that may lie: the f lowest and the f highest values of each coordinate are
+   * dropped first. Each side of the box around the honest points is halved, as by `midpoint` in async-byzantine.
    */
   'trimmed-midpoint': {
     tolerates: 'lies',
@@ -186,19 +179,17 @@ export const VECTOR_RULES = {
     factorSquared: fraction(1n, 4n),
   },
   /**
-   * Applies `mid-extremes` to safe points, one for each d + 2 of the received points, of which one may be a
-   * lie.
+   * Applies `mid-extremes` to safe points, one for each d + 2 of the received points, of which one may be a lie.
    *
-   * Proof: all safe points are in the convex hull of honest points (by Radon's theorem). Two nodes have
-   * received n - 1 points each, including their own, so they have n - 2 senders in common. Of these, n - 3 are
-   * honest and sent the same point to both. With n > d + 4 these are at least d + 2 points, from which both
-   * nodes compute the same safe point. That is all that the proof of `mid-extremes` needs: points within the
-   * honest diameter D, and a common one. It gives sqrt(6/7) D. Moving points to a grid of step g changes the
-   * distance of two points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256 the result is at most sqrt(7/8)
-   * D, or epsilon.
+   * Proof: all safe points are in the convex hull of honest points (by Radon's theorem). Two nodes have received
+   * n - 1 points each, including their own, so they have n - 2 senders in common. Of these, n - 3 are honest and
+   * sent the same point to both. With n > d + 4 these are at least d + 2 points, from which both nodes compute
+   * the same safe point. That is all that the proof of `mid-extremes` needs: points within the honest diameter
+   * D, and a common one. It gives sqrt(6/7) D. Moving points to a grid of step g changes the distance of two
+   * points by at most g sqrt(d) <= 2 g. With g <= epsilon / 256 the result is at most sqrt(7/8) D, or epsilon.
    *
-   * The condition is that of plain sending, like n > 5f with one coordinate. With reliable broadcast, n > (d
-   * + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation is ours.
+   * The condition is that of plain sending, like n > 5f with one coordinate. With reliable broadcast,
+   * n > (d + 2) f would be enough. Source: Mendes, Herlihy 2013; Vaidya, Garg 2013. The derivation is ours.
    */
   'safe-area': {
     tolerates: 'lies',
@@ -226,8 +217,8 @@ export const VECTOR_RULE_NAMES = [
 ] as const;
 
 /**
- * The factor for f faults. Without faults all nodes receive the same points, and one round makes all points
- * equal.
+ * The squared contraction factor for f faults. Without faults all nodes receive the same points, and one round
+ * makes all points equal.
  */
 export function vectorFactorSquared(rule: VectorRuleName, f: number): Rational {
   return f === 0 ? ZERO : VECTOR_RULES[rule].factorSquared;

@@ -2,10 +2,10 @@
  * Approximate agreement on points of R^d, asynchronous, with at most f nodes that crash or, if the rule
  * tolerates it, lie.
  *
- * In round r a node sends its point to all, waits for the points of n - f nodes, including its own, and
- * computes the next point by the rule (`rules.ts`). With n > 2f any two sets of n - f nodes have a node in
- * common. So every round is non-split, which the rules for crashes require. The point held at the start of
- * round R is the decision.
+ * In round r a node sends its point to all, waits for the points of n - f nodes, including its own, and computes
+ * the next point by the rule (`rules.ts`). With n > 2f any two sets of n - f nodes have a node in common. So
+ * every round is non-split, which the rules for crashes require. The point held at the start of round R is the
+ * decision.
  *
  * Facts: `round` {round, value, heard: [[from, point], ...]}, `decide` {round, value}.
  */
@@ -73,7 +73,7 @@ export class VectorNode implements Process<PointMessage> {
     }
   }
 
-  /** A fact is emitted before any message that depends on it. */
+  /** Begins a round with a new point. The fact is emitted before any message that depends on it. */
   #beginRound(point: Point, heard: readonly Heard<Point>[]): void {
     this.#point = point;
     const state = { round: this.#round, value: pointJson(point) };

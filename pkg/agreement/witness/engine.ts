@@ -2,15 +2,14 @@
  * The witness algorithm: asynchronous approximate agreement with liars at the optimal n > 3t.
  *
  * In round h a node sends its value by reliable broadcast, so that a liar cannot send different values to
- * different nodes. Once it has delivered n - t values, it reports their senders. Node j is a witness for i
- * once i has delivered all values that j has reported. The round ends with n - t witnesses, and uses all
- * values delivered by then. Any two correct nodes have a correct witness in common, and so at least n - t
- * values. That is why the range halves with n > 3t, while plain sending needs n > 5t.
+ * different nodes. Once it has delivered n - t values, it reports their senders. Node j is a witness for i once
+ * i has delivered all values that j has reported. The round ends with n - t witnesses, and uses all values
+ * delivered by then. Any two correct nodes have a correct witness in common, and so at least n - t values. That
+ * is why the range halves with n > 3t, while plain sending needs n > 5t.
  *
  * A node that has decided still takes part in the broadcasts of slower nodes.
  *
- * Source: I. Abraham, Y. Amit, D. Dolev, "Optimal resilience asynchronous approximate agreement", OPODIS
- * 2004.
+ * Source: I. Abraham, Y. Amit, D. Dolev, "Optimal resilience asynchronous approximate agreement", OPODIS 2004.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
@@ -147,7 +146,7 @@ function entriesOfRound<T>(map: Map<number, Map<NodeId, T>>, round: number): Map
   return values;
 }
 
-/** Data by round and node, as plain data. */
+/** Entries by round and node as plain data, for a fingerprint. */
 function roundsToJson<T>(
   map: ReadonlyMap<number, ReadonlyMap<NodeId, T>>,
   toJson: (item: T) => Json,

@@ -1,7 +1,7 @@
 /**
- * What averaging nodes hold, have sent and have received, in one flat array. A changing number in a field of
- * an object would be allocated again each time, and a simulation has a million nodes with six numbers each. A
- * row fits into one cache line.
+ * What averaging nodes hold, have sent and have received, in one flat array. A changing number in a field of an
+ * object would be allocated again each time, and a simulation has a million nodes with six numbers each. A row
+ * fits into one cache line.
  */
 
 /** The columns of a row. */
@@ -20,8 +20,8 @@ export class MassTable {
   }
 
   /**
-   * Adds a row.
-   * @returns its position.
+   * Adds the row of a node with this input.
+   * @returns the row's offset in the table.
    */
   addRow(value: number): number {
     const row = this.#used;

@@ -1,4 +1,4 @@
-/** The parts of a graph that no value from elsewhere reaches, so that each settles on a mean of its own. */
+/** The components of a graph that receive no mass from outside, so that each converges to a mean of its own. */
 import type { Graph } from '../../topology/graph.ts';
 import { connectedComponents, reachableFrom } from '../../topology/reach.ts';
 import type { AveragingMode } from './averaging.ts';
@@ -8,7 +8,7 @@ export interface Obstacles {
   readonly isCut: (from: number, to: number) => boolean;
 }
 
-/** If there is only one, it stands for all living nodes, as they follow it. */
+/** The isolated components of the live nodes. A single component stands for all live nodes, as they follow it. */
 export function separateParts(
   graph: Graph,
   mode: AveragingMode,
@@ -24,7 +24,7 @@ export function separateParts(
     for (const to of graph[from] ?? []) {
       if (!passes(from, to)) continue;
       flows[from]?.push(to);
-      // The answer to an offer goes against the edge.
+      // The reply to an offer travels against the direction of the edge.
       if (mode !== 'push-sum' && passes(to, from)) flows[to]?.push(from);
     }
   }

@@ -1,7 +1,10 @@
 /**
- * Watches averaging on a graph, where the number of cycles is not known in advance. It is over when all
- * estimates are near enough; or, if nodes decide by themselves, when no undecided node can receive anything any
- * more; or when the graph has fallen into parts that have each settled; or when nothing moves.
+ * Monitors averaging on a graph, where the number of cycles is not known in advance. Averaging is over when
+ * - all estimates are within the tolerance or, if nodes decide by themselves, no undecided node can receive mass
+ *   any more;
+ * - the graph has split into components that have each converged;
+ * - no estimate moves any more; or
+ * - `plan.cycles` cycles have passed.
  */
 import type { Fact } from '../../core/process.ts';
 import { isWritten } from '../../core/sparse-steps.ts';
@@ -9,13 +12,13 @@ import type { Graph } from '../../topology/graph.ts';
 import type { AveragingPlan } from '../plan.ts';
 import { separateParts } from './separate-parts.ts';
 
-/** Up to this many cycles, each one is recorded (`isWritten`). */
+/** This many cycles are all recorded, and then ever fewer (`isWritten`). */
 const DENSE_CYCLES = 512;
 
-/** So little, as a share of the largest estimate, is a rounding error. */
+/** A change below this share of the largest estimate is a rounding error. */
 const ROUNDING_NOISE = 1e-14;
 
-/** For fewer cycles, estimates may stand still by chance. */
+/** Before this cycle, estimates may stand still by chance. */
 const STALL_CYCLES_MIN = 256;
 
 /** What a node holds. */
@@ -28,11 +31,11 @@ export interface Holding {
 
 export interface MonitorOptions {
   readonly plan: AveragingPlan;
-  /** Until then, faults of the schedule may keep nodes apart. */
+  /** Until this time, faults of the schedule may partition the nodes. */
   readonly healedMs: number;
-  /** By number; they change as the nodes do. */
+  /** The live state of each node, by index. */
   readonly nodes: readonly Holding[];
-  /** Absent: all speak to all. */
+  /** Undefined for a complete graph. */
   readonly graph: Graph | undefined;
   readonly isDead: (node: number) => boolean;
   /** Whether an edge is cut to the end of the run. */
@@ -41,7 +44,7 @@ export interface MonitorOptions {
 
 export class AveragingWatch {
   readonly #options: MonitorOptions;
-  /** How near to the mean is near enough. */
+  /** The largest distance from the mean that is within the tolerance. */
   #allowedError = 0;
   #nearAfter: number | undefined;
   /** The estimates when the cycle was last a power of 2. */
@@ -54,7 +57,6 @@ export class AveragingWatch {
     this.#options = options;
   }
 
-  /** Averaging is over. */
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -64,8 +66,8 @@ export class AveragingWatch {
   }
 
   /**
-   * Looks at all nodes after a cycle, at first before the first one.
-   * @returns undefined for cycles that are not written down, as there may be a million.
+   * Inspects all nodes after a cycle; cycle 0 is the initial state.
+   * @returns the fact `averages`; undefined for cycles that are not recorded, as there may be a million.
    */
   look(cycle: number): Fact | undefined {
     const { plan } = this.#options;
@@ -83,7 +85,7 @@ export class AveragingWatch {
     return { kind: 'averages', cycle, nodes: living.length, ...estimates };
   }
 
-  /** What came of it. */
+  /** The fact `settled`, which summarizes the outcome. */
   end(): Fact {
     const { nodes, isDead } = this.#options;
     const limit = limitOf(this.#living);
@@ -103,7 +105,10 @@ export class AveragingWatch {
     return nodes.filter((_, node) => !isDead(node));
   }
 
-  /** More cycles would not help. This takes a search of the graph, so it is asked only at powers of 2. */
+  /**
+   * Whether more cycles would not help. This searches the graph, so it is checked only when `cycle` is a power
+   * of 2.
+   */
   #isStuck(cycle: number, living: readonly Holding[]): boolean {
     const { plan, healedMs } = this.#options;
     if (!Number.isInteger(Math.log2(cycle)) || cycle * plan.cycleMs < healedMs) return false;
@@ -114,7 +119,7 @@ export class AveragingWatch {
     );
   }
 
-  /** No estimate has moved since the last time, but for rounding. */
+  /** Whether no estimate has moved since the previous call, except for rounding. */
   #hasStalled(living: readonly Holding[]): boolean {
     const values = living.map(({ value }) => value);
     const largest = values.reduce((most, value) => Math.max(most, Math.abs(value)), 0);
@@ -127,7 +132,7 @@ export class AveragingWatch {
     );
   }
 
-  /** The living nodes, in parts between which there is no path. */
+  /** The live nodes, grouped into components between which there is no path. */
   get #components(): readonly (readonly Holding[])[] {
     const { graph, nodes, plan } = this.#options;
     if (graph === undefined) return [this.#living];
@@ -135,7 +140,7 @@ export class AveragingWatch {
     return parts.map((part) => part.flatMap((node) => nodes[node] ?? []));
   }
 
-  /** Whether a node that has not decided can still hear something, which comes only from others like it. */
+  /** Whether an undecided node can still receive mass, which requires an undecided neighbour. */
   #hasUndecidedEdge(): boolean {
     const { graph, nodes, isDead, isCut } = this.#options;
     const isUndecided = (node: number): boolean => !this.#decisions.has(node) && !isDead(node);
@@ -147,13 +152,13 @@ export class AveragingWatch {
   }
 }
 
-/** What the nodes decided by themselves; null if none did. */
+/** Statistics of the decisions that nodes took by themselves. A field is null if no node decided. */
 export interface Decisions {
   readonly decided: number;
   /** The first and the last cycle in which a node decided. */
   readonly first: number | null;
   readonly last: number | null;
-  /** How far the decisions are from the mean. */
+  /** The median and the largest distance of a decision from the mean. */
   readonly median: number | null;
   readonly largest: number | null;
 }
@@ -173,6 +178,7 @@ export function summarizeDecisions(
   };
 }
 
+/** The value to which the estimates of these nodes converge. */
 function limitOf(nodes: readonly Holding[]): number {
   let [mass, weight] = [0, 0];
   for (const node of nodes) {
@@ -187,9 +193,9 @@ interface Estimates {
   readonly variance: number;
   readonly least: number;
   readonly most: number;
-  /** The largest distance from where they will settle. */
+  /** The largest distance of an estimate from the limit. */
   readonly distance: number;
-  /** The mean square of mass - weight x mean: of this theory speaks, and with equal weights it is the variance. */
+  /** The mean square of mass - weight * limit, which theory predicts. With equal weights it is the variance. */
   readonly imbalance: number;
 }
 

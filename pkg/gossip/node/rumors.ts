@@ -10,10 +10,10 @@ import type { RumorsMessage } from './message.ts';
 /** In theory and in Demers et al., each node contacts one other per round. */
 const ONE_PEER = { kind: 'fixed', peers: 1 } as const;
 
-/** Creates the process of a mode that a user wrote. */
+/** Creates the process of a user-defined mode. */
 export type MakeOwnMode = (mode: OwnMode, options: GossipOptions) => Gossip<RumorsMessage>;
 
-/** @param makeOwn Needed only where the mode is one of a user. */
+/** @param makeOwn Needed only for a user-defined mode. */
 export function rumorsProcess(
   plan: RumorsPlan,
   node: Omit<GossipOptions, 'fanOut'>,
@@ -21,7 +21,7 @@ export function rumorsProcess(
 ): Gossip<RumorsMessage> {
   const { mode, roundMs, roundsMax, stop } = plan;
   const { self, origin, peers, random } = node;
-  // Written out, as an object that is made of another one is larger, and there may be a million.
+  // No spread syntax: an object built by spreading takes more memory, and there may be a million nodes.
   const options = { self, origin, peers, random, fanOut: plan.fanOut };
   if (typeof mode !== 'string') {
     invariant(makeOwn !== undefined, 'who runs the mode of a user brings its process');

@@ -1,8 +1,9 @@
 /**
- * Acknowledgements in both directions. This node tells the origins of rumors that it has them. As an origin,
- * it records who has its own rumors, asks the nodes that are silent, and reports when all nodes have one.
+ * Acknowledgements in both directions. As a receiver, this node acknowledges rumors to their origins. As an
+ * origin, it records which peers have its rumors, requests acks from silent peers, and reports when a rumor has
+ * reached all nodes.
  *
- * Only stored rumors are acknowledged, not ids that merely count as heard: a rumor is complete only when all
+ * Only stored rumors are acknowledged, not ids that merely count as seen: a rumor is complete only when all
  * nodes have delivered it.
  */
 import type { NodeId } from '../../core/ids.ts';
@@ -13,7 +14,7 @@ import type { Repair } from './repair.ts';
 import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
-/** How often the origin checks, within `askMs`, whether it has to ask a peer. */
+/** How often the origin checks, within `askMs`, whether a request for acks is due. */
 const CHECKS_PER_ASK = 4;
 
 export class Acknowledgement {
@@ -28,12 +29,12 @@ export class Acknowledgement {
     this.#receipts = new AckTracker(context.settings);
   }
 
-  /** The number of own rumors that some node has not acknowledged. */
+  /** The number of this node's rumors that some node has not acknowledged. */
   get pending(): number {
     return this.#receipts.size;
   }
 
-  /** A rumor starts at this node: all others have to acknowledge it. O(n). */
+  /** Begins to wait for the acks of all peers for a rumor that starts at this node. O(n). */
   expectAcks({ id, name, bornAt }: StoredRumor): void {
     const { peers, settings } = this.#context;
     if (!settings.receipts) return;
@@ -47,9 +48,9 @@ export class Acknowledgement {
   }
 
   /**
-   * A rumor of another node has arrived, and its root has to learn that. For a direct rumor, the announcement
-   * tells it. If this node does not know the root and has not received the rumor from it, the root must ask:
-   * the sender may have invented the root.
+   * Queues the ack that the root of a received rumor needs. For a direct rumor, the announcement serves as the
+   * ack. If the root is unknown and is not the sender, no ack is queued until the root requests one: the sender
+   * may have invented the root.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
     const { effects: out, peers, settings } = this.#context;
@@ -59,16 +60,16 @@ export class Acknowledgement {
     out.wakeAfter('ack', settings.ackMs);
   }
 
-  /** Called for the timer `ack`. */
+  /** Sends the queued acks. Called for the timer `ack`. */
   flushAcks(): void {
     for (const [root, ids] of this.#queuedAcks.take())
       this.#context.effects.send(root, { kind: 'ack', ids });
   }
 
-  /** A peer has rumors of this node. */
+  /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
   receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
     const { effects: out, origin, settings } = this.#context;
-    // Without receipts a list may contain more ids than can be processed.
+    // Without acks, a list may contain more ids than can be processed.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
@@ -80,12 +81,12 @@ export class Acknowledgement {
     }
   }
 
-  /** A peer asks for rumors, so it is alive. */
+  /** Called when a peer requests rumors, which shows that it is alive. */
   markAlive(from: NodeId): void {
     this.#receipts.markAlive(from, this.#context.effects.now);
   }
 
-  /** Called for the timer `ask`. */
+  /** Requests the acks that are overdue. Called for the timer `ask`. */
   requestAcks(): void {
     const { effects: out, store } = this.#context;
     this.#receipts.giveUp((id) => store.get(id) !== undefined);
@@ -95,7 +96,7 @@ export class Acknowledgement {
     this.#scheduleAckRequests();
   }
 
-  /** An origin asks for receipts, and offers the rumors that this node lacks. */
+  /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
     const { effects: out, store } = this.#context;
     const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
@@ -107,7 +108,7 @@ export class Acknowledgement {
     this.#repair.receiveOffer(by, lacking);
   }
 
-  /** The participants have changed. */
+  /** Expects acks from the peers that joined, and no longer from those that left. */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
     for (const id of this.#receipts.changePeers(left, joined)) this.#reportComplete(id);
   }
@@ -119,7 +120,7 @@ export class Acknowledgement {
     out.wakeAt('ask', Math.max(quietUntil, out.now + settings.askMs / CHECKS_PER_ASK));
   }
 
-  /** How long others may delay their receipts for rumors of this node. */
+  /** How long peers may delay their acks for rumors of this node. */
   get #ackDelayMs(): number {
     const { effects: out, controlDelay: pace, peers } = this.#context;
     return peers.reachesAll ? pace.waitMs(out.now, peers.size) : 0;

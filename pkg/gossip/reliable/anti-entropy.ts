@@ -3,10 +3,10 @@
  * trees and announcements have missed, for example when an origin died during a broadcast or the network was
  * partitioned.
  *
- * First the node sends a checksum. A peer with the same checksum does not reply. Otherwise the peer lists
- * what it stores; then this node knows what it lacks, and announces what the other lacks. Payloads are
- * requested as after any announcement. So a rumor that is still in transit, or was forgotten slightly
- * earlier, does not cost a payload.
+ * First the node sends a checksum. A peer with the same checksum does not reply. Otherwise the peer lists what
+ * it stores; then this node knows what it lacks, and announces what the other lacks. Payloads are requested as
+ * after any announcement. So a rumor that is still in flight, or was forgotten slightly earlier, does not cost a
+ * payload.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", section 1.3
  * (checksums, then exchange).
@@ -23,7 +23,7 @@ const JITTER = 0.25;
 export class AntiEntropy {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
-  /** When this node last told others what it has, without being asked. */
+  /** When this node's digest last reached peers on other messages. */
   #digestSentAt = -Infinity;
 
   constructor(context: ReliableContext, repair: Repair) {
@@ -31,19 +31,19 @@ export class AntiEntropy {
     this.#repair = repair;
   }
 
-  /** Starts the timer, as there is something to compare. */
+  /** Starts the timer `sync`, unless it is already set. Called when there are rumors to compare. */
   schedule(): void {
     const { effects: out, random, settings } = this.#context;
     if (out.isSet('sync') || settings.syncMs === Infinity) return;
     out.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
-  /** Others learn by other means what this node has, so the comparison can wait. */
+  /** Postpones the next comparison, because peers have just learned by other means what this node has. */
   postpone(now: number): void {
     this.#digestSentAt = now;
   }
 
-  /** Called for the timer `sync`. */
+  /** Begins a comparison with a random peer. Called for the timer `sync`. */
   sendChecksum(): void {
     const { effects: out, peers, settings, store } = this.#context;
     store.expire(out.now);
@@ -54,7 +54,7 @@ export class AntiEntropy {
     this.schedule();
   }
 
-  /** A peer has sent the checksum of its stored rumors. */
+  /** Replies with this node's digest if the peer's checksum differs. */
   receiveChecksum(from: NodeId, theirs: Checksum): void {
     const { effects: out, store } = this.#context;
     store.expire(out.now);
@@ -63,7 +63,7 @@ export class AntiEntropy {
     out.send(from, { kind: 'digest', ids: store.ids.spans });
   }
 
-  /** A peer has listed its stored rumors. */
+  /** Notes the rumors of a peer's digest that this node lacks, and announces those that the peer lacks. */
   receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
     const { effects: out, store } = this.#context;
     this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));

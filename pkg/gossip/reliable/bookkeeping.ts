@@ -1,11 +1,10 @@
 /**
- * The bookkeeping after a rumor was passed on or delivered: stores it, schedules announcements and receipts,
- * and processes the ids that came with it.
+ * The bookkeeping after a rumor was passed on or delivered: stores it, schedules announcements and acks, and
+ * processes the ids that came with it.
  *
- * For a rumor that this node passes on, this happens at once. If the root sends the rumor to all nodes
- * itself, nobody waits for the bookkeeping, and it is done for several rumors together. The caches of a
- * mostly idle process are cold: the first of eight rumors takes as long as all others together (85 and 10 us,
- * measured with 10 processes).
+ * For a rumor that this node passes on, this happens at once. If the root sends the rumor to all nodes itself,
+ * no node waits for the bookkeeping, so it is done in batches. The caches of a mostly idle process are cold: the
+ * first of eight rumors takes as long as all others together (85 and 10 us, measured with 10 processes).
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../rumor.ts';
@@ -20,20 +19,20 @@ import type { StoredRumor } from './store.ts';
 /** At most this many rumors are processed together. */
 const BATCH_MAX = 8;
 
-/** A rumor, and what came with it. */
+/** A new rumor, and how it arrived. */
 export interface Arrival {
   readonly rumor: StoredRumor;
   /** The sender; absent for a rumor that starts at this node. */
   readonly from?: NodeId;
-  /** When it arrived or started. */
+  /** When the rumor arrived or started. */
   readonly at: number;
-  /** Whether it came without being requested. */
+  /** Whether the rumor came without being requested. */
   readonly pushed: boolean;
   /** The other rumors that the sender has. */
   readonly has: readonly IdSpan[];
 }
 
-/** The parts of the protocol that are told about rumors. */
+/** The parts of the protocol that are notified of new rumors. */
 interface Parts {
   readonly broadcast: TreeBroadcast;
   readonly repair: Repair;
@@ -52,7 +51,7 @@ export class Bookkeeping {
     this.#parts = parts;
   }
 
-  /** Processes a rumor at the latest when the timer `lazy` fires, or with the next call of `settle`. */
+  /** Processes a rumor at the latest when the timer `lazy` fires, or with the next call of `flush`. */
   enqueue(arrival: Arrival): void {
     this.#waiting.push(arrival);
     if (arrival.rumor.direct && this.#waiting.length < BATCH_MAX) {
@@ -76,7 +75,7 @@ export class Bookkeeping {
     return waiting?.rumor ?? this.#context.store.get(id);
   }
 
-  /** Processes the ids that a peer has: news for this node, or receipts for its own rumors. */
+  /** Processes the ids that a peer has: they announce other nodes' rumors, and acknowledge this node's own. */
   receiveIds(from: NodeId, ids: readonly IdSpan[]): void {
     if (ids.length === 0) return;
     this.#parts.repair.receiveAnnouncement(from, ids);

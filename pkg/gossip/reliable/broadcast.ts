@@ -1,6 +1,6 @@
 /**
- * Pushes payloads along the broadcast trees of all roots. For a direct rumor the root sends it to all nodes:
- * a tree of one hop, which does not have to be built.
+ * Pushes payloads along the broadcast trees of all roots. For a direct rumor the root sends it to all nodes: a
+ * tree of one hop, which does not have to be built.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { LruMap } from './lru.ts';
@@ -32,7 +32,7 @@ export class TreeBroadcast {
   }
 
   /**
-   * Pushes a rumor to the peers that get it from this node. A large one is only offered.
+   * Pushes a rumor to the peers that get it from this node. A large rumor is only offered.
    * @param has Other rumors that this node has, to be listed with the payload.
    */
   push(rumor: StoredRumor, from?: NodeId, has: readonly IdSpan[] = []): void {
@@ -57,16 +57,16 @@ export class TreeBroadcast {
     return Object.freeze({ kind: 'rumor', id, root, hops, ageMs, pushed, direct, has, payload });
   }
 
-  /** A peer has pushed a new rumor. */
+  /** Makes the peer that pushed a new rumor this node's parent, unless that peer was already pruned. */
   onFreshPush(rumor: StoredRumor, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
     if (this.#recordPush(this.#treeOf(rumor), from, true)) this.#prune(rumor.name.origin, from);
   }
 
-  /** A peer has pushed a known rumor. After several of them it is asked to stop. */
+  /** Counts a duplicate pushed by a peer, and prunes the peer after `pruneThreshold` of them. */
   onDuplicatePush(origin: string, from: NodeId): void {
     if (this.#context.routes !== undefined) return;
-    // Nobody has to push rumors of this node, or of a root that was forgotten.
+    // No peer needs to push this node's own rumors, or those of a root whose tree was forgotten.
     const tree = origin === this.#context.origin ? undefined : this.#trees.get(origin);
     if (tree === undefined || this.#recordPush(tree, from, false)) this.#prune(origin, from);
   }
@@ -75,19 +75,19 @@ export class TreeBroadcast {
     this.#trees.get(origin)?.removeChild(child);
   }
 
-  /** A peer wants to receive the rumors of a root from this node. */
+  /** Handles a graft: from now on, this node pushes the rumors of this rumor's root to `child`. */
   addChild(rumor: StoredRumor, child: NodeId): void {
     const { peers, settings } = this.#context;
     if (!peers.has(child) || child === rumor.root) return;
     this.#treeOf(rumor).addChild(child, settings.childrenMax);
   }
 
-  /** This node asks a peer to be its parent. */
+  /** Called when this node asks a peer to be its parent in the tree of `origin`. */
   onGraftSent(origin: string, peer: NodeId): void {
     this.#trees.get(origin)?.resetPusher(peer);
   }
 
-  /** The participants have changed. */
+  /** Removes the peers that are no longer participants. */
   dropDepartedPeers(): void {
     for (const tree of this.#trees.values()) tree.retainPeers((id) => this.#context.peers.has(id));
   }
@@ -105,8 +105,7 @@ export class TreeBroadcast {
   #treeOf({ name: { origin }, root }: StoredRumor): BroadcastTree {
     const { peers } = this.#context;
     let tree = this.#trees.get(origin);
-    // A root without children, because all have left, starts with new ones: no other node would push its
-    // rumors.
+    // A root without children, because all have left, starts with new ones: no other node would push its rumors.
     if (tree === undefined || (root === peers.self && tree.children.length === 0)) {
       tree = new BroadcastTree(peers.draw(peers.fanOut, [root]));
       this.#trees.add(origin, tree);
@@ -117,26 +116,26 @@ export class TreeBroadcast {
 
 /** What is known about a peer that pushes rumors. */
 interface Pusher {
-  /** The number of known payloads that it has pushed. */
+  /** How many already known payloads the peer has pushed. */
   duplicates: number;
-  /** When it was asked to stop; -Infinity for never. */
+  /** When the peer was last sent `prune`; -Infinity for never. */
   prunedAt: number;
 }
 
 /** The number of peers that are tracked. Beyond that tracking starts over. */
 const PUSHERS_MAX = 64;
 
-/** A peer that still pushes this many ms after it was asked to stop has not received the request. */
+/** A peer that still pushes this many ms after a `prune` is assumed not to have received it. */
 const PRUNE_RETRY_MS = 250;
 
 /**
- * This node's place in the broadcast tree of one root: the parent, from which it gets the rumors of that
- * root, and the children, to which it pushes them.
+ * This node's place in the broadcast tree of one root: the parent, from which it gets the rumors of that root,
+ * and the children, to which it pushes them.
  *
  * Source: J. Leitao, J. Pereira, L. Rodrigues 2007, "Epidemic Broadcast Trees" (Plumtree), section 3.
  * Differences: there is one tree per root over the full membership, links have one direction, and a peer is
- * asked to stop only after it has pushed `pruneThreshold` known payloads (superfly/corrosion, pull request
- * 492). The parent is never asked to stop, so no node prunes its last link.
+ * pruned only after it has pushed `pruneThreshold` duplicates (superfly/corrosion, pull request 492). The parent
+ * is never pruned, so no node loses its last link.
  */
 export class BroadcastTree {
   #children: readonly NodeId[];
@@ -158,7 +157,7 @@ export class BroadcastTree {
     this.#children = [...this.#children, child];
   }
 
-  /** A child asks this node to stop pushing. */
+  /** Handles a child's `prune`. */
   removeChild(child: NodeId): void {
     if (this.#children.includes(child)) {
       this.#children = this.#children.filter((id) => id !== child);
@@ -166,9 +165,9 @@ export class BroadcastTree {
   }
 
   /**
-   * A peer has pushed a new or a known rumor. The sender of a new one becomes the parent, unless it was asked
-   * to stop and the request is still in transit: then this node could end up without a parent.
-   * @returns whether to ask the peer to stop; this counts as done.
+   * Records that a peer has pushed a fresh rumor or a duplicate. The sender of a fresh rumor becomes the parent,
+   * unless a `prune` to it is still in flight: this node could then end up without a parent.
+   * @returns whether to prune the peer. The caller must then send the `prune`.
    */
   recordPush(
     from: NodeId,
@@ -188,12 +187,12 @@ export class BroadcastTree {
     return shouldPrune;
   }
 
-  /** This node asks a peer to be its parent, so the peer's record is reset. */
+  /** Forgets a peer's duplicates and prunes, because this node asks that peer to be its parent. */
   resetPusher(peer: NodeId): void {
     this.#pushers?.delete(peer);
   }
 
-  /** The participants have changed. */
+  /** Removes the peers that are no longer participants. */
   retainPeers(isMember: (id: NodeId) => boolean): void {
     if (!this.#children.every(isMember)) this.#children = this.#children.filter(isMember);
     if (this.#parent !== undefined && !isMember(this.#parent)) this.#parent = undefined;

@@ -1,10 +1,9 @@
 /**
- * Estimates how long to wait for something that usually arrives: the mean delay plus four times the mean
+ * Estimates how long to wait for a message that usually arrives: the mean delay plus four times the mean
  * deviation, as weighted averages within bounds.
  *
  * Source: V. Jacobson 1988, "Congestion avoidance and control", appendix A. Added here: the estimate decays.
- * Delays measured under load say little once the load is over, and there may be no new samples to correct
- * them.
+ * Delays measured under load say little once the load is over, and there may be no new samples to correct them.
  */
 
 /** The weights of the latest sample. */
@@ -41,7 +40,7 @@ export class DelayEstimate {
     return Math.min(this.#maxMs, Math.max(this.#minMs, waitMs));
   }
 
-  /** Something has arrived after this many ms. */
+  /** Adds a measured delay. */
   sample(ms: number, now: number): void {
     const decay = this.#decayAt(now);
     this.#sampledAt = now;

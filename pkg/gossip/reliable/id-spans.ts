@@ -1,7 +1,7 @@
 /**
- * A compact form for many ids: for each origin, the first and the last counter of each run. Lists of ids on
- * the wire always have this form, with one entry per origin. (That is not checked: if a peer sends several
- * entries for an origin, some may be ignored.)
+ * A compact form for many ids: for each origin, the first and the last counter of each run. Lists of ids on the
+ * wire always have this form, with one entry per origin. (That is not checked: if a peer sends several entries
+ * for an origin, some may be ignored.)
  */
 import { badShape, asArray } from '../../wire/shape.ts';
 import { COUNTER_MAX, isOrigin, type RumorName } from '../rumor.ts';
@@ -68,7 +68,7 @@ function runsCover(whole: readonly number[], part: readonly number[]): boolean {
 
 /**
  * Parses an incoming list of ids. Every rumor carries one, so a single function reads each entry.
- * @param idsMax For readers that do not visit each id.
+ * @param idsMax A caller that does not visit each id may allow more than `IDS_MAX`.
  * @throws {LabError} `ERR_BAD_SHAPE`, also for more than `idsMax` ids.
  */
 export function asIdSpans(value: unknown, path: string, idsMax = IDS_MAX): readonly IdSpan[] {

@@ -12,7 +12,7 @@ export class LruMap<V> {
     return this.#entries.size;
   }
 
-  /** Counts as a use. O(1). */
+  /** Looks up a key, and marks it as recently used. O(1). */
   get(key: string): V | undefined {
     const value = this.#entries.get(key);
     if (value !== undefined && key !== this.#latest) {
@@ -23,7 +23,7 @@ export class LruMap<V> {
     return value;
   }
 
-  /** Does not count as a use. */
+  /** Looks up a key without marking it as used. */
   peek(key: string): V | undefined {
     return this.#entries.get(key);
   }

@@ -1,12 +1,12 @@
 /**
- * The rumors that this node has heard of but lacks, the peers that have announced them, and when to ask which
- * peer.
+ * The rumors that this node lacks although peers have announced them, and when to request (graft) each rumor
+ * from which peer.
  *
  * An announcement may overtake the payload, so a node waits before it asks the first announcer: at least
- * `graftMs`, and as long as payloads recently lagged behind announcements. Then it waits for the reply: at
- * least `graftAgainMs`, and as long as replies recently took. After that it asks the next announcer, in turn,
- * until the rumor is beyond the horizon; the wait doubles with every second request. At most `graftsMax`
- * requests are in progress. The others wait, and usually the payload arrives by itself.
+ * `graftMs`, and as long as payloads recently lagged behind announcements. Then it waits for the reply: at least
+ * `graftAgainMs`, and as long as replies recently took. After that it asks the next announcer, in turn, until
+ * the rumor is beyond the horizon; the wait doubles with every second request. At most `graftsMax` requests are
+ * in flight. Further requests wait, and usually the payload arrives by itself.
  *
  * Source: Plumtree (see `broadcast.ts`), section 3.8: the two timers. Added here: the timers follow measured
  * delays, and are bounded. With fixed timers every node requests everything when a tree is slow (riak_core,
@@ -31,10 +31,10 @@ type MissingSettings = Pick<
 interface MissingRumor {
   readonly name: RumorName;
   readonly announcedAt: number;
-  /** In the order in which they will be asked. */
+  /** The peers that have the rumor, in the order in which they will be asked. */
   announcers: readonly NodeId[];
   dueAt: number;
-  /** 0 before the first request. */
+  /** The number of requests sent. */
   tries: number;
   /** When the last request was sent. */
   requestedAt: number;
@@ -47,9 +47,9 @@ interface MissingRumor {
 /** What an announcement says about a rumor. */
 export interface Announcement {
   readonly by: NodeId;
-  /** It is only sent on request. */
+  /** Whether the payload is sent only on request. */
   readonly offered: boolean;
-  /** How much longer than others it takes to arrive, in ms. */
+  /** The extra time that this payload takes to arrive because of its size, in ms. */
   readonly slackMs: number;
 }
 
@@ -66,21 +66,21 @@ const DOUBLINGS_MAX = 4;
 
 /**
  * Delays measured under load say little later: half of the estimate is forgotten after this many ms without
- * samples. The estimate for payloads decays more slowly: if the network is slow and rumors are rare, a
- * request that is too early costs an additional payload.
+ * samples. The estimate for payloads decays more slowly: if the network is slow and rumors are rare, a request
+ * that is too early costs an additional payload.
  */
 const [LAG_HALF_LIFE_MS, REPLY_HALF_LIFE_MS] = [10_000, 1000];
 
 /** Requested more than once, so it is unknown which request was answered (P. Karn, C. Partridge 1987). */
 const AMBIGUOUS = -1;
 
-/** For this many rumors that came by request, the node remembers when it first heard of them. */
+/** For this many rumors that came by request, the node remembers when they were first announced. */
 const GRAFTED_MAX = 64;
 
 export class MissingRumors {
   readonly #settings: MissingSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
-  /** When the node first heard of rumors that came by request before they were pushed. */
+  /** The time of the first announcement of each rumor that came by request before it was pushed. */
   #grafted: Map<RumorId, number> | undefined;
   /** How far payloads lag behind announcements, and how long replies take. */
   readonly #lag: DelayEstimate;
@@ -109,8 +109,8 @@ export class MissingRumors {
   }
 
   /**
-   * A peer has a rumor that this node lacks.
-   * @returns when to request it.
+   * Records that a peer has a rumor that this node lacks.
+   * @returns when to request the rumor; Infinity when `missingMax` rumors are already tracked.
    */
   recordAnnouncement(name: RumorName, { by, offered, slackMs }: Announcement, now: number): number {
     const { announcersMax, missingMax } = this.#settings;
@@ -144,7 +144,7 @@ export class MissingRumors {
     return rumor.dueAt;
   }
 
-  /** A rumor has arrived for the first time. */
+  /** Records the first arrival of a rumor, and samples its delay. */
   recordArrival(id: RumorId, from: NodeId, now: number): void {
     const rumor = this.#rumors.get(id);
     if (rumor === undefined || rumor.tries === 0) {
@@ -158,7 +158,7 @@ export class MissingRumors {
     this.#rumors.delete(id);
   }
 
-  /** A rumor that this node has was pushed to it, so it would have arrived without a request. */
+  /** Samples the lag of a push that came after a request: the rumor would have arrived without that request. */
   recordLatePush(id: RumorId, now: number): void {
     const announcedAt = this.#grafted?.get(id);
     if (announcedAt === undefined) return;
@@ -192,7 +192,7 @@ export class MissingRumors {
     return requests.values();
   }
 
-  /** The participants have changed. */
+  /** Removes the announcers that are no longer participants. */
   retainPeers(isMember: (id: NodeId) => boolean): void {
     for (const rumor of this.#rumors.values()) rumor.announcers = rumor.announcers.filter(isMember);
   }
@@ -217,7 +217,10 @@ export class MissingRumors {
   }
 }
 
-/** The list with one more announcer, if there is room. The one to be asked first always has room. */
+/**
+ * The list with one more announcer, if there is room. With `first`, the announcer goes to the front, and always
+ * fits.
+ */
 function withAnnouncer(
   announcers: readonly NodeId[],
   { by, first }: { readonly by: NodeId; readonly first: boolean },

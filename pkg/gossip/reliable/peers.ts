@@ -5,7 +5,7 @@ import { fanOutOf } from '../fan-out.ts';
 import type { GossipOptions } from '../gossip.ts';
 import { samplePeers } from '../sample.ts';
 
-/** The member sets of lists in use. Nodes of a simulation share a list, and so its set. */
+/** Caches each list of participants as a set. The nodes of a simulation share one list, and so one set. */
 const MEMBER_SETS = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();
 
 /**
@@ -31,7 +31,7 @@ export class PeerSet {
     this.#list = peers;
   }
 
-  /** The participants have changed. The list is kept, not copied. O(n). */
+  /** Replaces the participants, and returns the difference. The list is kept, not copied. O(n). */
   change(list: readonly NodeId[]): { readonly left: NodeId[]; readonly joined: NodeId[] } {
     const before = this.#members();
     this.#list = list;

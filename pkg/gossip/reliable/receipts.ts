@@ -1,15 +1,15 @@
 /**
- * At the origin: which peers have not acknowledged which rumors, and when to ask them.
+ * At the origin: which peers have not acknowledged which rumors, and when to request their acks.
  *
- * The origin asks about a rumor only when it is old enough: at least `askMs` plus the pace, and three times
- * as long as half of its receipts usually take. It also waits until no new receipt has come for a while, so
- * that a broadcast in progress is not disturbed. A peer is asked about all its missing receipts at once, then
- * again after `askMs`, then after twice that time, and so on up to `askMsMax`. Any receipt from the peer
- * resets this, and so does its request for a rumor, as the reply may be lost. So losses are repaired soon,
+ * The origin requests acks only for a rumor that is old enough: at least `askMs` plus the control delay, and
+ * three times as long as half of the acks usually take. It also waits until no new ack has come for a while, so
+ * that a broadcast in progress is not disturbed. One request covers all acks that a peer owes. It is repeated
+ * after `askMs`, then after twice that time, and so on up to `askMsMax`. Any ack from the peer resets this
+ * backoff, and so does the peer's request for a rumor, as the reply may be lost. So losses are repaired soon,
  * and a hanging peer costs little. At most `asksMax` peers are asked at a time.
  *
- * If a rumor was asked about, the delay of its receipts is measured from the first question. Otherwise rumors
- * that arrive only after a question would delay the next question, and so on without end.
+ * Once acks were requested for a rumor, their delay is measured from the first request. Otherwise rumors that
+ * arrive only after a request would delay the next request, and so on without end.
  *
  * Memory: one word for each pair of a stored rumor and a silent peer.
  */
@@ -22,26 +22,26 @@ type ReceiptSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
 /** A rumor that some peers have not acknowledged. */
 interface PendingRumor {
   readonly name: RumorName;
-  /** The number of missing receipts. */
   missingAcks: number;
   readonly bornAt: number;
-  /** When the first question about it was sent. */
+  /** When acks for this rumor were first requested. */
   requestedAt: number | undefined;
-  /** When this many receipts are missing, half of them have arrived. */
+  /** When this many acks are missing, half of them have arrived. */
   readonly half: number;
-  /** No questions about it are sent before this time. */
+  /** No acks for this rumor are requested before this time. */
   quietUntil: number;
 }
 
+/** A peer that has not acknowledged some rumors. */
 interface SilentPeer {
   readonly unacked: Set<RumorId>;
   nextRequestAt: number;
   waitMs: number;
 }
 
-/** The share of `askMs` for which there are no questions after a new receipt. */
+/** The share of `askMs` for which no acks are requested after a new ack. */
 const QUIET_SHARE = 1 / 4;
-/** A rumor is late after this many times the usual delay of half of its receipts. */
+/** A rumor is late after this many times the usual delay of half of its acks. */
 const LATE_FACTOR = 3;
 
 /** Which peer to ask about which rumors. */
@@ -52,7 +52,7 @@ export interface AckRequest {
 
 export class AckTracker {
   readonly #settings: ReceiptSettings;
-  /** The usual time until half of the receipts for a rumor have arrived. */
+  /** The usual time until half of the acks for a rumor have arrived. */
   readonly #halfAckedMs: RunningMedian;
   #pending: Map<RumorId, PendingRumor> | undefined;
   #silentPeers: Map<NodeId, SilentPeer> | undefined;
@@ -66,13 +66,13 @@ export class AckTracker {
     });
   }
 
-  /** The number of rumors with missing receipts. */
+  /** The number of rumors with missing acks. */
   get size(): number {
     return this.#pending?.size ?? 0;
   }
 
   /**
-   * A rumor starts.
+   * Begins to track a new rumor.
    * @param by The peers that have to acknowledge it, at least one. O(by).
    */
   expect(name: RumorName, by: readonly NodeId[], now: number): void {
@@ -90,8 +90,9 @@ export class AckTracker {
   }
 
   /**
-   * A peer has a rumor.
-   * @returns whether that is news, and whether all peers have it now; then it is forgotten.
+   * Records that a peer has a rumor.
+   * @returns whether that is news, and whether all peers have the rumor now, in which case it is no longer
+   *   tracked.
    */
   recordAck(
     id: RumorId,
@@ -107,14 +108,14 @@ export class AckTracker {
     if (silent.unacked.size === 0) this.#silentPeers?.delete(from);
     pending.quietUntil = now + QUIET_SHARE * askMs;
     const complete = this.#countAck(id, pending);
-    // One sample per rumor: the last receipts of a broadcast are always late.
+    // One sample per rumor: the last acks of a broadcast are always late.
     if (pending.missingAcks === pending.half) {
       this.#halfAckedMs.sample(now - (pending.requestedAt ?? pending.bornAt));
     }
     return { news: true, complete };
   }
 
-  /** A peer is alive: if receipts of it are still missing, it is asked again soon. */
+  /** Resets the backoff of a peer that has shown to be alive, so that its missing acks are requested again soon. */
   markAlive(from: NodeId, now: number): void {
     const { askMs } = this.#settings;
     const silent = this.#silentPeers?.get(from);
@@ -124,8 +125,8 @@ export class AckTracker {
   }
 
   /**
-   * The questions that are due; they count as sent. O(rumors + peers).
-   * @param ackDelayMs How long receipts may be delayed by their senders.
+   * The requests that are due; they count as sent. O(rumors + peers).
+   * @param ackDelayMs How long acks may be delayed by their senders.
    */
   takeDueRequests(now: number, ackDelayMs = 0): AckRequest[] {
     const { asksMax, askMsMax } = this.#settings;
@@ -142,7 +143,7 @@ export class AckTracker {
     return requests;
   }
 
-  /** The earliest time for the next question; Infinity when no receipts are missing. */
+  /** The earliest time for the next request; Infinity when no acks are missing. */
   quietUntil(ackDelayMs: number): number {
     for (const { bornAt } of this.#pending?.values() ?? [])
       return bornAt + this.#ackTimeoutMs(ackDelayMs);
@@ -161,8 +162,8 @@ export class AckTracker {
   }
 
   /**
-   * The participants have changed.
-   * @returns the rumors that all of them have now.
+   * Expects acks from the peers that joined, and no longer from those that left.
+   * @returns the rumors that all participants have now.
    */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): RumorId[] {
     for (const [id, pending] of this.#pending ?? []) {
@@ -194,7 +195,7 @@ export class AckTracker {
     return names;
   }
 
-  /** How old a rumor must be before the first question about it. */
+  /** How old a rumor must be before its acks are first requested. */
   #ackTimeoutMs(ackDelayMs: number): number {
     return Math.max(this.#settings.askMs + ackDelayMs, LATE_FACTOR * this.#halfAckedMs.estimate);
   }
@@ -210,7 +211,7 @@ export class AckTracker {
   }
 
   /**
-   * One receipt fewer is missing.
+   * Counts one missing ack as settled.
    * @returns whether it was the last.
    */
   #countAck(id: RumorId, pending: PendingRumor): boolean {
@@ -222,12 +223,12 @@ export class AckTracker {
 const MEDIAN_STEP = 1.25;
 
 /**
- * A running estimate of a median, within bounds. Each sample above the estimate raises it by a fixed share,
- * and each sample below lowers it by the same share. So outliers have little effect, however large, unless
- * they persist.
+ * A running estimate of a median, within bounds. Each sample above the estimate raises it by a fixed share, and
+ * each sample below lowers it by the same share. So outliers have little effect, however large, unless they
+ * persist.
  *
- * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Here steps
- * are a share of the estimate, as delays range from milliseconds to seconds.
+ * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Here steps are
+ * a share of the estimate, as delays range from milliseconds to seconds.
  */
 export class RunningMedian {
   readonly #min: number;

@@ -1,8 +1,8 @@
 /**
  * Announces what this node has received, requests what others have, and answers requests.
  *
- * Announcements go to new random peers each time, so a node outside the tree of a root hears of its rumors.
- * By requesting one it gets a parent in that tree.
+ * Announcements go to new random peers each time, so a node outside the tree of a root learns of that root's
+ * rumors. By requesting one (a graft) the node gets a parent in that tree.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
@@ -19,9 +19,9 @@ export class Repair {
   readonly #context: ReliableContext;
   readonly #broadcast: TreeBroadcast;
   readonly #missing: MissingRumors;
-  /** Received since the last announcement. */
+  /** The rumors received since the last announcement. */
   #unannounced: RumorName[] = [];
-  /** The origins of the direct ones among these. An announcement serves as their receipt. */
+  /** The roots of the direct rumors among them. The announcement serves as the ack to these roots. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
@@ -37,12 +37,12 @@ export class Repair {
     return this.#missing.size;
   }
 
-  /** A peer has sent a rumor. */
+  /** Records the first arrival of a rumor. */
   recordArrival({ id }: StoredRumor, from: NodeId, at: number): void {
     this.#missing.recordArrival(id, from, at);
   }
 
-  /** This node has a rumor from now on. */
+  /** Adds a new rumor to the next announcement. */
   queueAnnouncement({ name, root, direct }: StoredRumor): void {
     const { peers, settings } = this.#context;
     const notifyRoot = direct && settings.receipts && peers.has(root);
@@ -53,8 +53,8 @@ export class Repair {
   }
 
   /**
-   * @param direct The news is only about rumors whose roots send them to all nodes, so no other node waits
-   *   for it.
+   * Sets the timer `lazy` for the next announcement.
+   * @param direct Whether it is only about direct rumors, so that no other node waits for it.
    */
   scheduleAnnouncement(direct: boolean): void {
     const { effects: out, controlDelay: pace, peers, settings } = this.#context;
@@ -64,7 +64,7 @@ export class Repair {
     out.wakeAfter('lazy', direct ? Math.max(ackMs, pace.waitMs(out.now, peers.size)) : lazyMs);
   }
 
-  /** Takes what would be announced next, as all nodes learn it by other means. */
+  /** Removes and returns the ids of the next announcement. The caller sends them, alone or with a payload. */
   takeUnannounced(): readonly IdSpan[] {
     const { effects: out, settings } = this.#context;
     // Rumors that are no longer stored are useless to others.
@@ -75,12 +75,12 @@ export class Repair {
     return spansOf(fresh);
   }
 
-  /** A rumor that this node already has was pushed to it. */
+  /** Records the push of a rumor that this node already has. */
   recordLatePush(id: RumorId): void {
     this.#missing.recordLatePush(id, this.#context.effects.now);
   }
 
-  /** A peer announces rumors, which may already be on their way to this node. */
+  /** Notes the announced rumors that this node lacks. Their payloads may already be in flight. */
   receiveAnnouncement(by: NodeId, ids: readonly IdSpan[]): void {
     const { origin, seen } = this.#context;
     let left = IDS_MAX;
@@ -93,14 +93,14 @@ export class Repair {
     }
   }
 
-  /** A peer offers rumors, which it sends only on request. */
+  /** Requests offered rumors at once, as the peer sends them only on request. */
   receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
     const slackMs = bytes / BYTES_PER_MS;
     for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
     this.sendGrafts();
   }
 
-  /** Called for the timer `lazy`. */
+  /** Sends `ihave` to random peers, and to the roots of direct rumors. Called for the timer `lazy`. */
   announce(): void {
     const { effects: out, peers, settings } = this.#context;
     const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
@@ -109,7 +109,7 @@ export class Repair {
     for (const peer of to) out.send(peer, message);
   }
 
-  /** Called for the timer `graft`: sends all requests that are due. */
+  /** Sends all requests that are due. Called for the timer `graft`. */
   sendGrafts(): void {
     const { effects: out } = this.#context;
     for (const { to, names, adopt } of this.#missing.takeDueRequests(out.now)) {
@@ -120,7 +120,7 @@ export class Repair {
     if (this.#missing.size > 0) out.wakeAt('graft', this.#missing.dueAt);
   }
 
-  /** A peer requests rumors. */
+  /** Sends the requested rumors, up to `graftsMax` and `answerBytesMax`. With `adopt`, the peer becomes a child. */
   receiveGraft(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
     const { effects: out, routes, store, settings } = this.#context;
     let [left, bytesLeft] = [settings.graftsMax, settings.answerBytesMax];
@@ -130,15 +130,15 @@ export class Repair {
       if (left === 0 || bytesLeft <= 0) return;
       left -= 1;
       bytesLeft -= rumor.bytes;
-      // If routes are given, nodes do not adopt children. A direct rumor has the tree of its root, which will
-      // send the next one to this peer again.
+      // If routes are given, nodes do not adopt children. A direct rumor needs no tree: its root will send the
+      // next rumor to this peer again.
       const child = adopt && routes === undefined && !rumor.direct;
       if (child) this.#broadcast.addChild(rumor, peer);
       out.send(peer, this.#broadcast.rumorMessage(rumor, child));
     }
   }
 
-  /** The participants have changed. */
+  /** Removes the peers that are no longer participants. */
   dropDepartedPeers(): void {
     this.#missing.retainPeers((id) => this.#context.peers.has(id));
   }

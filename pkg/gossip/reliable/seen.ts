@@ -3,8 +3,8 @@
  *
  * Memory is bounded: `originsMax` origins with `runsMax` runs of counters each. A gap in the counters that is
  * older than the horizon cannot be repaired, so it is given up, and its counters count as received. While an
- * origin is remembered, no rumor of it is delivered twice. An origin is forgotten when `originsMax` others
- * have sent rumors since, and then starts over.
+ * origin is remembered, no rumor of it is delivered twice. An origin is forgotten when `originsMax` others have
+ * sent rumors since, and then starts over.
  */
 import type { RumorName } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
@@ -19,11 +19,11 @@ interface Run {
 }
 
 /**
- * A set of counters that contains nearly all of 1, 2, 3, ...: all counters up to a watermark, and runs above
- * it. Between the runs are gaps, whose counters have not arrived yet.
+ * A set of counters that contains nearly all of 1, 2, 3, ...: all counters up to a watermark, and runs above it.
+ * Between the runs are gaps, whose counters have not arrived yet.
  *
- * Bounded: when there are too many runs, the oldest gap is given up, and so are gaps found before a given
- * time. Their counters then count as members of the set.
+ * Bounded: when there are too many runs, the oldest gap is given up, and so are gaps found before a given time.
+ * Their counters then count as members of the set.
  */
 export class CounterSet {
   /** Ascending, each with a gap below it. Lower gaps are older. */
@@ -61,7 +61,7 @@ export class CounterSet {
 
   /**
    * Adds a counter. O(runs), but usually it is the next one.
-   * @returns false when it was already in the set.
+   * @returns false when the counter was already in the set.
    */
   add(counter: number, now: number, runsMax: number): boolean {
     if (this.#runs.length === 0 && counter === this.#watermark + 1) {
@@ -154,7 +154,7 @@ export class SeenIds {
     }
   }
 
-  /** @returns false when it was received before. */
+  /** @returns false when the id was received before. */
   add(name: RumorName, now: number): boolean {
     const { runsMax, horizonMs } = this.#settings;
     let counters = this.#origins.get(name.origin);

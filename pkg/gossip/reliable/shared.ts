@@ -1,4 +1,4 @@
-/** The state that the parts of the protocol share. */
+/** The state that the parts of reliable gossip share. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { StepEffects } from './step-effects.ts';

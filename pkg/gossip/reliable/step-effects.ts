@@ -1,4 +1,4 @@
-/** Collects the effects of one step from the parts of the protocol. */
+/** Collects the effects of one step from the parts of reliable gossip, and tracks when their timers are due. */
 import { millis, type NodeId } from '../../core/ids.ts';
 import type { Effect, Fact } from '../../core/process.ts';
 import type { ReliableMessage } from './message.ts';
@@ -9,10 +9,10 @@ export type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 /** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
 const TIMER_MIN_MS = 1;
 
-/** The timers that ask for something that has not arrived. */
+/** The timers that request something that has not arrived. */
 const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
 
-/** If a timer is later than this, the process was busy, and what the timer would ask for may have arrived. */
+/** If a timer is later than this, the process was busy, and what the timer would request may have arrived. */
 const LATE_MS = 20;
 
 export class StepEffects {
@@ -52,7 +52,7 @@ export class StepEffects {
     this.#effects.push({ kind: 'setTimer', timer, afterMs });
   }
 
-  /** The same, relative to now. */
+  /** Like `wakeAt`, relative to now. */
   wakeAfter(timer: TimerName, afterMs: number): void {
     this.wakeAt(timer, this.#now + afterMs);
   }
@@ -62,9 +62,9 @@ export class StepEffects {
   }
 
   /**
-   * A timer has fired. If a timer that asks for something is late, it waits once more, until the messages in
-   * the queue behind it were processed.
-   * @returns its name; undefined for one that waits again, or that belongs to another protocol.
+   * Records that a timer has fired. A request timer that is late is postponed once, so that the messages queued
+   * behind it are processed first.
+   * @returns the timer's name; undefined if it was postponed, or belongs to another protocol.
    */
   onTimer(timer: string): TimerName | undefined {
     for (const [name, dueAt] of this.#dueAt) {

@@ -1,6 +1,6 @@
 /**
- * The rumors that this node can send again: the latest ones, bounded by number, bytes and age. A rumor that
- * no live node stores any more cannot be repaired.
+ * The rumors that this node can send again: the latest ones, bounded by number, bytes and age. A rumor that no
+ * live node stores any more cannot be repaired.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -16,13 +16,13 @@ export interface StoredRumor {
   readonly id: RumorId;
   readonly name: RumorName;
   readonly root: NodeId;
-  /** Its root sends it to all nodes itself, so others forward it only on request. */
+  /** Whether the root sends the rumor to all nodes itself, so that others forward it only on request. */
   readonly direct: boolean;
-  /** The number of links on its way to this node. */
+  /** The number of links that the rumor crossed to reach this node. */
   readonly hops: number;
   readonly payload: Json;
   readonly bytes: number;
-  /** When it started, by this node's clock. */
+  /** When the rumor started, by this node's clock. */
   readonly bornAt: number;
 }
 
@@ -160,7 +160,7 @@ function subtractSpans(these: readonly IdSpan[], those: readonly IdSpan[]): IdSp
     .filter(({ runs }) => runs.length > 0);
 }
 
-/** Both lists are ascending. */
+/** The runs of `these` without those of `those`. Both lists are ascending. */
 function subtractRuns(these: readonly number[], those: readonly number[]): number[] {
   const left: number[] = [];
   let other = 0;

@@ -1,29 +1,29 @@
 /**
- * How much averaging on a graph brings the nodes together: the expected share of the sum of squares of
+ * The convergence of gossip averaging on a graph: the expected share of the sum of squares of
  * y = mass - weight * mean that is left after each cycle, when nothing is lost and no node stops.
  *
  * A turn of a node changes y linearly, given the peer that the node draws. So the matrix Y = E(y y') after a
  * turn follows exactly from the one before, and its trace is the expected sum of squares. The turns are drawn,
  * in a new order for each cycle as on the nodes. Other orders change the result by less than a tenth (the tests
- * say how much).
+ * measure it).
  */
 import type { Random } from '../../core/random.ts';
 import type { Graph } from '../../topology/graph.ts';
 import type { AveragingProtocol } from '../plan.ts';
 
-/** Most multiplications: a second or two. */
+/** The most multiplications to spend: a second or two. */
 const WORK_MAX = 2e8;
 
 export interface SharesOptions {
   readonly protocol: AveragingProtocol;
   readonly graph: Graph;
-  /** Inputs that are not known are taken to be independent. */
+  /** Absent: the inputs are assumed to be independent. */
   readonly inputs?: readonly number[] | undefined;
   readonly cycles: number;
   readonly random: Random;
 }
 
-/** After each cycle from 0 on, for as many of the cycles as can be computed in time. O(n edges) per cycle. */
+/** The expected share after each cycle from 0 on, for as many cycles as `WORK_MAX` allows. O(n edges) per cycle. */
 export function expectedShares({
   protocol,
   graph,
@@ -50,7 +50,7 @@ export function expectedShares({
   return shares;
 }
 
-/** The matrix Y. */
+/** The matrix Y = E(y y'). */
 class SecondMoments {
   readonly #graph: Graph;
   readonly #n: number;
@@ -85,7 +85,7 @@ class SecondMoments {
     const probability = 1 / neighbours.length;
     const row = this.#row(i);
     const own = row[i] ?? 0;
-    // What j gets is y_i / 2 with this chance, and at most one of them gets it.
+    // Neighbour j gets y_i / 2 with this probability, and at most one neighbour gets it.
     for (const j of neighbours) {
       for (let k = 0; k < this.#n; k++) {
         if (k !== i && k !== j) this.#add(j, k, (probability * (row[k] ?? 0)) / 2);
@@ -143,7 +143,7 @@ class SecondMoments {
     return this.#y.slice(i * this.#n, (i + 1) * this.#n);
   }
 
-  /** Y is symmetric. */
+  /** Adds to both Y_ij and Y_ji, as Y is symmetric. */
   #add(i: number, j: number, value: number): void {
     this.#put(i, j, this.#at(i, j) + value);
   }

@@ -1,11 +1,11 @@
 /**
- * The convergence rate of gossip averaging (`averaging/averaging.ts`) when all nodes take part all the time
- * and nothing is lost: the expected factor by which the sum of squares of mass - weight * mean falls in a
- * cycle. It is exact in the limit of many nodes; for few nodes the factor is smaller.
+ * The convergence rate of gossip averaging (`averaging/averaging.ts`) when all nodes take part all the time and
+ * nothing is lost: the expected factor by which the sum of squares of mass - weight * mean falls in a cycle. It
+ * is exact in the limit of many nodes; for few nodes the factor is smaller.
  *
  * Sources: push-pull E(2^-(1 + Poisson(1))) = 1 / (2 sqrt e), M. Jelasity et al. 2005, section 3; pairwise,
- * every exchange removes 1/(n - 1), so 1/e is left after n of them, S. Boyd et al. 2006; push-sum 3 - 2
- * e^(1/4), from the protocol of D. Kempe et al. 2003 with nodes that send one after another.
+ * every exchange removes 1/(n - 1), so 1/e is left after n of them, S. Boyd et al. 2006; push-sum 3 - 2 e^(1/4),
+ * from the protocol of D. Kempe et al. 2003 with nodes that send one after another.
  */
 import type { AveragingProtocol } from '../plan.ts';
 

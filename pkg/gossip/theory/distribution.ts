@@ -30,10 +30,10 @@ export function quantileOf(distribution: Probabilities, share: number): number {
 }
 
 /**
- * An upper bound for the probability that the sum of `times` independent draws is at least as far from its
- * mean as `sum`, on the same side. This is Chernoff's bound: the least of M(t)^times e^(-t sum) over t, where
- * M(t) is the mean of e^(t value). It holds for every distribution, however skewed. H. Chernoff 1952, "A
- * measure of asymptotic efficiency for tests of a hypothesis based on the sum of observations".
+ * An upper bound for the probability that the sum of `times` independent draws is at least as far from its mean
+ * as `sum`, on the same side. This is Chernoff's bound: the least of M(t)^times e^(-t sum) over t, where M(t) is
+ * the mean of e^(t value). It holds for every distribution, however skewed. H. Chernoff 1952, "A measure of
+ * asymptotic efficiency for tests of a hypothesis based on the sum of observations".
  */
 export function tailBound(distribution: Probabilities, times: number, sum: number): number {
   const target = sum / times;
@@ -56,7 +56,7 @@ export function tailBound(distribution: Probabilities, times: number, sum: numbe
 /** Larger t make no difference for values that are at least 1 apart. */
 const TILT_MAX = 100;
 
-/** The logarithm of the mean of e^(t (value - wanted)), without overflow. */
+/** The logarithm of the mean of e^(t (value - target)), without overflow. */
 function logMoment(
   distribution: Probabilities,
   values: readonly number[],
@@ -79,8 +79,9 @@ export function addProbability(
 }
 
 /**
- * The number of successes in `trials` independent trials with probability `chance`. Computed from the most
- * likely number outwards, so that nothing underflows before it is negligible. O(trials).
+ * The distribution of the number of successes in `trials` independent trials that each succeed with
+ * `probability`. Computed from the most likely number outwards, so that nothing underflows before it is
+ * negligible. O(trials).
  */
 export function binomial(trials: number, probability: number): Probabilities {
   const result = new Float64Array(trials + 1);

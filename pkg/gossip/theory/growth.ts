@@ -1,11 +1,11 @@
 /**
- * How many nodes hear a rumor in one step, given how many tell it: for networks of any size, also if messages
- * are lost and nodes are dead. A step is a hop with `spec` (`mongering/spec.ts`), and a round with push, pull
- * and push-pull of fan-out 1 (`mongering/mongering.ts`).
+ * How many nodes hear a rumor in one step, given how many spread it: on complete graphs of any size, even if
+ * messages are lost and nodes are dead. A step is a hop with `spec` (`mongering/spec.ts`), and a round with
+ * push, pull and push-pull of fan-out 1 (`mongering/mongering.ts`).
  *
- * The exact distributions of the whole way (`infect-and-die.ts`, `rounds.ts`) take too long for many nodes.
- * Given the state before a step, its mean is exact here too, and the probability of what was measured has a
- * simple bound. So a run is compared with theory step by step.
+ * The exact distributions of a whole run (`infect-and-die.ts`, `rounds.ts`) take too long for many nodes. Given
+ * the state before a step, the mean of that step is exact here too, and the probability of the measured result
+ * has a simple bound. So a run is compared with theory step by step.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 
@@ -13,7 +13,7 @@ export interface SpreadingModel {
   readonly mode: 'spec' | MongeringMode;
   /** The number of nodes, dead ones included, as nodes do not know which are dead; at least 2. */
   readonly n: number;
-  /** To how many different others a node speaks in a step. */
+  /** How many different peers a node contacts in a step. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -21,9 +21,9 @@ export interface SpreadingModel {
 
 /** The state before a step. */
 export interface GrowthStep {
-  /** The living nodes that tell the rumor in this step. */
+  /** The live nodes that spread the rumor in this step. */
   readonly telling: number;
-  /** The living nodes that do not know it. */
+  /** The live nodes that do not know the rumor. */
   readonly lacking: number;
 }
 
@@ -41,10 +41,11 @@ export function hearingProbability(
 }
 
 /**
- * An upper bound for the probability that a step goes at least as far from its mean as this, on the same side.
- * One node hearing a rumor makes it less likely for others, so Chernoff's bound for independent nodes holds (D.
- * Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few tell, the same bound for
- * the messages is better: each tells a new node with a known probability at least, or at most.
+ * An upper bound for the probability that a step deviates from its mean at least as far as `heard` does, on the
+ * same side. One node hearing a rumor makes it less likely for others, so Chernoff's bound for independent nodes
+ * holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few nodes spread
+ * the rumor, the same bound applied to the messages is tighter: the probability that a message informs a new
+ * node has known lower and upper limits.
  */
 export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
@@ -72,15 +73,15 @@ function divergenceTerm(share: number, probability: number): number {
   return share <= 0 ? 0 : share * Math.log(share / probability);
 }
 
-/** A step with what came of it. */
+/** A step, with the number of nodes that heard the rumor in it. */
 export interface MeasuredStep extends GrowthStep {
   readonly heard: number;
 }
 
 /**
- * An upper bound for the probability that a rumor spreads like this or in a less likely way: that any step is so far
- * from its mean, or that all of them together are. For the sum this is Bernstein's bound for martingales (D. Freedman
- * 1975, "On tail probabilities for martingales").
+ * An upper bound for the probability that a rumor deviates from theory as far as in these steps, either in a
+ * single step or in their sum. For the sum this is Bernstein's bound for martingales (D. Freedman 1975, "On tail
+ * probabilities for martingales").
  */
 export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
   const single = steps.map((step) => stepTailBound(spreading, step, step.heard));
@@ -103,8 +104,9 @@ const NEGLIGIBLE_NODES = 1e-3;
 const STEPS_MAX = 10_000;
 
 /**
- * How many living nodes know the rumor after each step, if every step goes as expected: entry 0 is the start.
- * It ends when no node is expected to hear it any more. That a rumor may die out in its first steps is left out.
+ * How many live nodes know the rumor after each step, if every step goes as expected: entry 0 is the start. The
+ * list ends when no further node is expected to hear the rumor. The model ignores that a rumor may die out in
+ * its first steps.
  */
 export function expectedGrowth(spreading: SpreadingModel, living: number): readonly number[] {
   const growth = [1];
@@ -120,9 +122,9 @@ export function expectedGrowth(spreading: SpreadingModel, living: number): reado
 }
 
 /**
- * The expected number of rounds until all living nodes know the rumor. The last ones hear it independently of each
- * other, so after a round that leaves x nodes on average, all know it with probability e^-x. What chance does to the
- * first rounds is left out: less than a round on average.
+ * The expected number of rounds until all live nodes know the rumor. The last nodes hear it independently of
+ * each other, so after a round that leaves x uninformed nodes on average, all know it with probability e^-x. The
+ * randomness of the first rounds is ignored, which makes less than a round of difference on average.
  */
 export function expectedRounds(spreading: SpreadingModel, living: number): number {
   return expectedGrowth(spreading, living).reduce(

@@ -1,29 +1,30 @@
 /**
- * How many nodes hear a rumor in one round on any graph, given who tells it and who lacks it. Each node draws
- * its peers among its neighbours, independently of the others. So a node that lacks the rumor hears it with
- * probability
+ * How many nodes hear a rumor in one round on any graph, given which nodes spread it and which lack it. Each
+ * node draws its peers among its neighbours, independently of the others. So a node that lacks the rumor hears
+ * it with probability
  *
- *     1 - (1 - (1 - q)^2 t / d) * prod over neighbours u that tell it (1 - (1 - q) k / d(u))
+ *     1 - (1 - (1 - q)^2 t / d) * prod over spreading neighbours u (1 - (1 - q) k / d(u))
  *
- * where q is the share of lost messages, d the number of its neighbours, t how many of these tell it, and k to
- * how many a node speaks at a time; the first factor is that of `pull`, the product that of `push`.
+ * where q is the share of lost messages, d the number of its neighbours, t how many of these spread the rumor,
+ * and k the fan-out; the first factor is that of `pull`, the product that of `push`.
  *
  * Drawing one peer makes the others less likely, so the events of hearing are negatively associated, and the
  * variances of single nodes add up to an upper bound. Each round has this mean whatever the past was: crashes,
  * other rumors, nodes that lose interest. So the deviations of all rounds together are a martingale, and
- * `chanceOfAll` bounds how far it gets.
+ * `roundsTailBound` bounds its tail.
  */
 import { inNeighbours, type Graph } from '../../topology/graph.ts';
 import type { GossipModeName } from '../plan.ts';
 
+/** The number of nodes that hear the rumor in a round: its mean and its variance. */
 export interface Expectation {
   readonly expected: number;
-  /** An upper bound. */
+  /** An upper bound for the variance. */
   readonly variance: number;
 }
 
 export interface GraphGrowthOptions {
-  /** Absent: all speak to all. */
+  /** Undefined for a complete graph. */
   readonly graph: Graph | undefined;
   readonly nodes: number;
   readonly mode: Exclude<GossipModeName, 'reliable'>;
@@ -32,11 +33,11 @@ export interface GraphGrowthOptions {
   readonly loss: number;
 }
 
-/** One round. */
+/** The state before a round. */
 export interface RoundState {
   /** The nodes that spread the rumor, without duplicates. */
   readonly telling: readonly number[];
-  /** How many living nodes lack it, and whether this one does. */
+  /** How many live nodes lack the rumor. */
   readonly lacking: number;
   readonly lacks: (node: number) => boolean;
   /** Whether messages on this edge are lost. */
@@ -47,9 +48,9 @@ export class GraphGrowth {
   readonly #options: GraphGrowthOptions;
   readonly #pushes: boolean;
   readonly #pulls: boolean;
-  /** For each node, the nodes that can ask it. */
+  /** For each node, the nodes that can pull from it. */
   readonly #pullers: Graph;
-  /** For nodes that could hear it: the probability that no neighbour tells them, and how many they could ask. */
+  /** Scratch space by node: the probability that no push reaches it, and how many neighbours it could pull from. */
   readonly #missed: Float64Array;
   readonly #pullable: Int32Array;
 
@@ -63,7 +64,7 @@ export class GraphGrowth {
     this.#pullable = new Int32Array(graph.length);
   }
 
-  /** O(edges of those that tell). */
+  /** O(edges of the spreading nodes). */
   expect({ telling, lacking, lacks, isCut }: RoundState): Expectation {
     const { graph, nodes } = this.#options;
     if (graph === undefined) {
@@ -107,15 +108,15 @@ export class GraphGrowth {
     return { expected, variance };
   }
 
-  /** The probability that a node with this many neighbours reaches a certain one of them. */
+  /** The probability that a node with this many neighbours reaches a given neighbour. */
   #pushProbability(neighbours: number): number {
     const { fanOut, loss } = this.#options;
     return (1 - loss) * Math.min(1, fanOut / neighbours);
   }
 
   /**
-   * @param missed The probability that a node is not told. @param pullable The share of its neighbours that
-   * could answer it.
+   * @param missed The probability that no push reaches the node.
+   * @param pullable The share of its neighbours that could reply to a pull.
    */
   #hearingProbability(missed: number, pullable: number): number {
     const answered = this.#pulls ? (1 - this.#options.loss) ** 2 * pullable : 0;
@@ -123,17 +124,20 @@ export class GraphGrowth {
   }
 }
 
-/** What was expected of a round, and how many heard. */
+/** What was expected of a round, and how many nodes heard the rumor in it. */
 export interface Round extends Expectation {
   readonly heard: number;
 }
 
-/** The bound is for a variance that is known before. So it is used for 1, 1.1, 1.1^2, ..., each with a smaller share. */
+/**
+ * Freedman's inequality needs a variance that is fixed in advance. So it is applied to the variances 1, 1.1,
+ * 1.1^2, ... in a union bound, which gives each a smaller share of the probability.
+ */
 const VARIANCE_STEP = 1.1;
 
 /**
- * An upper bound for the probability that all rounds together are so far from their mean, by Bernstein's inequality for
- * martingales, known as Freedman's inequality.
+ * An upper bound for the probability that all rounds together deviate this far from their mean, by Bernstein's
+ * inequality for martingales, known as Freedman's inequality.
  */
 export function chanceOfAll(rounds: Iterable<Round>): number {
   let [distance, variance] = [0, 0];

@@ -2,21 +2,20 @@
  * The exact reach of infect-and-die (`mongering/spec.ts`): every node that receives a rumor sends it once to
  * `fanOut` different others, each with the same probability.
  *
- * The order in which informed nodes send does not change the final result, so let them send one by one. When
- * c nodes know the rumor, the next sender draws `fanOut` of the other n - 1 nodes, of which n - c do not know
- * it. That number is hypergeometric, and each of these receives the rumor with probability 1 - loss. The
- * process ends when all informed nodes have sent.
+ * The order in which informed nodes send does not change the final result, so let them send one by one. When c
+ * nodes know the rumor, the next sender draws `fanOut` of the other n - 1 nodes, of which n - c do not know it.
+ * That number is hypergeometric, and each of these receives the rumor with probability 1 - loss. The process
+ * ends when all informed nodes have sent.
  *
- * Source of the argument about the order: D. Ludwig 1975, "Final size distribution for epidemics". For large
- * n: A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale
- * systems".
+ * Source of the argument about the order: D. Ludwig 1975, "Final size distribution for epidemics". For large n:
+ * A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".
  */
 import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
 
 export interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
   readonly n: number;
-  /** The number of peers that each node tells, an integer. More than n - 1 means n - 1. */
+  /** The number of peers that each node sends to, an integer. More than n - 1 means n - 1. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -24,10 +23,7 @@ export interface InfectAndDieModel {
 
 /** How far a rumor spreads. */
 export interface Reach {
-  /**
-   * The distribution of the number of nodes that know the rumor at the end, including the origin: entries 0
-   * to n.
-   */
+  /** The distribution of the number of nodes that know the rumor at the end, including the origin: entries 0 to n. */
   readonly nodes: Probabilities;
   /** The expected share of nodes that know it at the end. */
   readonly coverage: number;
@@ -70,9 +66,7 @@ export function reachOf(nodes: Probabilities): Reach {
   return { nodes, coverage: meanOf(nodes) / n, all: nodes[n] ?? 0 };
 }
 
-/**
- * The distribution of the number of newly informed nodes after one sender, when `know` nodes know the rumor.
- */
+/** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */
 function newlyInformed({
   n,
   know: informed,

@@ -1,16 +1,16 @@
 /**
  * The number of rounds until all nodes know a rumor, with push, pull and push-pull of fan-out 1 (`mongering`,
- * stop `never`). In every round each node contacts one random other. With push, informed nodes send the
- * rumor; with pull, the others ask for it. A round spreads only what was known at its start.
+ * stop `never`). In every round each node contacts one random other. With push, informed nodes send the rumor;
+ * with pull, the others ask for it. A round spreads only what was known at its start.
  *
  * The exact distribution comes from a Markov chain over the number c of informed nodes. Each uninformed node
- * contacts an informed one with probability c / (n - 1). Then the contacts of informed nodes reach, one by
- * one, a node that is still uninformed with probability (uninformed so far) / (n - 1).
+ * contacts an informed one with probability c / (n - 1). Then the contacts of informed nodes reach, one by one,
+ * a node that is still uninformed with probability (uninformed so far) / (n - 1).
  *
  * For many nodes: push log2 n + ln n (B. Pittel 1987, "On spreading a rumor"), pull log2 n + log2 ln n,
- * push-pull log3 n + log2 ln n (R. Karp et al. 2000, "Randomized rumor spreading"; B. Doerr, A. Kostrygin
- * 2017, "Randomized rumor spreading revisited"). Each holds up to a constant: 1 to 2 more rounds for push and
- * pull, less than one for push-pull.
+ * push-pull log3 n + log2 ln n (R. Karp et al. 2000, "Randomized rumor spreading"; B. Doerr, A. Kostrygin 2017,
+ * "Randomized rumor spreading revisited"). Each holds up to a constant: 1 to 2 more rounds for push and pull,
+ * less than one for push-pull.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 import { addProbability, binomial, type Probabilities } from './distribution.ts';
@@ -70,8 +70,8 @@ export function roundsFormula(mode: MongeringMode, n: number): number {
 }
 
 /**
- * The distribution of the number of newly informed nodes in a round that begins with `know` informed ones:
- * entries 0 to n - know.
+ * The distribution of the number of newly informed nodes in a round that begins with `informed` informed nodes:
+ * entries 0 to n - informed.
  */
 function afterRound({ mode, n, loss }: RoundsModel, informed: number): Probabilities {
   const uninformed = n - informed;
