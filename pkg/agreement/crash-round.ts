@@ -2,11 +2,28 @@
  * The formulas for worst-case contraction factors, from which the descriptions of the algorithms are built.
  * Every factor here is tight: the tests find an adversary that attains it by exhaustive search.
  */
-import { isAverage, type AverageName, type RuleName } from './plan.ts';
-import { ONE, ZERO, fraction } from './rational.ts';
-import type { Rational } from './rational.ts';
+import { largestProduct, selectedCount } from './multiset.ts';
+import { isAverage, type AgreementSetting, type AverageName, type RuleName } from './plan.ts';
+import { HALF, ONE, ZERO, fraction, max, type Rational } from './rational.ts';
 
-const HALF = fraction(1n, 2n);
+/**
+ * The factor of an algorithm whose worst case is the same in every round. It follows from two numbers: after
+ * trimming, two nodes average `kept` values each, which differ in at most `differing` of them.
+ * - mean: differing/kept; select: one of c(kept, differing) selected values differs.
+ * - midpoint: 1/2, as some value is common to both.
+ * - median: 1, except 1/2 when `kept` is even and one value differs. In that case the numbers of values above
+ *   any threshold differ by at most 1, but moving both middle values across it takes 2.
+ * - the neighbour rules: 1.
+ */
+export function steadyFactor(rule: RuleName, kept: number, differing: number): Rational {
+  if (!isAverage(rule)) return ONE;
+  return {
+    mean: fraction(BigInt(differing), BigInt(kept)),
+    midpoint: HALF,
+    select: fraction(1n, BigInt(selectedCount(kept, differing))),
+    median: kept % 2 === 0 && differing === 1 ? HALF : ONE,
+  }[rule];
+}
 
 /**
  * The worst-case factor of a synchronous round in which `crashing` of the `alive` nodes crash, each after
@@ -65,4 +82,62 @@ function selectCrashFactor(f: number, s: number, c: number): Rational {
   const r = q * f - s;
   if (r > 0 && c < r + 2) return fraction(1n, BigInt(q));
   return fraction(r === 0 ? 1n : 2n, BigInt(q + 1));
+}
+
+/**
+ * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes is
+ * no worse than a first round with as many survivors, as no factor decreases with the number of crashes if the
+ * number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
+ */
+export function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
+  return Array.from(
+    { length: f },
+    (_, index) => crashRoundFactor(rule, f, n, index + 1) ?? ONE,
+  ).reduce(max, ZERO);
+}
+
+/**
+ * `Algorithm.runRatios` of sync-crash. The f crashes are distributed over the rounds in the worst way: ratio R
+ * is the maximum of the products of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is
+ * worse follows round by round. That some run is as bad is checked by trying all runs of up to 5 nodes.
+ *
+ * Dynamic programming over the number of crashes left: with `left` of them, n - f + left nodes are alive. A
+ * round without a crash makes the ratio 0, so only rounds with crashes are considered. O(f^2) per ratio.
+ * Intermediate fractions are not reduced, as that would take most of the time.
+ */
+export function* crashRatios({ rule, n, f }: AgreementSetting): Generator<Rational, void> {
+  const factors = Array.from({ length: f + 1 }, (_, left) =>
+    Array.from(
+      { length: left },
+      (__, index) => crashRoundFactor(rule, f, n - f + left, index + 1) ?? ONE,
+    ),
+  );
+  let worst: readonly Rational[] = factors.map(() => ONE);
+  for (let round = 1; round <= f + 1; round++) {
+    const later = worst;
+    worst = factors.map((row, left) =>
+      row
+        .map((factor, index) => unreducedProduct(factor, later[left - index - 1] ?? ZERO))
+        .reduce(max, ZERO),
+    );
+    const { n: upper, d: lower } = worst[f] ?? ZERO;
+    yield fraction(upper, lower);
+  }
+}
+
+/** Sufficient for `compare`, `max` and further products. */
+function unreducedProduct(a: Rational, b: Rational): Rational {
+  return { n: a.n * b.n, d: a.d * b.d };
+}
+
+/**
+ * `Algorithm.runRatios` of sync-gradecast. If t_r liars do their harm in round r, a share of t_r / (n - 2t)
+ * remains, and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
+ */
+export function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
+  const kept = BigInt(n - 2 * f);
+  for (let rounds = 1; rounds <= f; rounds++) {
+    yield fraction(largestProduct(f, rounds), kept ** BigInt(rounds));
+  }
+  yield ZERO;
 }

@@ -12,7 +12,7 @@ import { settingOfPlan, type AgreementPlan } from './plan.ts';
 import { nextValue } from './rules.ts';
 
 /** What a node has received by the end of a round. */
-export interface RoundInput<V> {
+interface RoundInput<V> {
   readonly self: NodeId;
   /** The round that ends. */
   readonly round: number;

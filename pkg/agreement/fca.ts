@@ -38,7 +38,7 @@
  */
 import type { Arithmetic } from './arithmetic.ts';
 import type { AgreementPlan } from './plan.ts';
-import { ZERO, add, compare, fraction, mul, sub, type Rational } from './rational.ts';
+import { HALF, ZERO, add, compare, fraction, mul, sub, type Rational } from './rational.ts';
 import { exactReader } from './spread.ts';
 
 type FcaParameters = Pick<AgreementPlan, 'delta' | 'arithmetic' | 'ids' | 'f'>;
@@ -59,7 +59,7 @@ export function fcaInputMargin(plan: FcaParameters): Rational {
 
 /** How far the honest values of the next round may lie outside the range of those of `round`: t d_r / n. */
 export function fcaRoundMargin(plan: FcaParameters, round: number): Rational {
-  return mul(spreadBound(plan, round + 1), fraction(1n, 2n));
+  return mul(spreadBound(plan, round + 1), HALF);
 }
 
 /**

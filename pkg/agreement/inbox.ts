@@ -11,7 +11,7 @@ import type { NodeId } from '../core/ids.ts';
 export type Heard<V> = readonly [from: NodeId, value: V];
 
 /** Counts the messages that were not a first, valid value for the current round, by reason. */
-export interface InboxCounters {
+interface InboxCounters {
   /** For a round that was over. */
   late: number;
   /** For a later round; stored until then. */
@@ -24,8 +24,12 @@ export interface InboxCounters {
   malformed: number;
 }
 
+export function zeroCounters(): InboxCounters {
+  return { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+}
+
 export class Inbox<V> {
-  readonly counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+  readonly counters = zeroCounters();
   readonly #valuesByRound = new Map<number, Map<NodeId, V>>();
   readonly #maxRounds: number;
   #round = 0;

@@ -1,7 +1,7 @@
 /** The messages of all agreement algorithms. */
-import type { BinaryMessage } from './binary/message.ts';
-import type { DelphiMessage } from './delphi/message.ts';
-import type { GradecastMessage } from './gradecast/message.ts';
+import type { BinaryMessage } from './binary/engine.ts';
+import type { DelphiMessage } from './delphi/engine.ts';
+import type { GradecastMessage } from './gradecast/engine.ts';
 import type { ValueMessage } from './value-message.ts';
 import type { WitnessMessage } from './witness/message.ts';
 

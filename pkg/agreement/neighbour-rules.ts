@@ -10,7 +10,7 @@ import { reduce } from './multiset.ts';
 import type { NeighbourRuleName } from './plan.ts';
 
 /** Which values of its neighbours a node includes in the mean. */
-export interface NeighbourRule {
+interface NeighbourRule {
   readonly name: NeighbourRuleName;
   /** What the rule computes, for help texts and generated documents. */
   readonly summary: string;

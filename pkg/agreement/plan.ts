@@ -17,7 +17,7 @@ export type AverageName = 'mean' | 'midpoint' | 'select' | 'median';
 /** How a node averages the values of its neighbours in a graph. */
 export type NeighbourRuleName = 'w-msr' | 'iabc';
 
-export type BuiltInRule = AverageName | NeighbourRuleName;
+type BuiltInRule = AverageName | NeighbourRuleName;
 
 /** `own`: a user-defined function (`own-rule.ts`). */
 export type RuleName = BuiltInRule | 'own';

@@ -13,7 +13,7 @@ export interface Rational {
 export const TEXT_CHARS_MAX = 20_000;
 
 /** The largest absolute value of a decimal exponent that `fromText` accepts. A double needs 324. */
-export const EXPONENT_MAX = 1_100;
+const EXPONENT_MAX = 1_100;
 
 /**
  * The fraction n/d in lowest terms.
@@ -28,6 +28,7 @@ export function fraction(n: bigint, d = 1n): Rational {
 
 export const ZERO: Rational = Object.freeze(fraction(0n));
 export const ONE: Rational = Object.freeze(fraction(1n));
+export const HALF: Rational = Object.freeze(fraction(1n, 2n));
 
 export function add(a: Rational, b: Rational): Rational {
   return a.d === b.d ? fraction(a.n + b.n, a.d) : fraction(a.n * b.d + b.n * a.d, a.d * b.d);

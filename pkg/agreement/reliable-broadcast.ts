@@ -38,7 +38,7 @@ interface Instance<V> {
   readied: boolean;
 }
 
-const NO_PROGRESS = { say: [], delivered: undefined } as const;
+const NO_PROGRESS = { send: [], delivered: undefined } as const;
 
 export class ReliableBroadcast<V> {
   readonly #self: NodeId;
@@ -68,8 +68,8 @@ export class ReliableBroadcast<V> {
   /** Broadcasts this node's value of a round. Must be called only once per round. */
   start(round: number, value: V): BroadcastProgress<V> {
     const init: BroadcastStep<V> = { kind: 'init', origin: this.#self, round, value };
-    const { send: say, delivered } = this.receive(this.#self, init);
-    return { send: [init, ...say], delivered };
+    const { send, delivered } = this.receive(this.#self, init);
+    return { send: [init, ...send], delivered };
   }
 
   /** Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no effect. */
@@ -124,8 +124,8 @@ export class ReliableBroadcast<V> {
   /** Sends this node's echo or ready to all peers, and counts it locally too. */
   #castVote(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
     const votes = own.kind === 'echo' ? instance.echoes : instance.readies;
-    const { send: say, delivered } = this.#countVote(instance, votes, this.#self, own);
-    return { send: [own, ...say], delivered };
+    const { send, delivered } = this.#countVote(instance, votes, this.#self, own);
+    return { send: [own, ...send], delivered };
   }
 
   #instanceOf(name: string): Instance<V> | 'over' {

@@ -76,18 +76,12 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     this.#lastRound = plan.rounds;
   }
 
-  /** Round `round` has begun, and its value is known: drops the data of earlier rounds. */
-  protected abstract onRoundStart(): void;
   /** Sends the value of the current round to the peers, and starts the round's timer if there is one. */
   protected abstract sendValue(now: Millis): void;
   /** Handles a message. Also called after the decision, as slower nodes may still need this node's replies. */
   protected abstract receive(from: NodeId, message: M, now: Millis): void;
   /** The values from which the next value is computed; undefined while the round is incomplete. */
   protected abstract gather(own: V, now: Millis): readonly Heard<V>[] | undefined;
-  /** A timer of this engine has fired while the engine runs. */
-  protected abstract onTimer(timer: string, now: Millis): void;
-  /** The engine stops: clears its timers. */
-  protected abstract clearTimers(): void;
   /** The fields of the engine that affect its future behaviour, for `fingerprint`. */
   protected abstract prospects(): Json;
   /** For `view`: the numbers of irregular messages, by reason. */
@@ -163,10 +157,17 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     for (const to of peers) this.addEffect({ kind: 'send', to, body });
   }
 
+  /** Called when a round has begun and its value is known. An engine may drop the data of earlier rounds. */
+  protected onRoundStart(): void {}
+
+  /** Called when a timer fires while the engine is running. */
+  protected onTimer(_timer: string, _now: Millis): void {}
+
+  /** Called when the engine stops running. */
+  protected clearTimers(): void {}
+
   /** Called when the node has decided because it reached its last round. */
-  protected onHalt(): void {
-    // Most engines have nothing more to send.
-  }
+  protected onHalt(): void {}
 
   /** Continues after a restart: sends what the peers lack, and requests what this node lacks. */
   protected onResume(now: Millis): void {

@@ -14,7 +14,7 @@ import { applyNeighbourRule } from './neighbour-rules.ts';
 import { applyOwnRule, type OwnRule } from './own-rule.ts';
 
 /** A way to average the values that are left after trimming. */
-export interface AveragingRule {
+interface AveragingRule {
   readonly name: AverageName;
   /** What the rule computes, for help texts and generated documents. */
   readonly summary: string;
@@ -96,7 +96,7 @@ export function nextValue<V>(
   if (rule !== 'own') {
     return AVERAGING_RULES[rule].average(arithmetic, trimmed, selectStepOf(setting));
   }
-  invariant(ownRule !== undefined, 'who computes with a rule of the user has its function');
+  invariant(ownRule !== undefined, 'rule: own needs the function of the rule');
   return applyOwnRule(arithmetic, ownRule, trimmed, { n, f, own, heard: sorted });
 }
 
@@ -108,7 +108,7 @@ function zerosForMissing<V>(
 ): readonly V[] {
   if (ALGORITHMS[setting.model].missing !== 'zero') return [];
   const zero = arithmetic.parse(0);
-  invariant(zero !== undefined, '0 is a number');
+  invariant(zero !== undefined, 'every arithmetic can parse 0');
   return Array.from({ length: Math.max(0, quorumOf(setting) - received) }, () => zero);
 }
 

@@ -5,7 +5,7 @@ import type { AgreementPlan } from './plan.ts';
 import { ZERO, type Rational } from './rational.ts';
 import { exactReader, spread } from './spread.ts';
 
-export interface ValidityMargin {
+interface ValidityMargin {
   /** How far values may lie outside the range of the honest inputs, in any round. */
   readonly ofInputs: Rational;
   /**

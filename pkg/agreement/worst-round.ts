@@ -19,7 +19,7 @@ export interface RoundCounts {
 }
 
 /** The values that one node may hold at the end of a round. */
-export interface NodeView extends RoundCounts {
+interface NodeView extends RoundCounts {
   /** The node's own input, which is included in the counts. */
   readonly own: number;
 }
@@ -41,7 +41,7 @@ export interface RoundStep {
 }
 
 /** The two nodes whose values differ most after a round. */
-export interface Divergence {
+interface Divergence {
   /** The inputs of all correct nodes. */
   readonly inputs: RoundCounts;
   readonly low: RoundStep;
@@ -96,9 +96,9 @@ export function staysInEveryRange(
   crashing = setting.f,
 ): boolean {
   const cached = memoize(next);
-  return scenariosOf(setting, crashing).every(({ views: holdings }) => {
-    const results = holdings.map(cached);
-    return holdings.every(({ zeros, ones }) =>
+  return scenariosOf(setting, crashing).every(({ views }) => {
+    const results = views.map(cached);
+    return views.every(({ zeros, ones }) =>
       results.every(
         (value) =>
           (zeros > 0 || compare(value, ONE) === 0) && (ones > 0 || compare(value, ZERO) === 0),
@@ -121,12 +121,12 @@ function memoize(next: NextValue): (held: NodeView) => Rational {
 
 /** Candidate pairs of distinct nodes, among them the pair whose next values differ most. */
 function extremePairs(
-  { zeros, ones, views: holdings }: Scenario,
+  { zeros, ones, views }: Scenario,
   next: (held: NodeView) => Rational,
 ): readonly (readonly [low: RoundStep, high: RoundStep])[] {
   const [ofZeros, ofOnes] = [0, 1].map((own) =>
     extremes(
-      holdings
+      views
         .filter((held) => held.own === own)
         .map((held): RoundStep => ({ held, value: next(held) })),
     ),
@@ -175,7 +175,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
       splits(crashing).map((dying) => ({
         ...alive,
         dying,
-        holdings: subsets(dying).flatMap((heard) =>
+        views: subsets(dying).flatMap((heard) =>
           distinctInputs(alive).map((own) => viewOf(own, alive, heard)),
         ),
       })),
@@ -184,7 +184,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
   'async-crash': (n, f) =>
     splits(n).map((all) => ({
       ...all,
-      holdings: distinctInputs(all).flatMap((own) =>
+      views: distinctInputs(all).flatMap((own) =>
         subsetsWithOwn(all, own, n - f).map((chosen) => viewOf(own, chosen)),
       ),
     })),
@@ -197,7 +197,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({
         ...sum(reaching, faulty),
-        holdings: subsets(faulty).flatMap((heard) =>
+        views: subsets(faulty).flatMap((heard) =>
           [...distinctInputs(reaching), ...distinctInputs(heard)].map((own) =>
             viewOf(own, reaching, heard),
           ),
@@ -207,7 +207,7 @@ const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
   'async-byzantine': (n, f) =>
     splits(n - f).map((correct) => ({
       ...correct,
-      holdings: subsets({ zeros: f, ones: f })
+      views: subsets({ zeros: f, ones: f })
         .filter((lies) => lies.zeros + lies.ones <= f)
         .flatMap((lies) => {
           const heard = n - f - lies.zeros - lies.ones;
@@ -223,7 +223,7 @@ function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix):
   return splits(n - asymmetric - symmetric - benign).flatMap((correct) =>
     splits(symmetric).map((symmetricLies) => ({
       ...correct,
-      holdings: splits(asymmetric).flatMap((lies) =>
+      views: splits(asymmetric).flatMap((lies) =>
         distinctInputs(correct).map((own) => viewOf(own, correct, symmetricLies, lies)),
       ),
     })),

@@ -3,7 +3,7 @@
  * this, a run with one unreachable node would never end.
  */
 
-export interface FrontierOptions {
+interface FrontierOptions {
   /** The nodes to which `node` could push the rumor, or that could pull it from `node`; undefined: all. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
   /** Whether a node still spreads the rumor. */
@@ -39,7 +39,7 @@ export class Front {
   }
 
   #hasAudience(node: number): boolean {
-    const { audienceOf, tells, lacks } = this.#options;
-    return tells(node) && (audienceOf(node)?.some(lacks) ?? true);
+    if (!this.#options.tells(node)) return false;
+    return this.#options.audienceOf(node)?.some(this.#options.lacks) ?? true;
   }
 }

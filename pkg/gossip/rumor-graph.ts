@@ -10,7 +10,7 @@ import { graphOf } from './neighbours.ts';
 import { type RumorsPlan, ROUNDS_MAX } from './plan.ts';
 import { GraphGrowth } from './theory/hearers.ts';
 
-export interface RumorGraphOptions {
+interface RumorGraphOptions {
   readonly plan: RumorsPlan;
   readonly nodes: number;
   readonly loss: number;

@@ -18,7 +18,7 @@ import type { MessageComposer } from './message-composer.ts';
 /** The timer of `sweep`. */
 export const SWEEP_TIMER = 'sweep';
 
-export interface ViewSyncParts {
+interface ViewSyncParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;

@@ -18,7 +18,7 @@ import type { MessageComposer } from './message-composer.ts';
 /** The timer for pings to suspects. */
 export const INQUIRY_TIMER = 'inquiry';
 
-export interface SuspectProberParts {
+interface SuspectProberParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;

@@ -32,7 +32,7 @@ export class MemberTable {
   /** This node's own record. */
   get own(): Member {
     const own = this.#records.get(this.self);
-    invariant(own, 'a node knows itself');
+    invariant(own, 'the member table lacks the node itself');
     return own;
   }
 

@@ -8,7 +8,7 @@ import { transmitLimit, type NewsQueue } from './news-queue.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { Suspicion } from './suspicion.ts';
 
-export interface ComposerParts {
+interface ComposerParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;

@@ -21,7 +21,7 @@ export const DIRECT_TIMER = 'direct';
 /** The timer of a check is `check:` and the member's id. */
 export const CHECK_TIMER = 'check:';
 
-export interface ProberParts {
+interface ProberParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;

@@ -52,11 +52,11 @@ export function isLiving({ state }: MemberClaim): boolean {
 export function hear(
   known: MemberClaim | undefined,
   received: MemberClaim,
-): { known: MemberClaim; say: ClaimReaction } {
-  if (known === undefined) return { known: received, say: 'pass on' };
+): { known: MemberClaim; reaction: ClaimReaction } {
+  if (known === undefined) return { known: received, reaction: 'pass on' };
   const effective = isLiving(known) && received.state === 'dead' ? suspected(received) : received;
-  if (compareClaims(effective, known) > 0) return { known: effective, say: 'pass on' };
-  return { known, say: contradicts(known, received) ? 'correct' : 'nothing' };
+  if (compareClaims(effective, known) > 0) return { known: effective, reaction: 'pass on' };
+  return { known, reaction: contradicts(known, received) ? 'correct' : 'nothing' };
 }
 
 /**
@@ -68,14 +68,14 @@ export function hear(
 export function hearOfSelf(
   own: MemberClaim,
   received: MemberClaim,
-): { known: MemberClaim; say: ClaimReaction } {
-  if (own.state === 'left') return { known: own, say: 'nothing' };
+): { known: MemberClaim; reaction: ClaimReaction } {
+  if (own.state === 'left') return { known: own, reaction: 'nothing' };
   const above = received.incarnation > own.incarnation;
   const accused = received.incarnation === own.incarnation && received.state !== 'alive';
   if (!above && !accused) {
-    return { known: own, say: received.state === 'alive' ? 'nothing' : 'correct' };
+    return { known: own, reaction: received.state === 'alive' ? 'nothing' : 'correct' };
   }
-  return { known: { state: 'alive', incarnation: received.incarnation + 1 }, say: 'correct' };
+  return { known: { state: 'alive', incarnation: received.incarnation + 1 }, reaction: 'correct' };
 }
 
 /** The claim that accuses a member in its known incarnation. */

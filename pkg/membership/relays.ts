@@ -20,7 +20,7 @@ interface Relay {
   readonly sequence: number;
 }
 
-export interface RelaysParts {
+interface RelaysParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;

@@ -18,11 +18,11 @@ export interface SuspicionTimes {
 
 /** How long a suspicion with this many confirmations lasts, in ms. */
 export function suspicionMs(
-  { minMs, maxMs, expectedConfirmations: wanted }: SuspicionTimes,
+  { minMs, maxMs, expectedConfirmations }: SuspicionTimes,
   confirmations: number,
 ): number {
-  if (confirmations >= wanted) return minMs;
-  const share = Math.log(confirmations + 1) / Math.log(wanted + 1);
+  if (confirmations >= expectedConfirmations) return minMs;
+  const share = Math.log(confirmations + 1) / Math.log(expectedConfirmations + 1);
   return Math.max(minMs, maxMs - (maxMs - minMs) * share);
 }
 

@@ -32,7 +32,7 @@ const PUSH_MS_EACH = 2;
  */
 const PUSH_CONTACTS = 2;
 
-export interface MembershipViewParts {
+interface MembershipViewParts {
   readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
   readonly members: MemberTable;
@@ -71,8 +71,8 @@ export class MembershipView {
   /** Notifies this node's other contacts of members that are connected to it and already know each other. */
   introduce(ids: readonly NodeId[]): void {
     const { composer, members } = this.#parts;
-    const told = new Set(ids);
-    for (const id of this.#sampleContacts()) if (!told.has(id)) composer.sendUpdates(id, ids);
+    const introduced = new Set(ids);
+    for (const id of this.#sampleContacts()) if (!introduced.has(id)) composer.sendUpdates(id, ids);
     for (const id of ids) members.markContact(id);
   }
 
@@ -88,15 +88,15 @@ export class MembershipView {
       // Do not store a claim that is too old to be remembered, or a member for which there is no room.
       if (update.ageMs >= settings.tombstoneMs || members.isFull) return false;
     }
-    const { known: next, say } = hear(known, update);
-    if (say === 'pass on') {
+    const { known: next, reaction } = hear(known, update);
+    if (reaction === 'pass on') {
       const { state, incarnation } = next;
       const newer = known === undefined || incarnation > known.incarnation;
       const info = newer ? update.info : known.info;
       this.#setStatus(update.id, { state, incarnation, info }, effects.now - update.ageMs);
     }
     if (isLiving(next) && next.incarnation === update.incarnation) this.#countAccusers(update);
-    return say === 'correct';
+    return reaction === 'correct';
   }
 
   /** Suspects a member on this node's own evidence. */
@@ -138,13 +138,13 @@ export class MembershipView {
    */
   push(): void {
     const { members, composer, random, settings } = this.#parts;
-    const [come, newcomers, urgent] = [this.#joined, this.#newcomers, this.#urgent];
+    const [joined, newcomers, urgent] = [this.#joined, this.#newcomers, this.#urgent];
     this.#joined = [];
     this.#newcomers = [];
     this.#urgent = false;
     if (settings.pushPeers === 0) return;
     for (const [i, id] of this.#sampleContacts().entries()) {
-      composer.sendUpdates(id, i < PUSH_CONTACTS * settings.pushPeers ? come : newcomers);
+      composer.sendUpdates(id, i < PUSH_CONTACTS * settings.pushPeers ? joined : newcomers);
     }
     if (!urgent) return;
     for (const id of members.sample(settings.pushPeers, random))
@@ -160,8 +160,8 @@ export class MembershipView {
   #applyUpdateAboutSelf(update: Update): ClaimReaction {
     const { members, health, composer, effects } = this.#parts;
     const { own } = members;
-    const { known, say } = hearOfSelf(own, update);
-    if (known.incarnation === own.incarnation) return say;
+    const { known, reaction } = hearOfSelf(own, update);
+    if (known.incarnation === own.incarnation) return reaction;
     members.put(members.self, { ...own, ...known });
     this.refutations += 1;
     // A claim about an earlier process says nothing about the health of this process.
@@ -170,7 +170,7 @@ export class MembershipView {
     for (const accuser of update.by) {
       if (members.living.has(accuser)) composer.send(accuser, { kind: 'news' });
     }
-    return say;
+    return reaction;
   }
 
   /** Counts the accusers of a suspect, and schedules a probe by this node as a second opinion. */

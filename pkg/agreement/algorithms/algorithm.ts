@@ -8,7 +8,7 @@ import type { Model, RuleName, AgreementSetting, StopKind } from '../plan.ts';
 import type { Rational } from '../rational.ts';
 
 /** The text about an algorithm in `docs/theory.md`, in Markdown. */
-export interface AlgorithmDoc {
+interface AlgorithmDoc {
   /** How a node computes its next value. */
   readonly update: string;
   /** The number of messages in a round without faults, as a formula. */
@@ -52,7 +52,7 @@ export interface Algorithm {
   quorum(setting: AgreementSetting): number;
   /**
    * How many values the next value must be computed from, and whether the node's own must be among them.
-   * @param senders How many others the node hears: on an incomplete graph not all.
+   * @param senders How many other nodes send to this node: fewer than n - 1 on an incomplete graph.
    */
   heard(
     setting: AgreementSetting,

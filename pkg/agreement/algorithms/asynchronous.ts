@@ -1,7 +1,7 @@
 /** The algorithms that make no timing assumptions, with their guarantees. */
 import { allToAll, type Algorithm } from './algorithm.ts';
-import { steadyFactor } from './steady-factor.ts';
-import { fraction, ONE } from '../rational.ts';
+import { steadyFactor } from '../crash-round.ts';
+import { HALF, ONE } from '../rational.ts';
 
 /** Asynchronous rounds that use the first n - f values; nodes may crash. */
 export const asyncCrash: Algorithm = {
@@ -78,7 +78,7 @@ export const asyncWitness: Algorithm = {
   commonCore: true,
   trim: ({ f }) => f,
   selectStep: () => 0,
-  factor: () => fraction(1n, 2n),
+  factor: () => HALF,
   // n broadcasts of (n - 1) + 2 n (n - 1) messages, and a report of each node to all others.
   messagesPerRound: ({ n }) => n * (n - 1 + 2 * n * (n - 1)) + n * (n - 1),
   page: {
@@ -109,7 +109,7 @@ export const asyncBinary: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: () => 0,
-  factor: () => fraction(1n, 2n),
+  factor: () => HALF,
   differsWithoutFaults: true,
   // At most: ECHO of the node's own value, ECHO of the other value, and ECHO2.
   messagesPerRound: (setting) => 3 * allToAll(setting),
@@ -141,7 +141,7 @@ export const asyncDelphi: Algorithm = {
   missing: 'left out',
   trim: () => 0,
   selectStep: () => 0,
-  // Each round halves the differences between weights (`DelphiGrid`). Values need not come closer in each round.
+  // Each round halves the differences between weights (`DelphiGrid`). Values need not come closer.
   factor: () => ONE,
   differsWithoutFaults: true,
   // One bundle of ECHO and one of ECHO2. More are sent when checkpoints reach their quorum at different times.

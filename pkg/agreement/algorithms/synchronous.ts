@@ -1,10 +1,8 @@
 /** The algorithms whose rounds end by the clock, with their guarantees. */
-import { crashRoundFactor } from '../crash-round.ts';
-import type { AgreementSetting } from '../plan.ts';
-import { ONE, ZERO, fraction, max, type Rational } from '../rational.ts';
+import { crashRatios, gradecastRatios, steadyFactor, worstCrashRound } from '../crash-round.ts';
+import type { AgreementSetting, FaultMix } from '../plan.ts';
+import { HALF, ONE, ZERO, fraction, type Rational } from '../rational.ts';
 import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';
-import { steadyFactor } from './steady-factor.ts';
-import { largestProduct } from '../multiset.ts';
 
 /** Synchronous rounds; nodes may crash. */
 export const syncCrash: Algorithm = {
@@ -39,54 +37,6 @@ export const syncCrash: Algorithm = {
   },
 };
 
-/**
- * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes is
- * no worse than a first round with as many survivors, as no factor decreases with the number of crashes if the
- * number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
- */
-function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
-  return Array.from(
-    { length: f },
-    (_, index) => crashRoundFactor(rule, f, n, index + 1) ?? ONE,
-  ).reduce(max, ZERO);
-}
-
-/**
- * `Algorithm.runRatios` of sync-crash. The f crashes are distributed over the rounds in the worst way: ratio R
- * is the maximum of the products of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is
- * worse follows round by round. That some run is as bad is checked by trying all runs of up to 5 nodes.
- *
- * Dynamic programming over the number of crashes left: with `left` of them, n - f + left nodes are alive. A
- * round without a crash makes the ratio 0, so only rounds with crashes are considered. O(f^2) per ratio.
- * Intermediate fractions are not reduced, as that would take most of the time.
- */
-function* crashRatios({ rule, n, f }: AgreementSetting): Generator<Rational, void> {
-  const factors = Array.from({ length: f + 1 }, (_, left) =>
-    Array.from(
-      { length: left },
-      (__, index) => crashRoundFactor(rule, f, n - f + left, index + 1) ?? ONE,
-    ),
-  );
-  let worst: readonly Rational[] = factors.map(() => ONE);
-  for (let round = 1; round <= f + 1; round++) {
-    const later = worst;
-    worst = factors.map((row, left) =>
-      row
-        .map((factor, index) => unreducedProduct(factor, later[left - index - 1] ?? ZERO))
-        .reduce(max, ZERO),
-    );
-    const { n: upper, d: lower } = worst[f] ?? ZERO;
-    yield fraction(upper, lower);
-  }
-}
-
-/** Sufficient for `compare`, `max` and further products. */
-function unreducedProduct(a: Rational, b: Rational): Rational {
-  return { n: a.n * b.n, d: a.d * b.d };
-}
-
-const HALF = fraction(1n, 2n);
-
 /** Synchronous rounds; nodes may omit messages. */
 export const syncOmission: Algorithm = {
   model: 'sync-omission',
@@ -107,13 +57,11 @@ export const syncOmission: Algorithm = {
   selectStep: ({ f }) => f,
   // The same as a round in which c nodes crash after reaching only some of the others. But these nodes continue,
   // so every round may be the worst. The value of a node that omits messages is as valid as any other.
-  factor: ({ rule, n, f }) => {
+  factor: (setting) => {
+    const { rule, n, f } = setting;
     if (rule === 'mean') return fraction(BigInt(f), BigInt(n));
     if (rule === 'midpoint') return f === 0 ? ZERO : HALF;
-    return Array.from(
-      { length: f },
-      (_, index) => crashRoundFactor(rule, f, n, index + 1) ?? ONE,
-    ).reduce(max, ZERO);
+    return worstCrashRound(setting);
   },
   messagesPerRound: allToAll,
   page: {
@@ -207,7 +155,7 @@ export const syncMixed: Algorithm = {
 };
 
 /** The faults by kind. If the setting does not give them, all faults may be of the worst kind. */
-export function mixOf({ f, mixed }: AgreementSetting): NonNullable<AgreementSetting['mixed']> {
+export function mixOf({ f, mixed }: AgreementSetting): FaultMix {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
 
@@ -300,18 +248,6 @@ export const syncGradecast: Algorithm = {
 };
 
 /**
- * `Algorithm.runRatios` of sync-gradecast. If t_r liars do their harm in round r, a share of t_r / (n - 2t)
- * remains, and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
- */
-function* gradecastRatios({ n, f }: AgreementSetting): Generator<Rational, void> {
-  const kept = BigInt(n - 2 * f);
-  for (let rounds = 1; rounds <= f; rounds++) {
-    yield fraction(largestProduct(f, rounds), kept ** BigInt(rounds));
-  }
-  yield ZERO;
-}
-
-/**
  * Synchronous rounds on an incomplete graph; nodes may lie.
  *
  * If the graph tolerates f liars (`topology/conditions.ts`; n > 3f is necessary), the range of the honest values
@@ -335,7 +271,7 @@ export const syncGraph: Algorithm = {
   selectStep: () => 0,
   factor: () => ONE,
   differsWithoutFaults: true,
-  messagesPerRound: ({ n }) => n * (n - 1),
+  messagesPerRound: allToAll,
   page: {
     update:
       'A node hears only its neighbours in `agreement.topology`. `w-msr` drops up to f values above its own and up to f below it. `iabc` drops the f highest and the f lowest values of the neighbours. Both continue with the mean of the rest and the own value.',

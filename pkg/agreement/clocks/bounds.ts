@@ -49,7 +49,7 @@ export interface RoundBound {
 }
 
 /** u: the difference between the longest and the shortest message delay. */
-export function uncertainty({ delay }: Pick<ClockSetting, 'delay'>): number {
+function uncertainty({ delay }: Pick<ClockSetting, 'delay'>): number {
   return delay.maxMs - delay.minMs;
 }
 

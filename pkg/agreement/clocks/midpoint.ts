@@ -21,6 +21,9 @@ export function faultTolerantMidpoint(estimates: readonly number[], f: number): 
     f,
   );
   const [lowest, highest] = [kept[0], kept.at(-1)];
-  invariant(lowest !== undefined && highest !== undefined, 'the midpoint of nothing');
+  invariant(
+    lowest !== undefined && highest !== undefined,
+    'the midpoint needs more than 2f estimates',
+  );
   return (lowest + highest) / 2;
 }

@@ -9,19 +9,42 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Heard, InboxCounters } from '../inbox.ts';
+import { tryParse, list, messages, optional, pair, that, type TypeOf } from '../../wire/schema.ts';
+import { asInteger } from '../../wire/shape.ts';
+import { zeroCounters, type Heard } from '../inbox.ts';
 import { nearest, rational } from '../arithmetic.ts';
 import { toText, type Rational, ZERO } from '../rational.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
-import { Grid, type Checkpoint, type Weights, between } from './grid.ts';
-import type { DelphiMessage } from './message.ts';
-import { EchoRound, type EchoVote } from '../binary/echo-round.ts';
+import { Grid, between, isCheckpoint, type Checkpoint, type Weights } from './grid.ts';
+import { EchoRound, type EchoVote } from '../binary/engine.ts';
+import { aValue } from '../value-message.ts';
+
+/** More checkpoints than honest nodes ever name in one message. */
+const CHECKPOINTS_MAX = 100_000;
+
+const aCheckpoint = that(isCheckpoint, 'a checkpoint');
+
+/** ECHO or ECHO2 of many checkpoints at once. */
+const bundleFields = {
+  round: asInteger,
+  /** The checkpoints, each with the weight that the sender votes for. */
+  values: list(pair(aCheckpoint, aValue), CHECKPOINTS_MAX),
+  /** If present, the message also votes for weight 0 on all checkpoints except these. */
+  restBut: optional(list(aCheckpoint, CHECKPOINTS_MAX)),
+};
+
+const delphiMessage = messages({ echo: bundleFields, echo2: bundleFields });
+export type DelphiMessage = TypeOf<typeof delphiMessage>;
+export const parseDelphiMessage = tryParse(delphiMessage);
+
+export const DELPHI_SHAPE =
+  'a message {kind: echo | echo2, round, values: [[checkpoint, weight], ...], restBut?: [checkpoint, ...]}';
 
 export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
   readonly #grid: Grid;
   readonly #ids: ReadonlySet<NodeId>;
   readonly #rounds = new Map<number, BundleRound>();
-  readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+  readonly #counters = zeroCounters();
   #weights: Weights = new Map();
 
   constructor(options: EngineOptions<V>) {
@@ -72,14 +95,6 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     });
     const output = this.#grid.output(weights);
     return [[this.self, output === undefined ? own : nearest(this.arithmetic, output)]];
-  }
-
-  protected override onTimer(): void {
-    // There are no timers.
-  }
-
-  protected override clearTimers(): void {
-    // There is nothing to clear.
   }
 
   protected override counters(): JsonObject {

@@ -31,7 +31,7 @@
  */
 import type { ValueJson } from '../arithmetic.ts';
 import { rational } from '../arithmetic.ts';
-import { ONE, ZERO, add, compare, div, fraction, max, mul, sub, sum } from '../rational.ts';
+import { HALF, ONE, ZERO, add, compare, div, fraction, max, mul, sub, sum } from '../rational.ts';
 import type { Rational } from '../rational.ts';
 
 /** The parameters of the grid, as in the experiment and the plan. */
@@ -88,7 +88,7 @@ export class Grid {
     let wanted = div(mul(this.#delta, factor), epsilon);
     let rounds = 0;
     while (compare(wanted, ONE) > 0) {
-      wanted = mul(wanted, fraction(1n, 2n));
+      wanted = mul(wanted, HALF);
       rounds += 1;
     }
     return rounds;
@@ -160,7 +160,7 @@ export function validityRelaxation({ rho0 }: Grid, inputSpread: Rational): Ratio
 }
 
 export function between(a: Rational, b: Rational): Rational {
-  return mul(add(a, b), fraction(1n, 2n));
+  return mul(add(a, b), HALF);
 }
 
 function floor({ n, d }: Rational): bigint {

@@ -16,9 +16,27 @@
  */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Heard, InboxCounters } from '../inbox.ts';
+import { tryParse, list, messages, pair, type TypeOf } from '../../wire/schema.ts';
+import { asInteger, asNodeId } from '../../wire/shape.ts';
+import { zeroCounters, type Heard } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
-import type { GradecastMessage, Quote } from './message.ts';
+import { aValue, valueOfRound } from '../value-message.ts';
+
+/** A node, and the value that the sender attributes to it. */
+const quote = pair(asNodeId, aValue);
+type Quote = TypeOf<typeof quote>;
+
+/** More nodes than any experiment has. */
+const QUOTES_MAX = 10_000;
+const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
+
+/** `cast`: the sender's value. `heard`: the casts that it received. `vote`: the values that n - t nodes received. */
+const gradecastMessage = messages({ cast: valueOfRound, heard: quoteFields, vote: quoteFields });
+export type GradecastMessage = TypeOf<typeof gradecastMessage>;
+export const parseGradecastMessage = tryParse(gradecastMessage);
+
+export const GRADECAST_SHAPE =
+  'a message {kind: cast, round, value} or {kind: heard | vote, round, quotes: [[id, value], ...]}';
 
 /** The phases, named after their messages. */
 const PHASES = ['cast', 'heard', 'vote'] as const;
@@ -35,7 +53,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   readonly #caught = new Set<NodeId>();
   /** Nodes that missed a deadline, which proves a fault in this model. The node no longer waits for them. */
   readonly #silent = new Set<NodeId>();
-  readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+  readonly #counters = zeroCounters();
   #phase = 0;
   #startedAt: Millis | undefined;
   #deadlinePassed = false;
@@ -66,13 +84,13 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     } else if (message.round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
     } else {
-      const messages = this.#messagesOf(step);
-      if (messages.has(from)) {
+      const bySender = this.#messagesOf(step);
+      if (bySender.has(from)) {
         this.#counters.duplicate += 1;
         return;
       }
       if (step > this.#step) this.#counters.early += 1;
-      messages.set(from, message);
+      bySender.set(from, message);
     }
   }
 
@@ -97,8 +115,8 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   protected override onTimer(timer: string): void {
     if (timer !== DEADLINE_TIMER) return;
     this.#deadlinePassed = true;
-    const messages = this.#messagesOf(this.#step);
-    const from = this.peers.filter((peer) => !messages.has(peer) && !this.#silent.has(peer));
+    const bySender = this.#messagesOf(this.#step);
+    const from = this.peers.filter((peer) => !bySender.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
     this.addEffect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
     for (const peer of from) this.#silent.add(peer);
@@ -114,9 +132,9 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
 
   protected override prospects(): Json {
     return {
-      said: [...this.#messagesByStep].map(([step, messages]): Json => [
+      said: [...this.#messagesByStep].map(([step, bySender]): Json => [
         step,
-        JSON.stringify([...messages]),
+        JSON.stringify([...bySender]),
       ]),
       caught: [...this.#caught],
       silent: [...this.#silent],
@@ -145,10 +163,10 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   }
 
   #isPhaseComplete(): boolean {
-    const messages = this.#messagesOf(this.#step);
+    const bySender = this.#messagesOf(this.#step);
     return (
       this.#deadlinePassed ||
-      this.peers.every((peer) => messages.has(peer) || this.#silent.has(peer))
+      this.peers.every((peer) => bySender.has(peer) || this.#silent.has(peer))
     );
   }
 
@@ -201,17 +219,17 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   }
 
   #messagesOf(step: number): Map<NodeId, GradecastMessage> {
-    let messages = this.#messagesByStep.get(step);
-    if (messages === undefined) {
-      messages = new Map<NodeId, GradecastMessage>();
-      this.#messagesByStep.set(step, messages);
+    let bySender = this.#messagesByStep.get(step);
+    if (bySender === undefined) {
+      bySender = new Map<NodeId, GradecastMessage>();
+      this.#messagesByStep.set(step, bySender);
     }
-    return messages;
+    return bySender;
   }
 }
 
 /** A reported value, and how many nodes report it. */
-export interface Support<V> {
+interface Support<V> {
   readonly value: V;
   readonly count: number;
 }

@@ -1,6 +1,17 @@
 /** Points of R^d with exact coordinates, and the geometry that agreement on them needs. */
 import { rational, type ValueJson } from '../arithmetic.ts';
-import { ZERO, add, compare, div, fraction, mul, sub, sum, type Rational } from '../rational.ts';
+import {
+  HALF,
+  ZERO,
+  add,
+  compare,
+  div,
+  fraction,
+  mul,
+  sub,
+  sum,
+  type Rational,
+} from '../rational.ts';
 
 /** The d coordinates. */
 export type Point = readonly Rational[];
@@ -10,8 +21,6 @@ export type PointJson = readonly ValueJson[];
 
 /** The lowest and the highest number of coordinates in the lab. One coordinate is plain agreement. */
 export const DIMENSIONS = { min: 2, max: 4 } as const;
-
-const HALF = fraction(1n, 2n);
 
 /**
  * Parses a point from external data.
@@ -62,7 +71,7 @@ export function distanceSquared(a: Point, b: Point): Rational {
 }
 
 /** The two points that are farthest apart, and the square of their distance. */
-export interface Extremes {
+interface Extremes {
   readonly ends: readonly [Point, Point];
   readonly squared: Rational;
 }
@@ -92,7 +101,7 @@ export function diameterSquared(points: readonly Point[]): Rational {
 }
 
 /** The corners of the smallest axis-parallel box that contains all points. */
-export interface Box {
+interface Box {
   readonly low: Point;
   readonly high: Point;
 }

@@ -1,7 +1,7 @@
 /** How a node computes its next point from the received ones, and how fast the nodes converge. */
 import { invariant } from '../../core/errors.ts';
 import { rational } from '../arithmetic.ts';
-import { ZERO, compare, fraction, mul, type Rational, ONE, div, sub, sum } from '../rational.ts';
+import { ZERO, compare, fraction, mul, type Rational } from '../rational.ts';
 import type { VectorsPlan } from './plan.ts';
 import {
   boxOf,
@@ -12,70 +12,8 @@ import {
   boxSides,
   snapToGrid,
   type Point,
-  comparePoints,
 } from './point.ts';
-
-/**
- * The Radon point of every d + 2 of the points, without duplicates.
- * @param points In any order.
- * @returns an empty list for fewer than d + 2 points.
- */
-export function safePoints(points: readonly Point[]): readonly Point[] {
-  const dimension = points[0]?.length ?? 0;
-  const intersections = subsets(points.toSorted(comparePoints), dimension + 2).map(radonPoint);
-  return intersections
-    .toSorted(comparePoints)
-    .filter((point, i, all) => i === 0 || comparePoints(point, all[i - 1] ?? []) !== 0);
-}
-
-/**
- * A point in the convex hulls of both groups of a Radon partition. O(d^3).
- * @param points Exactly d + 2. The result is the same for the same points in the same order.
- */
-export function radonPoint(points: readonly Point[]): Point {
-  const weights = affineDependence(points);
-  const group = points.flatMap((point, j) => {
-    const weight = weights[j] ?? ZERO;
-    return compare(weight, ZERO) > 0 ? [{ point, weight }] : [];
-  });
-  const total = sum(group.map(({ weight }) => weight));
-  return (points[0] ?? []).map((_, i) =>
-    div(sum(group.map(({ point, weight }) => mul(weight, point[i] ?? ZERO))), total),
-  );
-}
-
-/**
- * Weights, not all 0, for which both their sum and the weighted sum of the points are 0. Uses Gauss-Jordan
- * elimination.
- */
-function affineDependence(points: readonly Point[]): readonly Rational[] {
-  const dimension = points[0]?.length ?? 0;
-  const coordinates = Array.from({ length: dimension }, (_, i) => points.map((p) => p[i] ?? ZERO));
-  let rows: readonly (readonly Rational[])[] = [points.map(() => ONE), ...coordinates];
-  /** The pivot row of each variable. The first variable without one is free. */
-  let pivots: readonly (readonly Rational[])[] = [];
-  for (let column = 0; ; column++) {
-    const pivot = rows.find((row) => row[column]?.n !== 0n);
-    if (pivot === undefined) {
-      return points.map((_, j) =>
-        j < column ? sub(ZERO, pivots[j]?.[column] ?? ZERO) : j === column ? ONE : ZERO,
-      );
-    }
-    const unit = pivot.map((entry) => div(entry, pivot[column] ?? ONE));
-    const eliminate = (row: readonly Rational[]): readonly Rational[] =>
-      row.map((entry, j) => sub(entry, mul(row[column] ?? ZERO, unit[j] ?? ZERO)));
-    rows = rows.filter((row) => row !== pivot).map(eliminate);
-    pivots = [...pivots.map(eliminate), unit];
-  }
-}
-
-/** All subsets of this size, each in the original order. */
-function subsets<T>(items: readonly T[], size: number): readonly (readonly T[])[] {
-  if (size === 0) return [[]];
-  return items.flatMap((item, i) =>
-    subsets(items.slice(i + 1), size - 1).map((rest) => [item, ...rest]),
-  );
-}
+import { safePoints } from './radon.ts';
 
 /** Where all points stay: in the convex hull of the inputs, or only in the box around them. */
 export type VectorValidity = 'hull' | 'box';
@@ -131,7 +69,7 @@ export const VECTOR_RULES = {
     snaps: false,
     next: (points) => {
       const extremes = extremesOf(points);
-      invariant(extremes !== undefined, 'the middle of no points');
+      invariant(extremes !== undefined, 'a round ended without points');
       return middle(...extremes.ends);
     },
     validity: 'hull',
@@ -150,7 +88,7 @@ export const VECTOR_RULES = {
     snaps: false,
     next: (points) => {
       const box = boxOf(points);
-      invariant(box !== undefined, 'the middle of no points');
+      invariant(box !== undefined, 'a round ended without points');
       return middle(box.low, box.high);
     },
     validity: 'box',

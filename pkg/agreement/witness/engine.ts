@@ -14,7 +14,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { ReliableBroadcast, type BroadcastProgress } from '../reliable-broadcast.ts';
-import type { Heard, InboxCounters } from '../inbox.ts';
+import { zeroCounters, type Heard } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
 import { quorumOf } from '../rules.ts';
 import type { WitnessMessage } from './message.ts';
@@ -26,7 +26,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   readonly #delivered = new Map<number, Map<NodeId, V>>();
   /** The reports of each node for the same rounds, one per node and round. */
   readonly #reports = new Map<number, Map<NodeId, readonly NodeId[]>>();
-  readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+  readonly #counters = zeroCounters();
 
   constructor(options: EngineOptions<V>) {
     super(options);
@@ -74,14 +74,6 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     return witnesses < quorumOf(this.setting) ? undefined : [...delivered];
   }
 
-  protected override onTimer(): void {
-    // There are no timers.
-  }
-
-  protected override clearTimers(): void {
-    // There is nothing to clear.
-  }
-
   protected override counters(): JsonObject {
     return { ...this.#counters };
   }
@@ -95,8 +87,8 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     };
   }
 
-  #applyProgress({ send: say, delivered }: BroadcastProgress<V>): void {
-    for (const { kind, origin, round, value } of say) {
+  #applyProgress({ send, delivered }: BroadcastProgress<V>): void {
+    for (const { kind, origin, round, value } of send) {
       const body = Object.freeze({ kind, origin, round, value: this.arithmetic.toJson(value) });
       this.sendTo(this.peers, body);
     }

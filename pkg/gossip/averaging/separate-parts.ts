@@ -3,7 +3,7 @@ import type { Graph } from '../../topology/graph.ts';
 import { connectedComponents, reachableFrom } from '../../topology/reach.ts';
 import type { AveragingMode } from './averaging.ts';
 
-export interface Obstacles {
+interface Obstacles {
   readonly isDead: (node: number) => boolean;
   readonly isCut: (from: number, to: number) => boolean;
 }

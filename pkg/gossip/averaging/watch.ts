@@ -29,7 +29,7 @@ export interface Holding {
   readonly weight: number;
 }
 
-export interface MonitorOptions {
+interface MonitorOptions {
   readonly plan: AveragingPlan;
   /** Until this time, faults of the schedule may partition the nodes. */
   readonly healedMs: number;

@@ -24,7 +24,7 @@ export function rumorsProcess(
   // No spread syntax: an object built by spreading takes more memory, and there may be a million nodes.
   const options = { self, origin, peers, random, fanOut: plan.fanOut };
   if (typeof mode !== 'string') {
-    invariant(makeOwn !== undefined, 'who runs the mode of a user brings its process');
+    invariant(makeOwn !== undefined, 'a user-defined mode needs a factory for its process');
     return makeOwn(mode, options);
   }
   switch (mode) {

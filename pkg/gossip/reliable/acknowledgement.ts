@@ -20,18 +20,18 @@ const CHECKS_PER_ASK = 4;
 export class Acknowledgement {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
-  readonly #receipts: AckTracker;
+  readonly #tracker: AckTracker;
   readonly #queuedAcks = new IdBatches();
 
   constructor(context: ReliableContext, repair: Repair) {
     this.#context = context;
     this.#repair = repair;
-    this.#receipts = new AckTracker(context.settings);
+    this.#tracker = new AckTracker(context.settings);
   }
 
   /** The number of this node's rumors that some node has not acknowledged. */
   get pending(): number {
-    return this.#receipts.size;
+    return this.#tracker.size;
   }
 
   /** Begins to wait for the acks of all peers for a rumor that starts at this node. O(n). */
@@ -42,7 +42,7 @@ export class Acknowledgement {
     if (others.length === 0) {
       this.#reportComplete(id);
     } else {
-      this.#receipts.expect(name, others, bornAt);
+      this.#tracker.expect(name, others, bornAt);
       this.#scheduleAckRequests();
     }
   }
@@ -53,11 +53,11 @@ export class Acknowledgement {
    * may have invented the root.
    */
   queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
-    const { effects: out, peers, settings } = this.#context;
+    const { effects, peers, settings } = this.#context;
     if (!settings.receipts || root === peers.self) return;
     if (peers.has(root) ? direct : root !== from) return;
     this.#queuedAcks.add(root, name);
-    out.wakeAfter('ack', settings.ackMs);
+    effects.wakeAfter('ack', settings.ackMs);
   }
 
   /** Sends the queued acks. Called for the timer `ack`. */
@@ -68,67 +68,67 @@ export class Acknowledgement {
 
   /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
   receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
-    const { effects: out, origin, settings } = this.#context;
+    const { effects, origin, settings } = this.#context;
     // Without acks, a list may contain more ids than can be processed.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
     for (const name of namesIn([own])) {
       const id = rumorId(name);
-      const { news, complete } = this.#receipts.recordAck(id, from, out.now);
-      if (news) out.emit({ kind: 'acked', id, from, fresh: true });
+      const { news, complete } = this.#tracker.recordAck(id, from, effects.now);
+      if (news) effects.emit({ kind: 'acked', id, from, fresh: true });
       if (complete) this.#reportComplete(id);
     }
   }
 
   /** Called when a peer requests rumors, which shows that it is alive. */
   markAlive(from: NodeId): void {
-    this.#receipts.markAlive(from, this.#context.effects.now);
+    this.#tracker.markAlive(from, this.#context.effects.now);
   }
 
   /** Requests the acks that are overdue. Called for the timer `ask`. */
   requestAcks(): void {
-    const { effects: out, store } = this.#context;
-    this.#receipts.giveUp((id) => store.get(id) !== undefined);
-    for (const { to, names } of this.#receipts.takeDueRequests(out.now, this.#ackDelayMs)) {
-      out.send(to, { kind: 'ask', ids: spansOf(names) });
+    const { effects, store } = this.#context;
+    this.#tracker.giveUp((id) => store.get(id) !== undefined);
+    for (const { to, names } of this.#tracker.takeDueRequests(effects.now, this.#ackDelayMs)) {
+      effects.send(to, { kind: 'ask', ids: spansOf(names) });
     }
     this.#scheduleAckRequests();
   }
 
   /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
-    const { effects: out, store } = this.#context;
+    const { effects, store } = this.#context;
     const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
     for (const name of namesIn(ids)) {
       (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
     }
     stored.push(...this.#queuedAcks.takeFor(by));
-    if (stored.length > 0) out.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
+    if (stored.length > 0) effects.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
     this.#repair.receiveOffer(by, lacking);
   }
 
   /** Expects acks from the peers that joined, and no longer from those that left. */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
-    for (const id of this.#receipts.changePeers(left, joined)) this.#reportComplete(id);
+    for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
   }
 
   #scheduleAckRequests(): void {
-    const { effects: out, settings } = this.#context;
-    const quietUntil = this.#receipts.quietUntil(this.#ackDelayMs);
+    const { effects, settings } = this.#context;
+    const quietUntil = this.#tracker.quietUntil(this.#ackDelayMs);
     if (quietUntil === Infinity) return;
-    out.wakeAt('ask', Math.max(quietUntil, out.now + settings.askMs / CHECKS_PER_ASK));
+    effects.wakeAt('ask', Math.max(quietUntil, effects.now + settings.askMs / CHECKS_PER_ASK));
   }
 
   /** How long peers may delay their acks for rumors of this node. */
   get #ackDelayMs(): number {
-    const { effects: out, controlDelay: pace, peers } = this.#context;
-    return peers.reachesAll ? pace.waitMs(out.now, peers.size) : 0;
+    const { effects, controlDelay, peers } = this.#context;
+    return peers.reachesAll ? controlDelay.waitMs(effects.now, peers.size) : 0;
   }
 
   #reportComplete(id: RumorId): void {
-    const { effects: out, peers } = this.#context;
-    out.emit({ kind: 'complete', id, nodes: peers.size });
+    const { effects, peers } = this.#context;
+    effects.emit({ kind: 'complete', id, nodes: peers.size });
   }
 }
 

@@ -33,9 +33,9 @@ export class AntiEntropy {
 
   /** Starts the timer `sync`, unless it is already set. Called when there are rumors to compare. */
   schedule(): void {
-    const { effects: out, random, settings } = this.#context;
-    if (out.isSet('sync') || settings.syncMs === Infinity) return;
-    out.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
+    const { effects, random, settings } = this.#context;
+    if (effects.isSet('sync') || settings.syncMs === Infinity) return;
+    effects.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
   /** Postpones the next comparison, because peers have just learned by other means what this node has. */
@@ -45,29 +45,29 @@ export class AntiEntropy {
 
   /** Begins a comparison with a random peer. Called for the timer `sync`. */
   sendChecksum(): void {
-    const { effects: out, peers, settings, store } = this.#context;
-    store.expire(out.now);
+    const { effects, peers, settings, store } = this.#context;
+    store.expire(effects.now);
     if (store.size === 0) return;
-    if (out.now - this.#digestSentAt > settings.syncMs) {
-      for (const peer of peers.draw(1)) out.send(peer, { kind: 'sync', ...store.checksum });
+    if (effects.now - this.#digestSentAt > settings.syncMs) {
+      for (const peer of peers.draw(1)) effects.send(peer, { kind: 'sync', ...store.checksum });
     }
     this.schedule();
   }
 
   /** Replies with this node's digest if the peer's checksum differs. */
   receiveChecksum(from: NodeId, theirs: Checksum): void {
-    const { effects: out, store } = this.#context;
-    store.expire(out.now);
+    const { effects, store } = this.#context;
+    store.expire(effects.now);
     const mine = store.checksum;
     if (mine.count === theirs.count && mine.sum === theirs.sum) return;
-    out.send(from, { kind: 'digest', ids: store.ids.spans });
+    effects.send(from, { kind: 'digest', ids: store.ids.spans });
   }
 
   /** Notes the rumors of a peer's digest that this node lacks, and announces those that the peer lacks. */
   receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
-    const { effects: out, store } = this.#context;
+    const { effects, store } = this.#context;
     this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));
     const lacking = store.ids.minus(theirs);
-    if (lacking.length > 0) out.send(from, { kind: 'ihave', ids: lacking });
+    if (lacking.length > 0) effects.send(from, { kind: 'ihave', ids: lacking });
   }
 }

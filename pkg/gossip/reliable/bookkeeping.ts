@@ -20,7 +20,7 @@ import type { StoredRumor } from './store.ts';
 const BATCH_MAX = 8;
 
 /** A new rumor, and how it arrived. */
-export interface Arrival {
+interface Arrival {
   readonly rumor: StoredRumor;
   /** The sender; absent for a rumor that starts at this node. */
   readonly from?: NodeId;
@@ -83,9 +83,9 @@ export class Bookkeeping {
   }
 
   #process({ rumor, from, at, pushed, has }: Arrival): void {
-    const { controlDelay: pace, store } = this.#context;
+    const { controlDelay, store } = this.#context;
     const { broadcast, repair, acknowledgement, antiEntropy } = this.#parts;
-    pace.countRumor(at);
+    controlDelay.countRumor(at);
     store.add(rumor);
     repair.queueAnnouncement(rumor);
     antiEntropy.schedule();

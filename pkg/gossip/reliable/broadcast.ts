@@ -36,7 +36,7 @@ export class TreeBroadcast {
    * @param has Other rumors that this node has, to be listed with the payload.
    */
   push(rumor: StoredRumor, from?: NodeId, has: readonly IdSpan[] = []): void {
-    const { effects: out, settings } = this.#context;
+    const { effects, settings } = this.#context;
     const { id, bytes } = rumor;
     const children = this.childrenOf(rumor, from);
     if (children.length === 0) return;
@@ -44,7 +44,7 @@ export class TreeBroadcast {
     const message: ReliableMessage = large
       ? { kind: 'offer', id, bytes }
       : this.rumorMessage(rumor, true, has);
-    for (const child of children) out.send(child, message);
+    for (const child of children) effects.send(child, message);
   }
 
   /** The message that carries a rumor. Frozen, so that it is encoded only once for several receivers. */
@@ -93,8 +93,8 @@ export class TreeBroadcast {
   }
 
   #recordPush(tree: BroadcastTree, from: NodeId, fresh: boolean): boolean {
-    const { effects: out, settings } = this.#context;
-    return tree.recordPush(from, { fresh, now: out.now }, settings.pruneThreshold);
+    const { effects, settings } = this.#context;
+    return tree.recordPush(from, { fresh, now: effects.now }, settings.pruneThreshold);
   }
 
   #prune(origin: string, from: NodeId): void {
@@ -201,7 +201,7 @@ export class BroadcastTree {
   #trackPusher(peer: NodeId): Pusher {
     const pushers = (this.#pushers ??= new Map<NodeId, Pusher>());
     if (pushers.size >= PUSHERS_MAX) pushers.clear();
-    const pusher = { vain: 0, toldAt: -Infinity };
+    const pusher = { duplicates: 0, prunedAt: -Infinity };
     pushers.set(peer, pusher);
     return pusher;
   }

@@ -54,7 +54,7 @@ export interface Announcement {
 }
 
 /** Which peer to ask for which rumors. */
-export interface RepairRequest {
+interface RepairRequest {
   readonly to: NodeId;
   readonly names: RumorName[];
   /** Whether to ask for future rumors of their origins as well. */

@@ -15,6 +15,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { RunningMedian } from './delay-estimate.ts';
 import type { ReliableSettings } from './settings.ts';
 
 type ReceiptSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
@@ -45,7 +46,7 @@ const QUIET_SHARE = 1 / 4;
 const LATE_FACTOR = 3;
 
 /** Which peer to ask about which rumors. */
-export interface AckRequest {
+interface AckRequest {
   readonly to: NodeId;
   readonly names: readonly RumorName[];
 }
@@ -155,8 +156,8 @@ export class AckTracker {
     for (const id of this.#pending?.keys() ?? []) {
       if (isStored(id)) continue;
       this.#pending?.delete(id);
-      for (const [peer, { unacked: owes }] of this.#silentPeers ?? []) {
-        if (owes.delete(id) && owes.size === 0) this.#silentPeers?.delete(peer);
+      for (const [peer, { unacked }] of this.#silentPeers ?? []) {
+        if (unacked.delete(id) && unacked.size === 0) this.#silentPeers?.delete(peer);
       }
     }
   }
@@ -182,10 +183,10 @@ export class AckTracker {
   }
 
   /** The rumors about which a peer is asked now. */
-  #overdueRumors({ unacked: owes }: SilentPeer, now: number, ackDelayMs: number): RumorName[] {
+  #overdueRumors({ unacked }: SilentPeer, now: number, ackDelayMs: number): RumorName[] {
     const bornBy = now - this.#ackTimeoutMs(ackDelayMs);
     const names: RumorName[] = [];
-    for (const id of owes) {
+    for (const id of unacked) {
       const pending = this.#pending?.get(id);
       if (pending === undefined || pending.bornAt > bornBy) break;
       if (pending.quietUntil > now) continue;
@@ -217,37 +218,5 @@ export class AckTracker {
   #countAck(id: RumorId, pending: PendingRumor): boolean {
     pending.missingAcks -= 1;
     return pending.missingAcks === 0 && this.#pending?.delete(id) === true;
-  }
-}
-
-const MEDIAN_STEP = 1.25;
-
-/**
- * A running estimate of a median, within bounds. Each sample above the estimate raises it by a fixed share, and
- * each sample below lowers it by the same share. So outliers have little effect, however large, unless they
- * persist.
- *
- * Source: Q. Ma, S. Muthukrishnan, M. Sandler 2013, "Frugal streaming for estimating quantiles". Here steps are
- * a share of the estimate, as delays range from milliseconds to seconds.
- */
-export class RunningMedian {
-  readonly #min: number;
-  readonly #max: number;
-  #estimate: number;
-
-  /** The estimate starts at `min`, which is above 0. */
-  constructor({ min, max }: { readonly min: number; readonly max: number }) {
-    this.#min = min;
-    this.#max = max;
-    this.#estimate = min;
-  }
-
-  get estimate(): number {
-    return this.#estimate;
-  }
-
-  sample(value: number): void {
-    const next = this.#estimate * (value > this.#estimate ? MEDIAN_STEP : 1 / MEDIAN_STEP);
-    this.#estimate = Math.min(this.#max, Math.max(this.#min, next));
   }
 }

@@ -57,21 +57,24 @@ export class Repair {
    * @param direct Whether it is only about direct rumors, so that no other node waits for it.
    */
   scheduleAnnouncement(direct: boolean): void {
-    const { effects: out, controlDelay: pace, peers, settings } = this.#context;
+    const { effects, controlDelay, peers, settings } = this.#context;
     // The wait for direct rumors never becomes shorter than for those before them.
-    if (direct && out.isSet('lazy')) return;
+    if (direct && effects.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
-    out.wakeAfter('lazy', direct ? Math.max(ackMs, pace.waitMs(out.now, peers.size)) : lazyMs);
+    effects.wakeAfter(
+      'lazy',
+      direct ? Math.max(ackMs, controlDelay.waitMs(effects.now, peers.size)) : lazyMs,
+    );
   }
 
   /** Removes and returns the ids of the next announcement. The caller sends them, alone or with a payload. */
   takeUnannounced(): readonly IdSpan[] {
-    const { effects: out, settings } = this.#context;
+    const { effects, settings } = this.#context;
     // Rumors that are no longer stored are useless to others.
     const fresh = this.#unannounced.slice(-settings.storeMax);
     this.#unannounced = [];
     this.#roots.clear();
-    out.cancel('lazy');
+    effects.cancel('lazy');
     return spansOf(fresh);
   }
 
@@ -102,27 +105,27 @@ export class Repair {
 
   /** Sends `ihave` to random peers, and to the roots of direct rumors. Called for the timer `lazy`. */
   announce(): void {
-    const { effects: out, peers, settings } = this.#context;
+    const { effects, peers, settings } = this.#context;
     const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
     const message = { kind: 'ihave', ids: this.takeUnannounced() } as const;
     if (message.ids.length === 0) return;
-    for (const peer of to) out.send(peer, message);
+    for (const peer of to) effects.send(peer, message);
   }
 
   /** Sends all requests that are due. Called for the timer `graft`. */
   sendGrafts(): void {
-    const { effects: out } = this.#context;
-    for (const { to, names, adopt } of this.#missing.takeDueRequests(out.now)) {
+    const { effects } = this.#context;
+    for (const { to, names, adopt } of this.#missing.takeDueRequests(effects.now)) {
       this.grafts += names.length;
       if (adopt) for (const { origin } of names) this.#broadcast.onGraftSent(origin, to);
-      out.send(to, { kind: 'graft', ids: spansOf(names), adopt });
+      effects.send(to, { kind: 'graft', ids: spansOf(names), adopt });
     }
-    if (this.#missing.size > 0) out.wakeAt('graft', this.#missing.dueAt);
+    if (this.#missing.size > 0) effects.wakeAt('graft', this.#missing.dueAt);
   }
 
   /** Sends the requested rumors, up to `graftsMax` and `answerBytesMax`. With `adopt`, the peer becomes a child. */
   receiveGraft(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
-    const { effects: out, routes, store, settings } = this.#context;
+    const { effects, routes, store, settings } = this.#context;
     let [left, bytesLeft] = [settings.graftsMax, settings.answerBytesMax];
     for (const name of namesIn(ids)) {
       const rumor = store.get(rumorId(name));
@@ -134,7 +137,7 @@ export class Repair {
       // next rumor to this peer again.
       const child = adopt && routes === undefined && !rumor.direct;
       if (child) this.#broadcast.addChild(rumor, peer);
-      out.send(peer, this.#broadcast.rumorMessage(rumor, child));
+      effects.send(peer, this.#broadcast.rumorMessage(rumor, child));
     }
   }
 
@@ -144,8 +147,8 @@ export class Repair {
   }
 
   #markMissing(name: RumorName, announcement: Announcement): void {
-    const { effects: out, origin, seen } = this.#context;
-    if (name.origin === origin || seen.has(name, out.now)) return;
-    out.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, out.now));
+    const { effects, origin, seen } = this.#context;
+    if (name.origin === origin || seen.has(name, effects.now)) return;
+    effects.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, effects.now));
   }
 }

@@ -57,7 +57,7 @@ export interface ReliableSettings {
   readonly announcersMax: number;
   /** The most missing rumors that a node remembers. Further rumors will be announced again. */
   readonly missingMax: number;
-  /** Whether nodes acknowledge rumors to their origins, and origins ask silent nodes. */
+  /** Whether nodes acknowledge rumors to their origins, and origins request acks from silent nodes. */
   readonly receipts: boolean;
   /**
    * Control messages about direct rumors wait for this many ms, times the number of participants, times the

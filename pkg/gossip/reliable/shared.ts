@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { StepEffects } from './step-effects.ts';
-import type { ControlDelay } from './pace.ts';
+import type { ControlDelay } from './delay-estimate.ts';
 import type { PeerSet } from './peers.ts';
 import type { SeenIds } from './seen.ts';
 import type { ReliableSettings } from './settings.ts';

@@ -4,7 +4,7 @@ import type { Effect, Fact } from '../../core/process.ts';
 import type { ReliableMessage } from './message.ts';
 
 /** The timers of the protocol. At most one of each runs. */
-export type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
+type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 
 /** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
 const TIMER_MIN_MS = 1;

@@ -14,7 +14,7 @@ import type { AveragingProtocol } from '../plan.ts';
 /** The most multiplications to spend: a second or two. */
 const WORK_MAX = 2e8;
 
-export interface SharesOptions {
+interface SharesOptions {
   readonly protocol: AveragingProtocol;
   readonly graph: Graph;
   /** Absent: the inputs are assumed to be independent. */

@@ -41,8 +41,7 @@ export function tailBound(distribution: Probabilities, times: number, sum: numbe
   const [least = 0, most = 0] = [values[0], values.at(-1)];
   // Rounding: the sum of the probabilities is not exactly 1, so the mean is not exact either.
   if (target < least - 1e-9 || target > most + 1e-9) return 0;
-  const logAt = (t: number): number =>
-    times * logMoment(distribution, values, { t, wanted: target });
+  const logAt = (t: number): number => times * logMoment(distribution, values, { t, target });
   // The function is convex in t, and its minimum is on the side of the mean on which the sum lies.
   let [low, high] = target < meanOf(distribution) ? [-TILT_MAX, 0] : [0, TILT_MAX];
   for (let step = 0; step < 100; step++) {
@@ -60,7 +59,7 @@ const TILT_MAX = 100;
 function logMoment(
   distribution: Probabilities,
   values: readonly number[],
-  { t, wanted: target }: { readonly t: number; readonly wanted: number },
+  { t, target }: { readonly t: number; readonly target: number },
 ): number {
   const largest = Math.max(t * ((values[0] ?? 0) - target), t * ((values.at(-1) ?? 0) - target));
   let sum = 0;

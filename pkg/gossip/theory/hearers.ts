@@ -23,7 +23,7 @@ export interface Expectation {
   readonly variance: number;
 }
 
-export interface GraphGrowthOptions {
+interface GraphGrowthOptions {
   /** Undefined for a complete graph. */
   readonly graph: Graph | undefined;
   readonly nodes: number;
@@ -34,7 +34,7 @@ export interface GraphGrowthOptions {
 }
 
 /** The state before a round. */
-export interface RoundState {
+interface RoundState {
   /** The nodes that spread the rumor, without duplicates. */
   readonly telling: readonly number[];
   /** How many live nodes lack the rumor. */

@@ -12,7 +12,7 @@
  */
 import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
 
-export interface InfectAndDieModel {
+interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
   readonly n: number;
   /** The number of peers that each node sends to, an integer. More than n - 1 means n - 1. */
@@ -35,17 +35,15 @@ export interface Reach {
 export function infectAndDie({ n, fanOut, loss }: InfectAndDieModel): Reach {
   const targets = Math.min(fanOut, n - 1);
   const fresh = Array.from({ length: n + 1 }, (_, informed) =>
-    informed === 0
-      ? new Float64Array(1)
-      : newlyInformed({ n, know: informed, told: targets, loss }),
+    informed === 0 ? new Float64Array(1) : newlyInformed({ n, informed, targets, loss }),
   );
   const nodes = new Float64Array(n + 1);
-  let informed = new Float64Array(n + 1);
-  informed[1] = 1;
+  let byInformed = new Float64Array(n + 1);
+  byInformed[1] = 1;
   for (let senders = 0; senders < n; senders++) {
     const next = new Float64Array(n + 1);
     for (let c = senders + 1; c <= n; c++) {
-      const probability = informed[c] ?? 0;
+      const probability = byInformed[c] ?? 0;
       if (probability === 0) continue;
       const steps = fresh[c] ?? next;
       for (let more = 0; more < steps.length; more++) {
@@ -55,7 +53,7 @@ export function infectAndDie({ n, fanOut, loss }: InfectAndDieModel): Reach {
     // All informed nodes have sent.
     nodes[senders + 1] = next[senders + 1] ?? 0;
     next[senders + 1] = 0;
-    informed = next;
+    byInformed = next;
   }
   return reachOf(nodes);
 }
@@ -69,13 +67,13 @@ export function reachOf(nodes: Probabilities): Reach {
 /** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */
 function newlyInformed({
   n,
-  know: informed,
-  told: targets,
+  informed,
+  targets,
   loss,
 }: {
   readonly n: number;
-  readonly know: number;
-  readonly told: number;
+  readonly informed: number;
+  readonly targets: number;
   readonly loss: number;
 }): Probabilities {
   const most = Math.min(targets, n - informed);

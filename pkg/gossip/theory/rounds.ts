@@ -18,7 +18,7 @@ import { addProbability, binomial, type Probabilities } from './distribution.ts'
 /** The most nodes for which the chain is computed: it takes some seconds at most. */
 export const EXACT_NODES_MAX = 1000;
 
-export interface RoundsModel {
+interface RoundsModel {
   readonly mode: MongeringMode;
   /** The number of nodes, from 2 to `EXACT_NODES_MAX`. */
   readonly n: number;
@@ -35,12 +35,12 @@ export function roundsToAll({ mode, n, loss }: RoundsModel): Probabilities {
     informed === 0 ? new Float64Array(1) : afterRound({ mode, n, loss }, informed),
   );
   const result: number[] = [0];
-  let informed = new Float64Array(n + 1);
-  informed[1] = 1;
+  let byInformed = new Float64Array(n + 1);
+  byInformed[1] = 1;
   for (let rest = 1; rest > TAIL;) {
     const next = new Float64Array(n + 1);
     for (let c = 1; c < n; c++) {
-      const probability = informed[c] ?? 0;
+      const probability = byInformed[c] ?? 0;
       const row = rows[c] ?? next;
       // Even many such terms together do not change any digit that is kept.
       if (probability < TAIL / n / n) continue;
@@ -52,7 +52,7 @@ export function roundsToAll({ mode, n, loss }: RoundsModel): Probabilities {
     result.push(done);
     next[n] = 0;
     rest = next.reduce((sum, probability) => sum + probability, 0);
-    informed = next;
+    byInformed = next;
   }
   return Float64Array.from(result);
 }

@@ -66,11 +66,8 @@ class Rig {
     }
   }
 
-  #follow(
-    self: NodeId,
-    { send: say, delivered }: ReturnType<ReliableBroadcast<number>['start']>,
-  ): void {
-    for (const step of say) {
+  #follow(self: NodeId, { send, delivered }: ReturnType<ReliableBroadcast<number>['start']>): void {
+    for (const step of send) {
       for (const to of this.ids) {
         if (to === self) continue;
         this.sent += 1;
@@ -144,7 +141,7 @@ describe('a reliable broadcast among n > 3t nodes', () => {
   it('takes no word in the name of another origin', () => {
     const node = new ReliableBroadcast<number>({ self: idOf(0), n: 4, t: 1, key: String });
     const forged: Step = { kind: 'init', origin: idOf(1), round: 0, value: 5 };
-    expect(node.receive(idOf(2), forged)).to.deep.equal({ say: [], delivered: undefined });
+    expect(node.receive(idOf(2), forged)).to.deep.equal({ send: [], delivered: undefined });
     expect(node.receive(idOf(1), forged).send).to.deep.equal([{ ...forged, kind: 'echo' }]);
   });
 });

@@ -33,7 +33,12 @@ describe('join', () => {
 });
 
 describe('hear', () => {
-  const table: readonly (readonly [known: string, heard: string, then: string, say: string])[] = [
+  const table: readonly (readonly [
+    known: string,
+    heard: string,
+    then: string,
+    reaction: string,
+  ])[] = [
     ['nothing', 'alive@1', 'alive@1', 'pass on'],
     ['nothing', 'dead@1', 'dead@1', 'pass on'],
     ['alive@1', 'alive@1', 'alive@1', 'nothing'],
@@ -53,22 +58,22 @@ describe('hear', () => {
     ['left@1', 'dead@1', 'left@1', 'nothing'],
     ['left@1', 'alive@2', 'alive@2', 'pass on'],
   ];
-  for (const [known, heard, then, say] of table) {
-    it(`who knows ${known} and hears ${heard} knows ${then}; to say: ${say}`, () => {
+  for (const [known, heard, then, reaction] of table) {
+    it(`who knows ${known} and hears ${heard} knows ${then}; to say: ${reaction}`, () => {
       const after = hear(at(known), at(heard)!);
-      expect([text(after.known), after.say]).to.deep.equal([then, say]);
+      expect([text(after.known), after.reaction]).to.deep.equal([then, reaction]);
     });
   }
 
   it('never goes back, never beyond the join, and differs from it in deaths of the living only', () => {
     for (const known of CLAIMS) {
       for (const heard of CLAIMS) {
-        const { known: then, say } = hear(known, heard);
+        const { known: then, reaction } = hear(known, heard);
         expect(compareClaims(then, known)).to.be.at.least(0);
         expect(compareClaims(then, joinClaims(known, heard))).to.be.at.most(0);
         if (!(isLiving(known) && heard.state === 'dead'))
           expect(then).to.equal(joinClaims(known, heard));
-        expect(say === 'pass on').to.equal(compareClaims(then, known) > 0);
+        expect(reaction === 'pass on').to.equal(compareClaims(then, known) > 0);
       }
     }
   });
@@ -104,7 +109,7 @@ describe('hearOfSelf', () => {
   it('says nothing any more once it has left', () => {
     for (const heard of CLAIMS) {
       const own: MemberClaim = { state: 'left', incarnation: 1 };
-      expect(hearOfSelf(own, heard)).to.deep.equal({ known: own, say: 'nothing' });
+      expect(hearOfSelf(own, heard)).to.deep.equal({ known: own, reaction: 'nothing' });
     }
   });
 });

@@ -29,7 +29,7 @@ describe('suspicionMs', () => {
 });
 
 describe('Suspicion', () => {
-  const times = { minMs: 1000, maxMs: 5000, wanted: 3 };
+  const times = { minMs: 1000, maxMs: 5000, expectedConfirmations: 3 };
 
   it('counts an accuser once, and no more than K + 1', () => {
     const suspicion = new Suspicion(times, 0);

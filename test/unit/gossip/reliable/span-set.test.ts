@@ -1,8 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
-import { SpanSet } from '../../../../pkg/gossip/reliable/store.ts';
+import { SpanSet, namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
 import { rumorId, type RumorName } from '../../../../pkg/gossip/rumor.ts';
 
 const name = fc.record({
