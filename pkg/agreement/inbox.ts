@@ -1,17 +1,17 @@
 /**
- * The values received from others so far, by round.
+ * The values that a node has received from its peers, by round.
  *
- * Values of later rounds wait here until their round begins. (If a node returned them to the channel they
- * came from, it could hang.) A sender counts once per round. Values of past rounds are counted and dropped.
- * Bounded: at most `n` values for each of `maxRounds` rounds.
+ * Values of later rounds wait here until their round begins. (If a node returned them to the channel they came
+ * from, it could hang.) A sender counts once per round. Values of past rounds are counted and dropped. Bounded:
+ * at most `n` values for each of `maxRounds` rounds.
  */
 import type { NodeId } from '../core/ids.ts';
 
 /** A value with its sender. */
 export type Heard<V> = readonly [from: NodeId, value: V];
 
-/** Messages that were not simply used in the current round, by reason. */
-export interface InboxCounters {
+/** Counts the messages that were not a first, valid value for the current round, by reason. */
+interface InboxCounters {
   /** For a round that was over. */
   late: number;
   /** For a later round; stored until then. */
@@ -20,13 +20,17 @@ export interface InboxCounters {
   duplicate: number;
   /** Beyond the last possible round of this run; ignored. */
   beyond: number;
-  /** Not a number of this run's arithmetic, or from a node that this one does not hear; ignored. */
+  /** Not a number of this run's arithmetic, or from a node that is not one of this node's senders; ignored. */
   malformed: number;
 }
 
+export function zeroCounters(): InboxCounters {
+  return { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+}
+
 export class Inbox<V> {
-  readonly counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
-  readonly #waiting = new Map<number, Map<NodeId, V>>();
+  readonly counters = zeroCounters();
+  readonly #valuesByRound = new Map<number, Map<NodeId, V>>();
   readonly #maxRounds: number;
   #round = 0;
 
@@ -34,20 +38,20 @@ export class Inbox<V> {
     this.#maxRounds = maxRounds;
   }
 
-  /** Makes `round` the current one, and drops the values of earlier ones. */
+  /** Makes `round` the current round, and drops the values of earlier rounds. */
   open(round: number): void {
-    for (let past = this.#round; past < round; past++) this.#waiting.delete(past);
+    for (let past = this.#round; past < round; past++) this.#valuesByRound.delete(past);
     this.#round = round;
   }
 
-  /** Stores a value. O(1). */
+  /** Stores a value, or counts why it is ignored. O(1). */
   record(round: number, from: NodeId, value: V): void {
     if (round < this.#round) {
       this.counters.late += 1;
     } else if (round > this.#maxRounds) {
       this.counters.beyond += 1;
     } else {
-      const values = this.#of(round);
+      const values = this.#valuesOf(round);
       if (values.has(from)) {
         this.counters.duplicate += 1;
         return;
@@ -57,25 +61,25 @@ export class Inbox<V> {
     }
   }
 
-  /** Stores the frozen value of a halted sender for the current round, unless there is one already. */
-  supply(from: NodeId, value: V): void {
-    const values = this.#of(this.#round);
+  /** Stores the frozen value of a halted sender for the current round, unless that sender already has a value. */
+  recordFrozen(from: NodeId, value: V): void {
+    const values = this.#valuesOf(this.#round);
     if (!values.has(from)) values.set(from, value);
   }
 
   /** The number of senders with a value for the current round. */
   get size(): number {
-    return this.#waiting.get(this.#round)?.size ?? 0;
+    return this.#valuesByRound.get(this.#round)?.size ?? 0;
   }
 
   has(from: NodeId): boolean {
-    return this.#waiting.get(this.#round)?.has(from) ?? false;
+    return this.#valuesByRound.get(this.#round)?.has(from) ?? false;
   }
 
   /** The first `count` values of the current round, in order of arrival. */
   take(count: number): Heard<V>[] {
     const taken: Heard<V>[] = [];
-    for (const entry of this.#waiting.get(this.#round) ?? []) {
+    for (const entry of this.#valuesByRound.get(this.#round) ?? []) {
       if (taken.length === count) break;
       taken.push(entry);
     }
@@ -84,16 +88,16 @@ export class Inbox<V> {
 
   /** The rounds with values, the current one first, each with its first `count` values. */
   pending(count: number): readonly (readonly [round: number, heard: readonly Heard<V>[]])[] {
-    return [...this.#waiting]
+    return [...this.#valuesByRound]
       .toSorted(([a], [b]) => a - b)
       .map(([round, values]) => [round, [...values].slice(0, count)]);
   }
 
-  #of(round: number): Map<NodeId, V> {
-    let values = this.#waiting.get(round);
+  #valuesOf(round: number): Map<NodeId, V> {
+    let values = this.#valuesByRound.get(round);
     if (values === undefined) {
       values = new Map<NodeId, V>();
-      this.#waiting.set(round, values);
+      this.#valuesByRound.set(round, values);
     }
     return values;
   }

@@ -9,7 +9,7 @@ import { settingOfPlan, type AgreementPlan, type Model } from './plan.ts';
 
 /** The most messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
-  return timesToldPerRound(plan) * spokenToBy(id, plan).length;
+  return broadcastsPerRound(plan) * spokenToBy(id, plan).length;
 }
 
 /** The most messages that all nodes together send in a round. O(n + edges). */
@@ -17,16 +17,17 @@ export function planMessagesPerRound(plan: AgreementPlan): number {
   return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
 }
 
-/** The formula of an algorithm, without the rest of the text on its page. */
+/** An algorithm's formula for the messages per round, without the explanation that follows it in the documents. */
 export function messageFormula(model: Model): string {
   const [formula = ''] = ALGORITHMS[model].page.messages.split(':');
   return formula;
 }
 
 /**
- * How often a node sends a message to all its receivers. In every algorithm this is the same for all nodes.
+ * How often per round a node sends a message to all its receivers. In every algorithm this is the same for all
+ * nodes.
  */
-function timesToldPerRound(plan: AgreementPlan): number {
+function broadcastsPerRound(plan: AgreementPlan): number {
   const setting = settingOfPlan(plan);
   const { n } = setting;
   return n === 1 ? 0 : ALGORITHMS[plan.model].messagesPerRound(setting) / (n * (n - 1));

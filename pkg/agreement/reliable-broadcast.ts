@@ -1,22 +1,23 @@
 /**
- * Reliable broadcast among n > 3t nodes of which t may lie. Either all correct nodes deliver the same value
- * of a broadcast, or none delivers any. If the origin is correct, all deliver its value. No clock is needed.
- * A broadcast costs at most (n - 1) + 2 n (n - 1) messages: a node that delivers before it hears from the
- * origin does not send an echo.
+ * Reliable broadcast among n > 3t nodes of which t may lie. Either all correct nodes deliver the same value of a
+ * broadcast, or none delivers any. If the origin is correct, all deliver its value. No clock is needed. A
+ * broadcast costs at most (n - 1) + 2 n (n - 1) messages: a node that delivers before it receives the origin's
+ * `init` does not send an echo.
  *
  * Source: G. Bracha, "Asynchronous Byzantine agreement protocols", Information and Computation 75 (1987).
  *
- * This is a pure part of a process, which handles all broadcasts of a run. A broadcast is identified by its
- * origin and round, and a correct origin starts one per round. Bounded: at most n broadcasts for each of
- * `maxRounds` rounds, each with one echo and one ready per node. After the delivery only a mark remains.
+ * One `ReliableBroadcast` handles all broadcasts of a run at one node; its owner sends the messages. A broadcast
+ * is identified by its origin and round, and a correct origin starts one per round. Bounded: at most n
+ * broadcasts for each of `maxRounds` rounds, each with one echo and one ready per node. After delivery, only a
+ * marker remains of a broadcast.
  */
 import type { NodeId } from '../core/ids.ts';
 
 /** A message of one broadcast. `V` must have exactly one `key` for each value. */
 export interface BroadcastStep<V> {
   /**
-   * `init`: the value, from its origin; `echo`: I have received this value; `ready`: I know that enough nodes
-   * have.
+   * `init`: the value, from its origin; `echo`: the sender has received this value from the origin; `ready`: the
+   * sender knows that enough nodes have echoed it.
    */
   readonly kind: 'init' | 'echo' | 'ready';
   readonly origin: NodeId;
@@ -24,9 +25,9 @@ export interface BroadcastStep<V> {
   readonly value: V;
 }
 
-/** The result of a message: the messages to send to all others, and what is delivered. */
+/** The result of a step: the messages to send to all peers, and the value delivered, if any. */
 export interface BroadcastProgress<V> {
-  readonly say: readonly BroadcastStep<V>[];
+  readonly send: readonly BroadcastStep<V>[];
   readonly delivered: BroadcastStep<V> | undefined;
 }
 
@@ -37,18 +38,18 @@ interface Instance<V> {
   readied: boolean;
 }
 
-const NOTHING = { say: [], delivered: undefined } as const;
+const NO_PROGRESS = { send: [], delivered: undefined } as const;
 
 export class ReliableBroadcast<V> {
   readonly #self: NodeId;
   readonly #key: (value: V) => string;
-  readonly #enoughEchoes: number;
-  readonly #someCorrect: number;
-  readonly #mostCorrect: number;
-  /** `over` after the delivery. */
+  readonly #echoQuorum: number;
+  readonly #amplifyThreshold: number;
+  readonly #deliverThreshold: number;
+  /** The state of each broadcast, by `round:origin`; `over` after delivery. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
-  /** @param t The most nodes that lie. Nothing is guaranteed unless n > 3t. */
+  /** @param options.t The most nodes that lie. Nothing is guaranteed unless n > 3t. */
   constructor(options: {
     readonly self: NodeId;
     readonly n: number;
@@ -59,33 +60,30 @@ export class ReliableBroadcast<V> {
     this.#self = self;
     this.#key = key;
     // Two sets of this size share a correct node, so no two values can get as many echoes.
-    this.#enoughEchoes = Math.floor((n + t) / 2) + 1;
-    this.#someCorrect = t + 1;
-    this.#mostCorrect = 2 * t + 1;
+    this.#echoQuorum = Math.floor((n + t) / 2) + 1;
+    this.#amplifyThreshold = t + 1;
+    this.#deliverThreshold = 2 * t + 1;
   }
 
   /** Broadcasts this node's value of a round. Must be called only once per round. */
   start(round: number, value: V): BroadcastProgress<V> {
     const init: BroadcastStep<V> = { kind: 'init', origin: this.#self, round, value };
-    const { say, delivered } = this.receive(this.#self, init);
-    return { say: [init, ...say], delivered };
+    const { send, delivered } = this.receive(this.#self, init);
+    return { send: [init, ...send], delivered };
   }
 
-  /**
-   * Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no
-   * effect.
-   */
+  /** Processes a message of node `from`. Messages that do not count (a second echo, a forged origin) have no effect. */
   receive(from: NodeId, step: BroadcastStep<V>): BroadcastProgress<V> {
     const { origin, round } = step;
     const instance = this.#instanceOf(`${round}:${origin}`);
-    if (instance === 'over') return NOTHING;
+    if (instance === 'over') return NO_PROGRESS;
     switch (step.kind) {
       case 'init':
-        return from === origin && !instance.echoed ? this.#echo(instance, step) : NOTHING;
+        return from === origin && !instance.echoed ? this.#echo(instance, step) : NO_PROGRESS;
       case 'echo':
-        return this.#count(instance, instance.echoes, from, step);
+        return this.#countVote(instance, instance.echoes, from, step);
       case 'ready':
-        return this.#count(instance, instance.readies, from, step);
+        return this.#countVote(instance, instance.readies, from, step);
     }
   }
 
@@ -102,32 +100,32 @@ export class ReliableBroadcast<V> {
 
   #echo(instance: Instance<V>, step: BroadcastStep<V>): BroadcastProgress<V> {
     instance.echoed = true;
-    return this.#alsoCount(instance, { ...step, kind: 'echo' });
+    return this.#castVote(instance, { ...step, kind: 'echo' });
   }
 
-  #count(
+  #countVote(
     instance: Instance<V>,
     votes: Votes<V>,
     from: NodeId,
     step: BroadcastStep<V>,
   ): BroadcastProgress<V> {
-    if (!votes.add(from, step.value)) return NOTHING;
-    const echoes = instance.echoes.of(step.value);
-    const readies = instance.readies.of(step.value);
-    if (!instance.readied && (echoes >= this.#enoughEchoes || readies >= this.#someCorrect)) {
+    if (!votes.add(from, step.value)) return NO_PROGRESS;
+    const echoes = instance.echoes.countOf(step.value);
+    const readies = instance.readies.countOf(step.value);
+    if (!instance.readied && (echoes >= this.#echoQuorum || readies >= this.#amplifyThreshold)) {
       instance.readied = true;
-      return this.#alsoCount(instance, { ...step, kind: 'ready' });
+      return this.#castVote(instance, { ...step, kind: 'ready' });
     }
-    if (readies < this.#mostCorrect) return NOTHING;
+    if (readies < this.#deliverThreshold) return NO_PROGRESS;
     this.#instances.set(`${step.round}:${step.origin}`, 'over');
-    return { say: [], delivered: { ...step, kind: 'ready' } };
+    return { send: [], delivered: { ...step, kind: 'ready' } };
   }
 
-  /** Sends a message to all others, and counts it at this node too. */
-  #alsoCount(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
+  /** Sends this node's echo or ready to all peers, and counts it locally too. */
+  #castVote(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
     const votes = own.kind === 'echo' ? instance.echoes : instance.readies;
-    const { say, delivered } = this.#count(instance, votes, this.#self, own);
-    return { say: [own, ...say], delivered };
+    const { send, delivered } = this.#countVote(instance, votes, this.#self, own);
+    return { send: [own, ...send], delivered };
   }
 
   #instanceOf(name: string): Instance<V> | 'over' {
@@ -155,7 +153,7 @@ class Votes<V> {
     this.#key = key;
   }
 
-  /** @returns false when this node has voted before. */
+  /** @returns false when `from` has voted before. */
   add(from: NodeId, value: V): boolean {
     if (this.#votes.has(from)) return false;
     const key = this.#key(value);
@@ -164,7 +162,7 @@ class Votes<V> {
     return true;
   }
 
-  of(value: V): number {
+  countOf(value: V): number {
     return this.#counts.get(this.#key(value)) ?? 0;
   }
 

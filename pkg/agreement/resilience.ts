@@ -1,4 +1,4 @@
-/** How many faults each model tolerates. A run with more is refused, or marked as outside its model. */
+/** How many faults each model tolerates. A run with more faults is refused, or marked as outside its model. */
 import { ALGORITHMS } from './algorithms/registry.ts';
 import type { Model, AgreementSetting, StopKind } from './plan.ts';
 import type { Resilience } from './algorithms/algorithm.ts';
@@ -9,8 +9,8 @@ import type { Resilience } from './algorithms/algorithm.ts';
  */
 export function resilience(setting: AgreementSetting, stop: StopKind): Resilience {
   const { model, n, f } = setting;
-  const other = ALGORITHMS[model].condition?.(setting);
-  if (other !== undefined) return other;
+  const special = ALGORITHMS[model].condition?.(setting);
+  if (special !== undefined) return special;
   const factor = ALGORITHMS[model].nodesPerFault(stop);
   const most = largestTolerable(model, n, stop);
   const holds = f <= most;

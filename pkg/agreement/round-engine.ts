@@ -1,21 +1,20 @@
 /**
- * The common part of all round-based engines of approximate agreement: it begins and ends rounds, and
- * implements the ways to stop. Subclasses send the value of a round, and decide when enough values have
- * arrived: `value-engine.ts` sends it to all, `witness/engine.ts` uses reliable broadcast, and
- * `gradecast/engine.ts` three phases.
+ * The base class of all engines of approximate agreement: it begins and ends rounds, and implements the stop
+ * modes. A subclass disseminates the value of a round and decides when enough values have arrived: `ValueEngine`
+ * by plain messages, `WitnessEngine` by reliable broadcast, `GradecastEngine` by gradecast, and `BinaryEngine`
+ * and `DelphiEngine` by echoes.
  *
- * Round r starts with value v_r (v_0 is the input). The node sends v_r to all, collects the values of round
- * r, and applies the rule to get v_(r+1).
+ * Round r starts with value v_r (v_0 is the input). The node sends v_r to all, collects the values of round r,
+ * and applies the rule to get v_(r+1).
  *
- * The ways to stop:
+ * The stop modes (`plan.stop`):
  * - `rounds`: decides v_R.
- * - `local` (Dolev, Lynch, Pinter, Stark, Weihl 1986): round 0 trims more, and estimates the number H of
- *   further rounds from the spread of its values. After the rounds 1..H the node sends HALTED and decides
- *   v_(H+1).
- * - `master`: an oracle that sees all nodes chooses the round whose value is decided. This is not a
- *   distributed protocol, and is labelled so.
+ * - `local` (Dolev, Lynch, Pinter, Stark, Weihl 1986): round 0 trims more, and estimates the number H of further
+ *   rounds from the spread of its values. After the rounds 1..H the node sends HALTED and decides v_(H+1).
+ * - `master`: an oracle that sees all nodes chooses the round whose value is decided. This is not a distributed
+ *   protocol, and is labelled as such.
  *
- * Facts: `round`, `estimate`, `decide`, `exhausted`, `resume`, and `missing` from the synchronous engine. A
+ * Facts: `round`, `estimate`, `decide`, `exhausted`, `resume`, and `missing` from the synchronous engines. A
  * fact is emitted before any message that depends on it. So a program that writes facts to stable storage
  * (`memory.ts`) can continue after a crash without contradicting itself.
  */
@@ -35,13 +34,13 @@ export interface EngineOptions<V> {
   readonly self: NodeId;
   readonly plan: AgreementPlan;
   readonly arithmetic: Arithmetic<V>;
-  /** Present when this process continues the work of one that was killed. */
+  /** Present when this process continues the work of a killed process. */
   readonly memory?: Memory | undefined;
   /** The function behind `rule: own`. */
   readonly ownRule?: OwnRule | undefined;
 }
 
-/** The command of the oracle: decide the value held at the start of `round`. */
+/** The oracle's command `stop {round}`: decide the value held at the start of `round`. */
 export const STOP_COMMAND = 'stop';
 
 export abstract class RoundEngine<V, M> implements Explorable<M> {
@@ -49,7 +48,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   protected readonly plan: AgreementPlan;
   /** The nodes to which this node sends. */
   protected readonly peers: readonly NodeId[];
-  /** The nodes from which it receives. On a complete graph they are the same. */
+  /** The nodes from which this node receives. On a complete graph, the same as `peers`. */
   protected readonly senders: readonly NodeId[];
   protected readonly setting: AgreementSetting;
   protected readonly arithmetic: Arithmetic<V>;
@@ -77,21 +76,15 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     this.#lastRound = plan.rounds;
   }
 
-  /** Round `round` has begun, and its value is known: drops the data of earlier rounds. */
-  protected abstract opened(): void;
-  /** Sends the value of the current round to the others, and waits. */
-  protected abstract tell(now: Millis): void;
-  /** A message has arrived. Also called after the decision, as others may still need replies of this node. */
+  /** Sends the value of the current round to the peers, and starts the round's timer if there is one. */
+  protected abstract sendValue(now: Millis): void;
+  /** Handles a message. Also called after the decision, as slower nodes may still need this node's replies. */
   protected abstract receive(from: NodeId, message: M, now: Millis): void;
-  /** The values from which the next one is computed; undefined while the round is not over. */
+  /** The values from which the next value is computed; undefined while the round is incomplete. */
   protected abstract gather(own: V, now: Millis): readonly Heard<V>[] | undefined;
-  /** A timer of this engine has fired while the engine runs. */
-  protected abstract timerFired(timer: string, now: Millis): void;
-  /** The engine stops: clears its timers. */
-  protected abstract closed(): void;
   /** The fields of the engine that affect its future behaviour, for `fingerprint`. */
   protected abstract prospects(): Json;
-  /** For `view`: messages that were not simply used, by reason. */
+  /** For `view`: the numbers of irregular messages, by reason. */
   protected abstract counters(): JsonObject;
 
   step(event: Event<M>, now: Millis): readonly Effect<M>[] {
@@ -104,10 +97,10 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
         this.receive(event.from, event.body, now);
         break;
       case 'timer':
-        if (this.running) this.timerFired(event.timer, now);
+        if (this.isRunning) this.onTimer(event.timer, now);
         break;
       case 'command':
-        this.#command(event.name, event.args);
+        this.#handleCommand(event.name, event.args);
         break;
     }
     this.#advance(now);
@@ -125,7 +118,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   }
 
   fingerprint(): Json {
-    const over = this.decided;
+    const over = this.hasDecided;
     return {
       phase: this.#phase,
       history: this.history.map(this.arithmetic.toJson),
@@ -142,36 +135,43 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     return this.history.length - 1;
   }
 
-  protected get running(): boolean {
+  protected get isRunning(): boolean {
     return this.#phase === 'running';
   }
 
-  protected get decided(): boolean {
+  protected get hasDecided(): boolean {
     return this.#phase === 'decided';
   }
 
   /** Whether received values may still change the node's own value. */
-  protected get listening(): boolean {
+  protected get acceptsValues(): boolean {
     return this.#phase === 'idle' || this.#phase === 'running';
   }
 
-  protected effect(effect: Effect<M>): void {
+  protected addEffect(effect: Effect<M>): void {
     this.#effects.push(effect);
   }
 
   /** All peers get the same frozen body, so that it is encoded only once. */
   protected sendTo(peers: readonly NodeId[], body: M): void {
-    for (const to of peers) this.effect({ kind: 'send', to, body });
+    for (const to of peers) this.addEffect({ kind: 'send', to, body });
   }
 
-  /** This node has decided after its last round. */
-  protected finished(): void {
-    // Most engines have nothing more to send.
-  }
+  /** Called when a round has begun and its value is known. An engine may drop the data of earlier rounds. */
+  protected onRoundStart(): void {}
 
-  /** Continues after a restart: sends what others lack, and asks for what this node lacks. */
-  protected resumed(now: Millis): void {
-    this.tell(now);
+  /** Called when a timer fires while the engine is running. */
+  protected onTimer(_timer: string, _now: Millis): void {}
+
+  /** Called when the engine stops running. */
+  protected clearTimers(): void {}
+
+  /** Called when the node has decided because it reached its last round. */
+  protected onHalt(): void {}
+
+  /** Continues after a restart: sends what the peers lack, and requests what this node lacks. */
+  protected onResume(now: Millis): void {
+    this.sendValue(now);
   }
 
   #start(now: Millis): void {
@@ -179,7 +179,8 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     const input = this.arithmetic.parse(this.plan.inputs[this.self]);
     if (input === undefined) throw new RangeError(`node ${this.self} has no usable input`);
     this.#phase = 'running';
-    if (this.#memory === undefined || this.#memory.values.length === 0) this.#open(input, [], now);
+    if (this.#memory === undefined || this.#memory.values.length === 0)
+      this.#beginRound(input, [], now);
     else this.#resume(this.#memory, now);
   }
 
@@ -191,39 +192,40 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       this.history.push(value);
     }
     this.#lastRound ??= lastRound;
-    this.opened();
-    this.effect({ kind: 'emit', fact: { kind: 'resume', round: this.round } });
+    this.onRoundStart();
+    this.addEffect({ kind: 'emit', fact: { kind: 'resume', round: this.round } });
     if (decidedRound === undefined) {
-      this.#enter(now, () => this.resumed(now));
+      this.#decideOrSend(now, () => this.onResume(now));
     } else {
-      this.#close('decided');
+      this.#stop('decided');
       this.#decidedRound = decidedRound;
     }
   }
 
-  #command(name: string, args: unknown): void {
+  #handleCommand(name: string, args: unknown): void {
     if (name !== STOP_COMMAND || typeof args !== 'object' || args === null) return;
     if ('round' in args && typeof args.round === 'number') this.#oracleRound = args.round;
   }
 
   /** Completes rounds as long as all their values have arrived. */
   #advance(now: Millis): void {
-    this.#obeyOracle();
-    while (this.running) {
+    this.#decideAtOracleRound();
+    while (this.isRunning) {
       const own = this.history[this.round];
       const heard = own === undefined ? undefined : this.gather(own, now);
       if (heard === undefined) return;
       const { self, plan, round } = this;
-      if (plan.stop === 'local' && round === 0) this.#estimate(heard.map(([, value]) => value));
+      if (plan.stop === 'local' && round === 0)
+        this.#estimateLastRound(heard.map(([, value]) => value));
       const next = derive(this.arithmetic, plan, { self, round, heard }, this.#ownRule);
-      this.#open(next, heard, now);
-      this.#obeyOracle();
+      this.#beginRound(next, heard, now);
+      this.#decideAtOracleRound();
     }
   }
 
-  #open(value: V, heard: readonly Heard<V>[], now: Millis): void {
+  #beginRound(value: V, heard: readonly Heard<V>[], now: Millis): void {
     this.history.push(value);
-    this.opened();
+    this.onRoundStart();
     const { toJson } = this.arithmetic;
     const fact = {
       kind: 'round',
@@ -231,47 +233,46 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       value: toJson(value),
       heard: heard.map(([from, v]) => [from, toJson(v)]),
     };
-    this.effect({ kind: 'emit', fact });
-    this.#enter(now, () => this.tell(now));
+    this.addEffect({ kind: 'emit', fact });
+    this.#decideOrSend(now, () => this.sendValue(now));
   }
 
-  /** Processes the current round: decides, gives up, or sends the value and waits. */
-  #enter(now: Millis, speak: (now: Millis) => void): void {
+  /** Decides if this is the last round, gives up at `maxRounds`, and otherwise sends the value. */
+  #decideOrSend(now: Millis, send: (now: Millis) => void): void {
     if (this.round === this.#lastRound) {
-      // The decision comes first: a node that crashes while it sends HALTED has decided, and others rely on
-      // it.
+      // The decision comes first: a node that crashes while it sends HALTED has decided, and its peers rely on that.
       this.#decide(this.round);
-      this.finished();
+      this.onHalt();
     } else if (this.round >= this.plan.maxRounds) {
-      this.#close('exhausted');
-      this.effect({ kind: 'emit', fact: { kind: 'exhausted', round: this.round } });
+      this.#stop('exhausted');
+      this.addEffect({ kind: 'emit', fact: { kind: 'exhausted', round: this.round } });
     } else {
-      speak(now);
+      send(now);
     }
   }
 
-  #obeyOracle(): void {
+  #decideAtOracleRound(): void {
     const round = this.#oracleRound;
-    if (round !== undefined && !this.decided && round <= this.round) this.#decide(round);
+    if (round !== undefined && !this.hasDecided && round <= this.round) this.#decide(round);
   }
 
   #decide(round: number): void {
     const value = this.history[round];
     if (value === undefined) return;
-    this.#close('decided');
+    this.#stop('decided');
     this.#decidedRound = round;
     const fact = { kind: 'decide', round, value: this.arithmetic.toJson(value) };
-    this.effect({ kind: 'emit', fact });
+    this.addEffect({ kind: 'emit', fact });
   }
 
-  #close(phase: 'exhausted' | 'decided'): void {
-    if (this.running) this.closed();
+  #stop(phase: 'exhausted' | 'decided'): void {
+    if (this.isRunning) this.clearTimers();
     this.#phase = phase;
   }
 
-  #estimate(values: readonly V[]): void {
+  #estimateLastRound(values: readonly V[]): void {
     const rounds = estimatedRounds(this.arithmetic, this.plan, values);
     this.#lastRound = 1 + rounds;
-    this.effect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
+    this.addEffect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
   }
 }

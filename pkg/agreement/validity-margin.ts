@@ -1,27 +1,27 @@
-/** How far the values of an algorithm may lie outside the range of honest ones, if that is proven. */
-import { Grid, relaxation } from './delphi/grid.ts';
-import { strayBound, strayBoundOf } from './fca.ts';
+/** Relaxed validity: the proven distance by which FCA and Delphi may leave the range of the honest values. */
+import { Grid, validityRelaxation } from './delphi/grid.ts';
+import { fcaInputMargin, fcaRoundMargin } from './fca.ts';
 import type { AgreementPlan } from './plan.ts';
 import { ZERO, type Rational } from './rational.ts';
 import { exactReader, spread } from './spread.ts';
 
-export interface ValidityMargin {
-  /** How far outside the range of the honest inputs, in any round. */
+interface ValidityMargin {
+  /** How far values may lie outside the range of the honest inputs, in any round. */
   readonly ofInputs: Rational;
   /**
-   * How far values of the next round may lie outside the range of the honest values of `round`. Absent:
-   * nothing is proven.
+   * How far values of the next round may lie outside the range of the honest values of `round`. Absent: nothing
+   * is proven.
    */
   ofRound?(round: number): Rational;
 }
 
-/** undefined when no value may leave those ranges. */
+/** @returns undefined for algorithms with strict validity, whose values never leave the honest range. */
 export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined {
   if (plan.model === 'async-delphi' && plan.delphi !== undefined) {
-    return { ofInputs: relaxation(new Grid(plan.delphi), honestSpread(plan)) };
+    return { ofInputs: validityRelaxation(new Grid(plan.delphi), honestSpread(plan)) };
   }
   if (plan.model !== 'sync-fca') return undefined;
-  return { ofInputs: strayBound(plan), ofRound: (round) => strayBoundOf(plan, round) };
+  return { ofInputs: fcaInputMargin(plan), ofRound: (round) => fcaRoundMargin(plan, round) };
 }
 
 /** The spread of the inputs of honest nodes. */

@@ -1,10 +1,10 @@
 /**
- * The worst that one round can do, by exhaustive search, from the definition of the models and without any of the
- * formulas of `contraction.ts`.
+ * Finds the worst case of one round by exhaustive search. It uses only the definition of the models, and none of
+ * the formulas behind `provenFactor`.
  *
- * Inputs and lies are 0 or 1 only. For the rules of the lab that is enough: each is, for a given number of values,
- * linear in the sorted values, so it commutes with cutting the values at a threshold, and a spread over real values
- * is an average of spreads over such cuts. A rule of the user's own may do worse for other inputs.
+ * Inputs and lies are 0 or 1 only. That is enough for the built-in rules: for a given number of values each rule
+ * is linear in the sorted values, so it commutes with thresholding, and a spread over real values is an average
+ * of spreads over thresholded values. A user-defined rule may do worse for other inputs.
  */
 import { rational } from './arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from './plan.ts';
@@ -12,36 +12,36 @@ import { ONE, ZERO, compare, sub } from './rational.ts';
 import type { Rational } from './rational.ts';
 import { nextValue } from './rules.ts';
 
-/** How many nodes have each input, or how many values of each kind there are. */
+/** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface RoundCounts {
   readonly zeros: number;
   readonly ones: number;
 }
 
-/** What one node may end a round with: its own input, and how many of each value it heard. */
-export interface HeldValues extends RoundCounts {
-  /** It is counted among them. */
+/** The values that one node may hold at the end of a round. */
+interface NodeView extends RoundCounts {
+  /** The node's own input, which is included in the counts. */
   readonly own: number;
 }
 
-/** One choice of inputs of the surviving correct nodes, and everything that one of them might then hold. */
-interface World extends RoundCounts {
-  /** Those of correct nodes that crash in the round. */
+/** One choice of inputs for the surviving correct nodes, with every view that one of these nodes may get. */
+interface Scenario extends RoundCounts {
+  /** The inputs of the nodes that crash in the round. */
   readonly dying?: RoundCounts;
-  readonly holdings: readonly HeldValues[];
+  readonly views: readonly NodeView[];
 }
 
-/** How a node turns a multiset of 0 and 1 into its next value. Mutants are such functions. */
+/** How a node turns a multiset of 0 and 1 into its next value. */
 export type NextValue = (received: readonly number[], own: number) => Rational;
 
-/** What a node holds at the end of a round, and its next value. */
+/** A node's view at the end of a round, and the next value that follows from it. */
 export interface RoundStep {
-  readonly held: HeldValues;
+  readonly held: NodeView;
   readonly value: Rational;
 }
 
-/** Two nodes that are far apart after a round. */
-export interface Parting {
+/** The two nodes whose values differ most after a round. */
+interface Divergence {
   /** The inputs of all correct nodes. */
   readonly inputs: RoundCounts;
   readonly low: RoundStep;
@@ -51,13 +51,13 @@ export interface Parting {
 export interface WorstRound {
   /** Largest spread(after) / spread(before). */
   readonly factor: Rational;
-  /** How the nodes get there; absent when the factor is 0. */
-  readonly parting?: Parting;
-  /** Whether nodes that agreed were left where they were. */
+  /** An execution that attains the factor; absent when the factor is 0. */
+  readonly parting?: Divergence;
+  /** Validity: whether nodes with equal inputs always keep that value. */
   readonly valid: boolean;
 }
 
-/** The shipped rule. */
+/** The built-in rule of a setting, as a `NextValue`. */
 export function shipped(setting: AgreementSetting, estimating = false): NextValue {
   return (received) => {
     const values = received.map((value) => (value === 0 ? ZERO : ONE));
@@ -71,34 +71,34 @@ export function worstRound(
   next: NextValue,
   crashing = setting.f,
 ): WorstRound {
-  const cached = caching(next);
+  const cached = memoize(next);
   let worst: Omit<WorstRound, 'valid'> = { factor: ZERO };
   let valid = true;
-  for (const world of worldsOf(setting, crashing)) {
-    const inputs = sum(world, world.dying ?? NONE);
-    if (isMixed(inputs)) {
-      for (const [low, high] of furthestApart(world, cached)) {
+  for (const scenario of scenariosOf(setting, crashing)) {
+    const inputs = sum(scenario, scenario.dying ?? NONE);
+    if (hasBothValues(inputs)) {
+      for (const [low, high] of extremePairs(scenario, cached)) {
         const factor = sub(high.value, low.value);
         if (compare(factor, worst.factor) > 0) worst = { factor, parting: { inputs, low, high } };
       }
     } else {
-      const agreed = world.zeros > 0 ? ZERO : ONE;
-      valid &&= world.holdings.every((held) => rational.equals(cached(held), agreed));
+      const agreed = scenario.zeros > 0 ? ZERO : ONE;
+      valid &&= scenario.views.every((held) => rational.equals(cached(held), agreed));
     }
   }
   return { ...worst, valid };
 }
 
-/** Whether every possible next value lies in the range of what every possible other node holds. */
+/** Whether every possible next value lies in the range of every possible view. */
 export function staysInEveryRange(
   setting: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   next: NextValue,
   crashing = setting.f,
 ): boolean {
-  const cached = caching(next);
-  return worldsOf(setting, crashing).every(({ holdings }) => {
-    const results = holdings.map(cached);
-    return holdings.every(({ zeros, ones }) =>
+  const cached = memoize(next);
+  return scenariosOf(setting, crashing).every(({ views }) => {
+    const results = views.map(cached);
+    return views.every(({ zeros, ones }) =>
       results.every(
         (value) =>
           (zeros > 0 || compare(value, ONE) === 0) && (ones > 0 || compare(value, ZERO) === 0),
@@ -107,7 +107,7 @@ export function staysInEveryRange(
   });
 }
 
-function caching(next: NextValue): (held: HeldValues) => Rational {
+function memoize(next: NextValue): (held: NodeView) => Rational {
   const cache = new Map<string, Rational>();
   return (held) => {
     const key = `${held.own},${held.zeros},${held.ones}`;
@@ -119,14 +119,14 @@ function caching(next: NextValue): (held: HeldValues) => Rational {
   };
 }
 
-/** Pairs of different nodes, among them the one whose next values differ most. */
-function furthestApart(
-  { zeros, ones, holdings }: World,
-  next: (held: HeldValues) => Rational,
+/** Candidate pairs of distinct nodes, among them the pair whose next values differ most. */
+function extremePairs(
+  { zeros, ones, views }: Scenario,
+  next: (held: NodeView) => Rational,
 ): readonly (readonly [low: RoundStep, high: RoundStep])[] {
   const [ofZeros, ofOnes] = [0, 1].map((own) =>
     extremes(
-      holdings
+      views
         .filter((held) => held.own === own)
         .map((held): RoundStep => ({ held, value: next(held) })),
     ),
@@ -134,7 +134,7 @@ function furthestApart(
   const pairs = [
     [ofZeros?.low, ofOnes?.high],
     [ofOnes?.low, ofZeros?.high],
-    // Two of the same input.
+    // Two nodes with the same input.
     ...(zeros > 1 ? [[ofZeros?.low, ofZeros?.high]] : []),
     ...(ones > 1 ? [[ofOnes?.low, ofOnes?.high]] : []),
   ];
@@ -153,73 +153,78 @@ function extremes(steps: readonly RoundStep[]): Partial<Record<'low' | 'high', R
   return low === undefined || high === undefined ? {} : { low, high };
 }
 
-type Worlds = (n: number, f: number, crashing: number) => World[];
+type ScenarioSource = (n: number, f: number, crashing: number) => Scenario[];
 
-function worldsOf(
+function scenariosOf(
   { model, n, f, mixed }: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   crashing: number,
-): readonly World[] {
-  if (mixed !== undefined) return mixedWorlds(n, mixed);
-  const worlds = WORLDS[model];
+): readonly Scenario[] {
+  if (mixed !== undefined) return mixedScenarios(n, mixed);
+  const worlds = SCENARIOS[model];
   if (worlds === undefined) throw new RangeError(`no search is written for ${model}`);
   return worlds(n, f, crashing);
 }
 
-/** A liar tells each node something else. */
-const twoFaced: Worlds = (n, f) => mixedWorlds(n, { asymmetric: f, symmetric: 0, benign: 0 });
+/** Each liar may send a different value to each node. */
+const byzantineScenarios: ScenarioSource = (n, f) =>
+  mixedScenarios(n, { asymmetric: f, symmetric: 0, benign: 0 });
 
-const WORLDS: Readonly<Partial<Record<Model, Worlds>>> = {
+const SCENARIOS: Readonly<Partial<Record<Model, ScenarioSource>>> = {
   'sync-crash': (n, _, crashing) =>
     splits(n - crashing).flatMap((alive) =>
       splits(crashing).map((dying) => ({
         ...alive,
         dying,
-        holdings: subsets(dying).flatMap((heard) =>
-          owns(alive).map((own) => plus(own, alive, heard)),
+        views: subsets(dying).flatMap((heard) =>
+          distinctInputs(alive).map((own) => viewOf(own, alive, heard)),
         ),
       })),
     ),
-  // No crash is needed: f messages late for each node do the same.
+  // No crash is needed: delaying f messages to each node has the same effect.
   'async-crash': (n, f) =>
     splits(n).map((all) => ({
       ...all,
-      holdings: owns(all).flatMap((own) => choices(all, own, n - f).map((it) => plus(own, it))),
+      views: distinctInputs(all).flatMap((own) =>
+        subsetsWithOwn(all, own, n - f).map((chosen) => viewOf(own, chosen)),
+      ),
     })),
-  'sync-byzantine': twoFaced,
-  'sync-mixed': twoFaced,
+  'sync-byzantine': byzantineScenarios,
+  'sync-mixed': byzantineScenarios,
   // If a liar is not graded everywhere, some nodes hold a 0 in place of its value.
-  'sync-gradecast': twoFaced,
-  // Faulty nodes reach only some of the others, but have good values, and must come to agree as well.
+  'sync-gradecast': byzantineScenarios,
+  // Faulty nodes reach only some of the others, but their values are valid, and they must agree as well.
   'sync-omission': (n, f) =>
     splits(n - f).flatMap((reaching) =>
       splits(f).map((faulty) => ({
         ...sum(reaching, faulty),
-        holdings: subsets(faulty).flatMap((heard) =>
-          [...owns(reaching), ...owns(heard)].map((own) => plus(own, reaching, heard)),
+        views: subsets(faulty).flatMap((heard) =>
+          [...distinctInputs(reaching), ...distinctInputs(heard)].map((own) =>
+            viewOf(own, reaching, heard),
+          ),
         ),
       })),
     ),
   'async-byzantine': (n, f) =>
     splits(n - f).map((correct) => ({
       ...correct,
-      holdings: subsets({ zeros: f, ones: f })
+      views: subsets({ zeros: f, ones: f })
         .filter((lies) => lies.zeros + lies.ones <= f)
         .flatMap((lies) => {
           const heard = n - f - lies.zeros - lies.ones;
-          return owns(correct).flatMap((own) =>
-            choices(correct, own, heard).map((it) => plus(own, it, lies)),
+          return distinctInputs(correct).flatMap((own) =>
+            subsetsWithOwn(correct, own, heard).map((chosen) => viewOf(own, chosen, lies)),
           );
         }),
     })),
 };
 
-/** The benign are gone, the symmetric tell all the same, the asymmetric each something else. */
-function mixedWorlds(n: number, { asymmetric, symmetric, benign }: FaultMix): World[] {
+/** Benign nodes are silent, symmetric nodes send one lie to all, and asymmetric nodes any lie to each node. */
+function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix): Scenario[] {
   return splits(n - asymmetric - symmetric - benign).flatMap((correct) =>
-    splits(symmetric).map((alike) => ({
+    splits(symmetric).map((symmetricLies) => ({
       ...correct,
-      holdings: splits(asymmetric).flatMap((lies) =>
-        owns(correct).map((own) => plus(own, correct, alike, lies)),
+      views: splits(asymmetric).flatMap((lies) =>
+        distinctInputs(correct).map((own) => viewOf(own, correct, symmetricLies, lies)),
       ),
     })),
   );
@@ -229,34 +234,33 @@ const NONE: RoundCounts = { zeros: 0, ones: 0 };
 
 const copies = (value: number, count: number): number[] =>
   Array.from({ length: count }, () => value);
-const isMixed = ({ zeros, ones }: RoundCounts): boolean => zeros > 0 && ones > 0;
+const hasBothValues = ({ zeros, ones }: RoundCounts): boolean => zeros > 0 && ones > 0;
 
 /** Every way to give `count` nodes an input. */
 function splits(count: number): RoundCounts[] {
   return Array.from({ length: count + 1 }, (_, ones) => ({ zeros: count - ones, ones }));
 }
 
-/** Every subset of these values, up to exchange of equals. */
+/** Every sub-multiset of these values. */
 function subsets({ zeros, ones }: RoundCounts): RoundCounts[] {
   return Array.from({ length: zeros + 1 }, (_, z) =>
     Array.from({ length: ones + 1 }, (__, o) => ({ zeros: z, ones: o })),
   ).flat();
 }
 
-/** Every choice of `size` of these values that contains the own one. */
-function choices(from: RoundCounts, own: number, size: number): RoundCounts[] {
+/** Every sub-multiset of `size` values that contains `own`. */
+function subsetsWithOwn(from: RoundCounts, own: number, size: number): RoundCounts[] {
   return splits(size).filter(
     ({ zeros, ones }) =>
       zeros <= from.zeros && ones <= from.ones && (own === 0 ? zeros > 0 : ones > 0),
   );
 }
 
-/** The inputs that some node has. */
-function owns({ zeros, ones }: RoundCounts): number[] {
+function distinctInputs({ zeros, ones }: RoundCounts): number[] {
   return [...(zeros > 0 ? [0] : []), ...(ones > 0 ? [1] : [])];
 }
 
-function plus(own: number, ...parts: readonly RoundCounts[]): HeldValues {
+function viewOf(own: number, ...parts: readonly RoundCounts[]): NodeView {
   return { own, ...sum(...parts) };
 }
 

@@ -1,4 +1,4 @@
-/** Which edges are cut at a moment of the run, by the numbers of their nodes. */
+/** Tracks which edges the schedule of faults has cut at the current time. Nodes are given by their index. */
 import type { NodeId } from '../core/ids.ts';
 import { cutsEdge } from '../faults/schedule.ts';
 import type { EdgeCut } from './plan.ts';
@@ -13,10 +13,11 @@ export class EdgeCuts {
     this.#cuts = cuts;
   }
 
-  get isAny(): boolean {
+  get hasCuts(): boolean {
     return this.#cuts.length > 0;
   }
 
+  /** Moves to the time `now`, to which all later queries refer. */
   advance(now: number): void {
     this.#active = this.#cuts.filter(
       ({ atMs, untilMs = Infinity }) => atMs <= now && now < untilMs,
@@ -24,14 +25,14 @@ export class EdgeCuts {
   }
 
   isCut(from: number, to: number): boolean {
-    return this.#active.some((cut) => this.#hits(cut, from, to));
+    return this.#active.some((cut) => this.#covers(cut, from, to));
   }
 
   isCutForGood(from: number, to: number): boolean {
-    return this.#active.some((cut) => cut.untilMs === undefined && this.#hits(cut, from, to));
+    return this.#active.some((cut) => cut.untilMs === undefined && this.#covers(cut, from, to));
   }
 
-  #hits({ action, nodes }: EdgeCut, from: number, to: number): boolean {
+  #covers({ action, nodes }: EdgeCut, from: number, to: number): boolean {
     const [a, b] = [this.#ids[from], this.#ids[to]];
     if (a === undefined || b === undefined || !cutsEdge(action, a, b)) return false;
     return nodes.length === 0 || nodes.includes(a) || nodes.includes(b);

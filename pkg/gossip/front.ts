@@ -1,34 +1,34 @@
 /**
- * Tells when a rumor has ended: no node that still spreads it can reach a living node that lacks it. Without this,
- * a run with one unreachable node would go on for ever.
+ * Detects that a rumor has died out: no node that still spreads it can reach a live, uninformed node. Without
+ * this, a run with one unreachable node would never end.
  */
 
-export interface FrontOptions {
-  /** The nodes that a node could tell the rumor, or that could ask it; undefined: all. */
+interface FrontierOptions {
+  /** The nodes to which `node` could push the rumor, or that could pull it from `node`; undefined: all. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
-  /** Whether a node still tells the rumor. */
+  /** Whether a node still spreads the rumor. */
   readonly tells: (node: number) => boolean;
-  /** Whether a living node lacks it. */
+  /** Whether a node is alive and lacks the rumor. */
   readonly lacks: (node: number) => boolean;
-  /** Whether any does. */
+  /** Whether any live node lacks the rumor. */
   readonly isLacked: () => boolean;
 }
 
 export class Front {
-  readonly #options: FrontOptions;
-  /** The nodes that may still tell the rumor to a node that lacks it. */
+  readonly #options: FrontierOptions;
+  /** The informed nodes that may still have an uninformed node in their audience. */
   readonly #nodes: number[] = [];
 
-  constructor(options: FrontOptions) {
+  constructor(options: FrontierOptions) {
     this.#options = options;
   }
 
-  /** These know the rumor now. */
+  /** Adds newly informed nodes. */
   add(nodes: Iterable<number>): void {
     for (const node of nodes) this.#nodes.push(node);
   }
 
-  /** A node that has no audience left never gets one again, so this takes O(edges) in the whole run. */
+  /** A node that has no audience left never regains one, so this takes O(edges) in the whole run. */
   get isOver(): boolean {
     if (!this.#options.isLacked()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {
@@ -39,7 +39,7 @@ export class Front {
   }
 
   #hasAudience(node: number): boolean {
-    const { audienceOf, tells, lacks } = this.#options;
-    return tells(node) && (audienceOf(node)?.some(lacks) ?? true);
+    if (!this.#options.tells(node)) return false;
+    return this.#options.audienceOf(node)?.some(this.#options.lacks) ?? true;
   }
 }

@@ -1,27 +1,27 @@
 /**
- * Anti-entropy: repairs what news did not reach. Every ping compares views by checksum. If they differ
- * although no news is left to tell, both nodes exchange their whole views (as in Uber's ringpop). From time
- * to time a dead member is contacted, so that the two sides of a healed partition find each other (as in
- * foca, which announces itself to members that are down). Members that have been dead for long enough are
+ * Anti-entropy: repairs the views that piggybacked news did not reach. Every ping compares views by checksum. If
+ * they differ although no news is left to send, both nodes exchange their whole views (as in Uber's ringpop).
+ * From time to time a dead member is contacted, so that the two sides of a healed partition find each other (as
+ * in foca, which announces itself to members that are down). Members that have been dead for long enough are
  * forgotten.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
-import type { Effects } from './effects.ts';
-import type { Members } from './members.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { MemberTable } from './members.ts';
 import type { NewsQueue } from './news-queue.ts';
 import type { Prober } from './prober.ts';
 import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
 import type { Suspicion } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
 
-/** The timer for work on dead members. */
+/** The timer of `sweep`. */
 export const SWEEP_TIMER = 'sweep';
 
-export interface ExchangeParts {
-  readonly effects: Effects;
+interface ViewSyncParts {
+  readonly effects: MembershipEffects;
   readonly settings: MembershipSettings;
-  readonly members: Members;
+  readonly members: MemberTable;
   readonly news: NewsQueue;
   readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
   readonly composer: MessageComposer;
@@ -29,32 +29,32 @@ export interface ExchangeParts {
   readonly random: Random;
 }
 
-export class Exchange {
-  readonly #parts: ExchangeParts;
+export class ViewSync {
+  readonly #parts: ViewSyncParts;
   /** When this node last began an exchange because of a checksum. */
   #syncedAt = -Infinity;
   /** How many exchanges this node has begun. */
   syncs = 0;
 
-  constructor(parts: ExchangeParts) {
+  constructor(parts: ViewSyncParts) {
     this.#parts = parts;
   }
 
   /**
-   * Exchanges views with the members that are connected, and with some of the others. In this way, many members
-   * that know only one node, for example the one that started them, learn of each other at once.
+   * Exchanges views with the connected members, and with a sample of the others. In this way, many members that
+   * know only one node, for example the one that started them, learn of each other at once.
    */
-  join(near: readonly NodeId[], far: readonly NodeId[]): void {
+  join(connected: readonly NodeId[], unconnected: readonly NodeId[]): void {
     const { settings, random } = this.#parts;
-    const some = random.shuffle(far).slice(0, settings.joinSyncs);
-    for (const id of [...near.slice(0, INTRODUCTIONS_MAX), ...some]) this.#sync(id);
+    const sample = random.shuffle(unconnected).slice(0, settings.joinSyncs);
+    for (const id of [...connected.slice(0, INTRODUCTIONS_MAX), ...sample]) this.#sync(id);
   }
 
-  /** Compares views with a node that has sent a ping. */
-  compare(from: NodeId, checksum: number): void {
+  /** Begins an exchange if the checksum in a ping differs from this node's for no known reason. */
+  compareChecksum(from: NodeId, checksum: number): void {
     const { effects, settings, members, news, suspicions } = this.#parts;
     if (checksum === members.checksum) return;
-    // News that explains the difference may still be on its way.
+    // News that explains the difference may still be in flight.
     if (news.size > 0 || suspicions.size > 0) return;
     if (effects.now - this.#syncedAt < settings.syncMs) return;
     this.#syncedAt = effects.now;
@@ -62,14 +62,14 @@ export class Exchange {
   }
 
   /** Starts the timer while there are dead members. */
-  wake(): void {
+  ensureTimer(): void {
     const { effects, settings, members } = this.#parts;
-    if (members.gone.size > 0 && !effects.runs(SWEEP_TIMER)) {
+    if (members.gone.size > 0 && !effects.isSet(SWEEP_TIMER)) {
       effects.setTimer(SWEEP_TIMER, settings.announceMs);
     }
   }
 
-  /** Forgets members whose time is over, and contacts one dead member. O(gone). */
+  /** Forgets the members whose tombstones have expired, and pings one dead member. O(gone). */
   sweep(): void {
     const { effects, settings, members, news, prober, random } = this.#parts;
     const dead: NodeId[] = [];
@@ -83,8 +83,8 @@ export class Exchange {
         dead.push(id);
       }
     }
-    const greeted = dead[random.integer(Math.max(1, dead.length))];
-    if (greeted !== undefined) prober.greet(greeted);
+    const target = dead[random.integer(Math.max(1, dead.length))];
+    if (target !== undefined) prober.pingOnce(target);
   }
 
   stop(): void {
@@ -93,6 +93,6 @@ export class Exchange {
 
   #sync(to: NodeId): void {
     this.syncs += 1;
-    this.#parts.composer.sayAll(to, 'sync');
+    this.#parts.composer.sendView(to, 'sync');
   }
 }

@@ -12,11 +12,11 @@ import { isLiving } from './record.ts';
 export const MEMBERS_MAX = 16_384;
 
 export interface Member extends Standing {
-  /** When it entered this state, by this node's clock and by what others said. */
+  /** When the member entered this state, by this node's clock, corrected by the age that peers reported. */
   readonly since: number;
 }
 
-export class Members {
+export class MemberTable {
   readonly self: NodeId;
   readonly #records = new Map<NodeId, Member>();
   readonly #living = new Set<NodeId>();
@@ -32,7 +32,7 @@ export class Members {
   /** This node's own record. */
   get own(): Member {
     const own = this.#records.get(this.self);
-    invariant(own, 'a node knows itself');
+    invariant(own, 'the member table lacks the node itself');
     return own;
   }
 
@@ -55,14 +55,14 @@ export class Members {
     return this.#contacts;
   }
 
-  get full(): boolean {
+  get isFull(): boolean {
     return this.#records.size >= MEMBERS_MAX;
   }
 
   /**
-   * A 32-bit checksum over live members and their incarnations, equal for nodes with equal views. Suspects
-   * count as alive, so that a suspicion that still spreads makes no difference. Dead members do not count, as
-   * each node forgets them at its own time.
+   * A 32-bit checksum over live members and their incarnations, equal for nodes with equal views. Suspects count
+   * as alive, so that a suspicion that still spreads makes no difference. Dead members do not count, as each
+   * node forgets them at its own time.
    */
   get checksum(): number {
     return this.#checksum >>> 0;
@@ -73,21 +73,21 @@ export class Members {
   }
 
   put(id: NodeId, member: Member): void {
-    const spoke = this.#contacts.has(id);
+    const wasContact = this.#contacts.has(id);
     this.delete(id);
     this.#records.set(id, member);
     if (isLiving(member)) this.#checksum ^= hashOf(id, member.incarnation);
     if (id === this.self) return;
     if (isLiving(member)) {
       this.#living.add(id);
-      if (spoke) this.#contacts.add(id);
+      if (wasContact) this.#contacts.add(id);
     } else {
       this.#gone.add(id);
     }
   }
 
-  /** A member has sent a message to this node. */
-  meet(id: NodeId): void {
+  /** Records that a member has sent a message to this node. */
+  markContact(id: NodeId): void {
     if (this.#living.has(id)) this.#contacts.add(id);
   }
 
@@ -97,14 +97,13 @@ export class Members {
   }
 
   /**
-   * Chooses some other members at random, first those in contact with this node. Others would need a new
-   * connection, and when all nodes look for help at once, making connections would keep them busy. Suspects
-   * come last.
+   * Chooses up to `count` other members at random, contacts first. Others would need a new connection, and when
+   * all nodes look for help at once, making connections would keep them busy. Suspects come last.
    */
-  some(count: number, random: Random, except?: NodeId): readonly NodeId[] {
-    const near = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));
-    const far = near.length > count ? [] : random.shuffle([...this.#living]);
-    const all = new Set([...near, ...far.filter((id) => this.isAlive(id)), ...far]);
+  sample(count: number, random: Random, except?: NodeId): readonly NodeId[] {
+    const contacts = random.shuffle([...this.#contacts].filter((id) => this.isAlive(id)));
+    const others = contacts.length > count ? [] : random.shuffle([...this.#living]);
+    const all = new Set([...contacts, ...others.filter((id) => this.isAlive(id)), ...others]);
     if (except !== undefined) all.delete(except);
     return [...all].slice(0, count);
   }

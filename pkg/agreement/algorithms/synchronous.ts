@@ -1,10 +1,8 @@
 /** The algorithms whose rounds end by the clock, with their guarantees. */
-import { crashRoundFactor } from '../crash-round.ts';
-import type { AgreementSetting } from '../plan.ts';
-import { ONE, ZERO, fraction, max, type Rational } from '../rational.ts';
+import { crashRatios, gradecastRatios, steadyFactor, worstCrashRound } from '../crash-round.ts';
+import type { AgreementSetting, FaultMix } from '../plan.ts';
+import { HALF, ONE, ZERO, fraction, type Rational } from '../rational.ts';
 import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';
-import { steadyFactor } from './steady-factor.ts';
-import { largestProduct } from '../multiset.ts';
 
 /** Synchronous rounds; nodes may crash. */
 export const syncCrash: Algorithm = {
@@ -16,9 +14,8 @@ export const syncCrash: Algorithm = {
   asksAgain: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
-  // With n > 2f, `local` would work if a node with m values trimmed only the f - (n - m) values that others
-  // may still miss. Round 0 trims f instead, as the estimation round demands (`trim` in `algorithm.ts`): the
-  // rule is simpler, but needs more nodes.
+  // With n > 2f, `local` would work if a node with m values trimmed only the f - (n - m) values that others may
+  // still miss. Round 0 trims f instead, as `Algorithm.trim` describes: that is simpler, but needs more nodes.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 1),
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
@@ -27,7 +24,7 @@ export const syncCrash: Algorithm = {
   // f is the number of values in which two nodes may differ.
   selectStep: ({ f }) => f,
   factor: worstCrashRound,
-  ratios: crashRatios,
+  runRatios: crashRatios,
   messagesPerRound: allToAll,
   page: {
     update:
@@ -39,54 +36,6 @@ export const syncCrash: Algorithm = {
     ],
   },
 };
-
-/**
- * The worst round in a run with at most f crashes. It is a first round. A later round with fewer live nodes
- * is no worse than a first round with as many survivors, as no factor decreases with the number of crashes if
- * the number of survivors is the same. The whole run does better: see `worstCaseSpread`. O(f).
- */
-function worstCrashRound({ rule, n, f }: AgreementSetting): Rational {
-  return Array.from(
-    { length: f },
-    (_, index) => crashRoundFactor(rule, f, n, index + 1) ?? ONE,
-  ).reduce(max, ZERO);
-}
-
-/**
- * The f crashes are distributed over the rounds in the worst way: the result is the maximum of the products
- * of `crashRoundFactor`, and 0 from R = f + 1 on, for any rule. That no run is worse follows round by round.
- * That some run is as bad is checked by trying all runs of up to 5 nodes.
- *
- * Dynamic programming over the number of crashes left: with `left` of them, n - f + left nodes are alive. A
- * round without a crash makes the ratio 0, so only rounds with crashes are considered. O(f^2) per ratio.
- * Intermediate fractions are not reduced, as that would take most of the time.
- */
-function* crashRatios({ rule, n, f }: AgreementSetting): Generator<Rational, void> {
-  const factors = Array.from({ length: f + 1 }, (_, left) =>
-    Array.from(
-      { length: left },
-      (__, index) => crashRoundFactor(rule, f, n - f + left, index + 1) ?? ONE,
-    ),
-  );
-  let worst: readonly Rational[] = factors.map(() => ONE);
-  for (let round = 1; round <= f + 1; round++) {
-    const later = worst;
-    worst = factors.map((row, left) =>
-      row
-        .map((factor, index) => unreducedProduct(factor, later[left - index - 1] ?? ZERO))
-        .reduce(max, ZERO),
-    );
-    const { n: upper, d: lower } = worst[f] ?? ZERO;
-    yield fraction(upper, lower);
-  }
-}
-
-/** Sufficient for `compare`, `max` and further products. */
-function unreducedProduct(a: Rational, b: Rational): Rational {
-  return { n: a.n * b.n, d: a.d * b.d };
-}
-
-const HALF = fraction(1n, 2n);
 
 /** Synchronous rounds; nodes may omit messages. */
 export const syncOmission: Algorithm = {
@@ -100,22 +49,19 @@ export const syncOmission: Algorithm = {
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 2,
-  condition,
+  condition: omissionResilience,
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: () => 0,
   selectStep: ({ f }) => f,
-  // The same as a round in which c nodes crash after reaching only some of the others. But these nodes
-  // continue, so every round may be the worst. The value of a node that omits messages is as valid as any
-  // other.
-  factor: ({ rule, n, f }) => {
+  // The same as a round in which c nodes crash after reaching only some of the others. But these nodes continue,
+  // so every round may be the worst. The value of a node that omits messages is as valid as any other.
+  factor: (setting) => {
+    const { rule, n, f } = setting;
     if (rule === 'mean') return fraction(BigInt(f), BigInt(n));
     if (rule === 'midpoint') return f === 0 ? ZERO : HALF;
-    return Array.from(
-      { length: f },
-      (_, index) => crashRoundFactor(rule, f, n, index + 1) ?? ONE,
-    ).reduce(max, ZERO);
+    return worstCrashRound(setting);
   },
   messagesPerRound: allToAll,
   page: {
@@ -129,11 +75,11 @@ export const syncOmission: Algorithm = {
   },
 };
 
-function condition({ rule, n, f }: AgreementSetting): Resilience {
-  const isSmall = rule === 'mean' || rule === 'midpoint';
-  const holds = f === 0 || n > (isSmall ? f : 2 * f);
-  const most = isSmall ? n - 1 : Math.floor((n - 1) / 2);
-  const needed = `n > ${isSmall ? 'f' : '2f'}`;
+function omissionResilience({ rule, n, f }: AgreementSetting): Resilience {
+  const needsOneCorrect = rule === 'mean' || rule === 'midpoint';
+  const holds = f === 0 || n > (needsOneCorrect ? f : 2 * f);
+  const most = needsOneCorrect ? n - 1 : Math.floor((n - 1) / 2);
+  const needed = `n > ${needsOneCorrect ? 'f' : '2f'}`;
   return {
     holds,
     rule: needed,
@@ -173,8 +119,8 @@ export const syncByzantine: Algorithm = {
 /**
  * Synchronous rounds with three kinds of faults. Asymmetric nodes send different values to different nodes,
  * symmetric ones send the same lie to all, and all nodes can see that benign ones are faulty (here: they send
- * nothing). If the number of each kind is known, more faults are tolerated than if all are assumed to be of
- * the worst kind.
+ * nothing). If the number of each kind is known, more faults are tolerated than if all are assumed to be of the
+ * worst kind.
  *
  * Source: Kieckhafer and Azadmanesh 1994, IEEE TPDS 5(1).
  */
@@ -188,11 +134,11 @@ export const syncMixed: Algorithm = {
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
-  condition: syncMixedCondition,
+  condition: mixedResilience,
   quorum: ({ n }) => n,
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
-  trim: (setting) => liesOf(setting),
+  trim: (setting) => liarCountOf(setting),
   selectStep: (setting) => mixOf(setting).asymmetric,
   factor: mixedFactor,
   messagesPerRound: allToAll,
@@ -208,17 +154,17 @@ export const syncMixed: Algorithm = {
   },
 };
 
-/** Without separate numbers, all faults may be of the worst kind. */
-export function mixOf({ f, mixed }: AgreementSetting): NonNullable<AgreementSetting['mixed']> {
+/** The faults by kind. If the setting does not give them, all faults may be of the worst kind. */
+export function mixOf({ f, mixed }: AgreementSetting): FaultMix {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
 
-function liesOf(setting: AgreementSetting): number {
+function liarCountOf(setting: AgreementSetting): number {
   const { asymmetric, symmetric } = mixOf(setting);
   return asymmetric + symmetric;
 }
 
-function syncMixedCondition(setting: AgreementSetting): Resilience {
+function mixedResilience(setting: AgreementSetting): Resilience {
   const { asymmetric, symmetric, benign } = mixOf(setting);
   const least = 3 * asymmetric + 2 * symmetric + benign;
   const holds = setting.n > least;
@@ -231,14 +177,11 @@ function syncMixedCondition(setting: AgreementSetting): Resilience {
   };
 }
 
-/**
- * After removing benign nodes and trimming a + s values on each side, at most a of the remaining values
- * differ.
- */
+/** After removing benign nodes and trimming a + s values on each side, at most a of the remaining values differ. */
 function mixedFactor(setting: AgreementSetting): Rational {
   const { asymmetric, benign } = mixOf(setting);
   if (asymmetric === 0) return ZERO;
-  return steadyFactor(setting.rule, setting.n - benign - 2 * liesOf(setting), asymmetric);
+  return steadyFactor(setting.rule, setting.n - benign - 2 * liarCountOf(setting), asymmetric);
 }
 
 /** Synchronous rounds with a known bound on the distance of honest values; nodes may lie. */
@@ -285,13 +228,13 @@ export const syncGradecast: Algorithm = {
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
-  // As many as were graded. Whether a node was left out correctly follows from which nodes were silent.
+  // One value per graded node. Whether a node was rightly left out follows from which nodes were silent.
   heard: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,
   selectStep: () => 0,
   factor: ({ n, f }) => fraction(BigInt(f), BigInt(n - 2 * f)),
-  ratios,
+  runRatios: gradecastRatios,
   messagesPerRound: (setting) => 3 * allToAll(setting),
   page: {
     update:
@@ -305,23 +248,11 @@ export const syncGradecast: Algorithm = {
 };
 
 /**
- * The worst spread after R rounds. If t_r liars do their harm in round r, a share of t_r / (n - 2t) remains,
- * and each of the t liars can do harm only once. After t + 1 rounds nothing is left.
- */
-function* ratios({ n, f }: AgreementSetting): Generator<Rational, void> {
-  const kept = BigInt(n - 2 * f);
-  for (let rounds = 1; rounds <= f; rounds++) {
-    yield fraction(largestProduct(f, rounds), kept ** BigInt(rounds));
-  }
-  yield ZERO;
-}
-
-/**
  * Synchronous rounds on an incomplete graph; nodes may lie.
  *
- * If the graph tolerates f liars (`topology/conditions.ts`; n > 3f is necessary), the range of the honest
- * values never grows, and tends to 0. A single round need not shrink it, as a value may take several rounds
- * to reach the other end of the graph. So there is no factor per round.
+ * If the graph tolerates f liars (`topology/conditions.ts`; n > 3f is necessary), the range of the honest values
+ * never grows, and tends to 0. A single round need not shrink it, as a value may take several rounds to reach
+ * the other end of the graph. So there is no factor per round.
  */
 export const syncGraph: Algorithm = {
   model: 'sync-graph',
@@ -340,7 +271,7 @@ export const syncGraph: Algorithm = {
   selectStep: () => 0,
   factor: () => ONE,
   differsWithoutFaults: true,
-  messagesPerRound: ({ n }) => n * (n - 1),
+  messagesPerRound: allToAll,
   page: {
     update:
       'A node hears only its neighbours in `agreement.topology`. `w-msr` drops up to f values above its own and up to f below it. `iabc` drops the f highest and the f lowest values of the neighbours. Both continue with the mean of the rest and the own value.',

@@ -1,6 +1,17 @@
 /** Points of R^d with exact coordinates, and the geometry that agreement on them needs. */
 import { rational, type ValueJson } from '../arithmetic.ts';
-import { ZERO, add, compare, div, fraction, mul, sub, sum, type Rational } from '../rational.ts';
+import {
+  HALF,
+  ZERO,
+  add,
+  compare,
+  div,
+  fraction,
+  mul,
+  sub,
+  sum,
+  type Rational,
+} from '../rational.ts';
 
 /** The d coordinates. */
 export type Point = readonly Rational[];
@@ -10,8 +21,6 @@ export type PointJson = readonly ValueJson[];
 
 /** The lowest and the highest number of coordinates in the lab. One coordinate is plain agreement. */
 export const DIMENSIONS = { min: 2, max: 4 } as const;
-
-const HALF = fraction(1n, 2n);
 
 /**
  * Parses a point from external data.
@@ -41,13 +50,12 @@ export function comparePoints(a: Point, b: Point): number {
   return 0;
 }
 
-/** The midpoint. */
 export function middle(a: Point, b: Point): Point {
   return a.map((coordinate, i) => mul(add(coordinate, b[i] ?? ZERO), HALF));
 }
 
-/** The nearest point whose coordinates are multiples of `step`; of two equally near ones the higher. */
-export function snapped(point: Point, step: Rational): Point {
+/** The nearest point whose coordinates are multiples of `step`; ties are rounded up. */
+export function snapToGrid(point: Point, step: Rational): Point {
   return point.map((coordinate) => {
     const { n, d } = add(div(coordinate, step), HALF);
     // Integer division rounds towards 0.
@@ -58,19 +66,19 @@ export function snapped(point: Point, step: Rational): Point {
 
 /** The square of the Euclidean distance. Roots would not be exact, and comparisons do not need them. */
 export function distanceSquared(a: Point, b: Point): Rational {
-  const apart = a.map((coordinate, i) => sub(coordinate, b[i] ?? ZERO));
-  return sum(apart.map((side) => mul(side, side)));
+  const differences = a.map((coordinate, i) => sub(coordinate, b[i] ?? ZERO));
+  return sum(differences.map((side) => mul(side, side)));
 }
 
 /** The two points that are farthest apart, and the square of their distance. */
-export interface Extremes {
+interface Extremes {
   readonly ends: readonly [Point, Point];
   readonly squared: Rational;
 }
 
 /**
- * The two points that are farthest apart. Of pairs with the same distance it returns the first in the order
- * of `comparePoints`, so that the result does not depend on the order of arrival. O(n^2 d).
+ * The two points that are farthest apart. Of pairs with the same distance it returns the first in the order of
+ * `comparePoints`, so that the result does not depend on the order of arrival. O(n^2 d).
  * @returns undefined for no points.
  */
 export function extremesOf(points: readonly Point[]): Extremes | undefined {
@@ -93,7 +101,7 @@ export function diameterSquared(points: readonly Point[]): Rational {
 }
 
 /** The corners of the smallest axis-parallel box that contains all points. */
-export interface Box {
+interface Box {
   readonly low: Point;
   readonly high: Point;
 }

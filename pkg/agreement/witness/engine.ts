@@ -2,38 +2,37 @@
  * The witness algorithm: asynchronous approximate agreement with liars at the optimal n > 3t.
  *
  * In round h a node sends its value by reliable broadcast, so that a liar cannot send different values to
- * different nodes. Once it has delivered n - t values, it reports their senders. Node j is a witness for i
- * once i has delivered all values that j has reported. The round ends with n - t witnesses, and uses all
- * values delivered by then. Any two correct nodes have a correct witness in common, and so at least n - t
- * values. That is why the range halves with n > 3t, while plain sending needs n > 5t.
+ * different nodes. Once it has delivered n - t values, it reports their senders. Node j is a witness for i once
+ * i has delivered all values that j has reported. The round ends with n - t witnesses, and uses all values
+ * delivered by then. Any two correct nodes have a correct witness in common, and so at least n - t values. That
+ * is why the range halves with n > 3t, while plain sending needs n > 5t.
  *
  * A node that has decided still takes part in the broadcasts of slower nodes.
  *
- * Source: I. Abraham, Y. Amit, D. Dolev, "Optimal resilience asynchronous approximate agreement", OPODIS
- * 2004.
+ * Source: I. Abraham, Y. Amit, D. Dolev, "Optimal resilience asynchronous approximate agreement", OPODIS 2004.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { ReliableBroadcast, type BroadcastProgress } from '../reliable-broadcast.ts';
-import type { Heard, InboxCounters } from '../inbox.ts';
+import { zeroCounters, type Heard } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
 import { quorumOf } from '../rules.ts';
 import type { WitnessMessage } from './message.ts';
 
 export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   readonly #broadcast: ReliableBroadcast<V>;
-  readonly #known: ReadonlySet<NodeId>;
+  readonly #ids: ReadonlySet<NodeId>;
   /** The delivered values of this round and later ones, by round. */
   readonly #delivered = new Map<number, Map<NodeId, V>>();
   /** The reports of each node for the same rounds, one per node and round. */
   readonly #reports = new Map<number, Map<NodeId, readonly NodeId[]>>();
-  readonly #counters: InboxCounters = { late: 0, early: 0, duplicate: 0, beyond: 0, malformed: 0 };
+  readonly #counters = zeroCounters();
 
   constructor(options: EngineOptions<V>) {
     super(options);
     const { ids, f } = options.plan;
     const { toJson } = options.arithmetic;
-    this.#known = new Set(ids);
+    this.#ids = new Set(ids);
     this.#broadcast = new ReliableBroadcast<V>({
       self: options.self,
       n: ids.length,
@@ -42,28 +41,28 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     });
   }
 
-  protected override opened(): void {
+  protected override onRoundStart(): void {
     this.#delivered.delete(this.round - 1);
     this.#reports.delete(this.round - 1);
   }
 
-  protected override tell(): void {
+  protected override sendValue(): void {
     const own = this.history[this.round];
-    if (own !== undefined) this.#proceed(this.#broadcast.start(this.round, own));
-    this.#report();
+    if (own !== undefined) this.#applyProgress(this.#broadcast.start(this.round, own));
+    this.#reportIfReady();
   }
 
   protected override receive(from: NodeId, message: WitnessMessage): void {
     if (message.round > this.plan.maxRounds) {
       this.#counters.beyond += 1;
     } else if (message.kind === 'report') {
-      this.#hear(from, message.round, message.ids);
+      this.#receiveReport(from, message.round, message.ids);
     } else {
       const value = this.arithmetic.parse(message.value);
-      if (value === undefined || !this.#known.has(message.origin)) this.#counters.malformed += 1;
-      else this.#proceed(this.#broadcast.receive(from, { ...message, value }));
+      if (value === undefined || !this.#ids.has(message.origin)) this.#counters.malformed += 1;
+      else this.#applyProgress(this.#broadcast.receive(from, { ...message, value }));
     }
-    this.#report();
+    this.#reportIfReady();
   }
 
   protected override gather(): readonly Heard<V>[] | undefined {
@@ -75,14 +74,6 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     return witnesses < quorumOf(this.setting) ? undefined : [...delivered];
   }
 
-  protected override timerFired(): void {
-    // There are no timers.
-  }
-
-  protected override closed(): void {
-    // There is nothing to clear.
-  }
-
   protected override counters(): JsonObject {
     return { ...this.#counters };
   }
@@ -91,13 +82,13 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     const { toJson } = this.arithmetic;
     return {
       broadcast: this.#broadcast.fingerprint(),
-      delivered: byRound(this.#delivered, toJson),
-      reports: byRound(this.#reports, (ids) => [...ids]),
+      delivered: roundsToJson(this.#delivered, toJson),
+      reports: roundsToJson(this.#reports, (ids) => [...ids]),
     };
   }
 
-  #proceed({ say, delivered }: BroadcastProgress<V>): void {
-    for (const { kind, origin, round, value } of say) {
+  #applyProgress({ send, delivered }: BroadcastProgress<V>): void {
+    for (const { kind, origin, round, value } of send) {
       const body = Object.freeze({ kind, origin, round, value: this.arithmetic.toJson(value) });
       this.sendTo(this.peers, body);
     }
@@ -107,30 +98,30 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
       this.#counters.late += 1;
     } else {
       if (round > this.round) this.#counters.early += 1;
-      valuesOf(this.#delivered, round).set(origin, value);
+      entriesOfRound(this.#delivered, round).set(origin, value);
     }
   }
 
   /** Stores a report. A report with too few nodes, or with duplicates, comes from a liar. */
-  #hear(from: NodeId, round: number, ids: readonly NodeId[]): void {
-    const named = new Set(ids);
-    const strange = named.size !== ids.length || ids.some((id) => !this.#known.has(id));
-    if (strange || ids.length < quorumOf(this.setting)) {
+  #receiveReport(from: NodeId, round: number, ids: readonly NodeId[]): void {
+    const distinct = new Set(ids);
+    const isInvalid = distinct.size !== ids.length || ids.some((id) => !this.#ids.has(id));
+    if (isInvalid || ids.length < quorumOf(this.setting)) {
       this.#counters.malformed += 1;
     } else if (round < this.round) {
       this.#counters.late += 1;
-    } else if (valuesOf(this.#reports, round).has(from)) {
+    } else if (entriesOfRound(this.#reports, round).has(from)) {
       this.#counters.duplicate += 1;
     } else {
-      valuesOf(this.#reports, round).set(from, ids);
+      entriesOfRound(this.#reports, round).set(from, ids);
     }
   }
 
   /** Reports the senders of the delivered values, once there are enough. The node's own report counts too. */
-  #report(): void {
+  #reportIfReady(): void {
     const delivered = this.#delivered.get(this.round);
-    if (!this.running || delivered === undefined) return;
-    const reports = valuesOf(this.#reports, this.round);
+    if (!this.isRunning || delivered === undefined) return;
+    const reports = entriesOfRound(this.#reports, this.round);
     if (reports.has(this.self) || delivered.size < quorumOf(this.setting)) return;
     const ids = [...delivered.keys()];
     reports.set(this.self, ids);
@@ -138,7 +129,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   }
 }
 
-function valuesOf<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeId, T> {
+function entriesOfRound<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeId, T> {
   let values = map.get(round);
   if (values === undefined) {
     values = new Map<NodeId, T>();
@@ -147,13 +138,13 @@ function valuesOf<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeI
   return values;
 }
 
-/** Data by round and node, as plain data. */
-function byRound<T>(
+/** Entries by round and node as plain data, for a fingerprint. */
+function roundsToJson<T>(
   map: ReadonlyMap<number, ReadonlyMap<NodeId, T>>,
-  shown: (item: T) => Json,
+  toJson: (item: T) => Json,
 ): Json {
   return [...map].map(([round, items]): Json => [
     round,
-    [...items].map(([id, item]): Json => [id, shown(item)]),
+    [...items].map(([id, item]): Json => [id, toJson(item)]),
   ]);
 }

@@ -1,7 +1,10 @@
 /**
- * Watches averaging on a graph, where the number of cycles is not known in advance. It is over when all
- * estimates are near enough; or, if nodes decide by themselves, when no undecided node can receive anything any
- * more; or when the graph has fallen into parts that have each settled; or when nothing moves.
+ * Monitors averaging on a graph, where the number of cycles is not known in advance. Averaging is over when
+ * - all estimates are within the tolerance or, if nodes decide by themselves, no undecided node can receive mass
+ *   any more;
+ * - the graph has split into components that have each converged;
+ * - no estimate moves any more; or
+ * - `plan.cycles` cycles have passed.
  */
 import type { Fact } from '../../core/process.ts';
 import { isWritten } from '../../core/sparse-steps.ts';
@@ -9,14 +12,14 @@ import type { Graph } from '../../topology/graph.ts';
 import type { AveragingPlan } from '../plan.ts';
 import { separateParts } from './separate-parts.ts';
 
-/** Up to this many cycles, each one is recorded (`isWritten`). */
-const CYCLES = 512;
+/** This many cycles are all recorded, and then ever fewer (`isWritten`). */
+const DENSE_CYCLES = 512;
 
-/** So little, as a share of the largest estimate, is a rounding error. */
-const STILL = 1e-14;
+/** A change below this share of the largest estimate is a rounding error. */
+const ROUNDING_NOISE = 1e-14;
 
-/** For fewer cycles, estimates may stand still by chance. */
-const STILL_CYCLES = 256;
+/** Before this cycle, estimates may stand still by chance. */
+const STALL_CYCLES_MIN = 256;
 
 /** What a node holds. */
 export interface Holding {
@@ -26,13 +29,13 @@ export interface Holding {
   readonly weight: number;
 }
 
-export interface WatchOptions {
+interface MonitorOptions {
   readonly plan: AveragingPlan;
-  /** Until then, faults of the schedule may keep nodes apart. */
+  /** Until this time, faults of the schedule may partition the nodes. */
   readonly healedMs: number;
-  /** By number; they change as the nodes do. */
+  /** The live state of each node, by index. */
   readonly nodes: readonly Holding[];
-  /** Absent: all speak to all. */
+  /** Undefined for a complete graph. */
   readonly graph: Graph | undefined;
   readonly isDead: (node: number) => boolean;
   /** Whether an edge is cut to the end of the run. */
@@ -40,21 +43,20 @@ export interface WatchOptions {
 }
 
 export class AveragingWatch {
-  readonly #options: WatchOptions;
-  /** How near to the mean is near enough. */
-  #allowed = 0;
+  readonly #options: MonitorOptions;
+  /** The largest distance from the mean that is within the tolerance. */
+  #allowedError = 0;
   #nearAfter: number | undefined;
   /** The estimates when the cycle was last a power of 2. */
-  #before: readonly number[] = [];
+  #previousEstimates: readonly number[] = [];
   /** Nodes that decided by themselves, with the cycle. */
   readonly #decisions = new Map<number, number>();
   #isOver = false;
 
-  constructor(options: WatchOptions) {
+  constructor(options: MonitorOptions) {
     this.#options = options;
   }
 
-  /** Averaging is over. */
   get isOver(): boolean {
     return this.#isOver;
   }
@@ -64,37 +66,37 @@ export class AveragingWatch {
   }
 
   /**
-   * Looks at all nodes after a cycle, at first before the first one.
-   * @returns undefined for cycles that are not written down, as there may be a million.
+   * Inspects all nodes after a cycle; cycle 0 is the initial state.
+   * @returns the fact `averages`; undefined for cycles that are not recorded, as there may be a million.
    */
   look(cycle: number): Fact | undefined {
     const { plan } = this.#options;
     const living = this.#living;
     if (living.length === 0) return undefined;
     const estimates = estimatesOf(living);
-    if (cycle === 0) this.#allowed = plan.tolerance * (estimates.most - estimates.least);
-    const isNear = estimates.distance <= this.#allowed;
-    const isNews = isNear && this.#nearAfter === undefined;
-    if (isNews) this.#nearAfter = cycle;
-    const isDue = isWritten(cycle, CYCLES);
-    const isDone = plan.stop === undefined ? isNear : !this.#isOpen();
+    if (cycle === 0) this.#allowedError = plan.tolerance * (estimates.most - estimates.least);
+    const isNear = estimates.distance <= this.#allowedError;
+    const isFirstNear = isNear && this.#nearAfter === undefined;
+    if (isFirstNear) this.#nearAfter = cycle;
+    const isDue = isWritten(cycle, DENSE_CYCLES);
+    const isDone = plan.stop === undefined ? isNear : !this.#hasUndecidedEdge();
     this.#isOver = cycle > 0 && (isDone || cycle >= plan.cycles || this.#isStuck(cycle, living));
-    if (!isNews && !this.#isOver && !isDue) return undefined;
+    if (!isFirstNear && !this.#isOver && !isDue) return undefined;
     return { kind: 'averages', cycle, nodes: living.length, ...estimates };
   }
 
-  /** What came of it. */
+  /** The fact `settled`, which summarizes the outcome. */
   end(): Fact {
     const { nodes, isDead } = this.#options;
-    const settled = settledOn(this.#living);
+    const limit = limitOf(this.#living);
     const decisions = [...this.#decisions]
       .filter(([node]) => !isDead(node))
-      .map(([node, cycle]) => ({ cycle, value: nodes[node]?.value ?? settled }));
+      .map(([node, cycle]) => ({ cycle, value: nodes[node]?.value ?? limit }));
     return {
       kind: 'settled',
-      parts: this.#parts.length,
+      parts: this.#components.length,
       nearAfter: this.#nearAfter ?? null,
-      ...summarizeDecisions(decisions, settled),
+      ...summarizeDecisions(decisions, limit),
     };
   }
 
@@ -103,56 +105,60 @@ export class AveragingWatch {
     return nodes.filter((_, node) => !isDead(node));
   }
 
-  /** More cycles would not help. This takes a search of the graph, so it is asked only at powers of 2. */
+  /**
+   * Whether more cycles would not help. This searches the graph, so it is checked only when `cycle` is a power
+   * of 2.
+   */
   #isStuck(cycle: number, living: readonly Holding[]): boolean {
     const { plan, healedMs } = this.#options;
     if (!Number.isInteger(Math.log2(cycle)) || cycle * plan.cycleMs < healedMs) return false;
-    if (cycle >= STILL_CYCLES && this.#isStill(living)) return true;
+    if (cycle >= STALL_CYCLES_MIN && this.#hasStalled(living)) return true;
     return (
       plan.stop === undefined &&
-      this.#parts.every((part) => estimatesOf(part).distance <= this.#allowed)
+      this.#components.every((part) => estimatesOf(part).distance <= this.#allowedError)
     );
   }
 
-  /** No estimate has moved since the last time, but for rounding. */
-  #isStill(living: readonly Holding[]): boolean {
+  /** Whether no estimate has moved since the previous call, except for rounding. */
+  #hasStalled(living: readonly Holding[]): boolean {
     const values = living.map(({ value }) => value);
     const largest = values.reduce((most, value) => Math.max(most, Math.abs(value)), 0);
-    const before = this.#before;
-    this.#before = values;
-    const noise = STILL * (this.#allowed + largest);
+    const before = this.#previousEstimates;
+    this.#previousEstimates = values;
+    const noise = ROUNDING_NOISE * (this.#allowedError + largest);
     return (
       values.length === before.length &&
       values.every((value, i) => Math.abs(value - (before[i] ?? Infinity)) <= noise)
     );
   }
 
-  /** The living nodes, in parts between which there is no path. */
-  get #parts(): readonly (readonly Holding[])[] {
+  /** The live nodes, grouped into components between which there is no path. */
+  get #components(): readonly (readonly Holding[])[] {
     const { graph, nodes, plan } = this.#options;
     if (graph === undefined) return [this.#living];
     const parts = separateParts(graph, plan.protocol, this.#options);
     return parts.map((part) => part.flatMap((node) => nodes[node] ?? []));
   }
 
-  /** Whether a node that has not decided can still hear something, which comes only from others like it. */
-  #isOpen(): boolean {
+  /** Whether an undecided node can still receive mass, which requires an undecided neighbour. */
+  #hasUndecidedEdge(): boolean {
     const { graph, nodes, isDead, isCut } = this.#options;
-    const isOpen = (node: number): boolean => !this.#decisions.has(node) && !isDead(node);
-    if (graph === undefined) return [...nodes.keys()].filter(isOpen).length > 1;
+    const isUndecided = (node: number): boolean => !this.#decisions.has(node) && !isDead(node);
+    if (graph === undefined) return [...nodes.keys()].filter(isUndecided).length > 1;
     return graph.some(
-      (near, from) => isOpen(from) && near.some((to) => isOpen(to) && !isCut(from, to)),
+      (neighbours, from) =>
+        isUndecided(from) && neighbours.some((to) => isUndecided(to) && !isCut(from, to)),
     );
   }
 }
 
-/** What the nodes decided by themselves; null if none did. */
+/** Statistics of the decisions that nodes took by themselves. A field is null if no node decided. */
 export interface Decisions {
   readonly decided: number;
   /** The first and the last cycle in which a node decided. */
   readonly first: number | null;
   readonly last: number | null;
-  /** How far the decisions are from the mean. */
+  /** The median and the largest distance of a decision from the mean. */
   readonly median: number | null;
   readonly largest: number | null;
 }
@@ -172,7 +178,8 @@ export function summarizeDecisions(
   };
 }
 
-function settledOn(nodes: readonly Holding[]): number {
+/** The value to which the estimates of these nodes converge. */
+function limitOf(nodes: readonly Holding[]): number {
   let [mass, weight] = [0, 0];
   for (const node of nodes) {
     mass += node.mass;
@@ -186,20 +193,20 @@ interface Estimates {
   readonly variance: number;
   readonly least: number;
   readonly most: number;
-  /** The largest distance from where they will settle. */
+  /** The largest distance of an estimate from the limit. */
   readonly distance: number;
-  /** The mean square of mass - weight x mean: of this theory speaks, and with equal weights it is the variance. */
+  /** The mean square of mass - weight * limit, which theory predicts. With equal weights it is the variance. */
   readonly imbalance: number;
 }
 
 function estimatesOf(nodes: readonly Holding[]): Estimates {
-  const settled = settledOn(nodes);
+  const limit = limitOf(nodes);
   const mean = nodes.reduce((sum, { value }) => sum + value, 0) / nodes.length;
   let [distance, squares, imbalance, least, most] = [0, 0, 0, Infinity, -Infinity];
   for (const { value, mass, weight } of nodes) {
-    distance = Math.max(distance, Math.abs(value - settled));
+    distance = Math.max(distance, Math.abs(value - limit));
     squares += (value - mean) ** 2;
-    imbalance += (mass - weight * settled) ** 2;
+    imbalance += (mass - weight * limit) ** 2;
     least = Math.min(least, value);
     most = Math.max(most, value);
   }

@@ -1,137 +1,139 @@
 /**
- * Acknowledgements in both directions. This node tells the origins of rumors that it has them. As an origin,
- * it records who has its own rumors, asks the nodes that are silent, and reports when all nodes have one.
+ * Acknowledgements in both directions. As a receiver, this node acknowledges rumors to their origins. As an
+ * origin, it records which peers have its rumors, requests acks from silent peers, and reports when a rumor has
+ * reached all nodes.
  *
- * Only stored rumors are acknowledged, not ids that merely count as heard: a rumor is complete only when all
+ * Only stored rumors are acknowledged, not ids that merely count as seen: a rumor is complete only when all
  * nodes have delivered it.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
-import { Receipts } from './receipts.ts';
+import { AckTracker } from './receipts.ts';
 import type { Repair } from './repair.ts';
-import type { Shared } from './shared.ts';
+import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
-/** How often the origin checks, within `askMs`, whether it has to ask a peer. */
-const LOOKS = 4;
+/** How often the origin checks, within `askMs`, whether a request for acks is due. */
+const CHECKS_PER_ASK = 4;
 
 export class Acknowledgement {
-  readonly #shared: Shared;
+  readonly #context: ReliableContext;
   readonly #repair: Repair;
-  readonly #receipts: Receipts;
-  readonly #owed = new Batch();
+  readonly #tracker: AckTracker;
+  readonly #queuedAcks = new IdBatches();
 
-  constructor(shared: Shared, repair: Repair) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, repair: Repair) {
+    this.#context = context;
     this.#repair = repair;
-    this.#receipts = new Receipts(shared.settings);
+    this.#tracker = new AckTracker(context.settings);
   }
 
-  /** The number of own rumors that some node has not acknowledged. */
+  /** The number of this node's rumors that some node has not acknowledged. */
   get pending(): number {
-    return this.#receipts.size;
+    return this.#tracker.size;
   }
 
-  /** A rumor starts at this node: all others have to acknowledge it. O(n). */
-  expect({ id, name, bornAt }: StoredRumor): void {
-    const { peers, settings } = this.#shared;
+  /** Begins to wait for the acks of all peers for a rumor that starts at this node. O(n). */
+  expectAcks({ id, name, bornAt }: StoredRumor): void {
+    const { peers, settings } = this.#context;
     if (!settings.receipts) return;
     const others = peers.others();
     if (others.length === 0) {
-      this.#complete(id);
+      this.#reportComplete(id);
     } else {
-      this.#receipts.expect(name, others, bornAt);
-      this.#askLater();
+      this.#tracker.expect(name, others, bornAt);
+      this.#scheduleAckRequests();
     }
   }
 
   /**
-   * A rumor of another node has arrived, and its root has to learn that. For a direct rumor, the announcement
-   * tells it. If this node does not know the root and has not received the rumor from it, the root must ask:
-   * the sender may have invented the root.
+   * Queues the ack that the root of a received rumor needs. For a direct rumor, the announcement serves as the
+   * ack. If the root is unknown and is not the sender, no ack is queued until the root requests one: the sender
+   * may have invented the root.
    */
-  owe({ name, root, direct }: StoredRumor, from: NodeId): void {
-    const { out, peers, settings } = this.#shared;
+  queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
+    const { effects, peers, settings } = this.#context;
     if (!settings.receipts || root === peers.self) return;
     if (peers.has(root) ? direct : root !== from) return;
-    this.#owed.add(root, name);
-    out.wakeAfter('ack', settings.ackMs);
+    this.#queuedAcks.add(root, name);
+    effects.wakeAfter('ack', settings.ackMs);
   }
 
-  /** Called for the timer `ack`. */
-  acknowledge(): void {
-    for (const [root, ids] of this.#owed.take()) this.#shared.out.send(root, { kind: 'ack', ids });
+  /** Sends the queued acks. Called for the timer `ack`. */
+  flushAcks(): void {
+    for (const [root, ids] of this.#queuedAcks.take())
+      this.#context.effects.send(root, { kind: 'ack', ids });
   }
 
-  /** A peer has rumors of this node. */
-  received(from: NodeId, ids: readonly IdSpan[]): void {
-    const { out, origin, settings } = this.#shared;
-    // Without receipts a list may contain more ids than can be processed.
+  /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
+  receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
+    const { effects, origin, settings } = this.#context;
+    // Without acks, a list may contain more ids than can be processed.
     if (!settings.receipts) return;
     const own = ids.find((span) => span.origin === origin);
     if (own === undefined) return;
     for (const name of namesIn([own])) {
       const id = rumorId(name);
-      const { news, complete } = this.#receipts.received(id, from, out.now);
-      if (news) out.emit({ kind: 'acked', id, from, fresh: true });
-      if (complete) this.#complete(id);
+      const { news, complete } = this.#tracker.recordAck(id, from, effects.now);
+      if (news) effects.emit({ kind: 'acked', id, from, fresh: true });
+      if (complete) this.#reportComplete(id);
     }
   }
 
-  /** A peer asks for rumors, so it is alive. */
-  heard(from: NodeId): void {
-    this.#receipts.heard(from, this.#shared.out.now);
+  /** Called when a peer requests rumors, which shows that it is alive. */
+  markAlive(from: NodeId): void {
+    this.#tracker.markAlive(from, this.#context.effects.now);
   }
 
-  /** Called for the timer `ask`. */
-  ask(): void {
-    const { out, store } = this.#shared;
-    this.#receipts.giveUp((id) => store.get(id) !== undefined);
-    for (const { to, names } of this.#receipts.due(out.now, this.#pacedMs)) {
-      out.send(to, { kind: 'ask', ids: spansOf(names) });
+  /** Requests the acks that are overdue. Called for the timer `ask`. */
+  requestAcks(): void {
+    const { effects, store } = this.#context;
+    this.#tracker.giveUp((id) => store.get(id) !== undefined);
+    for (const { to, names } of this.#tracker.takeDueRequests(effects.now, this.#ackDelayMs)) {
+      effects.send(to, { kind: 'ask', ids: spansOf(names) });
     }
-    this.#askLater();
+    this.#scheduleAckRequests();
   }
 
-  /** An origin asks for receipts, and offers the rumors that this node lacks. */
-  asked(by: NodeId, ids: readonly IdSpan[]): void {
-    const { out, store } = this.#shared;
-    const [kept, lacking]: [RumorName[], RumorName[]] = [[], []];
+  /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
+  receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
+    const { effects, store } = this.#context;
+    const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
     for (const name of namesIn(ids)) {
-      (store.get(rumorId(name)) === undefined ? lacking : kept).push(name);
+      (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
     }
-    kept.push(...this.#owed.takeFor(by));
-    if (kept.length > 0) out.send(by, { kind: 'ack', ids: spansOf(kept.slice(-IDS_MAX)) });
-    this.#repair.offered(by, lacking);
+    stored.push(...this.#queuedAcks.takeFor(by));
+    if (stored.length > 0) effects.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
+    this.#repair.receiveOffer(by, lacking);
   }
 
-  /** The participants have changed. */
-  changePeers(left: readonly NodeId[], come: readonly NodeId[]): void {
-    for (const id of this.#receipts.change(left, come)) this.#complete(id);
+  /** Expects acks from the peers that joined, and no longer from those that left. */
+  changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
+    for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
   }
 
-  #askLater(): void {
-    const { out, settings } = this.#shared;
-    const quietUntil = this.#receipts.quietUntil(this.#pacedMs);
+  #scheduleAckRequests(): void {
+    const { effects, settings } = this.#context;
+    const quietUntil = this.#tracker.quietUntil(this.#ackDelayMs);
     if (quietUntil === Infinity) return;
-    out.wakeAt('ask', Math.max(quietUntil, out.now + settings.askMs / LOOKS));
+    effects.wakeAt('ask', Math.max(quietUntil, effects.now + settings.askMs / CHECKS_PER_ASK));
   }
 
-  /** How long others may delay their receipts for rumors of this node. */
-  get #pacedMs(): number {
-    const { out, pace, peers } = this.#shared;
-    return peers.reachesAll ? pace.waitMs(out.now, peers.size) : 0;
+  /** How long peers may delay their acks for rumors of this node. */
+  get #ackDelayMs(): number {
+    const { effects, controlDelay, peers } = this.#context;
+    return peers.reachesAll ? controlDelay.waitMs(effects.now, peers.size) : 0;
   }
 
-  #complete(id: RumorId): void {
-    const { out, peers } = this.#shared;
-    out.emit({ kind: 'complete', id, nodes: peers.size });
+  #reportComplete(id: RumorId): void {
+    const { effects, peers } = this.#context;
+    effects.emit({ kind: 'complete', id, nodes: peers.size });
   }
 }
 
 /** Collects ids for a while and then sends them in one message per receiver: at most the latest `IDS_MAX`. */
-class Batch {
+class IdBatches {
   #byPeer: Map<NodeId, RumorName[]> | undefined;
 
   add(peer: NodeId, name: RumorName): void {

@@ -3,10 +3,10 @@
  * trees and announcements have missed, for example when an origin died during a broadcast or the network was
  * partitioned.
  *
- * First the node sends a checksum. A peer with the same checksum does not reply. Otherwise the peer lists
- * what it stores; then this node knows what it lacks, and announces what the other lacks. Payloads are
- * requested as after any announcement. So a rumor that is still in transit, or was forgotten slightly
- * earlier, does not cost a payload.
+ * First the node sends a checksum. A peer with the same checksum does not reply. Otherwise the peer lists what
+ * it stores; then this node knows what it lacks, and announces what the other lacks. Payloads are requested as
+ * after any announcement. So a rumor that is still in flight, or was forgotten slightly earlier, does not cost a
+ * payload.
  *
  * Source: A. Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", section 1.3
  * (checksums, then exchange).
@@ -14,60 +14,60 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { Repair } from './repair.ts';
-import type { Shared } from './shared.ts';
+import type { ReliableContext } from './shared.ts';
 import type { Checksum } from './store.ts';
 
 /** The random share of the time between two comparisons. */
 const JITTER = 0.25;
 
 export class AntiEntropy {
-  readonly #shared: Shared;
+  readonly #context: ReliableContext;
   readonly #repair: Repair;
-  /** When this node last told others what it has, without being asked. */
-  #toldAt = -Infinity;
+  /** When this node's digest last reached peers on other messages. */
+  #digestSentAt = -Infinity;
 
-  constructor(shared: Shared, repair: Repair) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, repair: Repair) {
+    this.#context = context;
     this.#repair = repair;
   }
 
-  /** Starts the timer, as there is something to compare. */
+  /** Starts the timer `sync`, unless it is already set. Called when there are rumors to compare. */
   schedule(): void {
-    const { out, random, settings } = this.#shared;
-    if (out.isSet('sync') || settings.syncMs === Infinity) return;
-    out.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
+    const { effects, random, settings } = this.#context;
+    if (effects.isSet('sync') || settings.syncMs === Infinity) return;
+    effects.wakeAfter('sync', settings.syncMs * random.uniform(1 - JITTER, 1 + JITTER));
   }
 
-  /** Others learn by other means what this node has, so the comparison can wait. */
-  told(now: number): void {
-    this.#toldAt = now;
+  /** Postpones the next comparison, because peers have just learned by other means what this node has. */
+  postpone(now: number): void {
+    this.#digestSentAt = now;
   }
 
-  /** Called for the timer `sync`. */
-  begin(): void {
-    const { out, peers, settings, store } = this.#shared;
-    store.expire(out.now);
+  /** Begins a comparison with a random peer. Called for the timer `sync`. */
+  sendChecksum(): void {
+    const { effects, peers, settings, store } = this.#context;
+    store.expire(effects.now);
     if (store.size === 0) return;
-    if (out.now - this.#toldAt > settings.syncMs) {
-      for (const peer of peers.draw(1)) out.send(peer, { kind: 'sync', ...store.checksum });
+    if (effects.now - this.#digestSentAt > settings.syncMs) {
+      for (const peer of peers.draw(1)) effects.send(peer, { kind: 'sync', ...store.checksum });
     }
     this.schedule();
   }
 
-  /** A peer has sent the checksum of its stored rumors. */
-  compare(from: NodeId, theirs: Checksum): void {
-    const { out, store } = this.#shared;
-    store.expire(out.now);
+  /** Replies with this node's digest if the peer's checksum differs. */
+  receiveChecksum(from: NodeId, theirs: Checksum): void {
+    const { effects, store } = this.#context;
+    store.expire(effects.now);
     const mine = store.checksum;
     if (mine.count === theirs.count && mine.sum === theirs.sum) return;
-    out.send(from, { kind: 'digest', ids: store.ids.spans });
+    effects.send(from, { kind: 'digest', ids: store.ids.spans });
   }
 
-  /** A peer has listed its stored rumors. */
-  exchange(from: NodeId, theirs: readonly IdSpan[]): void {
-    const { out, store } = this.#shared;
-    this.#repair.announced(from, store.ids.lacks(theirs));
+  /** Notes the rumors of a peer's digest that this node lacks, and announces those that the peer lacks. */
+  receiveDigest(from: NodeId, theirs: readonly IdSpan[]): void {
+    const { effects, store } = this.#context;
+    this.#repair.receiveAnnouncement(from, store.ids.missingFrom(theirs));
     const lacking = store.ids.minus(theirs);
-    if (lacking.length > 0) out.send(from, { kind: 'ihave', ids: lacking });
+    if (lacking.length > 0) effects.send(from, { kind: 'ihave', ids: lacking });
   }
 }

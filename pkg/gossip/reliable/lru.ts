@@ -1,5 +1,5 @@
 /** A map with a bounded number of entries, which drops the least recently used one. */
-export class Lru<V> {
+export class LruMap<V> {
   readonly #entries = new Map<string, V>();
   readonly #sizeMax: number;
   #latest: string | undefined;
@@ -12,7 +12,7 @@ export class Lru<V> {
     return this.#entries.size;
   }
 
-  /** Counts as a use. O(1). */
+  /** Looks up a key, and marks it as recently used. O(1). */
   get(key: string): V | undefined {
     const value = this.#entries.get(key);
     if (value !== undefined && key !== this.#latest) {
@@ -23,7 +23,7 @@ export class Lru<V> {
     return value;
   }
 
-  /** Does not count as a use. */
+  /** Looks up a key without marking it as used. */
   peek(key: string): V | undefined {
     return this.#entries.get(key);
   }

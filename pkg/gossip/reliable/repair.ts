@@ -1,35 +1,35 @@
 /**
  * Announces what this node has received, requests what others have, and answers requests.
  *
- * Announcements go to new random peers each time, so a node outside the tree of a root hears of its rumors.
- * By requesting one it gets a parent in that tree.
+ * Announcements go to new random peers each time, so a node outside the tree of a root learns of that root's
+ * rumors. By requesting one (a graft) the node gets a parent in that tree.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
-import type { Broadcast } from './broadcast.ts';
+import type { TreeBroadcast } from './broadcast.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
-import { Missing, type Announcement } from './missing.ts';
-import type { Shared } from './shared.ts';
+import { MissingRumors, type Announcement } from './missing.ts';
+import type { ReliableContext } from './shared.ts';
 import type { StoredRumor } from './store.ts';
 
 /** The wait for a large payload grows by 1 ms per this many bytes: 10 MB/s. */
 const BYTES_PER_MS = 10_000;
 
 export class Repair {
-  readonly #shared: Shared;
-  readonly #broadcast: Broadcast;
-  readonly #missing: Missing;
-  /** Received since the last announcement. */
-  #fresh: RumorName[] = [];
-  /** The origins of the direct ones among these. An announcement serves as their receipt. */
+  readonly #context: ReliableContext;
+  readonly #broadcast: TreeBroadcast;
+  readonly #missing: MissingRumors;
+  /** The rumors received since the last announcement. */
+  #unannounced: RumorName[] = [];
+  /** The roots of the direct rumors among them. The announcement serves as the ack to these roots. */
   readonly #roots = new Set<NodeId>();
   /** The number of payloads requested. */
   grafts = 0;
 
-  constructor(shared: Shared, broadcast: Broadcast) {
-    this.#shared = shared;
+  constructor(context: ReliableContext, broadcast: TreeBroadcast) {
+    this.#context = context;
     this.#broadcast = broadcast;
-    this.#missing = new Missing(shared.settings);
+    this.#missing = new MissingRumors(context.settings);
   }
 
   /** The number of rumors that this node knows it lacks. */
@@ -37,92 +37,95 @@ export class Repair {
     return this.#missing.size;
   }
 
-  /** A peer has sent a rumor. */
-  arrived({ id }: StoredRumor, from: NodeId, at: number): void {
-    this.#missing.arrived(id, from, at);
+  /** Records the first arrival of a rumor. */
+  recordArrival({ id }: StoredRumor, from: NodeId, at: number): void {
+    this.#missing.recordArrival(id, from, at);
   }
 
-  /** This node has a rumor from now on. */
-  spread({ name, root, direct }: StoredRumor): void {
-    const { peers, settings } = this.#shared;
-    const tellRoot = direct && settings.receipts && peers.has(root);
-    if (settings.lazyPeers === 0 && !tellRoot) return;
-    this.#fresh.push(name);
-    if (tellRoot) this.#roots.add(root);
-    this.announceSoon(direct);
+  /** Adds a new rumor to the next announcement. */
+  queueAnnouncement({ name, root, direct }: StoredRumor): void {
+    const { peers, settings } = this.#context;
+    const notifyRoot = direct && settings.receipts && peers.has(root);
+    if (settings.lazyPeers === 0 && !notifyRoot) return;
+    this.#unannounced.push(name);
+    if (notifyRoot) this.#roots.add(root);
+    this.scheduleAnnouncement(direct);
   }
 
   /**
-   * @param direct The news is only about rumors whose roots send them to all nodes, so no other node waits
-   *   for it.
+   * Sets the timer `lazy` for the next announcement.
+   * @param direct Whether it is only about direct rumors, so that no other node waits for it.
    */
-  announceSoon(direct: boolean): void {
-    const { out, pace, peers, settings } = this.#shared;
+  scheduleAnnouncement(direct: boolean): void {
+    const { effects, controlDelay, peers, settings } = this.#context;
     // The wait for direct rumors never becomes shorter than for those before them.
-    if (direct && out.isSet('lazy')) return;
+    if (direct && effects.isSet('lazy')) return;
     const { ackMs, lazyMs } = settings;
-    out.wakeAfter('lazy', direct ? Math.max(ackMs, pace.waitMs(out.now, peers.size)) : lazyMs);
+    effects.wakeAfter(
+      'lazy',
+      direct ? Math.max(ackMs, controlDelay.waitMs(effects.now, peers.size)) : lazyMs,
+    );
   }
 
-  /** Takes what would be announced next, as all nodes learn it by other means. */
-  takeNews(): readonly IdSpan[] {
-    const { out, settings } = this.#shared;
+  /** Removes and returns the ids of the next announcement. The caller sends them, alone or with a payload. */
+  takeUnannounced(): readonly IdSpan[] {
+    const { effects, settings } = this.#context;
     // Rumors that are no longer stored are useless to others.
-    const fresh = this.#fresh.slice(-settings.storeMax);
-    this.#fresh = [];
+    const fresh = this.#unannounced.slice(-settings.storeMax);
+    this.#unannounced = [];
     this.#roots.clear();
-    out.cancel('lazy');
+    effects.cancel('lazy');
     return spansOf(fresh);
   }
 
-  /** A rumor that this node already has was pushed to it. */
-  pushedAgain(id: RumorId): void {
-    this.#missing.pushedAgain(id, this.#shared.out.now);
+  /** Records the push of a rumor that this node already has. */
+  recordLatePush(id: RumorId): void {
+    this.#missing.recordLatePush(id, this.#context.effects.now);
   }
 
-  /** A peer announces rumors, which may already be on their way to this node. */
-  announced(by: NodeId, ids: readonly IdSpan[]): void {
-    const { origin, seen } = this.#shared;
+  /** Notes the announced rumors that this node lacks. Their payloads may already be in flight. */
+  receiveAnnouncement(by: NodeId, ids: readonly IdSpan[]): void {
+    const { origin, seen } = this.#context;
     let left = IDS_MAX;
     for (const span of ids) {
       if (span.origin === origin || seen.hasAllUpTo(span)) continue;
-      for (const name of seen.lacking(span)) {
+      for (const name of seen.unseenIn(span)) {
         if (left-- === 0) return;
-        this.#lack(name, { by, offered: false, slackMs: 0 });
+        this.#markMissing(name, { by, offered: false, slackMs: 0 });
       }
     }
   }
 
-  /** A peer offers rumors, which it sends only on request. */
-  offered(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
+  /** Requests offered rumors at once, as the peer sends them only on request. */
+  receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
     const slackMs = bytes / BYTES_PER_MS;
-    for (const name of names) this.#lack(name, { by, offered: true, slackMs });
-    this.ask();
+    for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
+    this.sendGrafts();
   }
 
-  /** Called for the timer `lazy`. */
+  /** Sends `ihave` to random peers, and to the roots of direct rumors. Called for the timer `lazy`. */
   announce(): void {
-    const { out, peers, settings } = this.#shared;
+    const { effects, peers, settings } = this.#context;
     const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
-    const message = { kind: 'ihave', ids: this.takeNews() } as const;
+    const message = { kind: 'ihave', ids: this.takeUnannounced() } as const;
     if (message.ids.length === 0) return;
-    for (const peer of to) out.send(peer, message);
+    for (const peer of to) effects.send(peer, message);
   }
 
-  /** Called for the timer `graft`: sends all requests that are due. */
-  ask(): void {
-    const { out } = this.#shared;
-    for (const { to, names, adopt } of this.#missing.due(out.now)) {
+  /** Sends all requests that are due. Called for the timer `graft`. */
+  sendGrafts(): void {
+    const { effects } = this.#context;
+    for (const { to, names, adopt } of this.#missing.takeDueRequests(effects.now)) {
       this.grafts += names.length;
-      if (adopt) for (const { origin } of names) this.#broadcast.court(origin, to);
-      out.send(to, { kind: 'graft', ids: spansOf(names), adopt });
+      if (adopt) for (const { origin } of names) this.#broadcast.onGraftSent(origin, to);
+      effects.send(to, { kind: 'graft', ids: spansOf(names), adopt });
     }
-    if (this.#missing.size > 0) out.wakeAt('graft', this.#missing.dueAt);
+    if (this.#missing.size > 0) effects.wakeAt('graft', this.#missing.dueAt);
   }
 
-  /** A peer requests rumors. */
-  answer(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
-    const { out, routes, store, settings } = this.#shared;
+  /** Sends the requested rumors, up to `graftsMax` and `answerBytesMax`. With `adopt`, the peer becomes a child. */
+  receiveGraft(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
+    const { effects, routes, store, settings } = this.#context;
     let [left, bytesLeft] = [settings.graftsMax, settings.answerBytesMax];
     for (const name of namesIn(ids)) {
       const rumor = store.get(rumorId(name));
@@ -130,22 +133,22 @@ export class Repair {
       if (left === 0 || bytesLeft <= 0) return;
       left -= 1;
       bytesLeft -= rumor.bytes;
-      // If routes are given, nodes do not adopt children. A direct rumor has the tree of its root, which will
-      // send the next one to this peer again.
+      // If routes are given, nodes do not adopt children. A direct rumor needs no tree: its root will send the
+      // next rumor to this peer again.
       const child = adopt && routes === undefined && !rumor.direct;
-      if (child) this.#broadcast.adopt(rumor, peer);
-      out.send(peer, this.#broadcast.message(rumor, child));
+      if (child) this.#broadcast.addChild(rumor, peer);
+      effects.send(peer, this.#broadcast.rumorMessage(rumor, child));
     }
   }
 
-  /** The participants have changed. */
-  keepPeers(): void {
-    this.#missing.keep((id) => this.#shared.peers.has(id));
+  /** Removes the peers that are no longer participants. */
+  dropDepartedPeers(): void {
+    this.#missing.retainPeers((id) => this.#context.peers.has(id));
   }
 
-  #lack(name: RumorName, announcement: Announcement): void {
-    const { out, origin, seen } = this.#shared;
-    if (name.origin === origin || seen.has(name, out.now)) return;
-    out.wakeAt('graft', this.#missing.announced(name, announcement, out.now));
+  #markMissing(name: RumorName, announcement: Announcement): void {
+    const { effects, origin, seen } = this.#context;
+    if (name.origin === origin || seen.has(name, effects.now)) return;
+    effects.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, effects.now));
   }
 }

@@ -3,12 +3,12 @@
  *
  * Memory is bounded: `originsMax` origins with `runsMax` runs of counters each. A gap in the counters that is
  * older than the horizon cannot be repaired, so it is given up, and its counters count as received. While an
- * origin is remembered, no rumor of it is delivered twice. An origin is forgotten when `originsMax` others
- * have sent rumors since, and then starts over.
+ * origin is remembered, no rumor of it is delivered twice. An origin is forgotten when `originsMax` others have
+ * sent rumors since, and then starts over.
  */
 import type { RumorName } from '../rumor.ts';
 import type { IdSpan } from './id-spans.ts';
-import { Lru } from './lru.ts';
+import { LruMap } from './lru.ts';
 import type { ReliableSettings } from './settings.ts';
 
 /** The counters from `first` to `last`; `gapAt` is when the gap below was found. */
@@ -19,11 +19,11 @@ interface Run {
 }
 
 /**
- * A set of counters that contains nearly all of 1, 2, 3, ...: all counters up to a watermark, and runs above
- * it. Between the runs are gaps, whose counters have not arrived yet.
+ * A set of counters that contains nearly all of 1, 2, 3, ...: all counters up to a watermark, and runs above it.
+ * Between the runs are gaps, whose counters have not arrived yet.
  *
- * Bounded: when there are too many runs, the oldest gap is given up, and so are gaps found before a given
- * time. Their counters then count as members of the set.
+ * Bounded: when there are too many runs, the oldest gap is given up, and so are gaps found before a given time.
+ * Their counters then count as members of the set.
  */
 export class CounterSet {
   /** Ascending, each with a gap below it. Lower gaps are older. */
@@ -42,7 +42,7 @@ export class CounterSet {
 
   has(counter: number): boolean {
     if (counter <= this.#watermark) return true;
-    const run = this.#runs[this.#below(counter)];
+    const run = this.#runs[this.#runIndexAt(counter)];
     return run !== undefined && counter <= run.last;
   }
 
@@ -61,7 +61,7 @@ export class CounterSet {
 
   /**
    * Adds a counter. O(runs), but usually it is the next one.
-   * @returns false when it was already in the set.
+   * @returns false when the counter was already in the set.
    */
   add(counter: number, now: number, runsMax: number): boolean {
     if (this.#runs.length === 0 && counter === this.#watermark + 1) {
@@ -81,7 +81,7 @@ export class CounterSet {
   }
 
   #insert(counter: number, now: number, runsMax: number): void {
-    const index = this.#below(counter);
+    const index = this.#runIndexAt(counter);
     const [under, over] = [this.#runs[index], this.#runs[index + 1]];
     const lastUnder = under?.last ?? this.#watermark;
     const touchesOver = over?.first === counter + 1;
@@ -104,7 +104,7 @@ export class CounterSet {
   }
 
   /** The index of the last run that begins at or below a counter; -1 when there is none. */
-  #below(counter: number): number {
+  #runIndexAt(counter: number): number {
     let index = this.#runs.length - 1;
     while (index >= 0 && (this.#runs[index]?.first ?? 0) > counter) index -= 1;
     return index;
@@ -113,15 +113,15 @@ export class CounterSet {
 
 type SeenSettings = Pick<ReliableSettings, 'originsMax' | 'runsMax' | 'horizonMs'>;
 
-const NOTHING = new CounterSet();
+const NO_COUNTERS = new CounterSet();
 
-export class Seen {
+export class SeenIds {
   readonly #settings: SeenSettings;
-  readonly #origins: Lru<CounterSet>;
+  readonly #origins: LruMap<CounterSet>;
 
   constructor(settings: SeenSettings) {
     this.#settings = settings;
-    this.#origins = new Lru(settings.originsMax);
+    this.#origins = new LruMap(settings.originsMax);
   }
 
   has({ origin, counter }: RumorName, now: number): boolean {
@@ -145,8 +145,8 @@ export class Seen {
   }
 
   /** The ids of a span that were not received. Counters up to the watermark take no time. */
-  *lacking({ origin, runs }: IdSpan): Generator<RumorName> {
-    const counters = this.#origins.peek(origin) ?? NOTHING;
+  *unseenIn({ origin, runs }: IdSpan): Generator<RumorName> {
+    const counters = this.#origins.peek(origin) ?? NO_COUNTERS;
     for (let i = 0; i < runs.length; i += 2) {
       for (const counter of counters.missingIn(runs[i] ?? 0, runs[i + 1] ?? 0)) {
         yield { origin, counter };
@@ -154,7 +154,7 @@ export class Seen {
     }
   }
 
-  /** @returns false when it was received before. */
+  /** @returns false when the id was received before. */
   add(name: RumorName, now: number): boolean {
     const { runsMax, horizonMs } = this.#settings;
     let counters = this.#origins.get(name.origin);

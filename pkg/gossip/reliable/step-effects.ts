@@ -1,18 +1,18 @@
-/** Collects the effects of one step from the parts of the protocol. */
+/** Collects the effects of one step from the parts of reliable gossip, and tracks when their timers are due. */
 import { millis, type NodeId } from '../../core/ids.ts';
 import type { Effect, Fact } from '../../core/process.ts';
 import type { ReliableMessage } from './message.ts';
 
 /** The timers of the protocol. At most one of each runs. */
-export type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
+type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
 
 /** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
-const AGAIN_MS = 1;
+const TIMER_MIN_MS = 1;
 
-/** The timers that ask for something that has not arrived. */
-const ASKING: readonly TimerName[] = ['graft', 'ask'];
+/** The timers that request something that has not arrived. */
+const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
 
-/** If a timer is later than this, the process was busy, and what the timer would ask for may have arrived. */
+/** If a timer is later than this, the process was busy, and what the timer would request may have arrived. */
 const LATE_MS = 20;
 
 export class StepEffects {
@@ -48,11 +48,11 @@ export class StepEffects {
   wakeAt(timer: TimerName, at: number): void {
     if ((this.#dueAt.get(timer) ?? Infinity) <= at) return;
     this.#dueAt.set(timer, at);
-    const afterMs = millis(Math.max(AGAIN_MS, at - this.#now));
+    const afterMs = millis(Math.max(TIMER_MIN_MS, at - this.#now));
     this.#effects.push({ kind: 'setTimer', timer, afterMs });
   }
 
-  /** The same, relative to now. */
+  /** Like `wakeAt`, relative to now. */
   wakeAfter(timer: TimerName, afterMs: number): void {
     this.wakeAt(timer, this.#now + afterMs);
   }
@@ -62,19 +62,19 @@ export class StepEffects {
   }
 
   /**
-   * A timer has fired. If a timer that asks for something is late, it waits once more, until the messages in
-   * the queue behind it were processed.
-   * @returns its name; undefined for one that waits again, or that belongs to another protocol.
+   * Records that a timer has fired. A request timer that is late is postponed once, so that the messages queued
+   * behind it are processed first.
+   * @returns the timer's name; undefined if it was postponed, or belongs to another protocol.
    */
-  fired(timer: string): TimerName | undefined {
+  onTimer(timer: string): TimerName | undefined {
     for (const [name, dueAt] of this.#dueAt) {
       if (name !== timer) continue;
       this.#dueAt.delete(name);
       const waited = this.#postponed.delete(name);
-      const late = this.#now - dueAt > LATE_MS && ASKING.includes(name);
+      const late = this.#now - dueAt > LATE_MS && REQUEST_TIMERS.includes(name);
       if (waited || !late) return name;
       this.#postponed.add(name);
-      this.wakeAfter(name, AGAIN_MS);
+      this.wakeAfter(name, TIMER_MIN_MS);
       return undefined;
     }
     return undefined;

@@ -1,11 +1,11 @@
 /**
- * How many nodes hear a rumor in one step, given how many tell it: for networks of any size, also if messages
- * are lost and nodes are dead. A step is a hop with `spec` (`mongering/spec.ts`), and a round with push, pull
- * and push-pull of fan-out 1 (`mongering/mongering.ts`).
+ * How many nodes hear a rumor in one step, given how many spread it: on complete graphs of any size, even if
+ * messages are lost and nodes are dead. A step is a hop with `spec` (`mongering/spec.ts`), and a round with
+ * push, pull and push-pull of fan-out 1 (`mongering/mongering.ts`).
  *
- * The exact distributions of the whole way (`infect-and-die.ts`, `rounds.ts`) take too long for many nodes.
- * Given the state before a step, its mean is exact here too, and the probability of what was measured has a
- * simple bound. So a run is compared with theory step by step.
+ * The exact distributions of a whole run (`infect-and-die.ts`, `rounds.ts`) take too long for many nodes. Given
+ * the state before a step, the mean of that step is exact here too, and the probability of the measured result
+ * has a simple bound. So a run is compared with theory step by step.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 
@@ -13,7 +13,7 @@ export interface SpreadingModel {
   readonly mode: 'spec' | MongeringMode;
   /** The number of nodes, dead ones included, as nodes do not know which are dead; at least 2. */
   readonly n: number;
-  /** To how many different others a node speaks in a step. */
+  /** How many different peers a node contacts in a step. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -21,35 +21,36 @@ export interface SpreadingModel {
 
 /** The state before a step. */
 export interface GrowthStep {
-  /** The living nodes that tell the rumor in this step. */
+  /** The live nodes that spread the rumor in this step. */
   readonly telling: number;
-  /** The living nodes that do not know it. */
+  /** The live nodes that do not know the rumor. */
   readonly lacking: number;
 }
 
 /** The probability that a node that lacks the rumor hears it in this step. */
-export function chanceToHear(
+export function hearingProbability(
   { mode, n, fanOut, loss }: SpreadingModel,
   telling: GrowthStep['telling'],
 ): number {
   const arrives = 1 - loss;
-  const told = Math.min(1, (fanOut * arrives) / (n - 1));
-  const untold = mode === 'pull' ? 1 : (1 - told) ** telling;
+  const pushHit = Math.min(1, (fanOut * arrives) / (n - 1));
+  const pushMiss = mode === 'pull' ? 1 : (1 - pushHit) ** telling;
   // A request and its answer have to arrive.
-  const asked = mode === 'pull' || mode === 'push-pull' ? (telling / (n - 1)) * arrives ** 2 : 0;
-  return 1 - untold * (1 - asked);
+  const pullHit = mode === 'pull' || mode === 'push-pull' ? (telling / (n - 1)) * arrives ** 2 : 0;
+  return 1 - pushMiss * (1 - pullHit);
 }
 
 /**
- * An upper bound for the probability that a step goes at least as far from its mean as this, on the same side.
- * One node hearing a rumor makes it less likely for others, so Chernoff's bound for independent nodes holds (D.
- * Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few tell, the same bound for
- * the messages is better: each tells a new node with a known probability at least, or at most.
+ * An upper bound for the probability that a step deviates from its mean at least as far as `heard` does, on the
+ * same side. One node hearing a rumor makes it less likely for others, so Chernoff's bound for independent nodes
+ * holds (D. Dubhashi, D. Ranjan 1998, "Balls and bins: a study in negative dependence"). While few nodes spread
+ * the rumor, the same bound applied to the messages is tighter: the probability that a message informs a new
+ * node has known lower and upper limits.
  */
-export function stepBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
+export function stepTailBound(spreading: SpreadingModel, step: GrowthStep, heard: number): number {
   const { mode, n, fanOut, loss } = spreading;
   const { telling, lacking } = step;
-  const byNodes = binomialBound(lacking, chanceToHear(spreading, telling), heard);
+  const byNodes = binomialBound(lacking, hearingProbability(spreading, telling), heard);
   if (mode === 'pull' || mode === 'push-pull') return byNodes;
   const messages = telling * fanOut;
   const [least, most] = [lacking - heard, lacking].map((left) => ((1 - loss) * left) / (n - 1));
@@ -60,34 +61,35 @@ export function stepBound(spreading: SpreadingModel, step: GrowthStep, heard: nu
 }
 
 /** Chernoff's bound for a number of successes in independent trials. */
-function binomialBound(trials: number, chance: number, successes: number): number {
+function binomialBound(trials: number, probability: number, successes: number): number {
   if (trials === 0) return successes === 0 ? 1 : 0;
   const share = successes / trials;
-  const divergence = relative(share, chance) + relative(1 - share, 1 - chance);
+  const divergence =
+    divergenceTerm(share, probability) + divergenceTerm(1 - share, 1 - probability);
   return Math.min(1, Math.exp(-trials * divergence));
 }
 
-function relative(share: number, chance: number): number {
-  return share <= 0 ? 0 : share * Math.log(share / chance);
+function divergenceTerm(share: number, probability: number): number {
+  return share <= 0 ? 0 : share * Math.log(share / probability);
 }
 
-/** A step with what came of it. */
+/** A step, with the number of nodes that heard the rumor in it. */
 export interface MeasuredStep extends GrowthStep {
   readonly heard: number;
 }
 
 /**
- * An upper bound for the probability that a rumor spreads like this or in a less likely way: that any step is so far
- * from its mean, or that all of them together are. For the sum this is Bernstein's bound for martingales (D. Freedman
- * 1975, "On tail probabilities for martingales").
+ * An upper bound for the probability that a rumor deviates from theory as far as in these steps, either in a
+ * single step or in their sum. For the sum this is Bernstein's bound for martingales (D. Freedman 1975, "On tail
+ * probabilities for martingales").
  */
 export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
-  const single = steps.map((step) => stepBound(spreading, step, step.heard));
+  const single = steps.map((step) => stepTailBound(spreading, step, step.heard));
   let [distance, variance] = [0, 0];
   for (const { telling, lacking, heard } of steps) {
-    const chance = chanceToHear(spreading, telling);
-    distance += heard - lacking * chance;
-    variance += lacking * chance * (1 - chance);
+    const probability = hearingProbability(spreading, telling);
+    distance += heard - lacking * probability;
+    variance += lacking * probability * (1 - probability);
   }
   const sum =
     distance === 0 ? 1 : Math.exp(-(distance ** 2) / 2 / (variance + Math.abs(distance) / 3));
@@ -96,36 +98,37 @@ export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep
 }
 
 /** An expected number of nodes below this counts as none. */
-const NOBODY = 1e-3;
+const NEGLIGIBLE_NODES = 1e-3;
 
 /** The most steps that are computed: a rumor may hardly grow. */
 const STEPS_MAX = 10_000;
 
 /**
- * How many living nodes know the rumor after each step, if every step goes as expected: entry 0 is the start.
- * It ends when no node is expected to hear it any more. That a rumor may die out in its first steps is left out.
+ * How many live nodes know the rumor after each step, if every step goes as expected: entry 0 is the start. The
+ * list ends when no further node is expected to hear the rumor. The model ignores that a rumor may die out in
+ * its first steps.
  */
 export function expectedGrowth(spreading: SpreadingModel, living: number): readonly number[] {
   const growth = [1];
-  let [telling, knowing] = [1, 1];
+  let [telling, informed] = [1, 1];
   while (growth.length <= STEPS_MAX) {
-    const heard = (living - knowing) * chanceToHear(spreading, telling);
-    if (heard < NOBODY) break;
-    knowing += heard;
-    telling = spreading.mode === 'spec' ? heard : knowing;
-    growth.push(knowing);
+    const heard = (living - informed) * hearingProbability(spreading, telling);
+    if (heard < NEGLIGIBLE_NODES) break;
+    informed += heard;
+    telling = spreading.mode === 'spec' ? heard : informed;
+    growth.push(informed);
   }
   return growth;
 }
 
 /**
- * The expected number of rounds until all living nodes know the rumor. The last ones hear it independently of each
- * other, so after a round that leaves x nodes on average, all know it with probability e^-x. What chance does to the
- * first rounds is left out: less than a round on average.
+ * The expected number of rounds until all live nodes know the rumor. The last nodes hear it independently of
+ * each other, so after a round that leaves x uninformed nodes on average, all know it with probability e^-x. The
+ * randomness of the first rounds is ignored, which makes less than a round of difference on average.
  */
 export function expectedRounds(spreading: SpreadingModel, living: number): number {
   return expectedGrowth(spreading, living).reduce(
-    (sum, knowing) => sum + 1 - Math.exp(knowing - living),
+    (sum, informed) => sum + 1 - Math.exp(informed - living),
     0,
   );
 }

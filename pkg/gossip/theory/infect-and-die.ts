@@ -2,21 +2,20 @@
  * The exact reach of infect-and-die (`mongering/spec.ts`): every node that receives a rumor sends it once to
  * `fanOut` different others, each with the same probability.
  *
- * The order in which informed nodes send does not change the final result, so let them send one by one. When
- * c nodes know the rumor, the next sender draws `fanOut` of the other n - 1 nodes, of which n - c do not know
- * it. That number is hypergeometric, and each of these receives the rumor with probability 1 - loss. The
- * process ends when all informed nodes have sent.
+ * The order in which informed nodes send does not change the final result, so let them send one by one. When c
+ * nodes know the rumor, the next sender draws `fanOut` of the other n - 1 nodes, of which n - c do not know it.
+ * That number is hypergeometric, and each of these receives the rumor with probability 1 - loss. The process
+ * ends when all informed nodes have sent.
  *
- * Source of the argument about the order: D. Ludwig 1975, "Final size distribution for epidemics". For large
- * n: A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale
- * systems".
+ * Source of the argument about the order: D. Ludwig 1975, "Final size distribution for epidemics". For large n:
+ * A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".
  */
-import { addTo, binomial, meanOf, type Probabilities } from './distribution.ts';
+import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
 
-export interface InfectAndDie {
+interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
   readonly n: number;
-  /** The number of peers that each node tells, an integer. More than n - 1 means n - 1. */
+  /** The number of peers that each node sends to, an integer. More than n - 1 means n - 1. */
   readonly fanOut: number;
   /** The probability that a message is lost, in [0, 1). */
   readonly loss: number;
@@ -24,10 +23,7 @@ export interface InfectAndDie {
 
 /** How far a rumor spreads. */
 export interface Reach {
-  /**
-   * The distribution of the number of nodes that know the rumor at the end, including the origin: entries 0
-   * to n.
-   */
+  /** The distribution of the number of nodes that know the rumor at the end, including the origin: entries 0 to n. */
   readonly nodes: Probabilities;
   /** The expected share of nodes that know it at the end. */
   readonly coverage: number;
@@ -36,28 +32,28 @@ export interface Reach {
 }
 
 /** O(n^2 fanOut) time, O(n fanOut) memory. */
-export function infectAndDie({ n, fanOut, loss }: InfectAndDie): Reach {
-  const told = Math.min(fanOut, n - 1);
-  const fresh = Array.from({ length: n + 1 }, (_, know) =>
-    know === 0 ? new Float64Array(1) : newlyTold({ n, know, told, loss }),
+export function infectAndDie({ n, fanOut, loss }: InfectAndDieModel): Reach {
+  const targets = Math.min(fanOut, n - 1);
+  const fresh = Array.from({ length: n + 1 }, (_, informed) =>
+    informed === 0 ? new Float64Array(1) : newlyInformed({ n, informed, targets, loss }),
   );
   const nodes = new Float64Array(n + 1);
-  let know = new Float64Array(n + 1);
-  know[1] = 1;
-  for (let spoken = 0; spoken < n; spoken++) {
+  let byInformed = new Float64Array(n + 1);
+  byInformed[1] = 1;
+  for (let senders = 0; senders < n; senders++) {
     const next = new Float64Array(n + 1);
-    for (let c = spoken + 1; c <= n; c++) {
-      const probability = know[c] ?? 0;
+    for (let c = senders + 1; c <= n; c++) {
+      const probability = byInformed[c] ?? 0;
       if (probability === 0) continue;
       const steps = fresh[c] ?? next;
       for (let more = 0; more < steps.length; more++) {
-        addTo(next, c + more, probability * (steps[more] ?? 0));
+        addProbability(next, c + more, probability * (steps[more] ?? 0));
       }
     }
     // All informed nodes have sent.
-    nodes[spoken + 1] = next[spoken + 1] ?? 0;
-    next[spoken + 1] = 0;
-    know = next;
+    nodes[senders + 1] = next[senders + 1] ?? 0;
+    next[senders + 1] = 0;
+    byInformed = next;
   }
   return reachOf(nodes);
 }
@@ -68,30 +64,28 @@ export function reachOf(nodes: Probabilities): Reach {
   return { nodes, coverage: meanOf(nodes) / n, all: nodes[n] ?? 0 };
 }
 
-/**
- * The distribution of the number of newly informed nodes after one sender, when `know` nodes know the rumor.
- */
-function newlyTold({
+/** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */
+function newlyInformed({
   n,
-  know,
-  told,
+  informed,
+  targets,
   loss,
 }: {
   readonly n: number;
-  readonly know: number;
-  readonly told: number;
+  readonly informed: number;
+  readonly targets: number;
   readonly loss: number;
 }): Probabilities {
-  const most = Math.min(told, n - know);
+  const most = Math.min(targets, n - informed);
   // How many of the drawn nodes do not know the rumor yet.
   let drawn = new Float64Array(most + 1);
   drawn[0] = 1;
-  for (let draw = 0; draw < told; draw++) {
+  for (let draw = 0; draw < targets; draw++) {
     const next = new Float64Array(most + 1);
     for (let got = 0; got <= Math.min(draw, most); got++) {
-      const hit = (n - know - got) / (n - 1 - draw);
-      if (got < most) addTo(next, got + 1, (drawn[got] ?? 0) * hit);
-      addTo(next, got, (drawn[got] ?? 0) * Math.max(0, 1 - hit));
+      const hit = (n - informed - got) / (n - 1 - draw);
+      if (got < most) addProbability(next, got + 1, (drawn[got] ?? 0) * hit);
+      addProbability(next, got, (drawn[got] ?? 0) * Math.max(0, 1 - hit));
     }
     drawn = next;
   }
@@ -100,7 +94,7 @@ function newlyTold({
   for (let got = 0; got <= most; got++) {
     const arrived = binomial(got, 1 - loss);
     for (let more = 0; more <= got; more++) {
-      addTo(result, more, (drawn[got] ?? 0) * (arrived[more] ?? 0));
+      addProbability(result, more, (drawn[got] ?? 0) * (arrived[more] ?? 0));
     }
   }
   return result;
