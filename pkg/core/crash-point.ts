@@ -1,4 +1,4 @@
-/** A planned crash, as every experiment may have some. */
+/** A planned crash, which any kind of experiment may have. */
 import type { NodeId } from './ids.ts';
 
 /** `node` dies once it has sent `afterSends` messages of the experiment. */

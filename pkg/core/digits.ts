@@ -1,24 +1,24 @@
 /**
- * How many digits numbers need that people compare. With a few, the readings of clocks and the places on a map would all
- * look equal, as what they have in common takes up the digits.
+ * How many digits to print of numbers that readers compare. With a fixed few, clock readings or map coordinates
+ * would all look equal, because their common prefix uses up the digits.
  */
 
-/** What a double holds. */
+/** The most significant decimal digits of a double. */
 const DIGITS_MAX = 17;
 
-/** The significant digits of a value, so that the last one is a tenth of `apart` at most. */
+/** The number of significant digits at which the last digit of `value` is at most a tenth of `distance`. */
 export function digitsFor(value: number, apart: number, least: number): number {
   if (value === 0 || !Number.isFinite(value) || !isDistance(apart)) return least;
   const wanted = magnitude(value) - magnitude(apart) + 2;
   return Math.min(DIGITS_MAX, Math.max(least, wanted));
 }
 
-/** The same as digits behind the point. */
+/** The number of decimal places at which the last digit is at most a tenth of `distance`. */
 export function decimalsFor(apart: number): number {
   return isDistance(apart) ? Math.min(DIGITS_MAX, Math.max(0, 1 - magnitude(apart))) : 0;
 }
 
-/** What has to be seen of numbers: the smallest of these distances that is one; 0 when none is. */
+/** The smallest of the distances that are positive and finite; 0 if there is none. */
 export function apartOf(...distances: readonly number[]): number {
   const known = distances.filter(isDistance);
   return known.length === 0 ? 0 : Math.min(...known);
@@ -28,7 +28,7 @@ function isDistance(apart: number): boolean {
   return apart > 0 && apart < Infinity;
 }
 
-/** The power of ten of its first digit; the logarithm of an exact power may come out a little low. */
+/** The power of ten of the first digit. The 1e-12 is for exact powers, whose logarithm may come out too low. */
 function magnitude(value: number): number {
   return Math.floor(Math.log10(Math.abs(value)) + 1e-12);
 }

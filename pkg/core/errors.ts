@@ -1,6 +1,6 @@
 /**
- * Errors with a stable `code`. Three kinds: an operational error (`LabError`: a peer, a socket, a
- * time limit), a bad configuration (`ConfigError`) and a bug (`InvariantError`).
+ * Errors with a stable `code`. There are three kinds: an operational error (`LabError`: a peer, a socket, a
+ * timeout), a bad configuration (`ConfigError`) and a bug (`InvariantError`).
  */
 
 /** Something went wrong outside the program's control; the message names what and where. */
@@ -14,9 +14,9 @@ export class LabError extends Error {
   }
 }
 
-/** One thing wrong with an experiment file. */
+/** One problem in an experiment file. */
 export interface ConfigIssue {
-  /** Where: `agreement.f`, or '' for the whole file. */
+  /** The path of the field, such as `agreement.f`; '' for the whole file. */
   readonly path: string;
   /** 1-based line in the file, when the value comes from one. */
   readonly line?: number;
@@ -26,11 +26,11 @@ export interface ConfigIssue {
   readonly source?: string;
   /** The value found, as text. */
   readonly value?: string;
-  /** The rule that it breaks, and what would be right. */
+  /** The rule that the value breaks, and how to fix it. */
   readonly message: string;
 }
 
-/** The experiment's description cannot be used. Nothing was started and nothing written. */
+/** The experiment's configuration is invalid. Nothing was started or written. */
 export class ConfigError extends LabError {
   readonly file: string;
   readonly issues: readonly ConfigIssue[];
@@ -42,7 +42,7 @@ export class ConfigError extends LabError {
   }
 }
 
-/** A belief of the program about itself is false: a bug. The run cannot be trusted any more. */
+/** An invariant of the program is violated, which is a bug. The run cannot be trusted any more. */
 export class InvariantError extends Error {
   readonly code = 'ERR_INVARIANT';
   constructor(message: string) {
@@ -52,8 +52,8 @@ export class InvariantError extends Error {
 }
 
 /**
- * Demands that `condition` holds.
- * @throws {InvariantError} when it does not; never caught except to end the run.
+ * Asserts that `condition` holds.
+ * @throws {InvariantError} when it does not. The error is caught only to end the run.
  */
 export function invariant(condition: unknown, message: string): asserts condition {
   if (condition === false || condition === undefined || condition === null || condition === 0) {
@@ -70,8 +70,8 @@ function formatIssue(file: string, issue: ConfigIssue): string {
 }
 
 /**
- * The text of anything that was thrown; never empty. An `AggregateError`, which Node throws when a name has several
- * addresses and none answers, has a text only in each of its parts.
+ * The message of any thrown value; never empty. An `AggregateError`, which Node throws when a name has several
+ * addresses and none answers, has no message of its own, so those of its parts are joined.
  */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return thrownText(error);
@@ -83,7 +83,7 @@ export function errorText(error: unknown): string {
   return code === UNKNOWN_CODE ? error.name || 'Error' : code;
 }
 
-/** Anything can be thrown, also what has no text, or throws when it is asked for one. */
+/** Any value can be thrown, including one whose conversion to a string is empty or throws. */
 function thrownText(value: unknown): string {
   try {
     return String(value) || 'an empty text was thrown';
@@ -104,7 +104,7 @@ const FILE_LIMIT =
   'This process may not open as many files as it needs; raise the limit: ulimit -n 1024';
 const NO_ROOM = 'Make room on the disk, or write to another one';
 
-/** What the system refuses for want of something that only people can give. */
+/** Remedies for exhausted system resources, which only the user can provide, by error code. */
 const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['EMFILE', FILE_LIMIT],
   ['ENFILE', FILE_LIMIT],
@@ -114,7 +114,7 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['EROFS', 'Write to a disk that can be written to'],
 ]);
 
-/** What to do about an error of the machine, not of the program; undefined for any other. */
+/** Advice for an error that the machine caused, such as a full disk; undefined for any other error. */
 export function remedyFor(error: unknown): string | undefined {
   return REMEDIES.get(errorCode(error));
 }

@@ -1,6 +1,6 @@
 /**
- * Names and units. Branding keeps a node's id apart from other texts and milliseconds apart from
- * other numbers, at no cost at run time.
+ * Node ids and milliseconds as branded types, which the compiler tells from other strings and numbers at no cost at
+ * run time.
  */
 
 declare const brand: unique symbol;
@@ -21,15 +21,14 @@ export const NODE_ID_PATTERN = /^[A-Za-z][A-Za-z0-9_-]{0,31}$/;
 export const NODE_ID_RULE =
   'a letter, then up to 31 letters, digits, "-" or "_" (for example n1 or node-7)';
 
-/** Tells whether `text` may name a node. */
+/** Whether `text` is a valid node id. */
 export function isNodeId(text: unknown): text is NodeId {
   return typeof text === 'string' && NODE_ID_PATTERN.test(text);
 }
 
 /**
- * Brands a text as a node id.
- * @throws {RangeError} when the text is not a valid id; ids from outside are checked with
- *   `isNodeId` at the door.
+ * Brands a string as a node id.
+ * @throws {RangeError} when it is not a valid id. Check external input with `isNodeId` first.
  */
 export function nodeId(text: string): NodeId {
   if (!isNodeId(text)) throw new RangeError(`not a node id: "${text}"; expected ${NODE_ID_RULE}`);
@@ -45,8 +44,8 @@ export function millis(value: number): Millis {
 export const MASTER: NodeId = nodeId('master');
 
 /**
- * Orders ids as people count: `n2` before `n10`. Total and independent of the locale, so that
- * "ties by id" and "who dials whom" mean the same on every machine.
+ * Natural order of ids: `n2` before `n10`. It is total and independent of the locale, so that every machine breaks
+ * ties, and decides which node dials, in the same way.
  */
 export function compareNodeIds(a: NodeId, b: NodeId): number {
   const [aStem, aNumber] = splitNumber(a);

@@ -1,4 +1,4 @@
-/** IP addresses as text. Browsers check experiments too, so this does not ask `node:net`. */
+/** Checks of network addresses. Browsers validate experiments too, so this file does not use `node:net`. */
 
 const BYTE = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
 const IPV4 = new RegExp(`^${BYTE}(?:\\.${BYTE}){3}$`);

@@ -1,4 +1,4 @@
-/** Data that survives JSON: what facts, views and commands are made of. */
+/** Data that survives a round trip through JSON. Facts, views and commands consist of it. */
 export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 

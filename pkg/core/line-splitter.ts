@@ -1,11 +1,11 @@
 /** Splits a stream of text into lines, wherever its chunks end. */
 
-/** Gets a line without its `\n`, and its number, starting at 1. */
+/** Receives a line without its `\n`, and its number, starting at 1. */
 export type LineHandler = (text: string, number: number) => void;
 
 export interface LineLimit {
   readonly charactersMax: number;
-  /** Gets the beginning of a line as soon as it exceeds the limit. The rest of that line is dropped. */
+  /** Receives the start of a line as soon as it exceeds the limit. The rest of that line is dropped. */
   readonly onTooLong: LineHandler;
 }
 

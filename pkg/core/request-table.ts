@@ -1,6 +1,6 @@
 /**
- * Numbers requests and keeps those that wait for an answer. A request can be taken only once, so a late or
- * duplicate answer finds nothing.
+ * Assigns ids to requests and keeps the pending ones. A request can be taken only once, so a late or duplicate
+ * reply finds nothing.
  */
 export class RequestTable<Request> {
   readonly #open = new Map<number, Request>();
@@ -35,7 +35,7 @@ export class RequestTable<Request> {
     return this.#open.values();
   }
 
-  /** The same with their ids. Requests may be taken during the iteration. */
+  /** The open requests with their ids. Requests may be taken during the iteration. */
   entries(): Iterable<readonly [number, Request]> {
     return this.#open.entries();
   }

@@ -1,8 +1,9 @@
-/** Which steps of a long run are written down, so that their number grows with its logarithm. */
+/** Samples the steps of a long run, so that the number of recorded steps grows logarithmically. */
 
 /**
- * @param each This many steps are written at the beginning, and later about as many per doubling of the step
- * number.
+ * Whether a step is recorded.
+ * @param perDoubling All steps below twice this number are recorded, then this many per doubling of the step
+ *   number.
  */
 export function isWritten(step: number, each: number): boolean {
   return step % 2 ** Math.max(0, Math.floor(Math.log2(step / each))) === 0;

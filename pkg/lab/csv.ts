@@ -1,15 +1,14 @@
-/** Lines of CSV files, as RFC 4180 has them. */
+/** Formats the lines of CSV files (RFC 4180). */
 
 /**
- * Numbers have all their digits, and values other than texts and numbers are written as JSON. A
- * text that a spreadsheet would take for a formula begins with an apostrophe, so that it stays a
- * text.
+ * Numbers keep all their digits, and values other than strings and numbers are written as JSON. A string that a
+ * spreadsheet would evaluate as a formula is prefixed with an apostrophe.
  */
 export function csvLine(values: readonly unknown[]): string {
   return `${values.map(field).join(',')}\r\n`;
 }
 
-/** What spreadsheets compute when they open a file. Numbers and fractions stay what they are. */
+/** Matches what a spreadsheet would evaluate as a formula, except signed numbers and fractions. */
 const FORMULA = /^[=+\-@\t\r\n](?!\d+(?:[./]\d+)?(?:e[+-]?\d+)?$)/i;
 
 function field(value: unknown): string {

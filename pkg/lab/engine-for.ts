@@ -1,12 +1,12 @@
-/** The engine that an experiment names, with processes of this machine where it needs some. */
+/** Creates the engine that an experiment names. */
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
 import type { Engine } from './engine.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
 /**
- * Only what the experiment needs is loaded.
- * @param logFolder Where nodes over TCP write their logs, and what they must not forget.
- * @param launch How programs are started on other hosts, if the experiment names some.
+ * Loads only the code of that engine.
+ * @param logFolder Where nodes over TCP write their logs and their stable storage.
+ * @param launch How programs are started on other hosts, if the experiment names any.
  */
 export async function engineFor(
   { engine }: Pick<ExperimentConfig, 'engine'>,

@@ -1,4 +1,7 @@
-/** Faults that a user injects into a run from its page: `{"fault": "pause", "nodes": ["n1"]}`. */
+/**
+ * Faults that a user injects into a live run from its page, such as `{"fault": "pause", "nodes": ["n1"]}`: how a
+ * request is parsed and applied, and how the faults are added to the experiment afterwards.
+ */
 import type { NodeId } from '../core/ids.ts';
 import type { ScheduledAction } from '../faults/schedule.ts';
 import type { FaultControl } from './fault-runner.ts';
@@ -15,7 +18,7 @@ const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
 export type FaultOrder =
   { readonly action: ScheduledAction; readonly nodes: readonly NodeId[] } | 'heal';
 
-/** @throws {RangeError | ShapeError} when the body is not a valid order. */
+/** @throws {RangeError | ShapeError} when the body is not a valid request. */
 export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultOrder {
   const { fault, nodes } = asRecord(body, 'order');
   if (fault === 'heal') return 'heal';
@@ -24,7 +27,7 @@ export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultOrder {
     throw new RangeError(`fault: expected heal, ${Object.keys(ACTIONS).join(', ')}`);
   }
   const named = Array.isArray(nodes) ? ids.filter((id) => nodes.includes(id)) : [];
-  if (named.length === 0) throw new RangeError('nodes: name one at least');
+  if (named.length === 0) throw new RangeError('nodes: expected at least one node of this run');
   return { action, nodes: named };
 }
 

@@ -1,4 +1,4 @@
-/** The log of the master in the folder of its run. */
+/** Writes `logs/master.log` in the folder of a run. */
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { streamLog, type Log } from '../runtime/log.ts';

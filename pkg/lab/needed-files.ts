@@ -1,9 +1,9 @@
-/** Files of the user's that a run needs besides its experiment. */
+/** Copies the user's files that a run needs, such as the code of a protocol, beside its experiment file. */
 import { kindOf } from '../experiments/kinds.ts';
 import type { RunPlan } from '../experiments/plan.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiments/experiment.ts';
 
-/** Writes them beside the experiment. @returns the experiment as it names them there. */
+/** @returns the experiment with its paths pointing to the copies. */
 export function withFiles<K extends KindName>(
   config: ExperimentConfig<K>,
   { setup }: RunPlan<ExperimentPlan<K>>,

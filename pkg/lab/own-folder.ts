@@ -3,11 +3,11 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { exists } from '../trace/folder.ts';
 
-/** The file of that name is written into run folders, too. */
+/** The name of the experiment file that the lab writes. Users may give their own the same name. */
 const CONFIG = 'config.yaml';
 
 export interface Ownership {
-  /** What the lab puts beside its own `config.yaml` in such a folder. */
+  /** A file or folder whose presence shows that the lab wrote the `config.yaml` beside it. */
   readonly mark: string;
   /** The file of the experiment that is about to be written into the folder. */
   readonly source: string | undefined;

@@ -1,4 +1,4 @@
-/** The version of this process. Read when it starts, as another one may be installed while it runs. */
+/** The version of this process. It is read at startup, because another version may be installed while it runs. */
 import { NODE_PROGRAM } from '../runtime/program.ts';
 import { versionOf } from './control/version.ts';
 

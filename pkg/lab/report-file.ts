@@ -10,14 +10,17 @@ import { replaceFile } from '../trace/folder.ts';
 
 const DATA = /(<script type="application\/gzip\+base64" id="data">)(<\/script>)/;
 
-/** @returns its path. */
+/** @returns the path of the file. */
 export function writeReport(folder: string, page: Page): string {
   const path = join(folder, 'report.html');
   replaceFile(path, reportHtml(page));
   return path;
 }
 
-/** What a page shows. @throws {Error} when the lab did not write it. */
+/**
+ * Reads the data of a report.
+ * @throws {Error} when the lab did not write the file.
+ */
 export function readReport(path: string): Page {
   const [, data = ''] = /id="data">([^<]+)</.exec(readFileSync(path, 'utf8')) ?? [];
   return unpackPage(gunzipSync(Buffer.from(data, 'base64')));

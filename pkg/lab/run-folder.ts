@@ -1,6 +1,4 @@
-/**
- * The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`.
- */
+/** The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`. */
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LabError, errorText } from '../core/errors.ts';
@@ -17,7 +15,7 @@ import { storedIn, type Stored } from './report/stored-folder.ts';
 import type { Result } from '../experiments/experiment.ts';
 
 export interface RunFolderOptions {
-  /** The file of the experiment: its folder is not the run's. */
+  /** The experiment file, which must not be overwritten. */
   readonly source?: string;
   /** What will be written there. Default: a run. */
   readonly holds?: 'run' | 'sweep' | 'search';
@@ -32,10 +30,9 @@ export class RunFolder {
   }
 
   /**
-   * Makes the folder.
-   * @param out Where; undefined: `runs/<time>-<name>`, and `runs/latest` then links to it.
-   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be made, or holds results already, or a
-   *   user's experiment.
+   * Creates the folder.
+   * @param out Its path. Default: `runs/<time>-<name>`, to which `runs/latest` then links.
+   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or already holds results or a user's experiment.
    */
   static create(
     out: string | undefined,
@@ -68,8 +65,8 @@ export class RunFolder {
   }
 
   /**
-   * An empty folder for the logs of one run of several. Logs are appended to, and what a restarted node
-   * must not forget lies among them: one run must not find what another one has left.
+   * Creates an empty folder for the logs of one of several runs. Logs are appended to, and the nodes' stable
+   * storage lies among them, so a run must not find the files of an earlier one.
    * @throws {LabError} `ERR_RUN_FOLDER`.
    */
   freshLogs(name: string): string {
@@ -97,12 +94,12 @@ export class RunFolder {
     writeWhole(join(this.path, name), text);
   }
 
-  /** Adds what a protocol says to the log of its node. The trace has it too, so a full disk loses nothing. */
+  /** Appends a protocol's log entry to the log of its node. The trace has it too, so a failed write loses nothing. */
   log(node: string, entry: object): void {
     try {
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
-      // The trace reports what is wrong with the disk.
+      // Writing the trace reports problems with the disk.
     }
   }
 

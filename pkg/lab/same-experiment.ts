@@ -1,19 +1,19 @@
-/** Tells whether stored runs are those of an experiment. */
+/** Decides whether stored runs belong to an experiment, before they are continued or merged. */
 import { isDeepStrictEqual } from 'node:util';
 import { axesOf } from '../experiments/config/combinations.ts';
 import { validate } from '../experiments/config/validate.ts';
 import type { Experiment, ExperimentConfig } from '../experiments/experiment.ts';
 
 /**
- * Whether an experiment is the same but for the number of runs of its sweep.
- * @param stored As a file has it. Fields that are newer than the file have their defaults.
+ * Whether two experiments are equal, apart from the number of runs of their sweep.
+ * @param stored As read from a file. Fields that are newer than the file get their defaults.
  */
 export function isSameExperiment(stored: unknown, config: ExperimentConfig): boolean {
   const { experiment } = validate(stored);
   return experiment !== undefined && isDeepStrictEqual(essence(experiment), essence(config));
 }
 
-/** Combinations are numbered in the order of the swept fields. */
+/** The axes are compared as a list, because their order determines the numbers of the combinations. */
 function essence(experiment: Experiment): unknown {
   const { sweep: _, ...base } = experiment;
   return JSON.parse(JSON.stringify({ base, axes: axesOf(experiment) }));

@@ -1,10 +1,10 @@
-/** Collects the parts of a sweep or a search from their folders: each once, and finished. */
+/** Collects the parts of a sweep or search from their folders, and checks that each is there once and finished. */
 import { LabError } from '../core/errors.ts';
 import { shardText, type Shard } from './shard.ts';
 
 export interface ShardResult {
   readonly shard: Shard;
-  /** Runs that were not done. */
+  /** The number of runs that are still to be done. */
   readonly missing: number;
 }
 
@@ -14,9 +14,10 @@ interface Found<T extends ShardResult> {
 }
 
 /**
- * @param read Reads the part in a folder. It throws a `LabError` when there is none, or one of something else.
- * @returns the parts in their order.
- * @throws {LabError} `ERR_PARTS`, which names all that is missing, double, foreign or unfinished.
+ * @param read Reads the part in a folder. It throws a `LabError` when there is none, or it belongs to another sweep
+ *   or search.
+ * @returns the parts in order.
+ * @throws {LabError} `ERR_PARTS`, which lists every missing, duplicate, foreign or unfinished part.
  */
 export function collectParts<T extends ShardResult>(
   folders: readonly string[],

@@ -1,4 +1,4 @@
-/** One of several parts of a sweep or a search: each can be done by a process of its own, on any machine. */
+/** A shard is one of several parts of a sweep or a search. Each can run in its own process, on any machine. */
 import * as z from 'zod';
 
 export interface Shard {
@@ -11,7 +11,10 @@ export interface Shard {
 /** An undivided sweep or search is part 1 of 1. */
 export const WHOLE: Shard = { part: 1, of: 1 };
 
-/** @param text Such as `3/8`. @returns undefined when it names no part. */
+/**
+ * @param text Such as `3/8`.
+ * @returns undefined when it is not a valid shard.
+ */
 export function parseShard(text: string): Shard | undefined {
   const [, part, of] = /^([1-9]\d{0,5})\/([1-9]\d{0,5})$/.exec(text) ?? [];
   const shard = { part: Number(part), of: Number(of) };
@@ -22,7 +25,7 @@ export function shardText({ part, of }: Shard): string {
   return `${part}/${of}`;
 }
 
-/** In files, the field `shard` tells a part from the whole, which has none. */
+/** The field `shard` of an output file. An undivided sweep or search has none. */
 export function shardField(shard: Shard): { readonly shard?: string } {
   return shard.of === 1 ? {} : { shard: shardText(shard) };
 }

@@ -32,7 +32,7 @@ export function tcpEngine(options: TcpOptions): Engine {
   };
 }
 
-/** The trace says so, as the checks look there. */
+/** Writes a minimal trace for a run that never began, because the checks read only the trace. */
 function neverBegan(cause: string, plan: RunPlan, { observe }: EngineContext): RunOutcome {
   const publish = (record: TraceRecord): void => observe({ kind: 'record', record });
   const recorder = new Recorder(MASTER, () => 0, publish);
@@ -42,7 +42,10 @@ function neverBegan(cause: string, plan: RunPlan, { observe }: EngineContext): R
   return { orderly: false, cause, startupMs: 0, runMs: 0 };
 }
 
-/** Nodes on other hosts reach the master by a name that may mean something else on its own machine. */
+/**
+ * With nodes on other hosts, the master listens on all interfaces: the name by which they reach it may resolve
+ * differently on its own machine.
+ */
 function listenFor(start: Start, ip: string): string | undefined {
   const isFar = start.by === 'master' && start.launch !== undefined && !isLoopback(ip);
   return isFar ? everywhere(ip) : undefined;

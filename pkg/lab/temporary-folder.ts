@@ -7,9 +7,9 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const folders = new Set<string>();
 
-/** Lends a new folder to a task. Nothing of it is left when the promise is settled. */
+/** Runs a task with a new folder, which is removed before the promise settles. */
 export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T>): Promise<T> {
-  // First of all: a signal may come as soon as the folder is there.
+  // Install the handlers first: a signal may arrive as soon as the folder exists.
   if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, end);
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));
   folders.add(folder);
@@ -21,7 +21,7 @@ export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T
   }
 }
 
-/** Where the program itself listens for the signal, it says when to end. */
+/** Removes the folders and raises the signal again, unless the program has its own handler and decides when to exit. */
 function end(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return;
   for (const folder of folders) remove(folder);

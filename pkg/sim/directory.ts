@@ -43,7 +43,7 @@ export class Directory {
     return k < 0 ? this.#others.get(id) : this.#numbered[k];
   }
 
-  /** An id was added that is not the next one. The first `count` ids were in order. */
+  /** Switches to explicit tables, because an id was added out of sequence after the first `count`. */
   #endOrder(count: number): void {
     this.#inOrder = false;
     for (let number = 0; number < count; number++) this.#numbered[number + 1] = number;

@@ -1,4 +1,4 @@
-/** Folders and files for what runs write. */
+/** File system helpers for the output of runs: folders, links and atomic writes. */
 import {
   lstatSync,
   mkdirSync,
@@ -15,7 +15,7 @@ export function exists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Makes a folder and those above it. (Node's own way never ends where the system refuses, as in /proc.) */
+/** Creates a folder and its parents. Node's recursive `mkdir` loops forever where the system refuses, as in /proc. */
 export function makeFolder(path: string): void {
   if (exists(path)) return;
   const above = dirname(path);
@@ -23,14 +23,14 @@ export function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Another one was faster.
+    // Another process has just created it.
     if (errorCode(error) !== 'EEXIST') throw error;
   }
 }
 
 /**
- * Makes a new, unused folder: several runs may begin at the same time.
- * @returns its path, with a number behind it if the one that was asked for is taken.
+ * Creates a folder that no other run uses, even if several start at the same time.
+ * @returns its path, with a numeric suffix if the requested path is taken.
  */
 export function makeFreshFolder(path: string): string {
   makeFolder(dirname(path));
@@ -46,9 +46,9 @@ export function makeFreshFolder(path: string): string {
 }
 
 /**
- * Makes a link to a folder, or lets it lead there, in one step: others may do the same at this very moment. It is a
- * convenience, and some file systems have no links: then there is none, rather than an old one that leads elsewhere.
- * @throws {Error} when something else than a link is in its place.
+ * Creates or redirects a symbolic link to a folder atomically, as other processes may do the same at the same time.
+ * The link is only a convenience: if it cannot be created, as on some file systems, a stale link is removed.
+ * @throws {Error} when the path exists and is not a link.
  */
 export function linkFolder(link: string, folder: string): void {
   const stats = lstatSync(link, { throwIfNoEntry: false });
@@ -66,11 +66,11 @@ function removeLink(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // Where nothing can be removed, the next file that is written says why.
+    // If the folder is not writable, the next write reports that.
   }
 }
 
-/** Writes a file in one step, so that a reader never sees half of it. Where there is no room, nothing is left of it. */
+/** Writes a file atomically, so that a reader never sees half of it. A failed write leaves no partial file. */
 export function replaceFile(path: string, text: string): void {
   const part = `${path}.part`;
   try {

@@ -1,19 +1,19 @@
 /**
- * The messages of a run, from the records `send`, `drop` and `receive` (`trace.level: full`): each copy with its
- * sending and its receipt. Records are read one by one, and only messages on their way are kept.
+ * Reconstructs the messages of a run by matching the records `send`, `drop` and `receive` (`trace.level: full`).
+ * Records are read one by one, and only messages in flight are kept.
  */
 import { isNodeId, type NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import type { TraceRecord } from './record.ts';
 
-/** `lost`: one of its nodes had died, or their link was closed. `open`: on its way when the run ended. */
+/** `lost`: its sender or receiver died, or had a link closed. `open`: in flight when the run ended. */
 export type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
 /** One copy of a message. A fault may make several. */
 export interface Copy {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** With `from` and `to` unique in the run. Absent if it was dropped, and in traces of older versions. */
+  /** Unique in the run together with `from` and `to`. Absent for dropped messages, and in traces of older versions. */
   readonly id: number | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface TracedMessage extends Copy {
   readonly body: JsonObject;
 }
 
-/** The copies that a `send` record tells of; none for other records. */
+/** The copies that a `send` record stands for; none for other records. */
 export function copiesSent({ kind, node, to, id, copies }: TraceRecord): readonly Copy[] {
   if (kind !== 'send' || !isNodeId(to)) return [];
   if (typeof id !== 'number') return [{ from: node, to, id: undefined }];
@@ -34,13 +34,13 @@ export function copiesSent({ kind, node, to, id, copies }: TraceRecord): readonl
   return Array.from({ length }, (_, index) => ({ from: node, to, id: id + index }));
 }
 
-/** The copy that a `receive` record tells of; undefined for other records. */
+/** The copy that a `receive` record stands for; undefined for other records. */
 export function copyReceived({ kind, node, from, id }: TraceRecord): Copy | undefined {
   if (kind !== 'receive' || !isNodeId(from)) return undefined;
   return { from, to: node, id: typeof id === 'number' ? id : undefined };
 }
 
-/** What is known of copies that wait for their sending or their receipt. */
+/** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */
 export class WaitingCopies<T> {
   readonly #items = new Map<string, T[]>();
 
@@ -69,7 +69,7 @@ export class WaitingCopies<T> {
   }
 }
 
-/** Traces of older versions have no ids: there, the content has to tell which message it is. */
+/** Traces of older versions have no ids, so the body identifies the message there. */
 function keyOf({ from, to, id }: Copy, body: JsonObject): string {
   return `${from}>${to}:${id ?? JSON.stringify(body)}`;
 }
@@ -80,12 +80,12 @@ type Receipt = Pick<TracedMessage, 'receivedMs' | 'fate'>;
 export class MessageReader {
   readonly #emit: (message: TracedMessage) => void;
   readonly #sent = new WaitingCopies<Sent>();
-  /** Clocks of two processes differ a little: a receipt may be recorded before its sending. */
+  /** Receipts that were recorded before their send, because the clocks of two processes differ a little. */
   readonly #early = new WaitingCopies<Receipt>();
   /** Nodes that died, and both ends of closed links. */
   readonly #cutOff = new Set<NodeId>();
 
-  /** @param emit Gets each message as soon as its fate is known. */
+  /** @param emit Receives each message as soon as its fate is known. */
   constructor(emit: (message: TracedMessage) => void) {
     this.#emit = emit;
   }
@@ -107,13 +107,13 @@ export class MessageReader {
     }
   }
 
-  /** Whether this is the receipt of a message that was sent. */
+  /** Whether the record is the receipt of a message in flight. */
   awaits(record: TraceRecord): boolean {
     const received = copyReceived(record);
     return received !== undefined && this.#sent.has(received, bodyOf(record));
   }
 
-  /** The trace is over: messages without a receipt did not arrive. */
+  /** Emits the messages that never arrived. Call it at the end of the trace. */
   end(): void {
     for (const sent of this.#sent) {
       const isLost = this.#cutOff.has(sent.from) || this.#cutOff.has(sent.to);
@@ -136,7 +136,7 @@ export class MessageReader {
 
 const NOTHING: JsonObject = {};
 
-/** What a message says. */
+/** The body of the message in a record; empty if there is none. */
 export function bodyOf({ body }: TraceRecord): JsonObject {
   return isObject(body) ? body : NOTHING;
 }

@@ -2,8 +2,8 @@
 import type { TraceRecord } from './record.ts';
 
 /**
- * Orders records by time. Those of the same time stay in the order in which they were written or arrived, so that
- * causes come before their effects: a node is not dead before it starts.
+ * Sorts records by time. The sort is stable, so that causes stay before their effects: a node is not dead before it
+ * starts.
  */
 export function inOrder(records: readonly TraceRecord[]): TraceRecord[] {
   const ordered = records.toSorted((a, b) => a.at - b.at);

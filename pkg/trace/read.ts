@@ -1,4 +1,4 @@
-/** Reads a trace record by record, as it may be larger than the memory. */
+/** Reads a trace record by record, because it may not fit into memory. */
 import { Buffer } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
@@ -10,9 +10,9 @@ import type { TraceRecord } from './record.ts';
 const PIECE_BYTES = 1_048_576;
 
 /**
- * The records of a trace, in the order of the file.
- * @throws {LabError} `ERR_TRACE` for a line that is no record. A last line without an end is left out if it is
- *   none: its writer was killed.
+ * The records of a trace, in the order of the file. An incomplete last line, as a killed writer leaves it, is
+ * skipped.
+ * @throws {LabError} `ERR_TRACE` for any other line that is not a record.
  */
 export function* readTrace(path: string): Generator<TraceRecord> {
   const file = openSync(path, 'r');

@@ -1,5 +1,5 @@
 /**
- * The journal of a run: one JSON object a line, version 1. Checkers, results and views read this and
+ * The records of a run's trace: one JSON object per line, version 1. Checks, results and views read
  * nothing else.
  *
  * Per node `seq` counts 0, 1, 2, ... without gaps; `at` is in milliseconds since the start of the run
@@ -14,7 +14,7 @@
  * | `back`      | master     | `id`: a new process continues the work of a killed one              |
  * | `clocks`    | master     | `offsets`: by node `offsetMs` from its own clock, and `errorMs`     |
  * | `end`       | master     | `orderly`, `cause`, `plannedMs` (if that time was over), `runMs`: the last record; messages may come after `runMs` |
- * | `spread`, `known`, `averages`, `held`, `killed`, `traffic` | master | sums over so many nodes that none has records |
+ * | `spread`, `known`, `averages`, `held`, `killed`, `traffic` | master | totals of a crowd, whose nodes write no records |
  * | `round`     | node       | `round`, `value`, `heard`: the [sender, value] pairs it was made of |
  * | `missing`   | node       | `round`, `from`: silent nodes at the end of a synchronous round     |
  * | `estimate`  | node       | `rounds`: H under `stop: local`                                     |
@@ -24,9 +24,9 @@
  * | `publish`   | node       | `id`, `bytes`, `told`: a rumor begins here                          |
  * | `deliver`   | node       | `id`, `from`, `hops`: it has heard a rumor for the first time       |
  * | `complete`  | node       | `id`, `nodes`: the origin knows that all have its rumor             |
- * | `member`    | node       | `id`, `state`, `incarnation`, `info`: how it sees another one now   |
- * | `refuted`   | node       | `incarnation`: it has contradicted what was said of it              |
- * | `health`    | node       | `score`: it takes itself for less or more well                      |
+ * | `member`    | node       | `id`, `state`, `incarnation`, `info`: its new view of the node `id`     |
+ * | `refuted`   | node       | `incarnation`: it has refuted a suspicion about itself              |
+ * | `health`    | node       | `score`: its local health score has changed                         |
  * | `average`   | node       | `cycle`, `value`, and its mass and weight: held, sent, received     |
  * | `averaged`  | node       | `value`: the result of averaging                                    |
  * | `clock`     | node       | `local`, `value`: its hardware and its logical clock, at the start  |
@@ -46,7 +46,7 @@ import type { NodeId } from '../core/ids.ts';
 export const TRACE_VERSION = 1;
 
 /**
- * `off`: nothing is written to disk; `sums`: what all nodes did together; `facts`: all but sends and receives; `full`:
+ * `off`: nothing is written to disk; `sums`: totals over all nodes; `facts`: everything but messages; `full`:
  * everything.
  */
 export type TraceLevel = 'off' | 'sums' | 'facts' | 'full';
@@ -59,8 +59,8 @@ export type TraceRecord = JsonObject & {
 };
 
 /**
- * What one node did to the experiment's messages, from its start to its end.
- * Every copy handed to a link, or dropped instead, counts as sent.
+ * One node's counts of the experiment's messages. Every copy that is handed to a link, or dropped instead, counts
+ * as sent.
  */
 export interface Counts {
   readonly sent: number;

@@ -1,9 +1,9 @@
-/** Writes one node's records: adds who, in which order and when, and hands them to a sink. */
+/** Turns one node's facts into trace records: adds the node, a sequence number and the time. */
 import type { NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from './record.ts';
 
-/** Times are kept to the microsecond. */
+/** Rounds a time to the microsecond, the precision of the trace. */
 export function recordedMs(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }
@@ -22,7 +22,7 @@ export class Recorder {
     this.#sink = sink;
   }
 
-  /** Continues the trace of a process that was killed: `records` of its records are known. */
+  /** Continues the numbering of a killed process, of which the master has `records` records. */
   resume(records: number): void {
     this.#seq = records;
   }

@@ -6,7 +6,10 @@ import { object } from '../../wire/schema.ts';
 
 const head = object({ node: asNodeId, seq: asInteger, at: asNumber, kind: asString });
 
-/** @throws {LabError} `ERR_BAD_SHAPE`, naming the field. */
+/**
+ * Parses a trace record that the master has received on `JOURNAL_CHANNEL`.
+ * @throws {LabError} `ERR_BAD_SHAPE`, naming the field.
+ */
 export function parseRecord(line: unknown): TraceRecord {
   const record = parseObject(line, 'record');
   return { ...record, ...head(record, 'record') };

@@ -17,10 +17,7 @@ export function versionOf(program: string): string {
   return readFileSync(join(dirname(program), 'version.txt'), 'utf8').trim();
 }
 
-/**
- * Why a node cannot take part in the run of a master; undefined when it can.
- * @param versions The versions that the two report.
- */
+/** Describes the mismatch if a node and its master report different versions; otherwise undefined. */
 export function versionClash(
   id: NodeId,
   versions: { readonly node: unknown; readonly master: unknown },

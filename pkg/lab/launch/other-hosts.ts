@@ -5,8 +5,8 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 /**
  * @param launch The command that starts programs on a host, such as `ssh {host}`.
- * @returns its words; undefined when all nodes run on this machine.
- * @throws {LabError} `ERR_LAUNCH` when one of the two is missing, or the command is invalid.
+ * @returns the parsed command; undefined when all nodes run on this machine.
+ * @throws {LabError} `ERR_LAUNCH` for hosts without a command, or the reverse, or an invalid command.
  */
 export function launchFor(
   { engine, nodes }: Pick<ExperimentConfig, 'engine' | 'nodes'>,

@@ -14,7 +14,7 @@ import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { planRun } from '../../experiments/plan-run.ts';
 
-/** People take longer than programs to start eight processes. */
+/** The least time to wait for nodes to join, as a person starts them one by one. */
 const BY_HAND_JOIN_MS = 600_000;
 
 export interface ScriptOptions {
@@ -27,7 +27,7 @@ export interface ScriptOptions {
 /**
  * Writes `config.yaml` with the files that it names, `secret`, `master.sh` and one `<node>.sh` per
  * node.
- * @returns what to tell the user.
+ * @returns instructions for the user.
  * @throws {LabError} `ERR_SCRIPTS` when the folder cannot be written, or holds a user's experiment.
  */
 export async function printScripts({ config, source, folder }: ScriptOptions): Promise<string> {
@@ -35,7 +35,7 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   const joinMs = Math.max(config.master.joinMs, BY_HAND_JOIN_MS);
   const fixed: ExperimentConfig = { ...config, master: { ...config.master, port, joinMs } };
   const path = resolve(folder);
-  // What the run needs does not depend on the seed.
+  // The files that the run needs do not depend on the seed.
   const plan = planRun(fixed, fixed.seed ?? 0);
   const ids = nodePlaces(fixed).map(({ id }) => id);
   try {

@@ -6,8 +6,8 @@ import { SECRET_CHARACTERS_MIN, freshSecret } from '../../runtime/secret.ts';
 import { LabError, errorCode, errorText } from '../../core/errors.ts';
 
 /**
- * Reads the secret; makes it when the default file is missing. The first process makes it, so they
- * can be started in any order.
+ * Reads the secret, and creates the default file if it is missing. Whichever process comes first
+ * creates it, so the processes can be started in any order.
  *
  * @param secretFile The file; undefined: `.murmuration-secret` beside the experiment's file.
  * @param warn Called when others on this machine can read the file.
@@ -37,14 +37,14 @@ export function readSecret(
   return secret;
 }
 
-/** Windows has no such bits, and reports them as set. */
+/** Whether other users have access to the file. Windows has no such permission bits, and reports them as set. */
 function isOpen(file: string): boolean {
   return process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0;
 }
 
 /**
- * Writes a fresh secret into a file that only its owner can read, unless the file exists. It appears
- * whole: another process that starts at this moment must not read half of it.
+ * Writes a fresh secret into a file that only its owner can read, unless the file exists. The file appears
+ * atomically, so that a process that starts at the same moment never reads half of it.
  */
 export function writeSecret(file: string): void {
   if (existsSync(file)) return;

@@ -1,4 +1,4 @@
-/** A word that a POSIX shell takes as it is, quoted where it must be. */
+/** Quotes a string, if necessary, so that a POSIX shell reads it as one literal word. */
 export function shellWord(text: string): string {
   return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,12 +1,10 @@
 /**
- * By how much the clocks of the nodes differ from the master's, so that the times in the trace
- * compare. Hosts are off by 20 ms and more, and about one fresh process in a hundred on a busy
- * machine by 17 to 200 ms.
+ * Measures the offsets of the nodes' clocks from the master's, so that the times in the trace are comparable. Hosts
+ * are off by 20 ms and more, and about one fresh process in a hundred on a busy machine by 17 to 200 ms.
  *
- * A node is asked for its time. It read its clock between the question and the answer, so the
- * difference from the middle of the two is wrong by half of the round trip at most, however
- * asymmetric the delays are. Of several round trips the shortest counts (D. Mills 1985, RFC 958,
- * and 1991, "Internet time synchronization").
+ * The master requests a node's time. The node reads its clock between request and reply, so the offset from their
+ * midpoint is wrong by at most half the round trip, however asymmetric the delays are. Of several round trips the
+ * shortest counts (D. Mills 1985, RFC 958, and 1991, "Internet time synchronization").
  */
 import type { NodeId } from '../../core/ids.ts';
 
@@ -20,20 +18,20 @@ export interface ClockOffset {
 export interface SurveyPort {
   /** The master's clock, in ms since 1970. */
   readonly now: () => number;
-  /** A node's clock; undefined when it does not answer. */
+  /** Requests a node's time; undefined when the node does not answer. */
   readonly ask: (id: NodeId) => Promise<number | undefined>;
 }
 
-/** Round trips to each node at most. */
+/** The most round trips per node. */
 const TRIPS = 5;
 
 /** An error this small needs no further round trips. */
 const ERROR_MS = 0.25;
 
-/** No node is asked again after this time, in ms. */
+/** No new pass over the nodes begins after this time, in ms. */
 const SURVEY_MS = 500;
 
-/** How many nodes are asked at a time. Queued answers would lengthen the round trips. */
+/** How many nodes are queried at a time. Queued replies would lengthen the round trips. */
 const TOGETHER = 4;
 
 /**
@@ -61,7 +59,7 @@ function settled({ offsetMs, errorMs }: ClockOffset): ClockOffset {
   return size > errorMs ? { offsetMs, errorMs } : { offsetMs: 0, errorMs: errorMs + size };
 }
 
-/** One round trip. */
+/** Makes one round trip, and keeps its offset if it is the most precise so far. */
 async function take(
   id: NodeId,
   { now, ask }: SurveyPort,

@@ -1,5 +1,5 @@
 /**
- * Decides when a node is dead, and tells the monitor and the other nodes. There are three signs: the process of a
+ * Decides when a node is dead, and notifies the monitor and the other nodes. There are three signs: the process of a
  * launched node exits, the link to a node stays down, or a node stops answering heartbeats (`heartbeat.ts`).
  */
 import type { NodeId } from '../../core/ids.ts';
@@ -45,14 +45,14 @@ export class Deaths {
     entry.ended = true;
     this.#run.waiting.changed();
     const { life } = entry;
-    // What it wrote before it died may still be in the socket. If its host was lost, it may still be running.
+    // Its last messages may still be in the socket. If its host was lost, the process may even still be running.
     const bound = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_WORDS_MS;
     await this.#run.waiting.within(bound, () => !this.#run.node.mesh.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';
     if (entry.life === life) this.declareDead(id, `its process ended (${endText(end)})`, byItself);
   }
 
-  /** A connection is lost; it may come back. */
+  /** Declares a node dead unless its lost connection comes back in time. */
   async linkDown(id: NodeId): Promise<void> {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
@@ -61,11 +61,11 @@ export class Deaths {
     const bound = this.#run.monitor.isCrashing(id) ? LAST_WORDS_MS : LINK_LOST_MS;
     const isBack = (): boolean => this.#run.isOver || this.#run.node.mesh.isConnected(id);
     const back = await this.#run.waiting.within(bound, isBack);
-    // Another process may have taken the place of this one.
+    // The node may have been restarted in the meantime.
     if (!back && entry.life === life) this.declareDead(id, `its link is down for ${bound} ms`);
   }
 
-  /** @param byItself Its process has ended, and no signal has killed it. */
+  /** @param byItself The process ended on its own, not by SIGKILL, so its death was not planned. */
   declareDead(id: NodeId, cause: string, byItself = false): void {
     const entry = this.#run.nodes.get(id);
     if (this.#run.isOver || entry === undefined || entry.gone) return;

@@ -87,7 +87,7 @@ export class FaultInjector {
     if (forNow) this.#returning.add(id);
     else this.#returning.delete(id);
     this.signal(id, 'SIGKILL');
-    // It was dead already, and to be revived.
+    // The node was already dead and waiting for a restart.
     if (!forNow && this.#run.nodes.get(id)?.gone === true) this.#events.restartCancelled(id);
   }
 }

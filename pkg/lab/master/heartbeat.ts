@@ -1,9 +1,9 @@
 /**
- * Finds nodes that do not answer any more, though their links are up: a host that has lost its
- * power closes no connection. Each node is asked something now and then, and has to answer in time.
+ * Detects nodes that stop answering while their links are up: a host that loses power closes no connection. Each
+ * node is pinged regularly and must answer in time.
  *
- * Time is counted in beats of the master, so that no node is blamed when the master itself stalls.
- * Where answers are slow in general, as on a busy machine, nodes get more time.
+ * Time is counted in beats of the master, so that no node is blamed when the master itself stalls. If answers are
+ * slow in general, as on a busy machine, nodes get more time.
  */
 import type { NodeId } from '../../core/ids.ts';
 
@@ -27,10 +27,10 @@ export interface HeartbeatOptions {
   readonly missed: (id: NodeId, ms: number, isBack: boolean) => void;
 }
 
-/** A question that was not answered yet. */
+/** A ping that has not been answered yet. */
 interface Question {
   beats: number;
-  /** It is on its way; otherwise it has failed, and is asked again. */
+  /** False: the request has failed, and is sent again at the next beat. */
   asked: boolean;
 }
 
@@ -83,7 +83,7 @@ export class Heartbeat {
 
   #close(id: NodeId, { beats }: Question, isBack: boolean): void {
     this.#open.delete(id);
-    // It may have fallen silent as soon as it had answered the question before.
+    // The node may have been unreachable ever since it answered the previous ping.
     if (beats > 0) this.#options.missed(id, (beats + 2) * BEAT_MS, isBack);
   }
 }

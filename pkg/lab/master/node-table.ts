@@ -1,4 +1,4 @@
-/** What the master knows about each node: how far it has come, and whether it lives. */
+/** What the master knows about each node: its address, its phase in the run, and whether it is alive. */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
 
@@ -6,15 +6,15 @@ interface Entry {
   address: NodeAddress | undefined;
   connected: boolean;
   gone: boolean;
-  /** A process has been started in place of a dead one, and is not there yet. */
+  /** A process has been started in place of a dead one, and has not resumed the experiment yet. */
   reviving: boolean;
   /** How many processes of this node have been replaced: reports about an older one are ignored. */
   life: number;
   /** Its process has ended, if the lab has launched it. */
   ended: boolean;
-  /** Gone without having been told to. */
+  /** The node died, and the plan did not call for that. */
   killed: boolean;
-  /** How many records of its trace have come, and how many of those are to be remembered. */
+  /** How many of its records have arrived, and how many of those are also in its stable storage. */
   records: number;
   memorable: number;
   /** Set once it has reported its message counts: the nodes from which it got no `fin`. */
@@ -49,7 +49,7 @@ export class NodeTable {
     return this.#entries.get(id);
   }
 
-  /** A process is started in place of a dead one. */
+  /** Resets the entry for a process that is started in place of a dead one. */
   renew(id: NodeId): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;

@@ -29,7 +29,7 @@ export type Start =
 
 export interface MasterOptions {
   readonly setup: RunSetup;
-  /** The trace's first record. */
+  /** The fields of the trace's first record. */
   readonly header: JsonObject;
   /** Where each node is to listen; port 0 takes a free one. */
   readonly nodes: readonly NodePlace[];

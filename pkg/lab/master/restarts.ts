@@ -1,7 +1,7 @@
 /**
  * Restarts killed nodes. When the new process joins, it gets the setup and learns how much of its trace the master
  * has, and the other nodes get its address. Once it is ready, it gets the current link faults, the start time and
- * any order that it missed. It does not wait for its links, because other nodes may be paused.
+ * any command that it missed. It does not wait for its links, because other nodes may be paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -38,7 +38,7 @@ export class Restarts {
     this.#run.group.start(id);
   }
 
-  /** The new process has joined: it and the others learn of each other. */
+  /** Sends the setup to a new process that has joined, and its address to the other nodes. */
   introduce(
     address: NodeAddress,
     { records, memorable }: { readonly records: number; readonly memorable: number },
@@ -57,7 +57,7 @@ export class Restarts {
     this.#run.group.setUp(id, book, { records, memorable, restart });
   }
 
-  /** The new process is ready: it goes on with the others, unless it has died meanwhile. */
+  /** Lets a new process that is ready rejoin the experiment, unless it has died in the meantime. */
   async resume(id: NodeId, life: number): Promise<void> {
     const clocks = await this.#run.group.survey([id]);
     const entry = this.#run.nodes.get(id);

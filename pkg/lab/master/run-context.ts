@@ -51,7 +51,7 @@ export class RunContext {
     this.recorder = new Recorder(MASTER, () => this.clock.now(), publish);
   }
 
-  /** Records the monitor's order, if there is one, and sends it to all nodes. */
+  /** Records the monitor's command, if there is one, and sends it to all nodes. */
   issue(order: Order | undefined): void {
     if (order === undefined) return;
     this.recorder.record(order.fact);
@@ -74,7 +74,7 @@ export class RunContext {
       security,
       // The lab's nodes have all the code that they need.
       shippedCode: false,
-      // The master says who is dead.
+      // The master decides which nodes are dead.
       membership: false,
       timeoutMs: setup.joinMs,
       limits,

@@ -1,6 +1,6 @@
 /**
- * The other machines of a run: before nodes are started there, each is asked whether they can run there and reach
- * the master. That also tells by which address the others will reach them.
+ * The other machines of a run. Before any node is started, each host is checked: can nodes run there, and can they
+ * reach the master? The check also yields the address by which other hosts reach that host.
  */
 import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';
@@ -21,7 +21,7 @@ const OPEN =
 export class RunHosts {
   readonly agents: Hosts;
   readonly #names: readonly string[];
-  /** By which address each host is reached; '': this one. */
+  /** The address of each host, by name; '' is the master's own machine. */
   readonly #ips = new Map<string, string>();
   /** Hosts that have not answered. */
   readonly #silent: Set<string>;
@@ -36,7 +36,10 @@ export class RunHosts {
     return [...this.#silent];
   }
 
-  /** Starts the agents. @returns what is wrong with the hosts; '' when nodes can run on all of them. */
+  /**
+   * Starts the agents and checks their hosts.
+   * @returns the problems found; '' when nodes can run on all hosts.
+   */
   async open({ ip, port }: NodeInfo, plan: ExperimentPlan): Promise<string> {
     const command = 'program' in plan ? (plan.program ?? []) : [];
     const files = command.slice(1).filter((word) => word.startsWith('/') && existsSync(word));
@@ -48,7 +51,7 @@ export class RunHosts {
         const agent = this.agents.on(host);
         const found = await agent.check({ command, files, master: { ip, port } });
         const { missing, unreached, ip: local } = found;
-        // A node beside the master is reached as the master is.
+        // A host that is the master's own machine has the master's address.
         this.#ips.set(host, local === undefined || isLoopback(local) ? ip : local);
         if (missing.length > 0) {
           problems.push(`${host} has no ${missing.join(' and no ')}`);

@@ -1,4 +1,4 @@
-/** A node that is started by hand: it looks for the master, and has no children. */
+/** Runs a node that a user has started by hand. It dials the master, and starts no processes of its own. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { SecurityMode } from '../../net/security-mode.ts';
 import type { LinkLimits } from '../../runtime/cluster.ts';
@@ -24,12 +24,12 @@ export interface JoinOptions {
   readonly joinMs: number;
   readonly limits: LinkLimits;
   readonly log: Log;
-  /** Aborting makes the node leave; its reason says why. */
+  /** Aborting makes the node leave the run, with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Joins a run and takes part in it until it ends. Resolves when nothing of it is left.
+ * Joins a run and takes part in it until it ends. Resolves when the node is closed.
  * @throws {LabError} when the node cannot listen.
  */
 export async function takePart(options: JoinOptions): Promise<NodeEnd> {
@@ -41,7 +41,7 @@ export async function takePart(options: JoinOptions): Promise<NodeEnd> {
     secret,
     security,
     shippedCode: false,
-    // The master says who is dead.
+    // The master decides which nodes are dead.
     membership: false,
     timeoutMs: joinMs,
     limits,

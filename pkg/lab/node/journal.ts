@@ -33,9 +33,7 @@ export class Journal {
     this.#recorder.record(fact);
   }
 
-  /**
-   * Reads what the previous process saved, and resends the facts that had not reached the master.
-   */
+  /** Reads what the previous process saved, and resends the facts that had not reached the master. */
   recall({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): Memory {
     const facts = this.#memory?.read() ?? [];
     this.#recorder.resume(records);
@@ -45,7 +43,7 @@ export class Journal {
 }
 
 /**
- * What a node must not forget, on disk: a fact is written before anything that follows from it is sent.
+ * The facts that must survive a restart: a fact is written before anything that follows from it is sent.
  * A file per node, JSON lines; used only where the schedule restarts the node. Lines are appended and not
  * synced: they survive the death of the process, which is what the lab injects, but not that of the machine.
  */
@@ -60,7 +58,7 @@ export class StableStorage {
     if (isMemorable(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
   }
 
-  /** Everything that was written, in order. A last line that was cut off is removed: more lines will follow. */
+  /** Reads all facts, in order. An incomplete last line is removed from the file, because more will be appended. */
   read(): readonly Fact[] {
     const bytes = readFileSync(this.#path, { flag: 'a+' });
     const end = bytes.lastIndexOf('\n') + 1;
@@ -73,7 +71,7 @@ export class StableStorage {
   }
 }
 
-/** The memory that facts add up to. */
+/** The state that a restarted process recovers from these facts. */
 export function memoryOf(facts: readonly Fact[]): Memory {
   return facts.reduce(remember, BLANK);
 }

@@ -1,5 +1,5 @@
 /**
- * Gives the messages of a node ids, for traces. Messages arrive in the order in which they were
+ * Assigns ids to a node's messages, for the trace. Messages arrive in the order in which they were
  * sent, so both ends of a link count them and get the same ids, without sending them.
  *
  * When one of two processes is restarted, their link begins again. The ids on the new link continue

@@ -1,6 +1,6 @@
 /**
- * A node's view of the other nodes: which still lack a link, which are alive, and which may still
- * send.
+ * A node's view of its peers: which still lack a link, which are alive, and which may still send messages of the
+ * experiment.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { dials } from '../../net/dialer.ts';
@@ -13,8 +13,8 @@ import { tell } from '../control/services.ts';
 const LAST_MESSAGES_MS = 1000;
 
 /**
- * The errors for an address without a listener or without a route. A busy machine is not the cause:
- * the system accepts connections for it.
+ * The errors for an address without a listener or without a route. A busy machine does not cause them, because the
+ * kernel accepts connections on behalf of the process.
  */
 const REFUSALS: ReadonlySet<string> = new Set(['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
 
@@ -27,21 +27,21 @@ const TOLD_MAX = 3;
 export class Others {
   readonly #self: NodeId;
   readonly #node: TcpNode;
-  /** Nodes to which a link is still missing. */
+  /** Peers to which a link is still missing. */
   readonly #connecting = new Set<NodeId>();
-  /** The other nodes, as long as they are not dead. */
+  /** Peers that are not known to be dead. */
   readonly #living = new Map<NodeId, NodeAddress>();
-  /** Those of them that may still send something of the experiment. */
+  /** Live peers that have not sent `fin`. */
   readonly #unfinished = new Set<NodeId>();
-  /** Those whose link has failed: what was on its way is lost, though they may live. */
+  /** Peers whose link has failed. They may be alive, but their messages in flight are lost. */
   readonly #outOfReach = new Set<NodeId>();
-  /** Why the last attempt to reach each has failed, and since when attempts fail for that reason. */
+  /** Why the last dial of each peer failed, and since when dials have failed for that reason. */
   readonly #missed = new Map<NodeId, { readonly why: string; readonly since: number }>();
   /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
   readonly #lastMessages = new Map<NodeId, () => void>();
   /** The restart that put this process in the place of a dead one; 0 for a first process. */
   #ownRestart = 0;
-  /** The restart numbers of other nodes that have restarted since. */
+  /** The latest restart number of each peer that has restarted since this process began. */
   readonly #restarts = new Map<NodeId, number>();
 
   constructor(self: NodeId, node: TcpNode) {
@@ -53,7 +53,7 @@ export class Others {
     return this.#connecting.size === 0;
   }
 
-  /** Tells whether all that live and are in reach have said that they send nothing more. */
+  /** Whether all live, reachable peers have sent `fin`. */
   get allFinished(): boolean {
     return this.#unfinished.size === 0;
   }
@@ -64,8 +64,8 @@ export class Others {
   }
 
   /**
-   * All nodes of the book are there. The others of `ids` are dead, for now or for good.
-   * @param restart Above 0: this process has taken the place of a dead one, of which they may not have heard.
+   * Adds the peers of the setup. Nodes of `ids` that have no address are dead, temporarily or permanently.
+   * @param restart Above 0: this process replaces a dead one, and the peers may not know that yet.
    */
   meetAll(ids: readonly NodeId[], book: readonly NodeAddress[], restart: number): void {
     this.#ownRestart = restart;
@@ -78,23 +78,26 @@ export class Others {
     }
   }
 
-  /** Sends a message to all live nodes. */
+  /** Sends a message to all live peers. */
   tellAll(message: ControlMessage): void {
     for (const address of this.#living.values()) tell(this.#node, address, message);
   }
 
-  /** Another process has taken the place of a dead one. @param restart Its number in the run. */
+  /**
+   * Adds the new process of a restarted peer.
+   * @param restart The number of this restart within the run.
+   */
   meetAgain(peer: NodeAddress, restart: number): void {
     this.#restarts.set(peer.id, restart);
     this.meet(peer);
   }
 
-  /** The last restart of this node and the other one: with it, the link between them began again. */
+  /** The number of the restart, of either side, with which the current link to a peer began; 0 for a first link. */
   linkRestart(id: NodeId): number {
     return this.#restarts.get(id) ?? this.#ownRestart;
   }
 
-  /** Another node is there, for the first time or again. */
+  /** Adds a peer, and dials it if this node is the one to dial. */
   meet(peer: NodeAddress): void {
     const { id } = peer;
     this.unlinked(id);
@@ -106,26 +109,26 @@ export class Others {
     mesh.addPeer(dials(this.#self, id) ? { ...peer, dial: true, succeeding } : { id, dial: false });
   }
 
-  /** An attempt to reach it has failed; others follow. */
+  /** Notes a failed dial. The mesh keeps trying. */
   missed(id: NodeId, why: string): void {
     const last = this.#missed.get(id);
     const since = last?.why === why ? last.since : performance.now();
     this.#missed.set(id, { why, since });
   }
 
-  /** Whether it listens, as the master has said, and yet this node will never reach it. */
+  /** Whether dials of a live peer have been refused for so long that further attempts are pointless. */
   isRefusedBy(id: NodeId): boolean {
     const { why = '', since = Infinity } = this.#missed.get(id) ?? {};
     const isLong = performance.now() - since >= REFUSED_MS;
     return isLong && REFUSALS.has(why) && this.#connecting.has(id);
   }
 
-  /** Why the last attempt to reach it has failed, if one has. */
+  /** Why the last dial of a peer failed, if it did. */
   whyMissed(id: NodeId): string | undefined {
     return this.#missed.get(id)?.why;
   }
 
-  /** The nodes that this one cannot reach, each with its address and the reason; '' for none. */
+  /** Describes the first few peers that this node cannot reach, with address and reason; '' for none. */
   get unreached(): string {
     const found = [...this.#connecting].flatMap((id) => {
       const address = this.#living.get(id);
@@ -136,29 +139,31 @@ export class Others {
     return found.slice(0, TOLD_MAX).join(', ');
   }
 
-  /** There is a link to it. */
   linked(id: NodeId): void {
     this.#connecting.delete(id);
     this.#missed.delete(id);
   }
 
-  /** The link to it is down: nothing more comes from it if it is dead. */
+  /** If the peer is dead, this ends the wait for its last messages. */
   unlinked(id: NodeId): void {
     this.#lastMessages.get(id)?.();
   }
 
-  /** It sends nothing more. */
+  /** The peer has sent `fin`. */
   finished(id: NodeId): void {
     this.#unfinished.delete(id);
   }
 
-  /** Its link has failed for good. */
+  /** The link to the peer has failed permanently. */
   failed(id: NodeId): void {
     this.gone(id, false);
     this.#outOfReach.add(id);
   }
 
-  /** It is dead. @param forNow Another process will take its place. */
+  /**
+   * Removes a dead peer.
+   * @param forNow Another process will take its place.
+   */
   gone(id: NodeId, forNow: boolean): void {
     const remove = (): void => {
       clearTimeout(timer);
@@ -168,7 +173,7 @@ export class Others {
     };
     const timer = setTimeout(remove, LAST_MESSAGES_MS).unref();
     this.#lastMessages.get(id)?.();
-    // What it has sent is read to the end of the connection, which its death has closed.
+    // Its last messages are still read, until its death closes the connection.
     if (this.#node.mesh.isConnected(id)) this.#lastMessages.set(id, remove);
     else remove();
     this.#node.forget(id, 'it is dead');

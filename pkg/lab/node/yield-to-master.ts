@@ -1,15 +1,15 @@
 /**
  * Lowers the priority of nodes when many share few processors. Otherwise the master is scheduled
- * after all of them, and its order to stop comes many rounds late. A small number of nodes keeps
+ * after all of them, and its stop command comes many rounds late. A small number of nodes keeps
  * its priority: they would yield to every other program too, and miss the deadlines of timed
  * rounds.
  */
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 
-/** More nodes than this on each processor are a crowd. */
+/** With more nodes than this per processor, the nodes lower their priority. */
 const CROWD = 8;
 
-/** How much the nice value of crowded nodes exceeds the master's, and the highest nice value. */
+/** How much the nodes' nice value then exceeds the master's, and the highest nice value. */
 const NICER = 5;
 const NICEST = 19;
 

@@ -1,9 +1,9 @@
-/** Data on one line for people, without the quotes and braces of JSON: `(round: 1, value: 0.4)`. */
+/** Formats data on one line, without the quotes and braces of JSON: `(round: 1, value: 0.4)`. */
 
 /** How many digits of a number are shown. The trace has all of them. */
 const DIGITS = 6;
 
-/** The longest text that is shown whole, and what is left of others. */
+/** The longest string that is shown in full, and how many characters remain of longer ones. */
 const TEXT_MAX = 100;
 const BEGINNING = 20;
 
@@ -16,7 +16,7 @@ export function briefly(value: unknown): string {
   return fields.length === 0 ? '' : `(${fields.join(', ')})`;
 }
 
-/** Removes the payload of rumors, which is of no interest here. */
+/** Abbreviates a long string, such as the payload of a rumor. */
 export function withoutBulk(text: string): string {
   return text.length > TEXT_MAX ? `${text.slice(0, BEGINNING)}… (${text.length} characters)` : text;
 }

@@ -1,4 +1,4 @@
-/** The messages that are on their way at a moment: in the debugger, a reader can let one of them arrive next. */
+/** The messages in flight during a simulated run. In the debugger, the user can choose which one arrives next. */
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { briefly } from './briefly.ts';
@@ -17,8 +17,8 @@ export interface Flight {
 }
 
 /**
- * @param records All records of a simulated run, in order. @returns those that are on their way
- *   during the kept steps.
+ * @param records All records of a simulated run, in order.
+ * @returns the messages that are in flight during the kept steps.
  */
 export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): readonly Flight[] {
   const [fromMs, untilMs] = [kept[0]?.atMs ?? 0, kept.at(-1)?.atMs ?? 0];

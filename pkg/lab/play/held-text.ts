@@ -1,10 +1,10 @@
 /** Formats a number that a node holds or sends, for the animation of a run. */
 import { decimalsFor, digitsFor } from '../../core/digits.ts';
 
-/** How many digits fit into a circle. */
+/** How many digits fit into the circle of a node. */
 const DIGITS = 3;
 
-/** With more characters, they are too small to be read. */
+/** Longer labels would be too small to read. */
 const CHARS_MAX = 6;
 
 const MILLION = 1e6;
@@ -16,9 +16,9 @@ const LARGE = new Intl.NumberFormat('en', {
 });
 
 /**
- * Three digits; where these are the same for all nodes, the end of the number: `….117` of a clock that shows
- * 1700000000.117.
- * @param apart How far the numbers of all nodes lie apart.
+ * Shows three digits. If these would be the same for all nodes, it shows the end of the number instead: `….117` for
+ * a clock at 1700000000.117.
+ * @param spread The spread of the numbers of all nodes.
  */
 export function heldText(value: number, apart: number): string {
   if (digitsFor(value, apart, DIGITS) === DIGITS) {

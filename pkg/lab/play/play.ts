@@ -1,4 +1,4 @@
-/** One simulated run with all that can be looked at: the result, the page, the run in motion and every step. */
+/** Simulates one run for the playground, and collects its result, report, animation and debugger steps. */
 import { pageOf } from '../../experiments/page.ts';
 import { resolve } from '../../experiments/config/resolved.ts';
 import { buildResult } from '../../experiments/result.ts';
@@ -22,19 +22,19 @@ export interface PlayOptions {
 }
 
 export interface Played {
-  /** The trace, in order. Without messages when there are too many to be looked at. */
+  /** The trace, in order. Message records are left out if there are more than `MESSAGES_MAX`. */
   readonly records: readonly TraceRecord[];
   readonly result: Result;
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
-  /** Messages on their way during these steps. */
+  /** The messages in flight during these steps. */
   readonly flights: readonly Flight[];
-  /** There were more messages than can be looked at. */
+  /** There were too many messages to show. */
   readonly crowded: boolean;
 }
 
-/** Records of messages that are kept. Each takes about 200 bytes. */
+/** The limit on message records. Each takes about 200 bytes. */
 const MESSAGES_MAX = 400_000;
 
 const OF_MESSAGES: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
@@ -62,7 +62,7 @@ export async function play(
     },
   );
   const crowded = messages > MESSAGES_MAX;
-  // A partial record would make messages look lost. No check reads them.
+  // Keeping only some message records would make messages look lost. No check reads them.
   if (crowded) records = records.filter(({ kind }) => !OF_MESSAGES.has(kind));
   records = inOrder(records);
   const resolved = resolve(config, drawnBy(plan));

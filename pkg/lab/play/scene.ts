@@ -18,17 +18,17 @@ import { liarIds, nodeCount, ownNumber } from '../../experiments/config/roster.t
 import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';
 
-/** All that the page shows of a run. */
+/** Everything that the page shows of a run. */
 export interface PlayScene {
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
   readonly flights: readonly Flight[];
-  /** There were more messages than can be looked at. */
+  /** There were too many messages to show. */
   readonly crowded: boolean;
   /** Sentences on which nodes fail and what theory guarantees then. */
   readonly proven: readonly string[];
-  /** Why it cannot run over TCP, if it cannot. */
+  /** Why the experiment cannot run over TCP, if it cannot. */
   readonly onlySimulated?: string;
 }
 
@@ -48,17 +48,17 @@ export function playSceneOf(
   };
 }
 
-/** What `murmuration play` puts into the page. A page that is hosted as a file has none. */
+/** What `murmuration play` embeds in the page. The statically hosted playground has none of it. */
 export interface Opened {
-  /** The experiment that was asked for. */
+  /** The text of the requested experiment. */
   readonly text?: string;
-  /** Its file as the user would type it. */
+  /** The path of its file, as the user would type it. */
   readonly file?: string;
-  /** What came of the run over TCP that was opened. The page can only simulate it again. */
+  /** The outcome of the TCP run that was opened. The page can only simulate it again. */
   readonly overTcp?: string;
-  /** Runs an experiment: `node cmd/run.js --config`. */
+  /** The command that runs an experiment: `node cmd/run.js --config`. */
   readonly run?: string;
-  /** A run that was made in Node, as browsers cannot make it: one with code of a user. */
+  /** A run that was simulated in Node, because it has user code, which browsers cannot run. */
   readonly recorded?: PlayScene;
 }
 

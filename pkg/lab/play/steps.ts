@@ -1,6 +1,6 @@
 /**
- * The steps of a simulated run, one after the other, with the state of each node: what a debugger shows. A
- * simulated run can be repeated, so only a part of a long one is kept at a time.
+ * Logs the steps of a simulated run, with the state of each node, for the debugger. A simulation can be repeated,
+ * so only a window of a long run is kept at a time.
  */
 import type { Effect, Event } from '../../core/process.ts';
 import type { ExperimentMessage } from '../../experiments/node-program.ts';
@@ -16,23 +16,23 @@ export interface DebugStep {
   readonly event: string;
   /** What the event carried, as JSON. */
   readonly said?: string;
-  /** What the node did then, a line each. */
+  /** The effects of the step, one per line. */
   readonly did: readonly string[];
-  /** Its state from then on, as JSON. Absent: as before. */
+  /** The node's state after the step, as JSON. Absent: unchanged. */
   readonly state?: string;
 }
 
 export interface Steps {
-  /** How many there were. */
+  /** The number of steps in the whole run. */
   readonly total: number;
-  /** The number of the first one in `kept`, from 0. */
+  /** The index of the first step in `kept`. */
   readonly from: number;
   readonly kept: readonly DebugStep[];
   /** The states of the nodes before `kept`. */
   readonly before: Readonly<Record<string, string>>;
 }
 
-/** Steps kept at a time, and characters of them. */
+/** The limits of the window, in steps and in characters. */
 export const STEPS_MAX = 20_000;
 const CHARS_MAX = 20_000_000;
 
@@ -54,7 +54,7 @@ export class StepLog {
 
   readonly watch: Watch = ({ node, atMs, event, take, view }) => {
     const isKept = this.#isKept();
-    // Afterwards the node may have changed it.
+    // Describe the event before the step, because the process may modify it.
     const told = isKept ? toldOf(event) : undefined;
     const effects = take();
     if (told !== undefined) {
@@ -69,7 +69,7 @@ export class StepLog {
     return effects;
   };
 
-  /** What the lab does to the nodes is a step, too. */
+  /** Logs the master's records about nodes, such as faults and restarts, as steps too. */
   observe({ kind, at, node, seq: _seq, ...fields }: TraceRecord): void {
     if (!DONE_TO_NODES.has(kind)) return;
     if (this.#isKept()) {
@@ -101,7 +101,7 @@ export class StepLog {
   }
 }
 
-/** Records of the master that say what became of nodes. */
+/** The master's records that become steps, with their descriptions. */
 const DONE_TO_NODES: ReadonlyMap<string, string> = new Map([
   ['fault', 'a fault of the schedule'],
   ['gone', 'a node has crashed'],
@@ -123,7 +123,7 @@ function toldOf(event: Event<ExperimentMessage>): Pick<DebugStep, 'event' | 'sai
   }
 }
 
-/** The effects of a step, a line each. Equal messages to several nodes take one line. */
+/** Describes the effects of a step, one per line. Equal messages to several nodes share a line. */
 function deeds(effects: readonly Effect<ExperimentMessage>[]): readonly string[] {
   const sent = new Map<string, StepAhead['node'][]>();
   const others: string[] = [];

@@ -1,4 +1,4 @@
-/** Two runs side by side: what differs in their settings, verdicts, figures and times. */
+/** Compares two stored runs: their settings, verdicts, figures and times. */
 import { isDeepStrictEqual } from 'node:util';
 import { LabError } from '../../core/errors.ts';
 import { isSameCode } from '../../experiments/user-code/bundle.ts';

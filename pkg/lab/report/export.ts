@@ -12,7 +12,7 @@ import type { StoredRun } from './stored-run.ts';
 import { rowsOf } from './tables.ts';
 import { traceEvents } from './trace-events.ts';
 
-/** Files that a run cannot do without. */
+/** The files of a run that an export must never overwrite. */
 const OWN_FILES = ['config.yaml', 'result.json', 'trace.jsonl'];
 
 /**
@@ -44,7 +44,10 @@ export function exportTables(run: StoredRun, out = run.folder): readonly string[
   });
 }
 
-/** The table that a sweep has already. @param out The folder; default: that of the sweep. */
+/**
+ * Copies the CSV file of a sweep.
+ * @param out The folder; default: that of the sweep.
+ */
 export function exportSweepTable(folder: string, out = folder): readonly string[] {
   const path = join(out, 'sweep.csv');
   return written(path, () => {
@@ -55,8 +58,8 @@ export function exportSweepTable(folder: string, out = folder): readonly string[
 }
 
 /**
- * Writes an image for each figure, except for text figures. @param out The folder; default:
- * `figures` in the given one.
+ * Writes an SVG file for each figure, except tables.
+ * @param out The folder; default: `figures` in `folder`.
  */
 export function exportFigures(
   folder: string,
@@ -75,8 +78,8 @@ export function exportFigures(
 }
 
 /**
- * Writes the run as one log file for ShiViz. @param out The file, or its folder; default: in the
- * folder of the run.
+ * Writes the run as one log file for ShiViz.
+ * @param out The file, or its folder; default: the folder of the run.
  */
 export function exportShiviz(run: StoredRun, out?: string): readonly string[] {
   return exportLines(run, shiviz(run.records()), out, 'shiviz.log');
@@ -110,7 +113,7 @@ function exportLines(
   });
 }
 
-/** An export takes the place of an earlier one, but never of the run itself. */
+/** An export may overwrite an earlier export, but never a file of the run itself. */
 function demandFree({ folder }: StoredRun, path: string): void {
   if (!exists(path)) return;
   const own = OWN_FILES.map((name) => join(folder, name)).filter(exists);

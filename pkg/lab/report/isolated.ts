@@ -1,7 +1,7 @@
 /**
- * Looks at a run folder with code of users in a process of its own. People share such folders, and their checks and
- * measures are code that runs here. That process can read the folder and the lab, and do nothing else with files or
- * programs; where Node can forbid it, it opens no connections either.
+ * Evaluates a run folder that contains user code in a sandboxed process. People share such folders, and their
+ * checks and measures are code that runs on this machine. The process can only read the folder and the lab's own
+ * files. It cannot write files or start programs, nor open connections where Node can forbid that.
  */
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
@@ -11,14 +11,14 @@ import { packageFile } from '../../runtime/files.ts';
 
 export type IsolatedQuestion = 'judge' | 'page' | 'figures';
 
-/** Longest answer, in bytes: pages have all messages. */
+/** The limit on the answer, in bytes. It is high because a page contains all messages. */
 const ANSWER_MAX = 2 ** 30;
 
 export type IsolatedAnswer =
   | { readonly value: unknown }
   | { readonly error: { readonly code: string; readonly message: string } };
 
-/** @throws {LabError} what went wrong there. */
+/** @throws {LabError} the error of the sandboxed process. */
 export function askInIsolation(question: IsolatedQuestion, folder: string): unknown {
   const program = packageFile('#lib/stored.js');
   const real = realpathSync(folder);

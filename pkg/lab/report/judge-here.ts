@@ -8,14 +8,14 @@ import type { Metrics } from '../../experiments/search/kind-search.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { ExperimentPlan, KindName, Result } from '../../experiments/experiment.ts';
 
-/** Judges a run by its trace, and makes its result again. */
+/** Judges a run by its trace, and rebuilds its result. */
 export function judgeHere(run: StoredRun): Result {
   const { summary: _, ...stored } = run.result;
   const result: Result = { ...stored, ...reportOf(run.setup(), run.records()) };
   return { summary: summaryOf(result), ...result };
 }
 
-/** What its page shows. */
+/** The data of the run's report. */
 export function pageHere(run: StoredRun): Page {
   return pageOf(run.result, run.setup().plan, [...run.records()]);
 }

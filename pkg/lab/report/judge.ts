@@ -7,20 +7,20 @@ import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { Result } from '../../experiments/experiment.ts';
 
-/** Judges a run by its trace, and makes its result again. */
+/** Judges a run by its trace, and rebuilds its result. */
 export function judgeStored(run: StoredRun): Result {
   if (!hasCode(run)) return judgeHere(run);
-  // The process has made it as `judgeHere` does.
+  // The sandboxed process returns the result of `judgeHere`.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   const result = askInIsolation('judge', run.folder) as Result;
   if (programOf(run) === undefined) return result;
-  // Its program is not run again, so that program's stored findings are kept.
+  // The user's external program is not run again, so its stored findings are kept.
   const known = new Set(result.checks.map(({ name }) => name));
   const checks = [...result.checks, ...run.result.checks.filter(({ name }) => !known.has(name))];
   return { ...result, checks, verdict: worstOf(checks) };
 }
 
-/** What its page shows. */
+/** The data of the run's report. */
 export function pageOfStored(run: StoredRun): Page {
   if (!hasCode(run)) return pageHere(run);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion

@@ -1,4 +1,4 @@
-/** What a record says, in a few words: for viewers that show one line per event. */
+/** Describes a record in a few words, for viewers that show one line per event. */
 import type { Json } from '../../core/json.ts';
 import { bodyOf } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';

@@ -1,8 +1,9 @@
 /**
- * A log for ShiViz, which draws it as a space-time diagram: a line per event with its vector clock, which counts for
- * each node the events that came before it, as far as messages tell.
+ * Exports a trace for ShiViz, which draws a space-time diagram. Each event is one line with its vector clock,
+ * computed from the messages in the trace.
  *
- * The first line is the regular expression that reads the others. The second would separate several runs.
+ * The first line of the log is the regular expression that parses the others. The second, which would separate
+ * several runs, is empty.
  */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import { bodyOf, copiesSent, copyReceived, WaitingCopies } from '../../trace/messages.ts';
@@ -11,20 +12,14 @@ import { recordText } from './record-text.ts';
 
 const HEAD = String.raw`(?<time>\S+) (?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)`;
 
-/**
- * How long after its receipt the sending of a message may appear in the trace. After that it counts
- * as missing.
- */
+/** How long after its receipt the send of a message may appear in the trace. After that it counts as missing. */
 const LATE_MS = 1000;
 
 type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /**
-   * Events that cannot be written yet: the first is the receipt of a message whose sending was not
-   * read.
-   */
+  /** Events that cannot be written yet, because the first is a receipt whose send has not been read. */
   readonly waiting: TraceRecord[];
 }
 
@@ -40,9 +35,9 @@ export function* shiviz(records: Iterable<TraceRecord>): Generator<string> {
 
 class Log {
   readonly #hosts = new Map<NodeId, Host>();
-  /** Those that have waiting events. */
+  /** The hosts that have waiting events. */
   readonly #behind = new Set<Host>();
-  /** The clocks of messages that are on their way. */
+  /** The vector clocks of the messages in flight. */
   readonly #sent = new WaitingCopies<VectorClock>();
 
   *add(record: TraceRecord): Generator<string> {
@@ -53,8 +48,8 @@ class Log {
   }
 
   /**
-   * Yields all events that are ready. @param late Receipts before this time stop waiting for their
-   * sending.
+   * Yields all events that are ready.
+   * @param late Receipts up to this time stop waiting for their send.
    */
   *tell(late: number): Generator<string> {
     for (;;) {

@@ -1,4 +1,4 @@
-/** Recognizes the lab's output folders: those of runs, and of anything else that has a page. */
+/** Recognizes the lab's output folders: those of runs, sweeps, searches and Maelstrom tests. */
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { exists } from '../../trace/folder.ts';

@@ -1,4 +1,4 @@
-/** The process of `isolated.ts`: answers one question about a run folder. */
+/** The entry point of the sandboxed process of `isolated.ts`. It answers one query about a run folder. */
 import { errorCode, errorText } from '../../core/errors.ts';
 import type { IsolatedAnswer, IsolatedQuestion } from './isolated.ts';
 import { figuresHere, judgeHere, pageHere } from './judge-here.ts';

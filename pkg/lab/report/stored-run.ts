@@ -18,7 +18,7 @@ const EXPECTED = 'expected the folder of a run, such as runs/latest, or a file i
 
 export class StoredRun {
   readonly folder: string;
-  /** As it was written: those of older versions have fewer fields. */
+  /** The result as stored. Results of older versions have fewer fields. */
   readonly result: Result;
 
   private constructor(folder: string, result: Result) {
@@ -46,7 +46,7 @@ export class StoredRun {
     return join(this.folder, 'trace.jsonl');
   }
 
-  /** The code of the user that the folder holds, by the name of its file. */
+  /** The user's code in the folder, by file name. */
   get code(): ReadonlyMap<string, string> {
     const names = readdirSync(this.folder).filter((name) => name.endsWith('.js'));
     return new Map(names.map((name) => [name, readFileSync(join(this.folder, name), 'utf8')]));
@@ -63,8 +63,8 @@ export class StoredRun {
   }
 
   /**
-   * What the checks work from: the plan by which the nodes worked, which today's version might draw otherwise.
-   * @throws {LabError} `ERR_TRACE` when the trace does not have it.
+   * The setup for the checks. The plan comes from the trace, because the current version might draw another one.
+   * @throws {LabError} `ERR_TRACE` when the trace has no plan.
    */
   setup(): Pick<RunSetup, 'plan' | 'trace' | 'adversary'> {
     const named = valueAt(this.result.config, ['faults', 'liars', 'strategy']);
@@ -120,7 +120,7 @@ function readResult(file: string): Result {
   throw noRun(`${file} is not the result of a run`);
 }
 
-/** Results of earlier versions say in each finding that the run was outside its model. */
+/** Removes the label "outside its model", which earlier versions appended to each finding. */
 function unlabelled(finding: Finding): Finding {
   return { ...finding, detail: finding.detail.replace(/ \[outside its model .*\]$/, '') };
 }

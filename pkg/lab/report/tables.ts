@@ -1,6 +1,6 @@
 /**
  * The trace as tidy tables: one line per message, per round and node, per rumor and node, and per other event. A table
- * is only made when the run has something for it.
+ * exists only if the run has rows for it.
  */
 import { fromText, toNumber } from '../../agreement/rational.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -18,12 +18,12 @@ export interface ExportRow {
 
 const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'drop', 'receive']);
 
-/** What a node holds at the start of a round, or after a cycle of averaging. */
+/** The records of a node's value at the start of a round, or after a cycle of averaging. */
 const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
 
 const HEAD: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
 
-/** @param result Says what became of each node. */
+/** @param result Supplies the fate of each node. */
 export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
   const rows: ExportRow[] = [];
   const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
@@ -54,11 +54,11 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   yield* rows;
 }
 
-/** When each rumor began, and when each node heard it. */
+/** Produces a row for each node that publishes or hears a rumor. */
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
   readonly #begun = new Map<Json | undefined, number>();
-  /** Clocks of two processes differ a little: a node may seem to hear a rumor before it began. */
+  /** Deliveries that were recorded before the publication, because the clocks of two processes differ a little. */
   #early: TraceRecord[] = [];
 
   constructor(add: (cells: ExportRow['cells']) => void) {
@@ -92,7 +92,7 @@ class RumorReader {
   }
 }
 
-/** Numbers and texts of a record. A point has a column for each coordinate. */
+/** The scalar fields of a record. A point gets a column for each coordinate. */
 function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   const cells: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(record)) {
@@ -108,7 +108,7 @@ function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   return cells;
 }
 
-/** Exact fractions are texts in the trace; tables have numbers. */
+/** Converts an exact fraction, which is a string in the trace, to a number. */
 function plainValue(value: unknown): unknown {
   const fraction = typeof value === 'string' ? fromText(value) : undefined;
   return fraction === undefined ? value : toNumber(fraction);

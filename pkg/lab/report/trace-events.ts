@@ -1,5 +1,5 @@
 /**
- * Events in the "Trace Event Format", which Perfetto, speedscope and other viewers of profiles read. A node is a
+ * Exports a trace in the "Trace Event Format" of Perfetto, speedscope and other profile viewers. A node is a
  * process with two threads: its rounds, and its steps, one slice for all that it did at one moment. Values are
  * counters, faults are asynchronous slices, and messages are flows from step to step.
  *
@@ -124,7 +124,7 @@ class Writer {
     const counters = countersOf(value);
     if (counters !== undefined) this.#add(node, { ph: 'C', name: 'value', ts, args: counters });
     if (kind !== 'decide' && kind !== 'crash') return;
-    // The master notices it later.
+    // The master's `gone` record comes later than the crash.
     if (kind === 'crash') this.#begin('dead', node, 'dead');
     this.#endRound(node);
     this.#add(node, { ph: 'i', s: 'p', name: recordText(record), tid: ROUNDS, ts });
@@ -172,7 +172,7 @@ class Writer {
     this.#steps.delete(node);
   }
 
-  /** Several rounds may be over at once, which no slice can show. */
+  /** A round without duration, as when several end at once, becomes an instant event instead of a slice. */
   #endRound(node: NodeId): void {
     const begun = this.#rounds.get(node);
     if (begun === undefined) return;

@@ -1,4 +1,4 @@
-/** Divides the seeds of a search into parts, and puts what they have found together. */
+/** Divides the seeds of a search into parts, and merges the results of the parts. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -22,7 +22,7 @@ export function seedsOf({ part, of }: Shard, { firstSeed, runs }: Seeds): Seeds 
   return { firstSeed: firstSeed + from, runs: to - from };
 }
 
-/** What a search looks for, and where. */
+/** The parameters that all parts of a search must share. */
 export interface SearchTask extends Seeds {
   readonly config: ExperimentConfig;
   readonly swarm: boolean;
@@ -37,7 +37,7 @@ export interface Searched {
 
 const count = z.int().min(0);
 
-/** What is read of a `search.json`. */
+/** The fields of `search.json` that merging needs. */
 const reportSchema = z.object({
   version: z.literal(1),
   shard: shardSchema,
@@ -79,7 +79,7 @@ export function mergeSearch(folders: readonly string[], task: SearchTask): Searc
   };
 }
 
-/** In how many runs of all parts each thing was seen. */
+/** For each condition of `sometimes`, the number of runs in all parts that met it. */
 function seenIn(parts: readonly SearchPart[]): Pick<SearchOutcome, 'seen'> {
   const seen: Record<string, number> = {};
   for (const part of parts)
@@ -108,7 +108,7 @@ function readPart(folder: string, task: SearchTask): SearchPart {
   return { ...part, missing: last - firstSeed + 1 - tally.pass - tally.fail - tally.unknown };
 }
 
-/** @returns undefined when there is none. */
+/** @returns undefined when the file is missing or is not JSON. */
 function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

@@ -1,4 +1,4 @@
-/** An experiment as short YAML: what equals its default is left out. */
+/** Formats an experiment as minimal YAML, without the settings that equal their defaults. */
 import { Document, isScalar, visit } from 'yaml';
 import { validate } from '../../experiments/config/validate.ts';
 import { kindOf } from '../../experiments/kinds.ts';
@@ -6,12 +6,12 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;
 
-/** Sections of every kind of which single keys may be left out, and which may be left out as a whole. */
+/** The sections that all kinds have. They may be left out in part or as a whole. */
 const SURROUNDINGS = ['network', 'trace', 'faults', 'master', 'security'] as const;
 
 /**
- * The shortest mapping that means the same experiment; all of it when it is not valid as a file. What a reader must see stays, default or not:
- * the seed, the engine, and what is essential for the kind.
+ * The shortest YAML for the same experiment; an invalid experiment is written in full. The seed, the engine and the
+ * kind's essential settings stay even if they are defaults, because a reader must see them.
  */
 export function minimalYaml(config: ExperimentConfig): string {
   const meaning = meaningOf(config);
@@ -45,13 +45,13 @@ export function minimalYaml(config: ExperimentConfig): string {
   return document.toString({ lineWidth: 100, flowCollectionPadding: false });
 }
 
-/** Returns undefined for an invalid experiment. */
+/** A canonical form for comparing experiments; undefined for an invalid one. */
 function meaningOf(data: unknown): string | undefined {
   const { experiment } = validate(data);
   return experiment === undefined ? undefined : JSON.stringify(experiment);
 }
 
-/** A node as `{id, input}`, at its usual place. */
+/** A node's entry without its address. */
 function withoutPlace(node: Mapping): Mapping {
   return without(without(node, 'ip'), 'port');
 }

@@ -1,4 +1,7 @@
-/** The text of `shrunk.yaml`: what was violated, the sentence and how to replay it, above the case. */
+/**
+ * The text of `shrunk.yaml`: the smallest failing experiment, below a comment on the violation and how to replay
+ * it.
+ */
 import { nodeCount } from '../../experiments/config/roster.ts';
 import { validate } from '../../experiments/config/validate.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';
@@ -8,7 +11,7 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 const COLUMNS = 100;
 
-/** @param command Runs the file, in whatever engine. */
+/** @param command The command that runs the file, without an engine. */
 export function shrunkFile(counterexample: Counterexample, command: string): string {
   const { check, sentence, seed, tries, config } = counterexample;
   const reason = outsideModelOf(config);
@@ -25,18 +28,18 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
   return `${comment}\n${minimalYaml(config)}`;
 }
 
-/** The command that runs it in the simulator. */
+/** The command with the simulator as its engine. */
 export function simulated(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Fewer nodes may be another setting: a majority of 2 is 2. */
+/** Mentions that nodes were removed, which can change the problem: a majority of 2 nodes is both. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
   return now === nodesBefore ? '' : ` among ${nodesBefore} nodes, of which ${now} are left`;
 }
 
-/** Whether the violation depends on the order that the simulator drew. */
+/** Explains whether the violation depends on the message order that the simulator drew. */
 function aboutOrder({ othersFailing, config, needsOvertaking }: Counterexample): string {
   if (needsOvertaking === true) {
     return 'A message has to overtake another one for it: with network.ordered: true, as over one TCP connection, no seed that was tried violates it.';

@@ -1,6 +1,6 @@
 /**
- * Nodes that push rumors for ever to neighbours on whom it has no effect. On a line of n nodes they send on the order of
- * n^2 messages, and all others on the order of n. So their messages are counted instead of simulated.
+ * Idle senders are nodes that push rumors forever to neighbours on which they have no effect. On a line of n nodes
+ * they send O(n^2) messages, and all other nodes only O(n). So their messages are counted instead of simulated.
  */
 import { graphOf } from '../../gossip/neighbours.ts';
 import { ROUNDS_MAX, type GossipPlan } from '../../gossip/plan.ts';
@@ -19,7 +19,7 @@ export class IdleTellers {
     this.#countsHearings = countsHearings;
   }
 
-  /** Undefined where a node cannot be known to do the same in all further rounds. */
+  /** Returns undefined for plans in which a node's future rounds cannot be predicted. */
   static of({ rumors, cuts }: GossipPlan, nodes: number): IdleTellers | undefined {
     if (rumors?.mode !== 'push' || rumors.roundsMax < ROUNDS_MAX || cuts !== undefined)
       return undefined;
@@ -31,8 +31,8 @@ export class IdleTellers {
   }
 
   /**
-   * Counts the messages of a node from now on, if it is idle. No crash and no rumor may be still to come.
-   * @returns whether it is.
+   * If a node is idle, counts its messages from now on. All crashes and publications must have happened.
+   * @returns whether the node is idle.
    */
   takeOver(
     node: number,

@@ -1,4 +1,4 @@
-/** Lets an observer see each step of the simulated nodes. What the nodes do stays the same. */
+/** Lets an observer intercept each step of the simulated nodes, without changing their behaviour. */
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
@@ -8,7 +8,7 @@ export interface StepAhead {
   readonly node: NodeId;
   /** Virtual time. */
   readonly atMs: number;
-  /** Belongs to the node as soon as it takes the step. */
+  /** The process may modify the event once it takes the step. */
   readonly event: Event<ExperimentMessage>;
   /** Takes the step. */
   readonly take: () => readonly Effect<ExperimentMessage>[];

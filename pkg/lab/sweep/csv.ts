@@ -39,7 +39,7 @@ const LAST: readonly Column[] = [
   { name: 'replay', of: ({ replay }) => replay },
 ];
 
-/** New columns come last: programs may read the others by their number. */
+/** New columns come last: programs may read the others by position. */
 function columnsOf(figures: readonly Metric[]): readonly Column[] {
   const first = figures.filter(({ addedLater }) => addedLater !== true);
   const later = figures.filter(({ addedLater }) => addedLater === true);

@@ -23,7 +23,7 @@ export interface SkippedCell extends Omit<SweepCell, 'config'> {
 }
 
 export interface SweepCells {
-  /** Those that can be run. */
+  /** The combinations that can be run. */
   readonly cells: readonly SweepCell[];
   readonly skipped: readonly SkippedCell[];
 }
@@ -31,7 +31,7 @@ export interface SweepCells {
 /**
  * @param config A valid experiment with a sweep.
  * @param folder Paths among its values are relative to this folder.
- * @throws {LabError} `ERR_PROTOCOL` when a file of the user's refuses a combination that is not to be left out, or all.
+ * @throws {LabError} `ERR_PROTOCOL` for an invalid combination without `sweep.skipInvalid`, or if all are invalid.
  */
 export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells {
   const cells: SweepCell[] = [];
@@ -50,13 +50,13 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   throw new LabError('ERR_PROTOCOL', `with ${combinationText(first)}: ${first.problem}${way}`);
 }
 
-/** @returns why the combination cannot be run, if it cannot. */
+/** @returns the experiment of a combination, or the reason why it cannot be run. */
 function experimentOf(found: Combination, name: string, folder: string): ExperimentConfig | string {
   const { experiment } = validate(found.data);
   if (experiment === undefined) return problemsOfCell(found);
   const config = placed({ ...experiment, name }, folder);
   try {
-    // Only a plan tells what a file of the user's refuses, for example by its `needs`.
+    // Only planning shows what the user's code rejects, for example by its `needs`.
     demandPlan(config);
     return config;
   } catch (error) {

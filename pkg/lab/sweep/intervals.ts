@@ -1,5 +1,5 @@
 /**
- * 95 % confidence intervals for small samples: of a mean, and of a share. What they cover in fact is
+ * 95 % confidence intervals for small samples: of a mean, and of a share. Their actual coverage is
  * measured in `test/unit/lab/sweep/stats.test.ts`.
  */
 
@@ -44,12 +44,13 @@ export function intervalOfShare(successes: number, trials: number): Interval | u
 const known = new Map<number, number>();
 
 /**
- * The t for which 95 % of Student's distribution lies between -t and t. @param degrees At least 1.
+ * The t for which 95 % of Student's distribution lies between -t and t.
+ * @param degrees The degrees of freedom; at least 1.
  */
 export function studentQuantile(degrees: number): number {
   const before = known.get(degrees);
   if (before !== undefined) return before;
-  // By halving the angle whose tangent is t / sqrt(degrees).
+  // Bisects the angle whose tangent is t / sqrt(degrees).
   let [low, high] = [0, Math.PI / 2];
   for (let step = 0; step < 60; step++) {
     const middle = (low + high) / 2;

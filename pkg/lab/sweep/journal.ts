@@ -1,6 +1,6 @@
 /**
- * The file of a sweep's finished runs, one JSON object a line: what makes it possible to go on after an
- * interruption. Its first line says which sweep it is. The format is described in `docs/sweeps.md`.
+ * The file of a sweep's finished runs, one JSON object per line, from which an interrupted sweep continues. Its
+ * first line identifies the sweep. The format is described in `docs/sweeps.md`.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
@@ -64,9 +64,9 @@ export class SweepJournal {
   }
 
   /**
-   * Begins a journal, or goes on with the one that is there. The number of runs may have changed since.
+   * Creates a journal, or continues an existing one. The number of runs may have changed since.
    * @param drawSeed Called for a new sweep whose file names no seed.
-   * @throws {ConfigError} when the journal is that of another sweep, or part; it is left as it is.
+   * @throws {ConfigError} when the journal belongs to another sweep or part; it is left unchanged.
    */
   static open(
     path: string,
@@ -119,9 +119,9 @@ interface StoredSweep {
   readonly head: string;
   readonly seed: number;
   readonly shard: Shard;
-  /** Each once. */
+  /** Without duplicates. */
   readonly runs: readonly SweepRun[];
-  /** Lines that cannot be read. */
+  /** The number of unreadable lines. */
   readonly damaged: number;
 }
 
@@ -133,7 +133,7 @@ const REMEDIES = {
 } as const;
 
 function parseJournal(text: string, config: ExperimentConfig): StoredSweep | keyof typeof REMEDIES {
-  // A run that was being written when the process died has no end of line, and is run again.
+  // A run that was being written when the process died has no line break, and is run again.
   const [first = '', ...lines] = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
   const { data: head } = headSchema.safeParse(parsed(first));
   if (head === undefined) return 'unreadable';

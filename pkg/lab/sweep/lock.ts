@@ -14,10 +14,7 @@ interface Claim {
 }
 
 export class FolderLock {
-  /**
-   * The tokens of this process, to tell its claims from those of an earlier process with the same
-   * pid.
-   */
+  /** The tokens of this process, to tell its claims from those of an earlier process with the same pid. */
   static readonly #held = new Set<string>();
   readonly #path: string;
   readonly #token: string;
@@ -41,7 +38,7 @@ export class FolderLock {
       if (!claims.some((claim) => claim.token === token)) continue;
       const holder = claims.find((claim) => FolderLock.#isAlive(claim));
       if (holder === undefined || holder.token === token) {
-        // One that ended meanwhile may have removed the file after it was read, and this claim with it.
+        // A holder that has ended since the file was read may have removed it, and this claim with it.
         if (claimsIn(path).some((claim) => claim.token === token))
           return new FolderLock(path, token);
         continue;

@@ -1,4 +1,4 @@
-/** Puts the parts of a sweep together that `--shard` has divided. */
+/** Merges the parts of a sweep that `--shard` has divided. */
 import { join } from 'node:path';
 import { collectParts } from '../shard-results.ts';
 import { readSweepPart, type SweepRun } from './journal.ts';

@@ -31,10 +31,10 @@ export function* plannedRuns({
   shard = WHOLE,
 }: SweepPlan): Generator<PlannedRun, void> {
   const { part, of } = shard;
-  // Parts take turns as well. Where both would be in step, the same part would get the same cells each
-  // time, and perhaps the slowest: so the turns shift by one whenever they begin at the same place again.
+  // Runs are dealt to the parts round-robin, too. If both cycles were in step, a part would always get the same
+  // cells, perhaps the slowest. So the dealing shifts by one after each common period.
   const round = (cells.length * of) / commonDivisor(cells.length, of);
-  // One by one: there may be millions of them.
+  // Generated lazily, as there may be millions of runs.
   for (let index = 0; index < cells.length * repeat; index++) {
     const cell = cells[index % cells.length];
     if ((index + Math.floor(index / round)) % of !== part - 1 || cell === undefined) continue;
@@ -51,7 +51,7 @@ export function countRuns(plan: SweepPlan): number {
   return count;
 }
 
-/** Those of them that are not done yet. */
+/** The planned runs that are not done yet. */
 export function* missingRuns(
   plan: SweepPlan,
   done: readonly SweepRun[],

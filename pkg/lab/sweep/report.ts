@@ -26,7 +26,7 @@ export interface SweepReport {
   /** Combinations that are not valid experiments, left out by `sweep.skipInvalid`. */
   readonly skipped: readonly SkippedReport[];
   readonly config: ExperimentConfig;
-  /** What ran it. */
+  /** The versions of the lab and of Node that ran the sweep. */
   readonly versions?: Versions;
 }
 
@@ -54,19 +54,16 @@ export interface CellReport {
   /** The command that repeats the first run that failed, or else the first that ended unknown. */
   readonly replay?: string;
   /**
-   * By name; runs that never got there are `missing`, and null means that some run was not
+   * The statistics of each figure, by name. Runs without a value are `missing`; null means that some run was not
    * measured.
    */
   readonly figures: Readonly<Record<string, Summary | null>>;
 }
 
-/** Says how a run of a sweep is repeated. */
+/** Returns the command that repeats a run of a sweep. */
 export type ReplayText = (cell: SweepCell, seed: number) => string;
 
-/**
- * The report as `sweep.json` has it: the figures of a combination are stored beside its other
- * fields.
- */
+/** The report as stored in `sweep.json`, where the figures of a combination stand beside its other fields. */
 export function sweepJson(report: SweepReport): object {
   const cells = report.cells.map(({ figures, ...cell }) => ({ ...cell, ...figures }));
   return { ...report, cells };
@@ -146,7 +143,7 @@ function byPath(values: readonly SweptValue[]): Values {
   return Object.fromEntries(values.map(({ name, value }) => [name, value]));
 }
 
-/** @param values Null for a run that never got there; undefined for one that was not measured. */
+/** @param values Null for a run in which the figure has no value; undefined for one that was not measured. */
 function summaryOf(values: readonly (number | null | undefined)[]): Summary | null {
   if (values.includes(undefined)) return null;
   const known = values.filter((value) => typeof value === 'number');

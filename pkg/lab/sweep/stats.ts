@@ -1,10 +1,10 @@
-/** What a sweep says about the runs of one combination: mean with its uncertainty, and quantiles. */
+/** The statistics of a figure over the runs of one combination: its mean with a confidence interval, and quantiles. */
 import { intervalOfMean } from './intervals.ts';
 
 export interface Summary {
   /** How many runs have a value. */
   readonly count: number;
-  /** Runs without one, as they never got there. They count as later than all others. */
+  /** How many runs have no value, as they never reached the measured event. They rank above all values. */
   readonly missing: number;
   /** Null when runs are missing: the mean of the others alone would look better the more runs fail. */
   readonly mean: number | null;
@@ -22,7 +22,7 @@ export interface Summary {
 }
 
 /**
- * Sums up values in any order.
+ * Summarizes values in any order.
  * @param missing How many runs have no value.
  * @returns undefined when there are no runs.
  */
@@ -55,7 +55,10 @@ function finite(value: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** The mean, kept within the range of the values despite rounding. @param values At least one. */
+/**
+ * The mean, kept within the range of the values despite rounding.
+ * @param values Not empty.
+ */
 export function mean(values: readonly number[]): number {
   let [sum, least, most] = [0, Infinity, -Infinity];
   for (const value of values) {

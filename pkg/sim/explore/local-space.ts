@@ -49,11 +49,11 @@ export interface LocalSpaceOptions<M> {
   readonly lasting: (fact: Fact) => Json;
   readonly messages: MessageTable<M>;
   readonly timers: TimerTable;
-  /** The event that tells others that a process is dead. */
+  /** Creates the event that notifies a process of another one's death. */
   readonly death?: (id: NodeId) => Event<M>;
 }
 
-/** Two processes that look the same act differently, so that states cannot be told apart. */
+/** Two processes with equal fingerprints behaved differently: the fingerprint omits state that matters. */
 export class UnequalStates extends Error {}
 
 /** The events that led to a state, the latest first. */
@@ -70,6 +70,7 @@ interface Entry {
   readonly kept: readonly Json[];
   readonly timers: PendingTimers;
   readonly past: Past | undefined;
+  /** A second history that leads to this state, to check that both behave alike. */
   otherPast: Past | undefined;
   readonly steps: Map<number, LocalStep>;
 }
@@ -189,7 +190,7 @@ export class LocalSpace<M> {
     return { whole, crashes, idle: effects.length === 0 && whole.next === entry.state };
   }
 
-  /** The state with these parts. For dead processes only the recorded facts matter. */
+  /** Finds or creates the state with these parts. For dead processes only the recorded facts matter. */
   #intern(
     life: LocalState['life'],
     { sends, kept, timers, past }: Pick<Entry, 'sends' | 'kept' | 'timers' | 'past'>,
@@ -234,7 +235,7 @@ export class LocalSpace<M> {
     if (event < START) return { kind: 'timer', timer: timers.nameOf(event) };
     const { from, body } = messages.get(event);
     if (body !== undefined) return { kind: 'message', from, body };
-    invariant(death !== undefined, 'only a scope that has news of deaths tells them');
+    invariant(death !== undefined, 'a death notice requires the option `death`');
     return death(from);
   }
 

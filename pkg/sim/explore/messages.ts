@@ -1,14 +1,14 @@
-/** Messages by number: messages with equal sender, receiver and body have the same number. */
+/** Interns messages: those with equal sender, receiver and body get the same number. */
 import { invariant } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 
-/** Represents the event `start`. Other events are numbers of messages, or of timers (`timers.ts`). */
+/** Events are numbers: this one is `start`, messages count up from 0, and timers (`timers.ts`) down from -2. */
 export const START = -1;
 
 export interface ExploredMessage<M> {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Absent: the news that `from` is dead. */
+  /** Absent: a notice that `from` is dead. */
   readonly body?: M;
 }
 

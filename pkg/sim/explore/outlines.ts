@@ -1,4 +1,4 @@
-/** The records of one process on the explored paths, by number: equal outlines have the same number. */
+/** Interns outlines. An outline is what one process has recorded on a path; equal ones get the same number. */
 import { invariant } from '../../core/errors.ts';
 import type { Fact } from '../../core/process.ts';
 import type { StepOutcome } from './local-space.ts';

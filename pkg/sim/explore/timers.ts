@@ -1,7 +1,7 @@
 /**
- * The timers of one process, for a model checker without a clock. Arrival times of messages are unknown, so the
- * time at which a timer is due lies within bounds, seen from the last event. They tell which timer can be the
- * next.
+ * The timers of one process, for a model checker without a clock. The arrival times of messages are unknown, so
+ * each timer's due time is only known within bounds, relative to the last event. These bounds decide which timers
+ * can fire next.
  */
 import { invariant } from '../../core/errors.ts';
 import { START } from './messages.ts';
@@ -9,7 +9,7 @@ import { START } from './messages.ts';
 interface Timer {
   readonly name: string;
   readonly afterMs: number;
-  /** When it is due at the earliest and at the latest; null: there is no latest time. */
+  /** The bounds of the due time; null: there is no upper bound. */
   readonly earliest: number;
   readonly latest: number | null;
 }
@@ -17,13 +17,13 @@ interface Timer {
 export interface PendingTimers {
   /** In the order in which they were set. */
   readonly pending: readonly Timer[];
-  /** How long ago the last event may have happened, at most; null: any time. */
+  /** The uncertainty of the time of the last event; null: unbounded. */
   readonly spreadMs: number | null;
 }
 
 export const NO_TIMERS: PendingTimers = { pending: [], spreadMs: 0 };
 
-/** The event of the first name of a timer; further ones count down. */
+/** The event number of the first timer name; further names count down. */
 const FIRST = START - 1;
 
 type Change =
@@ -47,7 +47,7 @@ export class TimerTable {
       .map(({ name }) => this.#eventOf(name));
   }
 
-  /** The other timers after an event, and the least time that has passed until then. */
+  /** The timers that remain after an event, and the least time that has passed until that event. */
   after(
     { pending }: PendingTimers,
     event: number,
@@ -85,7 +85,7 @@ export class TimerTable {
   }
 }
 
-/** Whether a timer fires before another one, whenever they were set. */
+/** Whether `timer` must fire before `other`: its bounds are earlier, or it was set first and is no longer. */
 function isBefore(timer: Timer, index: number, other: Timer, otherIndex: number): boolean {
   const isSure = timer.latest !== null && timer.latest < other.earliest;
   return isSure || (index < otherIndex && timer.afterMs <= other.afterMs);

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { clearTimer, emit, note, N2, N3, Rig, send, setTimer } from '../../support/host-rig.ts';
 
-/** Has more for n3 on its way than the queue has room for. */
+/** A host whose queue to n3 is above its limit. */
 const congested = (): Rig => {
   const rig = new Rig({
     'n2: a': [send(N3, 'a'), setTimer('t', 5)],

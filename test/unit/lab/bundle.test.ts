@@ -12,7 +12,7 @@ describe('lab: the program of nodes', () => {
     expect(text).to.include('cmd/node.js');
   });
 
-  // Schemas were more than half of it once, and cost a node as much as Node's own start.
+  // With its schemas, the bundle would be twice as large, and cost a node as much as Node's own start.
   for (const [name, word] of [
     ['zod', '$ZodError'],
     ['yaml', 'YAMLParseError'],

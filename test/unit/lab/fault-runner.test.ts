@@ -1,4 +1,4 @@
-/** A schedule that is carried out by a clock and hands which the test plays. */
+/** Fault schedules, executed against a fake clock and a fake port. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
@@ -9,13 +9,13 @@ import { FaultRunner } from '../../../pkg/lab/fault-runner.ts';
 const [N1, N2] = [nodeId('n1'), nodeId('n2')];
 
 interface Course {
-  /** By so much timers are early. */
+  /** How early timers fire. */
   readonly earlyMs?: number;
   /** When the run is over. */
   readonly endAt?: number;
-  /** Gets what is written into the trace. */
+  /** Receives the facts for the trace. */
   readonly records?: Fact[];
-  /** Is told for whom the run would not wait when a node comes back. */
+  /** Receives the nodes for which the run would not wait at the moment when a node is revived. */
   readonly onRevive?: (stranded: readonly NodeId[]) => void;
 }
 
@@ -93,7 +93,7 @@ describe('FaultRunner', () => {
     const faults: ScheduledFault[] = [
       { action: burn, nodes: [N1, N2], when: at(1), forMs: 10 },
       { action: burn, nodes: [N2], when: at(5), forMs: 20 },
-      // A pause is another trouble: it ends by itself.
+      // A pause is different: it ends by itself.
       { action: { kind: 'pause' }, nodes: [N1], when: at(2), forMs: 30 },
     ];
     expect(carriedOut(faults)).to.deep.equal([

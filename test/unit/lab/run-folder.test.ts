@@ -17,7 +17,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const NOON = new Date(2026, 10, 20, 14, 25, 1);
 const RESULT = { version: 1, verdict: 'pass' } as unknown as Result;
 
-/** @returns why. */
+/** @returns the error message. */
 const refused = (out: string | undefined, ...told: readonly string[]): string =>
   expectRefused(() => RunFolder.create(out, 'x'), 'ERR_RUN_FOLDER', ...told).message;
 

@@ -8,7 +8,7 @@ import { InvariantError } from '../../../pkg/core/errors.ts';
 
 const IDS = ['n1', 'n2', 'n3'].map(nodeId);
 
-/** Does what it is told, and writes down what happens to it. */
+/** Processes that follow a script, and log their events. */
 function scripted(script: (event: Event<number>, index: number) => readonly Effect<number>[]): {
   log: string[];
   processes: Process<number>[];
@@ -84,7 +84,7 @@ describe('Cycles', () => {
     cycles.start();
     expect(cycles.run()).to.equal(false);
     expect(log.slice(3)).to.deep.equal([
-      // n1 and n2 speak, are heard, and are answered.
+      // The messages of n1 and n2 are delivered and answered.
       '0 n1 tick',
       '0 n2 tick',
       '0 n2 n1 says 0',
@@ -95,7 +95,7 @@ describe('Cycles', () => {
       '0 n1 tock',
       '0 n2 n1 says 0',
       '0 n3 n2 says 2',
-      // n3 has nobody beside it.
+      // n3 is alone in its batch.
       '0 n3 tick',
       '0 n1 n3 says 2',
     ]);
@@ -160,7 +160,7 @@ describe('Cycles', () => {
     cycles.start();
     cycles.kill(2);
     expect(cycles.run()).to.equal(true);
-    // n1's message is lost, n2 speaks to the dead, who do not speak.
+    // n1's message is lost, and n2 sends to a dead node, which sends nothing.
     expect(log.slice(3)).to.deep.equal(['0 n1 tick', '0 n2 tick']);
     expect(facts).to.deep.equal([]);
   });

@@ -6,7 +6,7 @@ import { surveyClocks } from '../../../../pkg/lab/master/clock-survey.ts';
 
 const [N1, N2] = ['n1', 'n2'].map(nodeId) as [never, never];
 
-/** A node whose clock is ahead, on a way that takes these times there and back, trip by trip. */
+/** A node whose clock is ahead, with these delays of request and reply for each round trip. */
 function master(aheadMs: number, trips: readonly (readonly [there: number, back: number])[]) {
   let [now, trip] = [1000, 0];
   return {

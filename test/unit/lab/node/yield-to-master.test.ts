@@ -1,4 +1,4 @@
-/** Who goes first where a master and its nodes share the processors. */
+/** The priority of nodes that share the processors with their master. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { niceness } from '../../../../pkg/lab/node/yield-to-master.ts';

@@ -13,7 +13,7 @@ const EXPERIMENT = experimentOf({
 const run = (hurried: PlayOptions['hurried'] = []): Promise<Played> =>
   play(EXPERIMENT, { seed: 1, hurried });
 
-/** On their way after a step. */
+/** The messages in flight after a step. */
 const waitingAt = ({ flights }: Played, atMs: number): readonly Flight[] =>
   flights.filter(({ sentMs, receivedMs }) => sentMs <= atMs && (receivedMs ?? Infinity) > atMs);
 
