@@ -7,15 +7,15 @@
 const DIGITS_MAX = 17;
 
 /** The number of significant digits at which the last digit of `value` is at most a tenth of `distance`. */
-export function digitsFor(value: number, apart: number, least: number): number {
-  if (value === 0 || !Number.isFinite(value) || !isDistance(apart)) return least;
-  const wanted = magnitude(value) - magnitude(apart) + 2;
+export function digitsFor(value: number, distance: number, least: number): number {
+  if (value === 0 || !Number.isFinite(value) || !isDistance(distance)) return least;
+  const wanted = magnitude(value) - magnitude(distance) + 2;
   return Math.min(DIGITS_MAX, Math.max(least, wanted));
 }
 
 /** The number of decimal places at which the last digit is at most a tenth of `distance`. */
-export function decimalsFor(apart: number): number {
-  return isDistance(apart) ? Math.min(DIGITS_MAX, Math.max(0, 1 - magnitude(apart))) : 0;
+export function decimalsFor(distance: number): number {
+  return isDistance(distance) ? Math.min(DIGITS_MAX, Math.max(0, 1 - magnitude(distance))) : 0;
 }
 
 /** The smallest of the distances that are positive and finite; 0 if there is none. */
@@ -24,8 +24,8 @@ export function apartOf(...distances: readonly number[]): number {
   return known.length === 0 ? 0 : Math.min(...known);
 }
 
-function isDistance(apart: number): boolean {
-  return apart > 0 && apart < Infinity;
+function isDistance(distance: number): boolean {
+  return distance > 0 && distance < Infinity;
 }
 
 /** The power of ten of the first digit. The 1e-12 is for exact powers, whose logarithm may come out too low. */

@@ -65,8 +65,8 @@ function formatIssue(file: string, issue: ConfigIssue): string {
   const inFile = [file, issue.line, issue.column].filter((part) => part !== undefined).join(':');
   const place = issue.source ?? inFile;
   const value = issue.value === undefined ? '' : ` = ${issue.value}`;
-  const what = issue.path === '' ? '' : ` ${issue.path}${value}:`;
-  return `${place}:${what} ${issue.message}`;
+  const field = issue.path === '' ? '' : ` ${issue.path}${value}:`;
+  return `${place}:${field} ${issue.message}`;
 }
 
 /**
@@ -102,14 +102,14 @@ export function errorCode(error: unknown): string {
 
 const FILE_LIMIT =
   'This process may not open as many files as it needs; raise the limit: ulimit -n 1024';
-const NO_ROOM = 'Make room on the disk, or write to another one';
+const DISK_FULL = 'Make room on the disk, or write to another one';
 
 /** Remedies for exhausted system resources, which only the user can provide, by error code. */
 const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['EMFILE', FILE_LIMIT],
   ['ENFILE', FILE_LIMIT],
-  ['ENOSPC', NO_ROOM],
-  ['EDQUOT', NO_ROOM],
+  ['ENOSPC', DISK_FULL],
+  ['EDQUOT', DISK_FULL],
   ['EFBIG', 'A file may not become as large as this; raise the limit: ulimit -f unlimited'],
   ['EROFS', 'Write to a disk that can be written to'],
 ]);

@@ -15,11 +15,11 @@ const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
   partition: { kind: 'partition', direction: 'both' },
 };
 
-export type FaultOrder =
+export type FaultRequest =
   { readonly action: ScheduledAction; readonly nodes: readonly NodeId[] } | 'heal';
 
 /** @throws {RangeError | ShapeError} when the body is not a valid request. */
-export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultOrder {
+export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultRequest {
   const { fault, nodes } = asRecord(body, 'order');
   if (fault === 'heal') return 'heal';
   const action = typeof fault === 'string' && Object.hasOwn(ACTIONS, fault) && ACTIONS[fault];
@@ -31,7 +31,7 @@ export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultOrder {
   return { action, nodes: named };
 }
 
-export function carryOut(order: FaultOrder, faults: FaultControl): void {
-  if (order === 'heal') faults.heal();
-  else faults.inject(order.action, order.nodes);
+export function carryOut(request: FaultRequest, faults: FaultControl): void {
+  if (request === 'heal') faults.heal();
+  else faults.inject(request.action, request.nodes);
 }

@@ -4,7 +4,7 @@ import type { RunPlan } from '../experiments/plan.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiments/experiment.ts';
 
 /** @returns the experiment with its paths pointing to the copies. */
-export function withFiles<K extends KindName>(
+export function copyUserFiles<K extends KindName>(
   config: ExperimentConfig<K>,
   { setup }: RunPlan<ExperimentPlan<K>>,
   write: (name: string, text: string) => void,

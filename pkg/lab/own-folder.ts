@@ -14,7 +14,7 @@ export interface Ownership {
 }
 
 /** @throws {Error} when the folder has a `config.yaml` that the lab must not replace. */
-export function demandOwn(path: string, { mark, source }: Ownership): void {
+export function assertOwnFolder(path: string, { mark, source }: Ownership): void {
   const config = join(path, CONFIG);
   if (!exists(config)) return;
   if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {

@@ -10,8 +10,8 @@ import {
   replaceFile,
 } from '../trace/folder.ts';
 import { folderName } from '../experiments/config/folder-name.ts';
-import { demandOwn } from './own-folder.ts';
-import { storedIn, type Stored } from './report/stored-folder.ts';
+import { assertOwnFolder } from './own-folder.ts';
+import { outputKindIn, type OutputKind } from './report/stored-folder.ts';
 import type { Result } from '../experiments/experiment.ts';
 
 export interface RunFolderOptions {
@@ -44,8 +44,8 @@ export class RunFolder {
     let path = wanted;
     try {
       if (out === undefined) path = makeFreshFolder(wanted);
-      demandFree(path, holds);
-      demandOwn(path, { mark: 'logs', source });
+      assertNoResults(path, holds);
+      assertOwnFolder(path, { mark: 'logs', source });
       makeFolder(join(path, 'logs'));
       if (out === undefined) linkFolder(join(dirname(path), 'latest'), path);
     } catch (error) {
@@ -91,7 +91,7 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeFile(name: string, text: string): void {
-    writeWhole(join(this.path, name), text);
+    writeAtomically(join(this.path, name), text);
   }
 
   /** Appends a protocol's log entry to the log of its node. The trace has it too, so a failed write loses nothing. */
@@ -105,7 +105,7 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeResult(result: Result): void {
-    writeWhole(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+    writeAtomically(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
   }
 }
 
@@ -113,14 +113,14 @@ export class RunFolder {
  * Refuses to overwrite a run's result or the page of another kind of output. An interrupted sweep
  * may continue in its folder, and an interrupted search may start again.
  */
-function demandFree(path: string, holds: Stored): void {
-  const found = storedIn(path);
+function assertNoResults(path: string, holds: OutputKind): void {
+  const found = outputKindIn(path);
   if (found === undefined || (found === holds && holds !== 'run')) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
   throw new Error(`it holds the results of ${what}; name another folder, or remove this one`);
 }
 
-function writeWhole(file: string, text: string): void {
+function writeAtomically(file: string, text: string): void {
   try {
     replaceFile(file, text);
   } catch (error) {

@@ -10,11 +10,14 @@ import type { Experiment, ExperimentConfig } from '../experiments/experiment.ts'
  */
 export function isSameExperiment(stored: unknown, config: ExperimentConfig): boolean {
   const { experiment } = validate(stored);
-  return experiment !== undefined && isDeepStrictEqual(essence(experiment), essence(config));
+  return (
+    experiment !== undefined &&
+    isDeepStrictEqual(comparableForm(experiment), comparableForm(config))
+  );
 }
 
 /** The axes are compared as a list, because their order determines the numbers of the combinations. */
-function essence(experiment: Experiment): unknown {
+function comparableForm(experiment: Experiment): unknown {
   const { sweep: _, ...base } = experiment;
   return JSON.parse(JSON.stringify({ base, axes: axesOf(experiment) }));
 }

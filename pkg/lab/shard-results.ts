@@ -8,7 +8,7 @@ export interface ShardResult {
   readonly missing: number;
 }
 
-interface Found<T extends ShardResult> {
+interface FolderPart<T extends ShardResult> {
   readonly folder: string;
   readonly part: T;
 }
@@ -24,7 +24,7 @@ export function collectParts<T extends ShardResult>(
   read: (folder: string) => T,
 ): readonly T[] {
   const foreign: string[] = [];
-  const found = folders.flatMap((folder): readonly Found<T>[] => {
+  const found = folders.flatMap((folder): readonly FolderPart<T>[] => {
     try {
       return [{ folder, part: read(folder) }];
     } catch (error) {
@@ -40,7 +40,7 @@ export function collectParts<T extends ShardResult>(
           `${folder}: part ${shardText(shard)} is not finished (runs missing: ${missing}); run its command again`,
         ],
   );
-  const problems = [...foreign, ...unfinished, ...problemsOfDivision(found)];
+  const problems = [...foreign, ...unfinished, ...coverageProblems(found)];
   if (problems.length > 0) {
     const message = `the parts cannot be merged\n  ${problems.join('\n  ')}`;
     throw new LabError('ERR_PARTS', message);
@@ -49,15 +49,15 @@ export function collectParts<T extends ShardResult>(
 }
 
 /** Why the parts do not form a complete set. */
-function problemsOfDivision(found: readonly Found<ShardResult>[]): readonly string[] {
-  const divisions = grouped(found, ({ part }) => part.shard.of);
+function coverageProblems(found: readonly FolderPart<ShardResult>[]): readonly string[] {
+  const divisions = groupFolders(found, ({ part }) => part.shard.of);
   if (divisions.size > 1) {
     return [...divisions].map(
       ([of, folders]) => `${of === 1 ? 'complete' : `of ${of} parts`}: ${folders.join(', ')}`,
     );
   }
   return [...divisions.keys()].flatMap((of) => {
-    const folders = grouped(found, ({ part }) => part.shard.part);
+    const folders = groupFolders(found, ({ part }) => part.shard.part);
     const all = Array.from({ length: of }, (_, index) => index + 1);
     const missing = all.filter((part) => !folders.has(part));
     return [
@@ -69,9 +69,9 @@ function problemsOfDivision(found: readonly Found<ShardResult>[]): readonly stri
   });
 }
 
-function grouped<T extends ShardResult>(
-  found: readonly Found<T>[],
-  keyOf: (found: Found<T>) => number,
+function groupFolders<T extends ShardResult>(
+  found: readonly FolderPart<T>[],
+  keyOf: (found: FolderPart<T>) => number,
 ): ReadonlyMap<number, readonly string[]> {
   const groups = new Map<number, string[]>();
   for (const one of found) {

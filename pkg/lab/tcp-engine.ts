@@ -5,14 +5,14 @@ import { isLoopback } from '../core/ip.ts';
 import { runName } from '../runtime/secret.ts';
 import { traceHeader, type Engine, type EngineContext, type RunOutcome } from './engine.ts';
 import { Master } from './master/master.ts';
-import { everywhere } from './master/run-hosts.ts';
-import type { Start } from './master/options.ts';
+import { wildcardAddress } from './master/run-hosts.ts';
+import type { NodeStart } from './master/options.ts';
 import type { RunPlan } from '../experiments/plan.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { Recorder } from '../trace/recorder.ts';
 
 export interface TcpOptions {
-  readonly start: Start;
+  readonly start: NodeStart;
   /** Known only to the processes of the run. */
   readonly secret: string;
 }
@@ -22,18 +22,18 @@ export function tcpEngine(options: TcpOptions): Engine {
   return async (plan, context) => {
     let master: Master;
     try {
-      master = await listening(options, plan, context);
+      master = await startMaster(options, plan, context);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       context.log('error', 'the master failed', { code: error.code, text: error.message });
-      return neverBegan(errorText(error), plan, context);
+      return recordFailedStart(errorText(error), plan, context);
     }
-    return conduct(master, context.signal);
+    return runUntilAborted(master, context.signal);
   };
 }
 
 /** Writes a minimal trace for a run that never began, because the checks read only the trace. */
-function neverBegan(cause: string, plan: RunPlan, { observe }: EngineContext): RunOutcome {
+function recordFailedStart(cause: string, plan: RunPlan, { observe }: EngineContext): RunOutcome {
   const publish = (record: TraceRecord): void => observe({ kind: 'record', record });
   const recorder = new Recorder(MASTER, () => 0, publish);
   recorder.record({ kind: 'run', ...traceHeader(plan, 'wall') });
@@ -46,13 +46,13 @@ function neverBegan(cause: string, plan: RunPlan, { observe }: EngineContext): R
  * With nodes on other hosts, the master listens on all interfaces: the name by which they reach it may resolve
  * differently on its own machine.
  */
-function listenFor(start: Start, ip: string): string | undefined {
-  const isFar = start.by === 'master' && start.launch !== undefined && !isLoopback(ip);
-  return isFar ? everywhere(ip) : undefined;
+function listenAddressFor(start: NodeStart, ip: string): string | undefined {
+  const hasRemoteNodes = start.by === 'master' && start.launch !== undefined && !isLoopback(ip);
+  return hasRemoteNodes ? wildcardAddress(ip) : undefined;
 }
 
 /** @throws {LabError} `ERR_PORT_TAKEN` and the like. */
-function listening(
+function startMaster(
   { start, secret }: TcpOptions,
   plan: RunPlan,
   { observe, log, control }: EngineContext,
@@ -64,7 +64,7 @@ function listening(
     nodes: plan.nodes,
     schedule: plan.schedule,
     ip: master.ip,
-    listen: master.listen ?? listenFor(start, master.ip),
+    listen: master.listen ?? listenAddressFor(start, master.ip),
     port: master.port,
     limits: { frameBytesMax: network.frameBytesMax, queueBytesMax: network.queueBytesMax },
     allowOverBudget: 'allowOverBudget' in faults && faults.allowOverBudget,
@@ -78,7 +78,7 @@ function listening(
   });
 }
 
-async function conduct(master: Master, signal: AbortSignal): Promise<RunOutcome> {
+async function runUntilAborted(master: Master, signal: AbortSignal): Promise<RunOutcome> {
   const abort = (): void => master.abort(String(signal.reason));
   if (signal.aborted) abort();
   signal.addEventListener('abort', abort, { once: true });

@@ -10,22 +10,22 @@ const folders = new Set<string>();
 /** Runs a task with a new folder, which is removed before the promise settles. */
 export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T>): Promise<T> {
   // Install the handlers first: a signal may arrive as soon as the folder exists.
-  if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, end);
+  if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, onSignal);
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));
   folders.add(folder);
   try {
     return await task(folder);
   } finally {
     remove(folder);
-    if (folders.size === 0) for (const signal of SIGNALS) process.off(signal, end);
+    if (folders.size === 0) for (const signal of SIGNALS) process.off(signal, onSignal);
   }
 }
 
 /** Removes the folders and raises the signal again, unless the program has its own handler and decides when to exit. */
-function end(signal: NodeJS.Signals): void {
+function onSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return;
   for (const folder of folders) remove(folder);
-  process.off(signal, end);
+  process.off(signal, onSignal);
   process.kill(process.pid, signal);
 }
 

@@ -18,8 +18,8 @@ export function exists(path: string): boolean {
 /** Creates a folder and its parents. Node's recursive `mkdir` loops forever where the system refuses, as in /proc. */
 export function makeFolder(path: string): void {
   if (exists(path)) return;
-  const above = dirname(path);
-  if (above !== path) makeFolder(above);
+  const parent = dirname(path);
+  if (parent !== path) makeFolder(parent);
   try {
     mkdirSync(path);
   } catch (error) {
@@ -85,11 +85,11 @@ export function replaceFile(path: string, text: string): void {
 /** A moment in local time, for the names of folders: `20261120` and `142501`. */
 export function localStamp(time: Date): { readonly day: string; readonly time: string } {
   return {
-    day: digits(time.getFullYear(), time.getMonth() + 1, time.getDate()),
-    time: digits(time.getHours(), time.getMinutes(), time.getSeconds()),
+    day: twoDigitsEach(time.getFullYear(), time.getMonth() + 1, time.getDate()),
+    time: twoDigitsEach(time.getHours(), time.getMinutes(), time.getSeconds()),
   };
 }
 
-function digits(...parts: readonly number[]): string {
+function twoDigitsEach(...parts: readonly number[]): string {
   return parts.map((part) => String(part).padStart(2, '0')).join('');
 }

@@ -41,7 +41,7 @@ export function copyReceived({ kind, node, from, id }: TraceRecord): Copy | unde
 }
 
 /** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */
-export class WaitingCopies<T> {
+export class UnmatchedCopies<T> {
   readonly #items = new Map<string, T[]>();
 
   add(copy: Copy, body: JsonObject, item: T): void {
@@ -79,9 +79,9 @@ type Receipt = Pick<TracedMessage, 'receivedMs' | 'fate'>;
 
 export class MessageReader {
   readonly #emit: (message: TracedMessage) => void;
-  readonly #sent = new WaitingCopies<Sent>();
+  readonly #inFlight = new UnmatchedCopies<Sent>();
   /** Receipts that were recorded before their send, because the clocks of two processes differ a little. */
-  readonly #early = new WaitingCopies<Receipt>();
+  readonly #earlyReceipts = new UnmatchedCopies<Receipt>();
   /** Nodes that died, and both ends of closed links. */
   readonly #cutOff = new Set<NodeId>();
 
@@ -110,35 +110,35 @@ export class MessageReader {
   /** Whether the record is the receipt of a message in flight. */
   awaits(record: TraceRecord): boolean {
     const received = copyReceived(record);
-    return received !== undefined && this.#sent.has(received, bodyOf(record));
+    return received !== undefined && this.#inFlight.has(received, bodyOf(record));
   }
 
   /** Emits the messages that never arrived. Call it at the end of the trace. */
   end(): void {
-    for (const sent of this.#sent) {
+    for (const sent of this.#inFlight) {
       const isLost = this.#cutOff.has(sent.from) || this.#cutOff.has(sent.to);
       this.#emit({ ...sent, receivedMs: null, fate: isLost ? 'lost' : 'open' });
     }
   }
 
   #send(sent: Sent): void {
-    const receipt = this.#early.take(sent, sent.body);
-    if (receipt === undefined) this.#sent.add(sent, sent.body, sent);
+    const receipt = this.#earlyReceipts.take(sent, sent.body);
+    if (receipt === undefined) this.#inFlight.add(sent, sent.body, sent);
     else this.#emit({ ...sent, ...receipt });
   }
 
   #receive(copy: Copy, body: JsonObject, receipt: Receipt): void {
-    const sent = this.#sent.take(copy, body);
-    if (sent === undefined) this.#early.add(copy, body, receipt);
+    const sent = this.#inFlight.take(copy, body);
+    if (sent === undefined) this.#earlyReceipts.add(copy, body, receipt);
     else this.#emit({ ...sent, ...receipt });
   }
 }
 
-const NOTHING: JsonObject = {};
+const EMPTY_BODY: JsonObject = {};
 
 /** The body of the message in a record; empty if there is none. */
 export function bodyOf({ body }: TraceRecord): JsonObject {
-  return isObject(body) ? body : NOTHING;
+  return isObject(body) ? body : EMPTY_BODY;
 }
 
 function isObject(value: Json | undefined): value is JsonObject {

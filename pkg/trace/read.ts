@@ -7,7 +7,7 @@ import { isNodeId } from '../core/ids.ts';
 import { LineSplitter } from '../core/line-splitter.ts';
 import type { TraceRecord } from './record.ts';
 
-const PIECE_BYTES = 1_048_576;
+const CHUNK_BYTES = 1_048_576;
 
 /**
  * The records of a trace, in the order of the file. An incomplete last line, as a killed writer leaves it, is
@@ -17,15 +17,15 @@ const PIECE_BYTES = 1_048_576;
 export function* readTrace(path: string): Generator<TraceRecord> {
   const file = openSync(path, 'r');
   try {
-    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     const decoder = new StringDecoder('utf8');
     const lines: string[] = [];
     const splitter = new LineSplitter((line) => lines.push(line));
     let number = 0;
     for (;;) {
-      const bytes = readSync(file, piece);
+      const bytes = readSync(file, chunk);
       if (bytes === 0) break;
-      splitter.push(decoder.write(piece.subarray(0, bytes)));
+      splitter.push(decoder.write(chunk.subarray(0, bytes)));
       for (const line of lines.splice(0)) {
         number += 1;
         const record = parse(line);

@@ -18,19 +18,19 @@ export function versionOf(program: string): string {
 }
 
 /** Describes the mismatch if a node and its master report different versions; otherwise undefined. */
-export function versionClash(
+export function versionMismatch(
   id: NodeId,
   versions: { readonly node: unknown; readonly master: unknown },
 ): string | undefined {
   const { node, master } = versions;
   if (node === master) return undefined;
   return (
-    `${id} runs ${shown(node)}, and the master runs ${shown(master)}: ` +
+    `${id} runs ${describeVersion(node)}, and the master runs ${describeVersion(master)}: ` +
     'install the same version on all hosts'
   );
 }
 
-function shown(version: unknown): string {
+function describeVersion(version: unknown): string {
   return typeof version === 'string' && VERSION.test(version)
     ? `murmuration ${version}`
     : 'an unknown version';

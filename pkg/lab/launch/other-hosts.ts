@@ -13,9 +13,9 @@ export function launchFor(
   launch: string | undefined,
 ): LaunchPrefix | undefined {
   const isCounted = 'count' in nodes;
-  const isFar = isCounted ? nodes.hosts !== undefined : nodes.some((node) => node.host);
+  const hasHosts = isCounted ? nodes.hosts !== undefined : nodes.some((node) => node.host);
   if (launch === undefined) {
-    if (engine === 'sim' || !isFar) return undefined;
+    if (engine === 'sim' || !hasHosts) return undefined;
     const missing = `nodes run on other machines; say how programs start there: --launch 'ssh {host}'`;
     throw new LabError('ERR_LAUNCH', missing);
   }
@@ -23,7 +23,7 @@ export function launchFor(
   if (engine === 'sim') {
     throw new LabError('ERR_LAUNCH', '--launch is for real processes: add --engine tcp');
   }
-  if (!isFar) {
+  if (!hasHosts) {
     const remedy = isCounted
       ? `add nodes.hosts, or --set 'nodes.hosts=[alpha, beta]'`
       : `add host to the nodes, or --set 'nodes[0].host=alpha'`;

@@ -7,8 +7,8 @@ import { LabError, errorText } from '../../core/errors.ts';
 import { nodePlaces } from '../../experiments/config/roster.ts';
 import { makeFolder } from '../../trace/folder.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { withFiles } from '../needed-files.ts';
-import { demandOwn } from '../own-folder.ts';
+import { copyUserFiles } from '../needed-files.ts';
+import { assertOwnFolder } from '../own-folder.ts';
 import { writeSecret } from './secret.ts';
 import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
@@ -39,10 +39,12 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   const plan = planRun(fixed, fixed.seed ?? 0);
   const ids = nodePlaces(fixed).map(({ id }) => id);
   try {
-    demandOwn(path, { mark: 'master.sh', source });
+    assertOwnFolder(path, { mark: 'master.sh', source });
     makeFolder(path);
-    const filed = withFiles(fixed, plan, (name, text) => writeFileSync(join(path, name), text));
-    writeFileSync(join(path, 'config.yaml'), stringify(filed));
+    const stored = copyUserFiles(fixed, plan, (name, text) =>
+      writeFileSync(join(path, name), text),
+    );
+    writeFileSync(join(path, 'config.yaml'), stringify(stored));
     writeSecret(join(path, 'secret'));
     writeScript(join(path, 'master.sh'), 'master.js', '');
     for (const id of ids) writeScript(join(path, `${id}.sh`), 'node.js', ` --id ${id}`);

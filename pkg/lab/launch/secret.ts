@@ -32,13 +32,13 @@ export function readSecret(
       `the secret in ${file} is shorter than ${SECRET_CHARACTERS_MIN} characters`,
     );
   }
-  if (isOpen(file))
+  if (isSharedWithOthers(file))
     warn(`others can read the secret in ${file}; chmod 600 ${file} makes it private`);
   return secret;
 }
 
 /** Whether other users have access to the file. Windows has no such permission bits, and reports them as set. */
-function isOpen(file: string): boolean {
+function isSharedWithOthers(file: string): boolean {
   return process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0;
 }
 

@@ -19,20 +19,20 @@ export interface SurveyPort {
   /** The master's clock, in ms since 1970. */
   readonly now: () => number;
   /** Requests a node's time; undefined when the node does not answer. */
-  readonly ask: (id: NodeId) => Promise<number | undefined>;
+  readonly requestTime: (id: NodeId) => Promise<number | undefined>;
 }
 
 /** The most round trips per node. */
-const TRIPS = 5;
+const ROUND_TRIPS_MAX = 5;
 
 /** An error this small needs no further round trips. */
-const ERROR_MS = 0.25;
+const PRECISE_ENOUGH_MS = 0.25;
 
 /** No new pass over the nodes begins after this time, in ms. */
 const SURVEY_MS = 500;
 
 /** How many nodes are queried at a time. Queued replies would lengthen the round trips. */
-const TOGETHER = 4;
+const CONCURRENT_MAX = 4;
 
 /**
  * An offset within the measurement error counts as 0: processes of one machine mostly share a
@@ -45,30 +45,32 @@ export async function surveyClocks(
 ): Promise<ReadonlyMap<NodeId, ClockOffset>> {
   const best = new Map<NodeId, ClockOffset>();
   const begun = port.now();
-  for (let trip = 0; trip < TRIPS && port.now() - begun < SURVEY_MS; trip++) {
-    const open = ids.filter((id) => (best.get(id)?.errorMs ?? Infinity) > ERROR_MS);
-    for (let next = 0; next < open.length; next += TOGETHER) {
-      await Promise.all(open.slice(next, next + TOGETHER).map((id) => take(id, port, best)));
+  for (let trip = 0; trip < ROUND_TRIPS_MAX && port.now() - begun < SURVEY_MS; trip++) {
+    const imprecise = ids.filter((id) => (best.get(id)?.errorMs ?? Infinity) > PRECISE_ENOUGH_MS);
+    for (let next = 0; next < imprecise.length; next += CONCURRENT_MAX) {
+      await Promise.all(
+        imprecise.slice(next, next + CONCURRENT_MAX).map((id) => measureOffset(id, port, best)),
+      );
     }
   }
-  return new Map([...best].map(([id, found]) => [id, settled(found)] as const));
+  return new Map([...best].map(([id, found]) => [id, zeroIfInsignificant(found)] as const));
 }
 
-function settled({ offsetMs, errorMs }: ClockOffset): ClockOffset {
+function zeroIfInsignificant({ offsetMs, errorMs }: ClockOffset): ClockOffset {
   const size = Math.abs(offsetMs);
   return size > errorMs ? { offsetMs, errorMs } : { offsetMs: 0, errorMs: errorMs + size };
 }
 
 /** Makes one round trip, and keeps its offset if it is the most precise so far. */
-async function take(
+async function measureOffset(
   id: NodeId,
-  { now, ask }: SurveyPort,
+  { now, requestTime: ask }: SurveyPort,
   best: Map<NodeId, ClockOffset>,
 ): Promise<void> {
-  const asked = now();
-  const theirs = await ask(id);
-  const answered = now();
-  const errorMs = (answered - asked) / 2;
-  if (theirs === undefined || errorMs >= (best.get(id)?.errorMs ?? Infinity)) return;
-  best.set(id, { offsetMs: theirs - (asked + answered) / 2, errorMs });
+  const sentAt = now();
+  const nodeTime = await ask(id);
+  const receivedAt = now();
+  const errorMs = (receivedAt - sentAt) / 2;
+  if (nodeTime === undefined || errorMs >= (best.get(id)?.errorMs ?? Infinity)) return;
+  best.set(id, { offsetMs: nodeTime - (sentAt + receivedAt) / 2, errorMs });
 }

@@ -10,7 +10,7 @@ import { Heartbeat } from './heartbeat.ts';
 import type { RunContext } from './run-context.ts';
 
 /** How long a dead process's last messages may still be in transit, in ms. */
-const LAST_WORDS_MS = 200;
+const LAST_MESSAGES_MS = 200;
 
 /** How long the link to a node may be down before the node counts as dead, in ms. */
 const LINK_LOST_MS = 2000;
@@ -28,13 +28,13 @@ export class Deaths {
         run.nodes
           .where(({ connected, gone }) => connected && !gone)
           .filter((id) => !this.#faults.runner.isPaused(id)),
-      ask: (id) => run.group.answers(id, run.options.setup.runMs),
-      silent: (id, ms) => {
+      ping: (id) => run.group.ping(id, run.options.setup.runMs),
+      onSilent: (id, ms) => {
         // Other runs end at a set time, so a silent node cannot block them.
         if (run.monitor.faultyMax < Infinity)
           this.declareDead(id, `it does not answer for ${ms} ms`);
       },
-      missed: (id, forMs, isBack) =>
+      onUnreachable: (id, forMs, isBack) =>
         run.recorder.record({ kind: 'unreachable', id, forMs, isBack }),
     });
   }
@@ -42,53 +42,55 @@ export class Deaths {
   async processEnded(id: NodeId, end: ProcessEnd): Promise<void> {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
-    entry.ended = true;
-    this.#run.waiting.changed();
-    const { life } = entry;
+    entry.exited = true;
+    this.#run.waiting.recheck();
+    const { incarnation: life } = entry;
     // Its last messages may still be in the socket. If its host was lost, the process may even still be running.
-    const bound = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_WORDS_MS;
-    await this.#run.waiting.within(bound, () => !this.#run.node.mesh.isConnected(id));
+    const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
+    await this.#run.waiting.within(timeoutMs, () => !this.#run.node.mesh.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';
-    if (entry.life === life) this.declareDead(id, `its process ended (${endText(end)})`, byItself);
+    if (entry.incarnation === life)
+      this.declareDead(id, `its process ended (${endText(end)})`, byItself);
   }
 
   /** Declares a node dead unless its lost connection comes back in time. */
   async linkDown(id: NodeId): Promise<void> {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
-    const { life } = entry;
-    this.#run.waiting.changed();
-    const bound = this.#run.monitor.isCrashing(id) ? LAST_WORDS_MS : LINK_LOST_MS;
+    const { incarnation: life } = entry;
+    this.#run.waiting.recheck();
+    const timeoutMs = this.#run.monitor.isCrashing(id) ? LAST_MESSAGES_MS : LINK_LOST_MS;
     const isBack = (): boolean => this.#run.isOver || this.#run.node.mesh.isConnected(id);
-    const back = await this.#run.waiting.within(bound, isBack);
+    const back = await this.#run.waiting.within(timeoutMs, isBack);
     // The node may have been restarted in the meantime.
-    if (!back && entry.life === life) this.declareDead(id, `its link is down for ${bound} ms`);
+    if (!back && entry.incarnation === life)
+      this.declareDead(id, `its link is down for ${timeoutMs} ms`);
   }
 
   /** @param byItself The process ended on its own, not by SIGKILL, so its death was not planned. */
   declareDead(id: NodeId, cause: string, byItself = false): void {
     const entry = this.#run.nodes.get(id);
     if (this.#run.isOver || entry === undefined || entry.gone) return;
-    const told = this.#run.monitor.isCrashing(id) || this.#faults.isKilled(id);
-    const planned = told && !byItself;
+    const isExpected = this.#run.monitor.isCrashing(id) || this.#faults.isKilled(id);
+    const planned = isExpected && !byItself;
     entry.gone = true;
-    entry.killed = !planned;
+    entry.diedUnplanned = !planned;
     this.#run.group.remove(id);
     const forNow = this.#faults.willReturn(id);
     this.#run.issue(this.#run.monitor.died(id, forNow));
-    this.#run.tellAll({ kind: 'gone', id, forNow });
+    this.#run.broadcast({ kind: 'gone', id, forNow });
     if (this.#run.startedAt === undefined)
       this.#run.waiting.abort(`${id} was lost before the experiment began: ${cause}`);
     else this.#recordDeath(id, cause, planned);
     this.giveUpStranded();
-    this.#run.waiting.changed();
+    this.#run.waiting.recheck();
   }
 
   /** Records a death during the run, and ends the run when there were more than it can tolerate. */
   #recordDeath(id: NodeId, cause: string, planned: boolean): void {
     this.#run.recorder.record({ kind: 'gone', id, planned, cause });
     const { faulty, faultyMax: f } = this.#run.monitor;
-    const killed = this.#run.nodes.where((entry) => entry.killed);
+    const killed = this.#run.nodes.where((entry) => entry.diedUnplanned);
     if (faulty <= f || this.#run.options.allowOverBudget || killed.length === 0) return;
     this.#run.waiting.abort(
       `${idList(killed)} crashed unexpectedly, which makes ${faulty} faulty nodes, and f = ${f}: ${cause}`,
@@ -97,15 +99,15 @@ export class Deaths {
 
   /** Stops waiting for dead nodes whose restart depends on progress that the others cannot make. */
   giveUpStranded(): void {
-    this.giveUp(this.#faults.runner.stranded(this.#run.monitor.unfinished));
+    this.giveUp(this.#faults.runner.strandedNodes(this.#run.monitor.unfinished));
   }
 
   /** Declares nodes permanently dead that were expected to restart. */
   giveUp(ids: readonly NodeId[]): void {
     for (const id of ids) {
       this.#run.issue(this.#run.monitor.died(id, false));
-      this.#run.tellAll({ kind: 'gone', id, forNow: false });
+      this.#run.broadcast({ kind: 'gone', id, forNow: false });
     }
-    if (ids.length > 0) this.#run.waiting.changed();
+    if (ids.length > 0) this.#run.waiting.recheck();
   }
 }

@@ -56,7 +56,7 @@ export class FaultInjector {
 
   signal(id: NodeId, name: Signal): void {
     // A node that has already died needs no signal.
-    if (this.#run.group.signal(id, name) || this.#run.group.launches) return;
+    if (this.#run.group.signal(id, name) || this.#run.group.launchesNodes) return;
     if (this.#run.nodes.get(id)?.gone === true) return;
     this.#run.waiting.abort(
       `cannot send ${name} to ${id}: the lab reaches only nodes that it has launched`,
@@ -71,11 +71,11 @@ export class FaultInjector {
       revive: (id) => this.#events.restartDue(id),
       suspend: (id) => this.signal(id, 'SIGSTOP'),
       resume: (id) => this.signal(id, 'SIGCONT'),
-      burn: (id, on) => this.#run.group.tell(id, { kind: 'burn', on }),
+      burn: (id, on) => this.#run.group.send(id, { kind: 'burn', on }),
       setLinks: (faults) => {
         this.#links = faults;
-        for (const { id } of this.#run.nodes.book())
-          this.#run.group.tell(id, { kind: 'links', faults });
+        for (const { id } of this.#run.nodes.liveAddresses())
+          this.#run.group.send(id, { kind: 'links', faults });
       },
       record: (fact) => this.#run.recorder.record(fact),
     };

@@ -14,29 +14,29 @@ const BEAT_MS = 1000;
 const SILENT_BEATS = 15;
 
 /** The limit rises to this multiple of the slowest answer of any node, if that is longer. */
-const PATIENCE = 4;
+const SLOWEST_ANSWER_FACTOR = 4;
 
 export interface HeartbeatOptions {
   /** Nodes that have to answer now. */
   readonly watched: () => readonly NodeId[];
   /** Resolves with true when the node answers; with false, or never, when it does not. */
-  readonly ask: (id: NodeId) => Promise<boolean>;
+  readonly ping: (id: NodeId) => Promise<boolean>;
   /** The node has not answered for `ms`. */
-  readonly silent: (id: NodeId, ms: number) => void;
+  readonly onSilent: (id: NodeId, ms: number) => void;
   /** The node was unreachable for about `ms`. Now it answers again, or the run is over. */
-  readonly missed: (id: NodeId, ms: number, isBack: boolean) => void;
+  readonly onUnreachable: (id: NodeId, ms: number, isBack: boolean) => void;
 }
 
 /** A ping that has not been answered yet. */
-interface Question {
+interface PendingPing {
   beats: number;
   /** False: the request has failed, and is sent again at the next beat. */
-  asked: boolean;
+  inFlight: boolean;
 }
 
 export class Heartbeat {
   readonly #options: HeartbeatOptions;
-  #open = new Map<NodeId, Question>();
+  #pending = new Map<NodeId, PendingPing>();
   #slowestBeats = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -50,40 +50,40 @@ export class Heartbeat {
 
   end(): void {
     clearInterval(this.#timer);
-    for (const [id, question] of this.#open) this.#close(id, question, false);
+    for (const [id, pending] of this.#pending) this.#close(id, pending, false);
   }
 
   /** One beat: public for tests. */
   beat(): void {
-    const { watched, silent } = this.#options;
+    const { watched, onSilent: silent } = this.#options;
     const ids = watched();
     // Nodes that are not watched for a while start with a fresh count.
-    this.#open = new Map([...this.#open].filter(([id]) => ids.includes(id)));
-    const beatsMax = Math.max(SILENT_BEATS, PATIENCE * this.#slowestBeats);
+    this.#pending = new Map([...this.#pending].filter(([id]) => ids.includes(id)));
+    const beatsMax = Math.max(SILENT_BEATS, SLOWEST_ANSWER_FACTOR * this.#slowestBeats);
     for (const id of ids) {
-      const question = this.#open.get(id);
-      if (question === undefined) {
-        void this.#ask(id, { beats: 0, asked: true });
+      const pending = this.#pending.get(id);
+      if (pending === undefined) {
+        void this.#ping(id, { beats: 0, inFlight: true });
       } else {
-        question.beats += 1;
-        if (!question.asked) void this.#ask(id, question);
-        if (question.beats >= beatsMax) silent(id, question.beats * BEAT_MS);
+        pending.beats += 1;
+        if (!pending.inFlight) void this.#ping(id, pending);
+        if (pending.beats >= beatsMax) silent(id, pending.beats * BEAT_MS);
       }
     }
   }
 
-  async #ask(id: NodeId, question: Question): Promise<void> {
-    question.asked = true;
-    this.#open.set(id, question);
-    question.asked = await this.#options.ask(id);
-    if (!question.asked || this.#open.get(id) !== question) return;
-    this.#close(id, question, true);
-    this.#slowestBeats = Math.max(this.#slowestBeats, question.beats);
+  async #ping(id: NodeId, pending: PendingPing): Promise<void> {
+    pending.inFlight = true;
+    this.#pending.set(id, pending);
+    pending.inFlight = await this.#options.ping(id);
+    if (!pending.inFlight || this.#pending.get(id) !== pending) return;
+    this.#close(id, pending, true);
+    this.#slowestBeats = Math.max(this.#slowestBeats, pending.beats);
   }
 
-  #close(id: NodeId, { beats }: Question, isBack: boolean): void {
-    this.#open.delete(id);
+  #close(id: NodeId, { beats }: PendingPing, isBack: boolean): void {
+    this.#pending.delete(id);
     // The node may have been unreachable ever since it answered the previous ping.
-    if (beats > 0) this.#options.missed(id, (beats + 2) * BEAT_MS, isBack);
+    if (beats > 0) this.#options.onUnreachable(id, (beats + 2) * BEAT_MS, isBack);
   }
 }

@@ -9,11 +9,11 @@ interface Entry {
   /** A process has been started in place of a dead one, and has not resumed the experiment yet. */
   reviving: boolean;
   /** How many processes of this node have been replaced: reports about an older one are ignored. */
-  life: number;
+  incarnation: number;
   /** Its process has ended, if the lab has launched it. */
-  ended: boolean;
+  exited: boolean;
   /** The node died, and the plan did not call for that. */
-  killed: boolean;
+  diedUnplanned: boolean;
   /** How many of its records have arrived, and how many of those are also in its stable storage. */
   records: number;
   memorable: number;
@@ -54,7 +54,7 @@ export class NodeTable {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
     const fresh = { address: undefined, connected: false, gone: false, ended: false };
-    Object.assign(entry, { ...fresh, reviving: true, life: entry.life + 1 });
+    Object.assign(entry, { ...fresh, reviving: true, life: entry.incarnation + 1 });
   }
 
   /** Ids of the nodes for which `test` holds, in plan order. */
@@ -63,7 +63,7 @@ export class NodeTable {
   }
 
   /** The addresses of the live nodes. */
-  book(): NodeAddress[] {
+  liveAddresses(): NodeAddress[] {
     return [...this.#entries.values()].flatMap(({ address, gone }) =>
       address === undefined || gone ? [] : address,
     );

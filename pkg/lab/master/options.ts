@@ -18,7 +18,7 @@ import type { RunObserver } from '../../experiments/run-event.ts';
  * How the nodes are started: by the master, each writing a log into a folder, or nowhere; or by
  * hand, in any order.
  */
-export type Start =
+export type NodeStart =
   | {
       readonly by: 'master';
       readonly logFolder?: string | undefined;
@@ -44,7 +44,7 @@ export interface MasterOptions {
   readonly allowOverBudget: boolean;
   /** Faults that begin while the run goes on. */
   readonly schedule: readonly ScheduledFault[];
-  readonly start: Start;
+  readonly start: NodeStart;
   /** If set, a user may inject any fault into any node during the run. */
   readonly control?: (faults: FaultControl) => void;
   readonly observe: RunObserver;

@@ -24,7 +24,7 @@ export class Restarts {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
     const kills = this.#faults.killsOf(id);
-    const isDead = (): boolean => entry.gone && (entry.ended || !this.#run.group.launches);
+    const isDead = (): boolean => entry.gone && (entry.exited || !this.#run.group.launchesNodes);
     // The old process dies quickly, but a busy machine may report that late.
     await this.#run.waiting.within(
       this.#run.options.setup.runMs,
@@ -50,27 +50,27 @@ export class Restarts {
       return;
     }
     const restart = ++this.#count;
-    const book = this.#run.nodes.book();
-    for (const other of book) {
-      if (other.id !== id) this.#run.group.tell(other.id, { kind: 'back', address, restart });
+    const addresses = this.#run.nodes.liveAddresses();
+    for (const other of addresses) {
+      if (other.id !== id) this.#run.group.send(other.id, { kind: 'back', address, restart });
     }
-    this.#run.group.setUp(id, book, { records, memorable, restart });
+    this.#run.group.sendSetup(id, addresses, { records, memorable, restart });
   }
 
   /** Lets a new process that is ready rejoin the experiment, unless it has died in the meantime. */
   async resume(id: NodeId, life: number): Promise<void> {
-    const clocks = await this.#run.group.survey([id]);
+    const clocks = await this.#run.group.measureClocks([id]);
     const entry = this.#run.nodes.get(id);
-    if (this.#run.isOver || entry === undefined || entry.gone || entry.life !== life) return;
+    if (this.#run.isOver || entry === undefined || entry.gone || entry.incarnation !== life) return;
     this.#run.recorder.record(clocks);
     const missed = this.#run.monitor.back(id);
     entry.reviving = false;
     this.#run.recorder.record({ kind: 'back', id });
-    this.#run.group.tell(id, { kind: 'links', faults: this.#faults.links });
-    this.#run.group.go(id, this.#run.clock.epochMs);
+    this.#run.group.send(id, { kind: 'links', faults: this.#faults.links });
+    this.#run.group.sendGo(id, this.#run.clock.epochMs);
     if (missed !== undefined) {
-      this.#run.group.tell(id, { kind: 'command', name: missed.command, args: missed.args });
+      this.#run.group.send(id, { kind: 'command', name: missed.command, args: missed.args });
     }
-    this.#run.waiting.changed();
+    this.#run.waiting.recheck();
   }
 }

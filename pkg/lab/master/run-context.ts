@@ -45,7 +45,7 @@ export class RunContext {
     this.monitor = monitorOf(setup.plan);
     const launch = start.by === 'master' ? start.launch : undefined;
     this.hosts = launch === undefined ? undefined : new RunHosts(launch, nodes);
-    this.node = this.#networkNode(events);
+    this.node = this.#createNetworkNode(events);
     this.group = new NodeGroup(this.node, { ...options, hosts: this.hosts }, events);
     const publish = (record: TraceRecord): void => observe({ kind: 'record', record });
     this.recorder = new Recorder(MASTER, () => this.clock.now(), publish);
@@ -55,15 +55,15 @@ export class RunContext {
   issue(order: Order | undefined): void {
     if (order === undefined) return;
     this.recorder.record(order.fact);
-    this.tellAll({ kind: 'command', name: order.command, args: order.args });
+    this.broadcast({ kind: 'command', name: order.command, args: order.args });
   }
 
-  tellAll(message: ToNode): void {
+  broadcast(message: ToNode): void {
     const present = this.nodes.where(({ address, gone }) => address !== undefined && !gone);
-    for (const id of present) this.group.tell(id, message);
+    for (const id of present) this.group.send(id, message);
   }
 
-  #networkNode(events: NodeEvents): TcpNode {
+  #createNetworkNode(events: NodeEvents): TcpNode {
     const options = this.options;
     const { ip, listen, port, run, secret, security, setup, limits, log } = options;
     const node = new TcpNode({
@@ -85,7 +85,7 @@ export class RunContext {
       childEnded: (child, end) => events.processEnded(idOf(child), end),
     });
     node.observe({
-      peerUp: () => this.waiting.changed(),
+      peerUp: () => this.waiting.recheck(),
       peerDown: (id) => events.linkDown(id),
       peerFailed: (id, error) => events.lost(id, `its link failed: ${error.message}`),
     });

@@ -14,8 +14,8 @@ import { addressText, type NodeInfo } from '../../services/node-info.ts';
 import type { ExperimentPlan } from '../../experiments/experiment.ts';
 
 /** Remedies for error messages. */
-const INSTALL = 'protocol.program has to be installed on each host as it is here';
-const OPEN =
+const INSTALL_REMEDY = 'protocol.program has to be installed on each host as it is here';
+const ADDRESS_REMEDY =
   'set master.ip to an address of this machine that all hosts reach, and master.port to an open port';
 
 export class RunHosts {
@@ -24,16 +24,16 @@ export class RunHosts {
   /** The address of each host, by name; '' is the master's own machine. */
   readonly #ips = new Map<string, string>();
   /** Hosts that have not answered. */
-  readonly #silent: Set<string>;
+  readonly #pending: Set<string>;
 
   constructor(prefix: LaunchPrefix, nodes: readonly NodePlace[]) {
     this.agents = new Hosts(prefix, NODE_PROGRAM);
     this.#names = [...new Set(nodes.flatMap(({ host }) => host ?? []))];
-    this.#silent = new Set(this.#names);
+    this.#pending = new Set(this.#names);
   }
 
-  get silent(): readonly string[] {
-    return [...this.#silent];
+  get pending(): readonly string[] {
+    return [...this.#pending];
   }
 
   /**
@@ -55,35 +55,35 @@ export class RunHosts {
         this.#ips.set(host, local === undefined || isLoopback(local) ? ip : local);
         if (missing.length > 0) {
           problems.push(`${host} has no ${missing.join(' and no ')}`);
-          remedies.add(INSTALL);
+          remedies.add(INSTALL_REMEDY);
         }
         if (unreached !== undefined) {
           const address = addressText({ ip, port });
           problems.push(`${host} cannot reach the master at ${address} (${unreached})`);
-          remedies.add(OPEN);
+          remedies.add(ADDRESS_REMEDY);
         }
       } catch (error) {
         problems.push(errorText(error));
       }
-      this.#silent.delete(host);
+      this.#pending.delete(host);
       return problems.join('; ');
     };
     const problems = await Promise.all(this.#names.map(check));
-    return [combined(this.#names, problems), ...remedies].join(': ');
+    return [mergeProblems(this.#names, problems), ...remedies].join(': ');
   }
 
   /** The configuration with which a node of the experiment is started. */
-  placed(place: NodePlace): NodeInfo {
+  nodeInfoFor(place: NodePlace): NodeInfo {
     const { host = '', ip, listen } = place;
-    const isAddress = !isLoopback(ip) && ip !== everywhere(ip);
+    const isAddress = !isLoopback(ip) && ip !== wildcardAddress(ip);
     const reached = isAddress ? ip : (this.#ips.get(host) ?? ip);
     if (isLoopback(reached)) return { ...place };
-    return { ...place, ip: reached, listen: listen ?? everywhere(reached) };
+    return { ...place, ip: reached, listen: listen ?? wildcardAddress(reached) };
   }
 }
 
 /** Reports a problem once when several hosts share it. */
-function combined(hosts: readonly string[], problems: readonly string[]): string {
+function mergeProblems(hosts: readonly string[], problems: readonly string[]): string {
   const alike = new Map<string, { readonly text: string; readonly others: string[] }>();
   for (const [i, host] of hosts.entries()) {
     const text = problems[i] ?? '';
@@ -100,6 +100,6 @@ function combined(hosts: readonly string[], problems: readonly string[]): string
 }
 
 /** The wildcard address to listen on. A name may have both IPv4 and IPv6 addresses. */
-export function everywhere(ip: string): string {
+export function wildcardAddress(ip: string): string {
   return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANYWHERE;
 }

@@ -49,13 +49,20 @@ export async function takePart(options: JoinOptions): Promise<NodeEnd> {
     program: NODE_PROGRAM,
     patient: true,
   });
-  const part = new LabNode(node, { id, version: OWN_VERSION, master, byHand: true, joinMs, log });
+  const labNode = new LabNode(node, {
+    id,
+    version: OWN_VERSION,
+    master,
+    byHand: true,
+    joinMs,
+    log,
+  });
   await node.listen();
-  part.begin();
-  const leave = (): void => part.leave(String(signal?.reason));
+  labNode.begin();
+  const leave = (): void => labNode.leave(String(signal?.reason));
   signal?.addEventListener('abort', leave);
   if (signal?.aborted === true) leave();
-  const end = await part.ended();
+  const end = await labNode.ended();
   signal?.removeEventListener('abort', leave);
   return end;
 }

@@ -16,26 +16,26 @@ export interface JournalOptions {
   readonly now: () => number;
   /** The file for stable storage; absent: nothing is kept. */
   readonly memoryFile: string | undefined;
-  readonly handIn: (record: TraceRecord) => void;
+  readonly sendRecord: (record: TraceRecord) => void;
 }
 
 export class Journal {
   readonly #recorder: Recorder;
-  readonly #memory: StableStorage | undefined;
+  readonly #storage: StableStorage | undefined;
 
-  constructor({ id, now, memoryFile, handIn }: JournalOptions) {
-    this.#memory = memoryFile === undefined ? undefined : new StableStorage(memoryFile);
+  constructor({ id, now, memoryFile, sendRecord: handIn }: JournalOptions) {
+    this.#storage = memoryFile === undefined ? undefined : new StableStorage(memoryFile);
     this.#recorder = new Recorder(id, now, handIn);
   }
 
   record(fact: Fact): void {
-    this.#memory?.write(fact);
+    this.#storage?.write(fact);
     this.#recorder.record(fact);
   }
 
   /** Reads what the previous process saved, and resends the facts that had not reached the master. */
-  recall({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): Memory {
-    const facts = this.#memory?.read() ?? [];
+  recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): Memory {
+    const facts = this.#storage?.read() ?? [];
     this.#recorder.resume(records);
     for (const fact of facts.slice(memorable)) this.#recorder.record(fact);
     return memoryOf(facts);

@@ -7,7 +7,7 @@ import { dials } from '../../net/dialer.ts';
 import type { TcpNode } from '../../runtime/tcp-node.ts';
 import type { ControlMessage, NodeAddress } from '../control/messages.ts';
 import { addressText } from '../../services/node-info.ts';
-import { tell } from '../control/services.ts';
+import { sendControl } from '../control/services.ts';
 
 /** How long the last messages of a dead process may take to be read, in ms. */
 const LAST_MESSAGES_MS = 1000;
@@ -22,7 +22,7 @@ const REFUSALS: ReadonlySet<string> = new Set(['ECONNREFUSED', 'EHOSTUNREACH', '
 const REFUSED_MS = 5000;
 
 /** How many unreachable nodes a message names. */
-const TOLD_MAX = 3;
+const NAMED_MAX = 3;
 
 export class Others {
   readonly #self: NodeId;
@@ -34,9 +34,9 @@ export class Others {
   /** Live peers that have not sent `fin`. */
   readonly #unfinished = new Set<NodeId>();
   /** Peers whose link has failed. They may be alive, but their messages in flight are lost. */
-  readonly #outOfReach = new Set<NodeId>();
+  readonly #failedLinks = new Set<NodeId>();
   /** Why the last dial of each peer failed, and since when dials have failed for that reason. */
-  readonly #missed = new Map<NodeId, { readonly why: string; readonly since: number }>();
+  readonly #dialFailures = new Map<NodeId, { readonly why: string; readonly since: number }>();
   /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
   readonly #lastMessages = new Map<NodeId, () => void>();
   /** The restart that put this process in the place of a dead one; 0 for a first process. */
@@ -49,7 +49,7 @@ export class Others {
     this.#node = node;
   }
 
-  get connected(): boolean {
+  get allConnected(): boolean {
     return this.#connecting.size === 0;
   }
 
@@ -60,36 +60,36 @@ export class Others {
 
   /** Nodes whose `fin` has not arrived, although they are not known to be dead. */
   get missing(): readonly NodeId[] {
-    return [...this.#unfinished, ...this.#outOfReach];
+    return [...this.#unfinished, ...this.#failedLinks];
   }
 
   /**
    * Adds the peers of the setup. Nodes of `ids` that have no address are dead, temporarily or permanently.
    * @param restart Above 0: this process replaces a dead one, and the peers may not know that yet.
    */
-  meetAll(ids: readonly NodeId[], book: readonly NodeAddress[], restart: number): void {
+  addAll(ids: readonly NodeId[], addresses: readonly NodeAddress[], restart: number): void {
     this.#ownRestart = restart;
-    const peers = new Map(book.map((peer) => [peer.id, peer]));
+    const peers = new Map(addresses.map((peer) => [peer.id, peer]));
     for (const id of ids) {
       const peer = peers.get(id);
       if (id === this.#self) continue;
-      if (peer === undefined) this.gone(id, true);
-      else this.meet(peer);
+      if (peer === undefined) this.remove(id, true);
+      else this.add(peer);
     }
   }
 
   /** Sends a message to all live peers. */
-  tellAll(message: ControlMessage): void {
-    for (const address of this.#living.values()) tell(this.#node, address, message);
+  broadcast(message: ControlMessage): void {
+    for (const address of this.#living.values()) sendControl(this.#node, address, message);
   }
 
   /**
    * Adds the new process of a restarted peer.
    * @param restart The number of this restart within the run.
    */
-  meetAgain(peer: NodeAddress, restart: number): void {
+  addRestarted(peer: NodeAddress, restart: number): void {
     this.#restarts.set(peer.id, restart);
-    this.meet(peer);
+    this.add(peer);
   }
 
   /** The number of the restart, of either side, with which the current link to a peer began; 0 for a first link. */
@@ -98,9 +98,9 @@ export class Others {
   }
 
   /** Adds a peer, and dials it if this node is the one to dial. */
-  meet(peer: NodeAddress): void {
+  add(peer: NodeAddress): void {
     const { id } = peer;
-    this.unlinked(id);
+    this.linkDown(id);
     this.#living.set(id, peer);
     this.#unfinished.add(id);
     const { mesh } = this.#node;
@@ -110,22 +110,22 @@ export class Others {
   }
 
   /** Notes a failed dial. The mesh keeps trying. */
-  missed(id: NodeId, why: string): void {
-    const last = this.#missed.get(id);
-    const since = last?.why === why ? last.since : performance.now();
-    this.#missed.set(id, { why, since });
+  dialFailed(id: NodeId, reason: string): void {
+    const last = this.#dialFailures.get(id);
+    const since = last?.why === reason ? last.since : performance.now();
+    this.#dialFailures.set(id, { why: reason, since });
   }
 
   /** Whether dials of a live peer have been refused for so long that further attempts are pointless. */
   isRefusedBy(id: NodeId): boolean {
-    const { why = '', since = Infinity } = this.#missed.get(id) ?? {};
+    const { why: reason = '', since = Infinity } = this.#dialFailures.get(id) ?? {};
     const isLong = performance.now() - since >= REFUSED_MS;
-    return isLong && REFUSALS.has(why) && this.#connecting.has(id);
+    return isLong && REFUSALS.has(reason) && this.#connecting.has(id);
   }
 
   /** Why the last dial of a peer failed, if it did. */
-  whyMissed(id: NodeId): string | undefined {
-    return this.#missed.get(id)?.why;
+  dialFailure(id: NodeId): string | undefined {
+    return this.#dialFailures.get(id)?.why;
   }
 
   /** Describes the first few peers that this node cannot reach, with address and reason; '' for none. */
@@ -134,52 +134,52 @@ export class Others {
       const address = this.#living.get(id);
       if (address === undefined || !dials(this.#self, id)) return [];
       // If a firewall drops the packets, an attempt fails without an error.
-      return `${id} at ${addressText(address)} (${this.whyMissed(id) ?? 'no answer'})`;
+      return `${id} at ${addressText(address)} (${this.dialFailure(id) ?? 'no answer'})`;
     });
-    return found.slice(0, TOLD_MAX).join(', ');
+    return found.slice(0, NAMED_MAX).join(', ');
   }
 
-  linked(id: NodeId): void {
+  linkUp(id: NodeId): void {
     this.#connecting.delete(id);
-    this.#missed.delete(id);
+    this.#dialFailures.delete(id);
   }
 
   /** If the peer is dead, this ends the wait for its last messages. */
-  unlinked(id: NodeId): void {
+  linkDown(id: NodeId): void {
     this.#lastMessages.get(id)?.();
   }
 
   /** The peer has sent `fin`. */
-  finished(id: NodeId): void {
+  markFinished(id: NodeId): void {
     this.#unfinished.delete(id);
   }
 
   /** The link to the peer has failed permanently. */
-  failed(id: NodeId): void {
-    this.gone(id, false);
-    this.#outOfReach.add(id);
+  linkFailed(id: NodeId): void {
+    this.remove(id, false);
+    this.#failedLinks.add(id);
   }
 
   /**
    * Removes a dead peer.
    * @param forNow Another process will take its place.
    */
-  gone(id: NodeId, forNow: boolean): void {
-    const remove = (): void => {
+  remove(id: NodeId, forNow: boolean): void {
+    const disconnect = (): void => {
       clearTimeout(timer);
       this.#lastMessages.delete(id);
       // Its replacement may connect before the master has announced it.
       this.#node.mesh.removePeer(id, forNow);
     };
-    const timer = setTimeout(remove, LAST_MESSAGES_MS).unref();
+    const timer = setTimeout(disconnect, LAST_MESSAGES_MS).unref();
     this.#lastMessages.get(id)?.();
     // Its last messages are still read, until its death closes the connection.
-    if (this.#node.mesh.isConnected(id)) this.#lastMessages.set(id, remove);
-    else remove();
+    if (this.#node.mesh.isConnected(id)) this.#lastMessages.set(id, disconnect);
+    else disconnect();
     this.#node.forget(id, 'it is dead');
     this.#living.delete(id);
     this.#unfinished.delete(id);
     this.#connecting.delete(id);
-    this.#outOfReach.delete(id);
+    this.#failedLinks.delete(id);
   }
 }

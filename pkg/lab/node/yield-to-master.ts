@@ -7,15 +7,17 @@
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 
 /** With more nodes than this per processor, the nodes lower their priority. */
-const CROWD = 8;
+const NODES_PER_PROCESSOR_MAX = 8;
 
 /** How much the nodes' nice value then exceeds the master's, and the highest nice value. */
-const NICER = 5;
-const NICEST = 19;
+const NICE_INCREMENT = 5;
+const NICE_MAX = 19;
 
 /** The nice value for a node, given that of the master. */
 export function niceness(master: number, nodes: number, processors: number): number {
-  return nodes > CROWD * processors ? Math.min(master + NICER, NICEST) : master;
+  return nodes > NODES_PER_PROCESSOR_MAX * processors
+    ? Math.min(master + NICE_INCREMENT, NICE_MAX)
+    : master;
 }
 
 /** Gives the master priority. This process has inherited the master's nice value. */

@@ -5,11 +5,11 @@ const DIGITS = 6;
 
 /** The longest string that is shown in full, and how many characters remain of longer ones. */
 const TEXT_MAX = 100;
-const BEGINNING = 20;
+const PREFIX_CHARS = 20;
 
 export function briefly(value: unknown): string {
   if (typeof value === 'number') return `${Number(value.toPrecision(DIGITS))}`;
-  if (typeof value === 'string') return withoutBulk(value);
+  if (typeof value === 'string') return abbreviate(value);
   if (Array.isArray(value)) return `[${value.map(briefly).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = Object.entries(value).map(([name, inner]) => `${name}: ${briefly(inner)}`);
@@ -17,6 +17,8 @@ export function briefly(value: unknown): string {
 }
 
 /** Abbreviates a long string, such as the payload of a rumor. */
-export function withoutBulk(text: string): string {
-  return text.length > TEXT_MAX ? `${text.slice(0, BEGINNING)}… (${text.length} characters)` : text;
+export function abbreviate(text: string): string {
+  return text.length > TEXT_MAX
+    ? `${text.slice(0, PREFIX_CHARS)}… (${text.length} characters)`
+    : text;
 }

@@ -20,10 +20,10 @@ const LARGE = new Intl.NumberFormat('en', {
  * a clock at 1700000000.117.
  * @param spread The spread of the numbers of all nodes.
  */
-export function heldText(value: number, apart: number): string {
-  if (digitsFor(value, apart, DIGITS) === DIGITS) {
+export function heldText(value: number, spread: number): string {
+  if (digitsFor(value, spread, DIGITS) === DIGITS) {
     return Math.abs(value) < MILLION ? `${Number(value.toPrecision(DIGITS))}` : LARGE.format(value);
   }
-  const text = Number.isInteger(value) ? `${value}` : value.toFixed(decimalsFor(apart));
+  const text = Number.isInteger(value) ? `${value}` : value.toFixed(decimalsFor(spread));
   return text.length <= CHARS_MAX ? text : `…${text.slice(-4)}`;
 }

@@ -3,7 +3,7 @@ import { pageOf } from '../../experiments/page.ts';
 import { resolve } from '../../experiments/config/resolved.ts';
 import { buildResult } from '../../experiments/result.ts';
 import type { Page } from '../../report/page.ts';
-import { inOrder } from '../../trace/order.ts';
+import { sortRecords } from '../../trace/order.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
@@ -37,7 +37,7 @@ export interface Played {
 /** The limit on message records. Each takes about 200 bytes. */
 const MESSAGES_MAX = 400_000;
 
-const OF_MESSAGES: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
+const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
 
 export async function play(
   config: ExperimentConfig,
@@ -54,8 +54,8 @@ export async function play(
         if (event.kind !== 'record') return;
         const { record } = event;
         steps.observe(record);
-        if (OF_MESSAGES.has(record.kind)) messages += 1;
-        if (messages <= MESSAGES_MAX || !OF_MESSAGES.has(record.kind)) records.push(record);
+        if (MESSAGE_KINDS.has(record.kind)) messages += 1;
+        if (messages <= MESSAGES_MAX || !MESSAGE_KINDS.has(record.kind)) records.push(record);
       },
       signal,
       log: () => undefined,
@@ -63,8 +63,8 @@ export async function play(
   );
   const crowded = messages > MESSAGES_MAX;
   // Keeping only some message records would make messages look lost. No check reads them.
-  if (crowded) records = records.filter(({ kind }) => !OF_MESSAGES.has(kind));
-  records = inOrder(records);
+  if (crowded) records = records.filter(({ kind }) => !MESSAGE_KINDS.has(kind));
+  records = sortRecords(records);
   const resolved = resolve(config, drawnBy(plan));
   const result = buildResult({ plan, resolved, records, ending });
   const { ids } = plan.setup.plan;

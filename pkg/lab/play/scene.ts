@@ -43,7 +43,7 @@ export function playSceneOf(
     steps,
     flights,
     crowded,
-    proven: provenOf(config),
+    proven: describeGuarantees(config),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
 }
@@ -66,20 +66,20 @@ export interface Opened {
  * Explains why a run may fail: sentences on how many nodes fail and how many the algorithm
  * tolerates, with the lab's own numbers.
  */
-export function provenOf(config: ExperimentConfig): readonly string[] {
+export function describeGuarantees(config: ExperimentConfig): readonly string[] {
   const outside = outsideModelOf(config);
   const f = ownNumber(config, 'f');
   return [
-    ...failuresTold(config, f),
+    ...describeFailures(config, f),
     ...(config.experiment === 'agreement'
-      ? [toleranceOf(config)]
+      ? [describeTolerance(config)]
       : outside === undefined
         ? []
         : [`Theory guarantees nothing here, because of ${outside}.`]),
   ];
 }
 
-function failing(config: ExperimentConfig): {
+function faultyNodesOf(config: ExperimentConfig): {
   readonly lie: readonly NodeId[];
   readonly crash: readonly NodeId[];
 } {
@@ -89,10 +89,10 @@ function failing(config: ExperimentConfig): {
   };
 }
 
-function failuresTold(config: ExperimentConfig, f: number | undefined): readonly string[] {
-  const { lie, crash } = failing(config);
+function describeFailures(config: ExperimentConfig, f: number | undefined): readonly string[] {
+  const { lie, crash } = faultyNodesOf(config);
   if (f === undefined || lie.length + crash.length === 0) return [];
-  const deeds = [
+  const clauses = [
     ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'lies' : 'lie'}`]),
     ...(crash.length === 0 ? [] : [`${names(crash)} ${crash.length === 1 ? 'crashes' : 'crash'}`]),
   ];
@@ -100,11 +100,11 @@ function failuresTold(config: ExperimentConfig, f: number | undefined): readonly
     lie.length + crash.length > f
       ? ` The algorithm is set to tolerate ${counted(f, 'faulty node')}.`
       : '';
-  return [`${deeds.join(', and ')}.${set}`];
+  return [`${clauses.join(', and ')}.${set}`];
 }
 
 /** `7 nodes tolerate at most 2 faulty nodes, as n must be greater than 3f.` */
-function toleranceOf(config: AgreementConfig): string {
+function describeTolerance(config: AgreementConfig): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
   const algorithm = ALGORITHMS[model];
@@ -112,7 +112,7 @@ function toleranceOf(config: AgreementConfig): string {
   const n = nodeCount(config);
   const most = largestTolerable(model, n, stop);
   const factor = algorithm.nodesPerFault(stop);
-  const { lie, crash } = failing(config);
+  const { lie, crash } = faultyNodesOf(config);
   const failures = lie.length + crash.length;
   if (failures > setting.f && failures <= most) {
     return `With f = ${failures}, ${n} nodes would tolerate this.`;

@@ -5,8 +5,8 @@
 import type { Effect, Event } from '../../core/process.ts';
 import type { ExperimentMessage } from '../../experiments/node-program.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { StepAhead, Watch } from '../sim/watched.ts';
-import { briefly, withoutBulk } from './briefly.ts';
+import type { PendingStep, StepInterceptor } from '../sim/watched.ts';
+import { briefly, abbreviate } from './briefly.ts';
 import { idList } from '../id-list.ts';
 
 export interface DebugStep {
@@ -52,18 +52,24 @@ export class StepLog {
     this.#from = from;
   }
 
-  readonly watch: Watch = ({ node, atMs, event, take, view }) => {
+  readonly watch: StepInterceptor = ({ node, atMs, event, take, view }) => {
     const isKept = this.#isKept();
     // Describe the event before the step, because the process may modify it.
-    const told = isKept ? toldOf(event) : undefined;
+    const described = isKept ? describeEvent(event) : undefined;
     const effects = take();
-    if (told !== undefined) {
-      const state = shortened(view());
+    if (described !== undefined) {
+      const state = shortJson(view());
       const isNew = state !== this.#states.get(node);
       this.#states.set(node, state);
-      this.#keep({ atMs, node, ...told, did: deeds(effects), ...(isNew ? { state } : {}) });
+      this.#keep({
+        atMs,
+        node,
+        ...described,
+        did: describeEffects(effects),
+        ...(isNew ? { state } : {}),
+      });
     } else if (this.#total < this.#from) {
-      this.#states.set(node, shortened(view()));
+      this.#states.set(node, shortJson(view()));
     }
     this.#total += 1;
     return effects;
@@ -71,13 +77,13 @@ export class StepLog {
 
   /** Logs the master's records about nodes, such as faults and restarts, as steps too. */
   observe({ kind, at, node, seq: _seq, ...fields }: TraceRecord): void {
-    if (!DONE_TO_NODES.has(kind)) return;
+    if (!MASTER_STEPS.has(kind)) return;
     if (this.#isKept()) {
       this.#keep({
         atMs: at,
         node,
-        event: DONE_TO_NODES.get(kind) ?? kind,
-        said: shortened(fields),
+        event: MASTER_STEPS.get(kind) ?? kind,
+        said: shortJson(fields),
         did: [],
       });
     }
@@ -102,7 +108,7 @@ export class StepLog {
 }
 
 /** The master's records that become steps, with their descriptions. */
-const DONE_TO_NODES: ReadonlyMap<string, string> = new Map([
+const MASTER_STEPS: ReadonlyMap<string, string> = new Map([
   ['fault', 'a fault of the schedule'],
   ['gone', 'a node has crashed'],
   ['back', 'a node was restarted'],
@@ -110,28 +116,28 @@ const DONE_TO_NODES: ReadonlyMap<string, string> = new Map([
   ['end', 'the run is over'],
 ]);
 
-function toldOf(event: Event<ExperimentMessage>): Pick<DebugStep, 'event' | 'said'> {
+function describeEvent(event: Event<ExperimentMessage>): Pick<DebugStep, 'event' | 'said'> {
   switch (event.kind) {
     case 'start':
       return { event: 'start' };
     case 'message':
-      return { event: `${event.body.kind} from ${event.from}`, said: shortened(event.body) };
+      return { event: `${event.body.kind} from ${event.from}`, said: shortJson(event.body) };
     case 'timer':
       return { event: `timer ${event.timer}` };
     case 'command':
-      return { event: `command ${event.name}`, said: shortened(event.args) };
+      return { event: `command ${event.name}`, said: shortJson(event.args) };
   }
 }
 
 /** Describes the effects of a step, one per line. Equal messages to several nodes share a line. */
-function deeds(effects: readonly Effect<ExperimentMessage>[]): readonly string[] {
-  const sent = new Map<string, StepAhead['node'][]>();
+function describeEffects(effects: readonly Effect<ExperimentMessage>[]): readonly string[] {
+  const sent = new Map<string, PendingStep['node'][]>();
   const others: string[] = [];
   for (const effect of effects) {
     switch (effect.kind) {
       case 'send': {
         const { kind, ...fields } = effect.body;
-        const text = `${kind} ${cut(briefly(fields))}`;
+        const text = `${kind} ${truncate(briefly(fields))}`;
         const to = sent.get(text);
         if (to === undefined) sent.set(text, [effect.to]);
         else to.push(effect.to);
@@ -145,7 +151,7 @@ function deeds(effects: readonly Effect<ExperimentMessage>[]): readonly string[]
         break;
       case 'emit': {
         const { kind, ...fields } = effect.fact;
-        others.push(`report ${kind} ${cut(briefly(fields))}`);
+        others.push(`report ${kind} ${truncate(briefly(fields))}`);
         break;
       }
     }
@@ -153,14 +159,14 @@ function deeds(effects: readonly Effect<ExperimentMessage>[]): readonly string[]
   return [...[...sent].map(([text, to]) => `send to ${idList(to)}: ${text}`), ...others];
 }
 
-function shortened(value: unknown): string {
-  return cut(JSON.stringify(value, lean) ?? '');
+function shortJson(value: unknown): string {
+  return truncate(JSON.stringify(value, abbreviateStrings) ?? '');
 }
 
-function cut(text: string): string {
+function truncate(text: string): string {
   return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX - 1)}…`;
 }
 
-function lean(_key: string, value: unknown): unknown {
-  return typeof value === 'string' ? withoutBulk(value) : value;
+function abbreviateStrings(_key: string, value: unknown): unknown {
+  return typeof value === 'string' ? abbreviate(value) : value;
 }

@@ -39,7 +39,7 @@ export function compareRuns(a: StoredRun, b: StoredRun): Comparison {
     );
   }
   const both = (fieldsOf: (run: StoredRun) => Fields): readonly Difference[] =>
-    joined(fieldsOf(a), fieldsOf(b));
+    pairFields(fieldsOf(a), fieldsOf(b));
   return {
     version: 1,
     runs: [a.folder, b.folder],
@@ -56,7 +56,7 @@ export function compareRuns(a: StoredRun, b: StoredRun): Comparison {
   };
 }
 
-function joined(a: Fields, b: Fields): readonly Difference[] {
+function pairFields(a: Fields, b: Fields): readonly Difference[] {
   const names = new Set([...Object.keys(a), ...Object.keys(b)]);
   return [...names].map((name) => ({ name, values: [a[name] ?? null, b[name] ?? null] }));
 }
@@ -64,14 +64,14 @@ function joined(a: Fields, b: Fields): readonly Difference[] {
 /** The settings by path. Fields that are newer than the run get their current defaults. */
 function settingsOf({ result: { config } }: StoredRun): Fields {
   const { experiment = config } = validate(config);
-  return Object.fromEntries(leaves(experiment, ''));
+  return Object.fromEntries(flatten(experiment, ''));
 }
 
 /** Lists, such as the inputs, are single settings. */
-function leaves(value: unknown, path: string): (readonly [string, unknown])[] {
+function flatten(value: unknown, path: string): (readonly [string, unknown])[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, value]];
   return Object.entries(value).flatMap(([name, field]) =>
-    leaves(field, path === '' ? name : `${path}.${name}`),
+    flatten(field, path === '' ? name : `${path}.${name}`),
   );
 }
 

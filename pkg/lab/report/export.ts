@@ -7,7 +7,7 @@ import type { Figure } from '../../report/page.ts';
 import { exists, makeFolder } from '../../trace/folder.ts';
 import { LineFile } from '../../trace/line-file.ts';
 import { csvLine } from '../csv.ts';
-import { shiviz } from './shiviz.ts';
+import { shivizLines } from './shiviz.ts';
 import type { StoredRun } from './stored-run.ts';
 import { rowsOf } from './tables.ts';
 import { traceEvents } from './trace-events.ts';
@@ -23,7 +23,7 @@ const OWN_FILES = ['config.yaml', 'result.json', 'trace.jsonl'];
  */
 export function exportTables(run: StoredRun, out = run.folder): readonly string[] {
   const files = new Map<string, LineFile>();
-  return written(out, () => {
+  return withExportErrors(out, () => {
     makeFolder(out);
     try {
       for (const { table, cells } of rowsOf(run.records(), run.result)) {
@@ -50,7 +50,7 @@ export function exportTables(run: StoredRun, out = run.folder): readonly string[
  */
 export function exportSweepTable(folder: string, out = folder): readonly string[] {
   const path = join(out, 'sweep.csv');
-  return written(path, () => {
+  return withExportErrors(path, () => {
     makeFolder(out);
     if (out !== folder) copyFileSync(join(folder, 'sweep.csv'), path);
     return [path];
@@ -66,7 +66,7 @@ export function exportFigures(
   figures: readonly Figure[],
   out = join(folder, 'figures'),
 ): readonly string[] {
-  return written(out, () => {
+  return withExportErrors(out, () => {
     makeFolder(out);
     return figures.flatMap((figure, index) => {
       if (figure.kind === 'table') return [];
@@ -82,7 +82,7 @@ export function exportFigures(
  * @param out The file, or its folder; default: the folder of the run.
  */
 export function exportShiviz(run: StoredRun, out?: string): readonly string[] {
-  return exportLines(run, shiviz(run.records()), out, 'shiviz.log');
+  return exportLines(run, shivizLines(run.records()), out, 'shiviz.log');
 }
 
 export function exportTraceEvents(run: StoredRun, out?: string): readonly string[] {
@@ -98,8 +98,8 @@ function exportLines(
 ): readonly string[] {
   const isFolder = statSync(out, { throwIfNoEntry: false })?.isDirectory() === true;
   const path = isFolder ? join(out, name) : out;
-  return written(path, () => {
-    demandFree(run, path);
+  return withExportErrors(path, () => {
+    assertNotRunFile(run, path);
     makeFolder(dirname(path));
     const file = new LineFile(path);
     try {
@@ -114,7 +114,7 @@ function exportLines(
 }
 
 /** An export may overwrite an earlier export, but never a file of the run itself. */
-function demandFree({ folder }: StoredRun, path: string): void {
+function assertNotRunFile({ folder }: StoredRun, path: string): void {
   if (!exists(path)) return;
   const own = OWN_FILES.map((name) => join(folder, name)).filter(exists);
   if (own.some((file) => realpathSync(file) === realpathSync(path))) {
@@ -122,7 +122,7 @@ function demandFree({ folder }: StoredRun, path: string): void {
   }
 }
 
-function written<T>(path: string, write: () => T): T {
+function withExportErrors<T>(path: string, write: () => T): T {
   try {
     return write();
   } catch (error) {

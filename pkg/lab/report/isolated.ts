@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { LabError } from '../../core/errors.ts';
 import { packageFile } from '../../runtime/files.ts';
 
-export type IsolatedQuestion = 'judge' | 'page' | 'figures';
+export type IsolatedQuery = 'judge' | 'page' | 'figures';
 
 /** The limit on the answer, in bytes. It is high because a page contains all messages. */
 const ANSWER_MAX = 2 ** 30;
@@ -19,7 +19,7 @@ export type IsolatedAnswer =
   | { readonly error: { readonly code: string; readonly message: string } };
 
 /** @throws {LabError} the error of the sandboxed process. */
-export function askInIsolation(question: IsolatedQuestion, folder: string): unknown {
+export function queryInIsolation(query: IsolatedQuery, folder: string): unknown {
   const program = packageFile('#lib/stored.js');
   const real = realpathSync(folder);
   const readable = [dirname(program), real].map((path) => join(path, '*'));
@@ -29,7 +29,7 @@ export function askInIsolation(question: IsolatedQuestion, folder: string): unkn
     ...readable.map((path) => `--allow-fs-read=${path}`),
     '--no-warnings',
     program,
-    question,
+    query,
     real,
   ];
   // The process must not see secrets in the environment.
@@ -39,10 +39,10 @@ export function askInIsolation(question: IsolatedQuestion, folder: string): unkn
     maxBuffer: ANSWER_MAX,
   });
   if (status !== 0) {
-    const [why = ''] = stderr.trim().split('\n').slice(-1);
+    const [reason = ''] = stderr.trim().split('\n').slice(-1);
     throw new LabError(
       'ERR_REPORT',
-      `the code in ${folder} ended before it had judged the run: ${why}`,
+      `the code in ${folder} ended before it had judged the run: ${reason}`,
     );
   }
   const answer: IsolatedAnswer = JSON.parse(stdout);

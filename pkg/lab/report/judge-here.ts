@@ -22,10 +22,10 @@ export function pageHere(run: StoredRun): Page {
 
 /** The numbers by which runs of its kind are compared. */
 export function figuresHere(run: StoredRun): Metrics {
-  return followed(run.setup(), run);
+  return computeFigures(run.setup(), run);
 }
 
-function followed<K extends KindName>(
+function computeFigures<K extends KindName>(
   setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'trace'>,
   run: StoredRun,
 ): Metrics {

@@ -2,7 +2,7 @@
 import { worstOf } from '../../checkers/finding.ts';
 import type { Metrics } from '../../experiments/search/kind-search.ts';
 import type { Page } from '../../report/page.ts';
-import { askInIsolation } from './isolated.ts';
+import { queryInIsolation } from './isolated.ts';
 import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { Result } from '../../experiments/experiment.ts';
@@ -12,7 +12,7 @@ export function judgeStored(run: StoredRun): Result {
   if (!hasCode(run)) return judgeHere(run);
   // The sandboxed process returns the result of `judgeHere`.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  const result = askInIsolation('judge', run.folder) as Result;
+  const result = queryInIsolation('judge', run.folder) as Result;
   if (programOf(run) === undefined) return result;
   // The user's external program is not run again, so its stored findings are kept.
   const known = new Set(result.checks.map(({ name }) => name));
@@ -24,14 +24,14 @@ export function judgeStored(run: StoredRun): Result {
 export function pageOfStored(run: StoredRun): Page {
   if (!hasCode(run)) return pageHere(run);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  return askInIsolation('page', run.folder) as Page;
+  return queryInIsolation('page', run.folder) as Page;
 }
 
 /** The numbers by which runs of its kind are compared. */
 export function figuresOfStored(run: StoredRun): Metrics {
   if (!hasCode(run)) return figuresHere(run);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  return askInIsolation('figures', run.folder) as Metrics;
+  return queryInIsolation('figures', run.folder) as Metrics;
 }
 
 function hasCode(run: StoredRun): boolean {

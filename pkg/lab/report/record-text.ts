@@ -9,7 +9,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'bod
 /** `round 3 value 0.5`, `send value to n2: round 3 value 0.5`. */
 export function recordText(record: TraceRecord): string {
   const { kind, to, from } = record;
-  const { kind: name = 'message', ...said } = bodyOf(record);
+  const { kind: name = 'message', ...content } = bodyOf(record);
   const peer = kind === 'receive' ? `from ${scalar(from)}` : `to ${scalar(to)}`;
   const isMessage = kind === 'send' || kind === 'drop' || kind === 'receive';
   if (!isMessage) {
@@ -19,7 +19,7 @@ export function recordText(record: TraceRecord): string {
       .join(' ')
       .trim();
   }
-  const about = fields(said);
+  const about = fields(content);
   return `${kind} ${scalar(name)} ${peer}${about.length === 0 ? '' : `: ${about.join(' ')}`}`;
 }
 

@@ -6,7 +6,7 @@
  * several runs, is empty.
  */
 import { MASTER, type NodeId } from '../../core/ids.ts';
-import { bodyOf, copiesSent, copyReceived, WaitingCopies } from '../../trace/messages.ts';
+import { bodyOf, copiesSent, copyReceived, UnmatchedCopies } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordText } from './record-text.ts';
 
@@ -24,37 +24,37 @@ interface Host {
 }
 
 /** @param records In order of time. */
-export function* shiviz(records: Iterable<TraceRecord>): Generator<string> {
-  const log = new Log();
+export function* shivizLines(records: Iterable<TraceRecord>): Generator<string> {
+  const log = new ShivizLog();
   yield `${HEAD}\n\n`;
   for (const record of records) {
     if (record.node !== MASTER && record.kind !== 'counts') yield* log.add(record);
   }
-  yield* log.tell(Infinity);
+  yield* log.flush(Infinity);
 }
 
-class Log {
+class ShivizLog {
   readonly #hosts = new Map<NodeId, Host>();
   /** The hosts that have waiting events. */
-  readonly #behind = new Set<Host>();
+  readonly #blocked = new Set<Host>();
   /** The vector clocks of the messages in flight. */
-  readonly #sent = new WaitingCopies<VectorClock>();
+  readonly #sent = new UnmatchedCopies<VectorClock>();
 
   *add(record: TraceRecord): Generator<string> {
     const host = this.#hostOf(record.node);
     host.waiting.push(record);
-    this.#behind.add(host);
-    yield* this.tell(record.at - LATE_MS);
+    this.#blocked.add(host);
+    yield* this.flush(record.at - LATE_MS);
   }
 
   /**
    * Yields all events that are ready.
    * @param late Receipts up to this time stop waiting for their send.
    */
-  *tell(late: number): Generator<string> {
+  *flush(late: number): Generator<string> {
     for (;;) {
-      yield* this.#tellKnown();
-      const [first] = [...this.#behind].toSorted((a, b) => headTime(a) - headTime(b));
+      yield* this.#flushReady();
+      const [first] = [...this.#blocked].toSorted((a, b) => headTime(a) - headTime(b));
       const record = first?.waiting[0];
       if (first === undefined || record === undefined || record.at > late) return;
       first.waiting.shift();
@@ -72,19 +72,19 @@ class Log {
   }
 
   /** One node's events may unblock those of others. */
-  *#tellKnown(): Generator<string> {
-    for (let isMoving = true; isMoving;) {
-      isMoving = false;
-      for (const host of this.#behind) {
+  *#flushReady(): Generator<string> {
+    for (let madeProgress = true; madeProgress;) {
+      madeProgress = false;
+      for (const host of this.#blocked) {
         for (let next = host.waiting[0]; next !== undefined; next = host.waiting[0]) {
           const received = copyReceived(next);
           const cause = received && this.#sent.take(received, bodyOf(next));
           if (received !== undefined && cause === undefined) break;
           host.waiting.shift();
-          isMoving = true;
+          madeProgress = true;
           yield this.#line(next, host, cause);
         }
-        if (host.waiting.length === 0) this.#behind.delete(host);
+        if (host.waiting.length === 0) this.#blocked.delete(host);
       }
     }
   }

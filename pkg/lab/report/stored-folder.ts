@@ -4,18 +4,18 @@ import { dirname, join } from 'node:path';
 import { exists } from '../../trace/folder.ts';
 
 /** The files that identify each kind of folder. */
-const KNOWN = [
+const MARKER_FILES = [
   ['result.json', 'run'],
   ['runs.jsonl', 'sweep'],
   ['search.json', 'search'],
   ['node-logs', 'test of maelstrom'],
 ] as const;
 
-export type Stored = (typeof KNOWN)[number][1];
+export type OutputKind = (typeof MARKER_FILES)[number][1];
 
 export interface StoredFolder {
   readonly path: string;
-  readonly holds: Stored;
+  readonly holds: OutputKind;
   readonly page: string;
 }
 
@@ -25,16 +25,16 @@ export interface StoredFolder {
  */
 export function storedAt(path: string): StoredFolder | undefined {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-  const around = dirname(path);
+  const parent = dirname(path);
   // Logs lie one level deeper.
-  for (const folder of isFolder ? [path] : [around, dirname(around)]) {
-    const holds = storedIn(folder);
+  for (const folder of isFolder ? [path] : [parent, dirname(parent)]) {
+    const holds = outputKindIn(folder);
     if (holds !== undefined) return { path: folder, holds, page: join(folder, 'report.html') };
   }
   return undefined;
 }
 
 /** @returns undefined when the folder holds no output that can be continued or read. */
-export function storedIn(folder: string): Stored | undefined {
-  return KNOWN.find(([file]) => exists(join(folder, file)))?.[1];
+export function outputKindIn(folder: string): OutputKind | undefined {
+  return MARKER_FILES.find(([file]) => exists(join(folder, file)))?.[1];
 }

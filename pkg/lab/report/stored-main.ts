@@ -1,17 +1,17 @@
 /** The entry point of the sandboxed process of `isolated.ts`. It answers one query about a run folder. */
 import { errorCode, errorText } from '../../core/errors.ts';
-import type { IsolatedAnswer, IsolatedQuestion } from './isolated.ts';
+import type { IsolatedAnswer, IsolatedQuery } from './isolated.ts';
 import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
 import { StoredRun } from './stored-run.ts';
 
-const ANSWERS: Readonly<Record<IsolatedQuestion, (run: StoredRun) => unknown>> = {
+const ANSWERS: Readonly<Record<IsolatedQuery, (run: StoredRun) => unknown>> = {
   judge: judgeHere,
   page: pageHere,
   figures: figuresHere,
 };
 
-function answerTo(question: string | undefined, folder = ''): IsolatedAnswer {
-  const answer = Object.entries(ANSWERS).find(([name]) => name === question)?.[1];
+function answerTo(query: string | undefined, folder = ''): IsolatedAnswer {
+  const answer = Object.entries(ANSWERS).find(([name]) => name === query)?.[1];
   try {
     return { value: answer?.(StoredRun.open(folder)) };
   } catch (error) {
@@ -19,5 +19,5 @@ function answerTo(question: string | undefined, folder = ''): IsolatedAnswer {
   }
 }
 
-const [, , question, folder] = process.argv;
-process.stdout.write(JSON.stringify(answerTo(question, folder)));
+const [, , query, folder] = process.argv;
+process.stdout.write(JSON.stringify(answerTo(query, folder)));

@@ -116,12 +116,12 @@ function readResult(file: string): Result {
   } catch (error) {
     throw noRun(`${file} cannot be read: ${errorText(error)}`);
   }
-  if (isResult(data)) return { ...data, checks: data.checks.map(unlabelled) };
+  if (isResult(data)) return { ...data, checks: data.checks.map(withoutModelLabel) };
   throw noRun(`${file} is not the result of a run`);
 }
 
 /** Removes the label "outside its model", which earlier versions appended to each finding. */
-function unlabelled(finding: Finding): Finding {
+function withoutModelLabel(finding: Finding): Finding {
   return { ...finding, detail: finding.detail.replace(/ \[outside its model .*\]$/, '') };
 }
 

@@ -21,7 +21,7 @@ const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'drop', 'receive']);
 /** The records of a node's value at the start of a round, or after a cycle of averaging. */
 const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
 
-const HEAD: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
+const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
 
 /** @param result Supplies the fate of each node. */
 export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
@@ -33,8 +33,8 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   const messages = new MessageReader(({ body, ...message }) => {
     const { kind = null, round = null, value = null } = body;
     const { from, to, id, sentMs, receivedMs, fate } = message;
-    const said = { kind, round, value: plainValue(value), body };
-    add('messages', { from, to, id, sent_ms: sentMs, received_ms: receivedMs, fate, ...said });
+    const content = { kind, round, value: plainValue(value), body };
+    add('messages', { from, to, id, sent_ms: sentMs, received_ms: receivedMs, fate, ...content });
   });
   const rumors = new RumorReader((cells) => add('rumors', cells));
   for (const record of records) {
@@ -57,7 +57,7 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
 /** Produces a row for each node that publishes or hears a rumor. */
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
-  readonly #begun = new Map<Json | undefined, number>();
+  readonly #publishedAt = new Map<Json | undefined, number>();
   /** Deliveries that were recorded before the publication, because the clocks of two processes differ a little. */
   #early: TraceRecord[] = [];
 
@@ -69,24 +69,24 @@ class RumorReader {
   observe(record: TraceRecord): boolean {
     const { kind, at, id } = record;
     if (kind === 'publish') {
-      this.#begun.set(id, at);
-      this.#tell({ ...record, from: null, hops: 0 });
+      this.#publishedAt.set(id, at);
+      this.#addRow({ ...record, from: null, hops: 0 });
       const early = this.#early;
       this.#early = early.filter((other) => other['id'] !== id);
-      for (const other of early) if (other['id'] === id) this.#tell(other);
+      for (const other of early) if (other['id'] === id) this.#addRow(other);
     } else if (kind === 'deliver') {
-      if (this.#begun.has(id)) this.#tell(record);
+      if (this.#publishedAt.has(id)) this.#addRow(record);
       else this.#early.push(record);
     }
     return kind === 'publish' || kind === 'deliver';
   }
 
   end(): void {
-    for (const record of this.#early) this.#tell(record);
+    for (const record of this.#early) this.#addRow(record);
   }
 
-  #tell({ node, at, id, from, hops }: TraceRecord): void {
-    const begun = this.#begun.get(id);
+  #addRow({ node, at, id, from, hops }: TraceRecord): void {
+    const begun = this.#publishedAt.get(id);
     const after = begun === undefined ? null : recordedMs(at - begun);
     this.#add({ rumor: id, node, from, hops, at_ms: at, after_ms: after });
   }
@@ -96,7 +96,7 @@ class RumorReader {
 function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   const cells: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(record)) {
-    if (HEAD.has(name)) continue;
+    if (COMMON_FIELDS.has(name)) continue;
     if (name === 'value' && Array.isArray(value)) {
       for (const [index, part] of value.entries()) {
         cells[`value_${index + 1}`] = plainValue(part);

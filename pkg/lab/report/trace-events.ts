@@ -67,7 +67,7 @@ class Writer {
   readonly #steps = new Map<NodeId, Step>();
   readonly #rounds = new Map<NodeId, Round>();
   /** The open slices by id, each with a function that ends it. */
-  readonly #lasting = new Map<string, () => void>();
+  readonly #openSlices = new Map<string, () => void>();
   readonly #messages: MessageReader;
   #flows = 0;
   #now = 0;
@@ -76,10 +76,10 @@ class Writer {
     this.#events = events;
     this.#pids = new Map(ids.map((id, index) => [id, index + 1]));
     for (const [id, pid] of this.#pids) {
-      this.#name(pid, 'process_name', { name: id });
-      this.#name(pid, 'process_sort_index', { sort_index: pid });
-      this.#name(pid, 'thread_name', { name: 'rounds' }, ROUNDS);
-      this.#name(pid, 'thread_name', { name: 'steps' }, STEPS);
+      this.#addMetadata(pid, 'process_name', { name: id });
+      this.#addMetadata(pid, 'process_sort_index', { sort_index: pid });
+      this.#addMetadata(pid, 'thread_name', { name: 'rounds' }, ROUNDS);
+      this.#addMetadata(pid, 'thread_name', { name: 'steps' }, STEPS);
     }
     this.#messages = new MessageReader(({ from, to, sentMs, receivedMs, body }) => {
       if (receivedMs === null || receivedMs < sentMs) return;
@@ -102,7 +102,7 @@ class Writer {
       this.#endStep(id);
       this.#endRound(id);
     }
-    for (const end of this.#lasting.values()) end();
+    for (const end of this.#openSlices.values()) end();
     this.#messages.end();
   }
 
@@ -125,7 +125,7 @@ class Writer {
     if (counters !== undefined) this.#add(node, { ph: 'C', name: 'value', ts, args: counters });
     if (kind !== 'decide' && kind !== 'crash') return;
     // The master's `gone` record comes later than the crash.
-    if (kind === 'crash') this.#begin('dead', node, 'dead');
+    if (kind === 'crash') this.#openSlice('dead', node, 'dead');
     this.#endRound(node);
     this.#add(node, { ph: 'i', s: 'p', name: recordText(record), tid: ROUNDS, ts });
   }
@@ -134,32 +134,32 @@ class Writer {
     const node = idOf(id);
     if (kind === 'gone' && node !== undefined) {
       this.#endRound(node);
-      if (!this.#lasting.has(`dead ${node}`)) this.#begin('dead', node, 'dead');
+      if (!this.#openSlices.has(`dead ${node}`)) this.#openSlice('dead', node, 'dead');
     } else if (kind === 'back' && node !== undefined) {
-      this.#heal('dead', node);
+      this.#closeSlice('dead', node);
     } else if (kind === 'fault') {
       // In older traces, an entry has no number: its action and nodes name it.
       const fault = JSON.stringify(entry ?? [action, nodes]);
       for (const hit of idsOf(nodes) ?? []) {
-        if (turn === 'heal') this.#heal(fault, hit);
-        else this.#begin(fault, hit, quote(objectOf(action)?.['kind']));
+        if (turn === 'heal') this.#closeSlice(fault, hit);
+        else this.#openSlice(fault, hit, quote(objectOf(action)?.['kind']));
       }
     }
   }
 
   /** Opens a slice that may overlap with others. */
-  #begin(what: string, node: NodeId, name: string): void {
+  #openSlice(what: string, node: NodeId, name: string): void {
     const id = `${what} ${node}`;
     const event = { cat: 'fault', name, id, tid: FAULTS };
-    this.#heal(what, node);
+    this.#closeSlice(what, node);
     this.#add(node, { ph: 'b', ...event, ts: this.#now });
-    this.#lasting.set(id, () => this.#add(node, { ph: 'e', ...event, ts: this.#now }));
+    this.#openSlices.set(id, () => this.#add(node, { ph: 'e', ...event, ts: this.#now }));
   }
 
-  #heal(what: string, node: NodeId): void {
+  #closeSlice(what: string, node: NodeId): void {
     const id = `${what} ${node}`;
-    this.#lasting.get(id)?.();
-    this.#lasting.delete(id);
+    this.#openSlices.get(id)?.();
+    this.#openSlices.delete(id);
   }
 
   #endStep(node: NodeId): void {
@@ -183,7 +183,7 @@ class Writer {
     this.#rounds.delete(node);
   }
 
-  #name(pid: number, name: string, args: object, tid = 0): void {
+  #addMetadata(pid: number, name: string, args: object, tid = 0): void {
     this.#events.push({ ph: 'M', name, pid, tid, ts: 0, args });
   }
 

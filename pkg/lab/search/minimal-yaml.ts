@@ -7,25 +7,25 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 type Mapping = Readonly<Record<string, unknown>>;
 
 /** The sections that all kinds have. They may be left out in part or as a whole. */
-const SURROUNDINGS = ['network', 'trace', 'faults', 'master', 'security'] as const;
+const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as const;
 
 /**
  * The shortest YAML for the same experiment; an invalid experiment is written in full. The seed, the engine and the
  * kind's essential settings stay even if they are defaults, because a reader must see them.
  */
 export function minimalYaml(config: ExperimentConfig): string {
-  const meaning = meaningOf(config);
+  const canonical = canonicalForm(config);
   const { sections, search } = kindOf(config);
   let data: Mapping = { ...config };
   const attempt = (candidate: Mapping): void => {
-    if (meaning !== undefined && meaningOf(candidate) === meaning) data = candidate;
+    if (canonical !== undefined && canonicalForm(candidate) === canonical) data = candidate;
   };
-  for (const name of ['nodes', ...sections, ...SURROUNDINGS]) {
+  for (const name of ['nodes', ...sections, ...COMMON_SECTIONS]) {
     attempt(without(data, name));
     const section = data[name];
     if (Array.isArray(section)) {
       const brief = section.map((entry: unknown) =>
-        isMapping(entry) ? withoutPlace(entry) : entry,
+        isMapping(entry) ? withoutAddress(entry) : entry,
       );
       attempt({ ...data, [name]: brief });
     }
@@ -46,13 +46,13 @@ export function minimalYaml(config: ExperimentConfig): string {
 }
 
 /** A canonical form for comparing experiments; undefined for an invalid one. */
-function meaningOf(data: unknown): string | undefined {
+function canonicalForm(data: unknown): string | undefined {
   const { experiment } = validate(data);
   return experiment === undefined ? undefined : JSON.stringify(experiment);
 }
 
 /** A node's entry without its address. */
-function withoutPlace(node: Mapping): Mapping {
+function withoutAddress(node: Mapping): Mapping {
   return without(without(node, 'ip'), 'port');
 }
 

@@ -20,9 +20,9 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
     ...(reason === undefined
       ? []
       : [`Outside its model on request, without guarantee: ${reason}.`]),
-    `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries. ${aboutOrder(counterexample)}`,
+    `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries. ${describeOrderDependence(counterexample)}`,
   ];
-  const replay = ['', `  ${simulated(command)}`, ...overTcp(counterexample, command)];
+  const replay = ['', `  ${simulated(command)}`, ...tcpCommands(counterexample, command)];
   const lines = [...paragraphs.flatMap((text) => ['', ...wrap(text)]).slice(1), ...replay];
   const comment = lines.map((line) => `# ${line}`.trimEnd()).join('\n');
   return `${comment}\n${minimalYaml(config)}`;
@@ -40,33 +40,40 @@ function nodesText({ config, nodesBefore }: Counterexample): string {
 }
 
 /** Explains whether the violation depends on the message order that the simulator drew. */
-function aboutOrder({ othersFailing, config, needsOvertaking }: Counterexample): string {
+function describeOrderDependence({
+  othersFailing,
+  config,
+  needsOvertaking,
+}: Counterexample): string {
   if (needsOvertaking === true) {
     return 'A message has to overtake another one for it: with network.ordered: true, as over one TCP connection, no seed that was tried violates it.';
   }
   if (othersFailing === OTHER_SEEDS) {
-    const overTcpToo = isForTcp(config) ? ', so it is to be expected over TCP too' : '';
+    const overTcpToo = canRunOverTcp(config) ? ', so it is to be expected over TCP too' : '';
     return `It does not depend on the order of messages: ${OTHER_SEEDS} other seeds violate it as well${overTcpToo}.`;
   }
-  const elsewhere = isForTcp(config)
+  const elsewhere = canRunOverTcp(config)
     ? ' Over TCP, where the machine decides on the order, it may not show.'
     : '';
-  const chance =
+  const dependency =
     config.network.loss > 0
       ? 'which messages are lost, and on the order in which the others arrive'
       : 'the order in which messages arrive';
   return (
-    `It depends on ${chance}: of ${OTHER_SEEDS} other seeds ` +
+    `It depends on ${dependency}: of ${OTHER_SEEDS} other seeds ` +
     `${othersFailing} violate it.${elsewhere}`
   );
 }
 
-function overTcp({ othersFailing, config }: Counterexample, command: string): readonly string[] {
-  return othersFailing < OTHER_SEEDS || !isForTcp(config) ? [] : [`  ${command} --engine tcp`];
+function tcpCommands(
+  { othersFailing, config }: Counterexample,
+  command: string,
+): readonly string[] {
+  return othersFailing < OTHER_SEEDS || !canRunOverTcp(config) ? [] : [`  ${command} --engine tcp`];
 }
 
 /** Some kinds need the simulator. */
-function isForTcp(config: ExperimentConfig): boolean {
+function canRunOverTcp(config: ExperimentConfig): boolean {
   return validate({ ...config, engine: 'tcp' }).experiment !== undefined;
 }
 

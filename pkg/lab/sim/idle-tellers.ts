@@ -7,7 +7,7 @@ import { ROUNDS_MAX, type GossipPlan } from '../../gossip/plan.ts';
 import type { Graph } from '../../topology/graph.ts';
 import type { RumorTally } from './rumor-tally.ts';
 
-export class IdleTellers {
+export class IdleSenders {
   readonly #graph: Graph;
   /** Hearing a rumor again brings a node closer to stopping. */
   readonly #countsHearings: boolean;
@@ -20,14 +20,14 @@ export class IdleTellers {
   }
 
   /** Returns undefined for plans in which a node's future rounds cannot be predicted. */
-  static of({ rumors, cuts }: GossipPlan, nodes: number): IdleTellers | undefined {
+  static of({ rumors, cuts }: GossipPlan, nodes: number): IdleSenders | undefined {
     if (rumors?.mode !== 'push' || rumors.roundsMax < ROUNDS_MAX || cuts !== undefined)
       return undefined;
     const { topology, stop } = rumors;
     const graph = graphOf(topology, nodes);
     const mayBeDirected = topology?.kind === 'edges' || topology?.kind === 'chord';
     if (graph === undefined || mayBeDirected || 'feedback' in stop) return undefined;
-    return new IdleTellers(graph, stop.kind === 'heard');
+    return new IdleSenders(graph, stop.kind === 'heard');
   }
 
   /**
@@ -39,13 +39,16 @@ export class IdleTellers {
     rumors: readonly RumorTally[],
     isDead: (node: number) => boolean,
   ): boolean {
-    const near = this.#graph[node] ?? [];
-    const told = rumors.filter((rumor) => !rumor.hasStopped(node));
-    const isInVain = (rumor: RumorTally): boolean =>
+    const neighbours = this.#graph[node] ?? [];
+    const active = rumors.filter((rumor) => !rumor.hasStopped(node));
+    const hasNoEffect = (rumor: RumorTally): boolean =>
       rumor.knows(node) &&
-      near.every((other) => (this.#countsHearings ? rumor.hasStopped(other) : rumor.knows(other)));
-    if (near.length === 0 || near.some(isDead) || !told.every(isInVain)) return false;
-    this.messages += told.length;
+      neighbours.every((other) =>
+        this.#countsHearings ? rumor.hasStopped(other) : rumor.knows(other),
+      );
+    if (neighbours.length === 0 || neighbours.some(isDead) || !active.every(hasNoEffect))
+      return false;
+    this.messages += active.length;
     return true;
   }
 }

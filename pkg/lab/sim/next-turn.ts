@@ -1,5 +1,5 @@
 /** Yields to the event loop. Browsers have no `setImmediate`. */
-export function nextTurn(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     if ('setImmediate' in globalThis) setImmediate(resolve);
     else setTimeout(resolve);

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import type { ExperimentMessage, NodeProgram } from '../../experiments/node-program.ts';
 
-export interface StepAhead {
+export interface PendingStep {
   readonly node: NodeId;
   /** Virtual time. */
   readonly atMs: number;
@@ -17,9 +17,13 @@ export interface StepAhead {
 }
 
 /** Must take the step exactly once and return its effects. */
-export type Watch = (step: StepAhead) => readonly Effect<ExperimentMessage>[];
+export type StepInterceptor = (step: PendingStep) => readonly Effect<ExperimentMessage>[];
 
-export function watched(program: NodeProgram, watch: Watch, time: () => number): NodeProgram {
+export function interceptSteps(
+  program: NodeProgram,
+  watch: StepInterceptor,
+  time: () => number,
+): NodeProgram {
   return {
     ...program,
     process: (self, context): Process<ExperimentMessage> => {

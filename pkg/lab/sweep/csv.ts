@@ -24,14 +24,14 @@ const STATISTICS = [
 
 const LATER_STATISTICS = ['missing', 'meanOfCounted'] as const satisfies readonly (keyof Summary)[];
 
-const COUNTS: readonly Column[] = [
+const COUNT_COLUMNS: readonly Column[] = [
   { name: 'runs', of: ({ runs }) => runs },
   { name: 'pass', of: ({ verdicts }) => verdicts.pass },
   { name: 'fail', of: ({ verdicts }) => verdicts.fail },
   { name: 'unknown', of: ({ verdicts }) => verdicts.unknown },
 ];
 
-const LAST: readonly Column[] = [
+const LAST_COLUMNS: readonly Column[] = [
   { name: 'passShare.low', of: ({ passShare }) => passShare?.[0] },
   { name: 'passShare.high', of: ({ passShare }) => passShare?.[1] },
   { name: 'outsideModel', of: ({ outsideModel }) => outsideModel },
@@ -44,15 +44,18 @@ function columnsOf(figures: readonly Metric[]): readonly Column[] {
   const first = figures.filter(({ addedLater }) => addedLater !== true);
   const later = figures.filter(({ addedLater }) => addedLater === true);
   return [
-    ...COUNTS,
-    ...first.flatMap((figure) => summary(figure, STATISTICS)),
-    ...first.flatMap((figure) => summary(figure, figure.mayLack ? LATER_STATISTICS : [])),
-    ...later.flatMap((figure) => summary(figure, [...STATISTICS, ...LATER_STATISTICS])),
-    ...LAST,
+    ...COUNT_COLUMNS,
+    ...first.flatMap((figure) => summaryColumns(figure, STATISTICS)),
+    ...first.flatMap((figure) => summaryColumns(figure, figure.mayLack ? LATER_STATISTICS : [])),
+    ...later.flatMap((figure) => summaryColumns(figure, [...STATISTICS, ...LATER_STATISTICS])),
+    ...LAST_COLUMNS,
   ];
 }
 
-function summary({ name }: Metric, statistics: readonly (keyof Summary)[]): readonly Column[] {
+function summaryColumns(
+  { name }: Metric,
+  statistics: readonly (keyof Summary)[],
+): readonly Column[] {
   return statistics.map((statistic) => ({
     name: `${name}.${statistic}`,
     of: ({ figures }) => figures[name]?.[statistic],

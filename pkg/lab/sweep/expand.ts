@@ -46,8 +46,8 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   if (first === undefined || (config.sweep?.skipInvalid === true && cells.length > 0)) {
     return { cells, skipped };
   }
-  const way = cells.length > 0 ? '; sweep.skipInvalid: true leaves such combinations out' : '';
-  throw new LabError('ERR_PROTOCOL', `with ${combinationText(first)}: ${first.problem}${way}`);
+  const remedy = cells.length > 0 ? '; sweep.skipInvalid: true leaves such combinations out' : '';
+  throw new LabError('ERR_PROTOCOL', `with ${combinationText(first)}: ${first.problem}${remedy}`);
 }
 
 /** @returns the experiment of a combination, or the reason why it cannot be run. */

@@ -20,8 +20,8 @@ export function intervalOfMean(values: readonly number[], mean: number): Interva
   const n = values.length;
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   if (n < 2 || squares === 0) return undefined;
-  const reach = studentQuantile(n - 1) * Math.sqrt(squares / (n - 1) / n);
-  return [mean - reach, mean + reach];
+  const halfWidth = studentQuantile(n - 1) * Math.sqrt(squares / (n - 1) / n);
+  return [mean - halfWidth, mean + halfWidth];
 }
 
 /**
@@ -34,21 +34,21 @@ export function intervalOfShare(successes: number, trials: number): Interval | u
   const share = successes / trials;
   const square = Z ** 2 / trials;
   const centre = share + square / 2;
-  const reach = Z * Math.sqrt((share * (1 - share) + square / 4) / trials);
+  const halfWidth = Z * Math.sqrt((share * (1 - share) + square / 4) / trials);
   const end = (at: number): number => Math.min(1, Math.max(0, at / (1 + square)));
   // Exactly 0 and 1 at the borders, which rounding would miss.
-  const low = successes === 0 ? 0 : end(centre - reach);
-  return [low, successes === trials ? 1 : end(centre + reach)];
+  const low = successes === 0 ? 0 : end(centre - halfWidth);
+  return [low, successes === trials ? 1 : end(centre + halfWidth)];
 }
 
-const known = new Map<number, number>();
+const quantileCache = new Map<number, number>();
 
 /**
  * The t for which 95 % of Student's distribution lies between -t and t.
  * @param degrees The degrees of freedom; at least 1.
  */
 export function studentQuantile(degrees: number): number {
-  const before = known.get(degrees);
+  const before = quantileCache.get(degrees);
   if (before !== undefined) return before;
   // Bisects the angle whose tangent is t / sqrt(degrees).
   let [low, high] = [0, Math.PI / 2];
@@ -58,7 +58,7 @@ export function studentQuantile(degrees: number): number {
     else high = middle;
   }
   const t = Math.sqrt(degrees) * Math.tan(low);
-  known.set(degrees, t);
+  quantileCache.set(degrees, t);
   return t;
 }
 

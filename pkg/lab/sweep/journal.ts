@@ -85,7 +85,7 @@ export class SweepJournal {
     }
     const seed = stored?.seed ?? config.seed ?? drawSeed();
     const head = stored?.head ?? JSON.stringify({ version: 1, seed, ...shardField(shard), config });
-    const earlier = onceEach([...merged, ...(stored?.runs ?? [])]);
+    const earlier = withoutDuplicates([...merged, ...(stored?.runs ?? [])]);
     const kept = `${head}\n${earlier.map(runLine).join('')}`;
     if (kept !== text) replaceFile(path, kept);
     return new SweepJournal(path, seed, earlier, stored?.damaged ?? 0);
@@ -135,15 +135,15 @@ const REMEDIES = {
 function parseJournal(text: string, config: ExperimentConfig): StoredSweep | keyof typeof REMEDIES {
   // A run that was being written when the process died has no line break, and is run again.
   const [first = '', ...lines] = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
-  const { data: head } = headSchema.safeParse(parsed(first));
+  const { data: head } = headSchema.safeParse(tryParseJson(first));
   if (head === undefined) return 'unreadable';
   if (!isSameExperiment(head.config, config)) return 'foreign';
   const written = lines.filter((line) => line !== '');
   const figures = metricsOf(config);
-  const runs = written.flatMap((line) => runIn(line, figures) ?? []);
+  const runs = written.flatMap((line) => parseRun(line, figures) ?? []);
   const damaged = written.length - runs.length;
   const { seed, shard } = head;
-  return { head: first, seed, shard, runs: onceEach(runs), damaged };
+  return { head: first, seed, shard, runs: withoutDuplicates(runs), damaged };
 }
 
 function refusal(path: string, message: string): ConfigError {
@@ -159,12 +159,12 @@ function runLine({ figures, ...run }: SweepRun): string {
 }
 
 /** If a run has several lines, the first one counts. */
-function onceEach(runs: readonly SweepRun[]): readonly SweepRun[] {
+function withoutDuplicates(runs: readonly SweepRun[]): readonly SweepRun[] {
   const first = new Map(runs.toReversed().map((run) => [`${run.cell}:${run.repeat}`, run]));
   return [...first.values()].toReversed();
 }
 
-function parsed(line: string): unknown {
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {
@@ -173,14 +173,14 @@ function parsed(line: string): unknown {
 }
 
 /** @returns undefined when the line is damaged. */
-function runIn(line: string, wanted: readonly Metric[]): SweepRun | undefined {
-  const data = parsed(line);
+function parseRun(line: string, wanted: readonly Metric[]): SweepRun | undefined {
+  const data = tryParseJson(line);
   const { data: run } = runSchema.safeParse(data);
-  const figures = figuresIn(data, wanted);
+  const figures = parseFigures(data, wanted);
   return run === undefined || figures === undefined ? undefined : { ...run, figures };
 }
 
-function figuresIn(data: unknown, wanted: readonly Metric[]): Metrics | undefined {
+function parseFigures(data: unknown, wanted: readonly Metric[]): Metrics | undefined {
   const figures: Record<string, number | null> = {};
   for (const { name, mayLack, optional } of wanted) {
     const value = valueAt(data, [name]);

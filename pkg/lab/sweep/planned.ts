@@ -33,11 +33,11 @@ export function* plannedRuns({
   const { part, of } = shard;
   // Runs are dealt to the parts round-robin, too. If both cycles were in step, a part would always get the same
   // cells, perhaps the slowest. So the dealing shifts by one after each common period.
-  const round = (cells.length * of) / commonDivisor(cells.length, of);
+  const period = (cells.length * of) / gcd(cells.length, of);
   // Generated lazily, as there may be millions of runs.
   for (let index = 0; index < cells.length * repeat; index++) {
     const cell = cells[index % cells.length];
-    if ((index + Math.floor(index / round)) % of !== part - 1 || cell === undefined) continue;
+    if ((index + Math.floor(index / period)) % of !== part - 1 || cell === undefined) continue;
     const turn = Math.floor(index / cells.length);
     yield { cell, repeat: turn, seed: seed + turn };
   }
@@ -62,6 +62,6 @@ export function* missingRuns(
   }
 }
 
-function commonDivisor(a: number, b: number): number {
-  return b === 0 ? a : commonDivisor(b, a % b);
+function gcd(a: number, b: number): number {
+  return b === 0 ? a : gcd(b, a % b);
 }

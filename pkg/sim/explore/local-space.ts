@@ -57,10 +57,10 @@ export interface LocalSpaceOptions<M> {
 export class UnequalStates extends Error {}
 
 /** The events that led to a state, the latest first. */
-interface Past {
+interface History {
   readonly event: number;
   readonly now: Millis;
-  readonly before: Past | undefined;
+  readonly before: History | undefined;
 }
 
 interface Entry {
@@ -69,13 +69,13 @@ interface Entry {
   /** The lasting part of all facts. */
   readonly kept: readonly Json[];
   readonly timers: PendingTimers;
-  readonly past: Past | undefined;
+  readonly past: History | undefined;
   /** A second history that leads to this state, to check that both behave alike. */
-  otherPast: Past | undefined;
+  otherPast: History | undefined;
   readonly steps: Map<number, LocalStep>;
 }
 
-const BORN = { sends: 0, kept: [], timers: NO_TIMERS } as const;
+const INITIAL = { sends: 0, kept: [], timers: NO_TIMERS } as const;
 
 export class LocalSpace<M> {
   readonly first: LocalState;
@@ -87,7 +87,7 @@ export class LocalSpace<M> {
   constructor(options: LocalSpaceOptions<M>) {
     this.#options = options;
     const fingerprint = options.make().fingerprint();
-    this.first = this.#intern('unborn', { ...BORN, past: undefined }, fingerprint);
+    this.first = this.#intern('unborn', { ...INITIAL, past: undefined }, fingerprint);
   }
 
   get size(): number {
@@ -99,9 +99,9 @@ export class LocalSpace<M> {
   }
 
   /** The timers that can be the next to fire. */
-  firing(state: LocalState): readonly number[] {
+  firableTimers(state: LocalState): readonly number[] {
     return state.life === 'alive'
-      ? this.#options.timers.firing(this.#entry(state.number).timers)
+      ? this.#options.timers.firable(this.#entry(state.number).timers)
       : [];
   }
 
@@ -129,7 +129,7 @@ export class LocalSpace<M> {
       open.delete(entry);
       const here = idle[entry.state.number] ?? new Set<number>();
       for (const [event, step] of entry.steps) if (step.idle) here.add(event);
-      this.#demandIdle(entry, here);
+      this.#assertIdle(entry, here);
       for (const { whole } of entry.steps.values()) {
         const there = idle[whole.next.number] ?? new Set<number>();
         const known = there.size;
@@ -140,7 +140,7 @@ export class LocalSpace<M> {
     return idle.reduce((sum, { size }) => sum + size, 0);
   }
 
-  #demandIdle(entry: Entry, events: ReadonlySet<number>): void {
+  #assertIdle(entry: Entry, events: ReadonlySet<number>): void {
     if (events.size === 0) return;
     const process = this.#replay(entry.past);
     const before = JSON.stringify(process.fingerprint());
@@ -153,15 +153,15 @@ export class LocalSpace<M> {
 
   #compute(entry: Entry, event: number): LocalStep {
     const { elapsedMs, timers: before } = this.#options.timers.after(entry.timers, event);
-    const { effects, fingerprint, now } = this.#play(entry.past, event, elapsedMs);
+    const { effects, fingerprint, now } = this.#stepAfter(entry.past, event, elapsedMs);
     if (entry.otherPast !== undefined) {
-      const other = this.#play(entry.otherPast, event, elapsedMs);
+      const other = this.#stepAfter(entry.otherPast, event, elapsedMs);
       const alike = this.#signature(effects, fingerprint);
       if (alike !== this.#signature(other.effects, other.fingerprint)) {
         throw new UnequalStates(`two equal states of ${this.#options.id} act differently`);
       }
     }
-    const past: Past = { event, now, before: entry.past };
+    const past: History = { event, now, before: entry.past };
     let timers = before;
     const facts: Fact[] = [];
     const sends: number[] = [];
@@ -214,15 +214,15 @@ export class LocalSpace<M> {
     return state;
   }
 
-  #play(past: Past | undefined, event: number, elapsedMs: number) {
+  #stepAfter(past: History | undefined, event: number, elapsedMs: number) {
     const process = this.#replay(past);
     const now = millis((past?.now ?? 0) + elapsedMs);
     const effects = process.step(this.#event(event), now);
     return { effects, fingerprint: process.fingerprint(), now };
   }
 
-  #replay(past: Past | undefined): Explorable<M> {
-    const events: Past[] = [];
+  #replay(past: History | undefined): Explorable<M> {
+    const events: History[] = [];
     for (let link = past; link !== undefined; link = link.before) events.push(link);
     const process = this.#options.make();
     for (const { event, now } of events.toReversed()) process.step(this.#event(event), now);

@@ -11,9 +11,9 @@ export interface Outline {
 }
 
 /** The outline of a process that has not recorded anything. */
-export const NOTHING = 0;
+export const EMPTY_OUTLINE = 0;
 
-export class Outlines {
+export class OutlineTable {
   readonly #known: Outline[] = [{ facts: [] }];
   readonly #numbers = new Map<string, number>();
   /** A cache of results, with outline and outcome combined into one number as the key. */

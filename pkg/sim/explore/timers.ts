@@ -24,7 +24,7 @@ export interface PendingTimers {
 export const NO_TIMERS: PendingTimers = { pending: [], spreadMs: 0 };
 
 /** The event number of the first timer name; further names count down. */
-const FIRST = START - 1;
+const FIRST_TIMER = START - 1;
 
 type Change =
   | { readonly kind: 'setTimer'; readonly timer: string; readonly afterMs: number }
@@ -35,15 +35,17 @@ export class TimerTable {
   readonly #names: string[] = [];
 
   nameOf(event: number): string {
-    const name = this.#names[FIRST - event];
+    const name = this.#names[FIRST_TIMER - event];
     invariant(name !== undefined, `there is no timer ${event}`);
     return name;
   }
 
   /** The events of the timers that can be the next to fire. */
-  firing({ pending }: PendingTimers): readonly number[] {
+  firable({ pending }: PendingTimers): readonly number[] {
     return pending
-      .filter((timer, index) => !pending.some((other, at) => isBefore(other, at, timer, index)))
+      .filter(
+        (timer, index) => !pending.some((other, at) => mustFireBefore(other, at, timer, index)),
+      )
       .map(({ name }) => this.#eventOf(name));
   }
 
@@ -53,7 +55,7 @@ export class TimerTable {
     event: number,
   ): { readonly elapsedMs: number; readonly timers: PendingTimers } {
     const fired =
-      event <= FIRST ? pending.find(({ name }) => name === this.nameOf(event)) : undefined;
+      event <= FIRST_TIMER ? pending.find(({ name }) => name === this.nameOf(event)) : undefined;
     const elapsedMs = Math.max(0, fired?.earliest ?? 0);
     const latest = Math.min(...pending.map((timer) => timer.latest ?? Infinity));
     const rest = pending
@@ -81,12 +83,12 @@ export class TimerTable {
 
   #eventOf(name: string): number {
     const known = this.#names.indexOf(name);
-    return FIRST - (known < 0 ? this.#names.push(name) - 1 : known);
+    return FIRST_TIMER - (known < 0 ? this.#names.push(name) - 1 : known);
   }
 }
 
 /** Whether `timer` must fire before `other`: its bounds are earlier, or it was set first and is no longer. */
-function isBefore(timer: Timer, index: number, other: Timer, otherIndex: number): boolean {
+function mustFireBefore(timer: Timer, index: number, other: Timer, otherIndex: number): boolean {
   const isSure = timer.latest !== null && timer.latest < other.earliest;
   return isSure || (index < otherIndex && timer.afterMs <= other.afterMs);
 }

@@ -25,13 +25,13 @@ describe('Traffic', () => {
 
   it('counts copies, drops, kinds and peers; one that was not announced in the sums only', () => {
     const traffic = new TrafficCounter(ids('n2'));
-    traffic.sent(nodeId('n2'), 'value', 1);
-    traffic.sent(nodeId('n2'), 'value', 2);
-    traffic.sent(nodeId('n9'), 'again', 0);
-    traffic.received(nodeId('n9'));
-    traffic.received(nodeId('n2'));
-    traffic.bytes(70);
-    traffic.bytes(5);
+    traffic.countSent(nodeId('n2'), 'value', 1);
+    traffic.countSent(nodeId('n2'), 'value', 2);
+    traffic.countSent(nodeId('n9'), 'again', 0);
+    traffic.countReceived(nodeId('n9'));
+    traffic.countReceived(nodeId('n2'));
+    traffic.countBytes(70);
+    traffic.countBytes(5);
     expect(traffic.counts(2)).to.deep.equal({
       sent: 4,
       received: 2,

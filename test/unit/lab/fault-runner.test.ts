@@ -37,7 +37,9 @@ function carriedOut(
     kill: (id, forNow) => note(`kill ${id}${forNow ? ' for now' : ''}`),
     revive: (id) => {
       note(`revive ${id}`);
-      onRevive?.(runner.stranded(new Set([N1, N2])).concat(runner.stranded(new Set([N2]))));
+      onRevive?.(
+        runner.strandedNodes(new Set([N1, N2])).concat(runner.strandedNodes(new Set([N2]))),
+      );
     },
     suspend: (id) => note(`suspend ${id}`),
     resume: (id) => note(`resume ${id}`),

@@ -20,15 +20,15 @@ describe('Heartbeat', () => {
     answers = new Map();
     heartbeat = new Heartbeat({
       watched: () => watched,
-      ask: (id) =>
+      ping: (id) =>
         new Promise((resolve) => {
           answers.set(id, resolve);
         }),
-      silent: (id, ms) => {
+      onSilent: (id, ms) => {
         silent.push(`${id} ${ms}`);
         watched = watched.filter((each) => each !== id);
       },
-      missed: (id, ms, isBack) => missed.push(`${id} ${ms} ${isBack ? 'back' : 'gone'}`),
+      onUnreachable: (id, ms, isBack) => missed.push(`${id} ${ms} ${isBack ? 'back' : 'gone'}`),
     });
   });
 

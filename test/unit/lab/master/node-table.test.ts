@@ -18,7 +18,7 @@ describe('Roster', () => {
       missing: undefined,
     });
     expect(roster.get(nodeId('n3'))).to.equal(undefined);
-    expect(roster.book()).to.deep.equal([]);
+    expect(roster.liveAddresses()).to.deep.equal([]);
   });
 
   it('lists nodes and addresses in the order of the plan, whoever came first', () => {
@@ -27,7 +27,7 @@ describe('Roster', () => {
       const entry = roster.get(id);
       if (entry !== undefined) entry.address = { id, ip: '::1', port: 7 };
     }
-    expect(roster.book().map(({ id }) => id)).to.deep.equal(['n1', 'n10']);
+    expect(roster.liveAddresses().map(({ id }) => id)).to.deep.equal(['n1', 'n10']);
     expect(roster.where(({ address }) => address === undefined)).to.deep.equal(['n2']);
     expect(roster.where(() => true)).to.deep.equal(['n1', 'n2', 'n10']);
   });

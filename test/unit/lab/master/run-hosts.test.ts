@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { NodePlace } from '../../../../pkg/experiments/config/roster.ts';
-import { RunHosts, everywhere } from '../../../../pkg/lab/master/run-hosts.ts';
+import { RunHosts, wildcardAddress } from '../../../../pkg/lab/master/run-hosts.ts';
 import { SMALL, agreementConfig } from '../../../support/config.ts';
 import { planRun } from '../../../../pkg/experiments/plan-run.ts';
 
@@ -21,22 +21,22 @@ describe('the address of a node in a run on several machines', () => {
     expect(await hosts.open({ ip: '10.0.0.1', port: 7000 }, plan)).to.equal('');
     for (const ip of ['127.0.0.1', '0.0.0.0']) {
       const placed = { ...place({ ip: '10.0.0.1' }), listen: '0.0.0.0' };
-      expect(hosts.placed(place({ ip })), ip).to.deep.equal(placed);
+      expect(hosts.nodeInfoFor(place({ ip })), ip).to.deep.equal(placed);
     }
   });
 
   it('is the one that the experiment gives', () => {
     const hosts = new RunHosts(['env'], []);
     const given = place({ ip: '10.0.0.2', host: 'alpha' });
-    expect(hosts.placed(given)).to.deep.equal({ ...given, listen: '0.0.0.0' });
+    expect(hosts.nodeInfoFor(given)).to.deep.equal({ ...given, listen: '0.0.0.0' });
     const listening = { ...given, listen: '10.0.0.3' };
-    expect(hosts.placed(listening)).to.deep.equal(listening);
+    expect(hosts.nodeInfoFor(listening)).to.deep.equal(listening);
   });
 });
 
 describe('everywhere', () => {
   it('has both versions of IP for a name, which may have an address of either', () => {
     const wanted = { '10.0.0.1': '0.0.0.0', '0.0.0.0': '0.0.0.0', 'fd00::1': '::', alpha: '::' };
-    for (const [ip, all] of Object.entries(wanted)) expect(everywhere(ip), ip).to.equal(all);
+    for (const [ip, all] of Object.entries(wanted)) expect(wildcardAddress(ip), ip).to.equal(all);
   });
 });

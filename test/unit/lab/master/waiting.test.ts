@@ -28,13 +28,13 @@ describe('Waiting', () => {
         .within(LONG_MS, () => count >= target)
         .then((reached) => woken.push(name, `${reached}`));
     const [one, two] = [wait('one', 1), wait('two', 2)];
-    waiting.changed();
+    waiting.recheck();
     count = 1;
-    waiting.changed();
+    waiting.recheck();
     await one;
     expect(woken).to.deep.equal(['one', 'true']);
     count = 2;
-    waiting.changed();
+    waiting.recheck();
     await two;
     expect(woken).to.deep.equal(['one', 'true', 'two', 'true']);
   });
@@ -44,9 +44,9 @@ describe('Waiting', () => {
     let looked = 0;
     const done = waiting.within(LONG_MS, () => ++looked > 1);
     expect(looked).to.equal(1);
-    waiting.changed();
+    waiting.recheck();
     await done;
-    waiting.changed();
+    waiting.recheck();
     expect(looked).to.equal(2);
   });
 
@@ -58,7 +58,7 @@ describe('Waiting', () => {
       return false;
     });
     expect(reached).to.equal(false);
-    waiting.changed();
+    waiting.recheck();
     expect(looked).to.equal(1);
   });
 

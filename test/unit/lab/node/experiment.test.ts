@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import type { AgreementMessage } from '../../../../pkg/agreement/message.ts';
 import type { NodeId } from '../../../../pkg/core/ids.ts';
 import { LinkSwitch } from '../../../../pkg/faults/link-switch.ts';
-import { hostExperiment } from '../../../../pkg/lab/node/experiment.ts';
+import { createExperimentHost } from '../../../../pkg/lab/node/experiment.ts';
 import { FakeClock, FakeTransport } from '../../../support/fakes.ts';
 import { experimentOf } from '../../../support/simulate.ts';
 import { planRun } from '../../../../pkg/experiments/plan-run.ts';
@@ -28,7 +28,7 @@ async function heardBy(self: NodeId | undefined): Promise<NodeId[]> {
   if (self === undefined) return [];
   const parts = { transport, links, clock: new FakeClock() };
   const experiment = { setup, program: await loadProgram(setup) };
-  hostExperiment(self, experiment, {
+  createExperimentHost(self, experiment, {
     ...parts,
     record: nothing,
     onCrash: nothing,

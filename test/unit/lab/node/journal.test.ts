@@ -25,7 +25,7 @@ describe('Journal', () => {
       id: nodeId('n1'),
       now: () => 0,
       memoryFile,
-      handIn: ({ seq }) => handedIn.push([seq, readFileSync(memoryFile, 'utf8')]),
+      sendRecord: ({ seq }) => handedIn.push([seq, readFileSync(memoryFile, 'utf8')]),
     });
     journal.record(ROUND);
     expect(handedIn).to.deep.equal([[0, `${JSON.stringify(ROUND)}\n`]]);
@@ -34,14 +34,14 @@ describe('Journal', () => {
   it('goes on after a process that was killed, and tells again what of it had not arrived', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const options = { id: nodeId('n1'), now: () => 0, memoryFile };
-    const first = new Journal({ ...options, handIn: () => undefined });
+    const first = new Journal({ ...options, sendRecord: () => undefined });
     for (const round of [0, 1]) first.record({ ...ROUND, round });
     const told: unknown[] = [];
     const second = new Journal({
       ...options,
-      handIn: ({ seq, round }) => told.push([seq, round ?? null]),
+      sendRecord: ({ seq, round }) => told.push([seq, round ?? null]),
     });
-    second.recall({ records: 1, memorable: 1 });
+    second.recover({ records: 1, memorable: 1 });
     expect(told).to.deep.equal([[1, 1]]);
   });
 
@@ -51,9 +51,9 @@ describe('Journal', () => {
     new Journal(options).record(ROUND);
     appendFileSync(memoryFile, '{"kind":"rou');
     const second = new Journal(options);
-    expect(second.recall({ records: 1, memorable: 1 }).values).to.deep.equal([0.5]);
+    expect(second.recover({ records: 1, memorable: 1 }).values).to.deep.equal([0.5]);
     second.record({ ...ROUND, round: 1, value: 0.25 });
-    const third = new Journal(options).recall({ records: 2, memorable: 2 });
+    const third = new Journal(options).recover({ records: 2, memorable: 2 });
     expect(third.values).to.deep.equal([0.5, 0.25]);
   });
 });
