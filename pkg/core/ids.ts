@@ -6,7 +6,7 @@
 declare const brand: unique symbol;
 
 /** A `Base` that the compiler does not mix up with other values of the same base type. */
-export type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
+type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
 
 /** The name of a process: `n1`, `n2`, ..., `master`. */
 export type NodeId = Brand<string, 'NodeId'>;

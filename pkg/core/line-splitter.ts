@@ -1,9 +1,9 @@
 /** Splits a stream of text into lines, wherever its chunks end. */
 
 /** Receives a line without its `\n`, and its number, starting at 1. */
-export type LineHandler = (text: string, number: number) => void;
+type LineHandler = (text: string, number: number) => void;
 
-export interface LineLimit {
+interface LineLimit {
   readonly charactersMax: number;
   /** Receives the start of a line as soon as it exceeds the limit. The rest of that line is dropped. */
   readonly onTooLong: LineHandler;

@@ -1,10 +1,24 @@
-/**
- * The timing of the fault `burn`: a node alternates between a busy loop and a short pause for
- * input.
- */
+/** The fault `burn`: a node alternates between a busy loop and a short pause in which it handles input. */
 
 /** How long each busy loop lasts, in ms. */
 export const BUSY_MS = 200;
 
 /** The pause between two busy loops, in ms. */
 export const IDLE_MS = 1;
+
+/** Runs the busy loop in this process. The simulator imitates it with the same timing. */
+export class Burner {
+  #timer: NodeJS.Timeout | undefined;
+
+  /** Starts or stops the loop. */
+  burn(on: boolean): void {
+    clearTimeout(this.#timer);
+    this.#timer = on ? setTimeout(() => this.#spin(), IDLE_MS) : undefined;
+  }
+
+  #spin(): void {
+    const end = performance.now() + BUSY_MS;
+    while (performance.now() < end);
+    this.burn(true);
+  }
+}

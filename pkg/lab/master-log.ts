@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { streamLog, type Log } from '../runtime/log.ts';
 import type { RunFolder } from './run-folder.ts';
 
-export interface MasterLog {
+interface MasterLog {
   readonly write: Log;
   /** Resolves when the file is closed. */
   readonly end: () => Promise<void>;

@@ -1,8 +1,9 @@
 /** The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`. */
-import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdirSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LabError, errorText } from '../core/errors.ts';
 import {
+  exists,
   linkFolder,
   localStamp,
   makeFolder,
@@ -10,11 +11,10 @@ import {
   replaceFile,
 } from '../trace/folder.ts';
 import { folderName } from '../experiments/config/folder-name.ts';
-import { assertOwnFolder } from './own-folder.ts';
 import { outputKindIn, type OutputKind } from './report/stored-folder.ts';
 import type { Result } from '../experiments/experiment.ts';
 
-export interface RunFolderOptions {
+interface RunFolderOptions {
   /** The experiment file, which must not be overwritten. */
   readonly source?: string;
   /** What will be written there. Default: a run. */
@@ -86,7 +86,7 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeConfig(yaml: string): void {
-    this.writeFile('config.yaml', yaml);
+    this.writeFile(CONFIG, yaml);
   }
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
@@ -106,6 +106,33 @@ export class RunFolder {
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeResult(result: Result): void {
     writeAtomically(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+  }
+}
+
+/** The name of the experiment file that the lab writes. Users may give their own the same name. */
+const CONFIG = 'config.yaml';
+
+interface Ownership {
+  /** A file or folder whose presence shows that the lab wrote the `config.yaml` beside it. */
+  readonly mark: string;
+  /** The file of the experiment that is about to be written into the folder. */
+  readonly source: string | undefined;
+}
+
+/**
+ * Keeps the lab from overwriting a user's experiment.
+ * @throws {Error} when the folder has a `config.yaml` that the lab must not replace.
+ */
+export function assertOwnFolder(path: string, { mark, source }: Ownership): void {
+  const config = join(path, CONFIG);
+  if (!exists(config)) return;
+  if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {
+    throw new Error(`its ${CONFIG} is the experiment itself, and would be replaced`);
+  }
+  if (!exists(join(path, mark))) {
+    throw new Error(
+      `it holds a ${CONFIG} which the lab has not written, and which would be replaced`,
+    );
   }
 }
 

@@ -11,7 +11,7 @@ import type { RunPlan } from '../experiments/plan.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { Recorder } from '../trace/recorder.ts';
 
-export interface TcpOptions {
+interface TcpOptions {
   readonly start: NodeStart;
   /** Known only to the processes of the run. */
   readonly secret: string;

@@ -65,7 +65,7 @@ export class SimNode<M> implements Transport<M>, Clock {
     return false;
   }
 
-  /** A simulated host is never congested, so there is nothing to pause. */
+  /** Does nothing: only nodes over TCP hold back messages before the start. */
   pause(): void {}
 
   bind(handlers: TransportHandlers<M>): void {

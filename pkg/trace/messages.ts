@@ -7,10 +7,10 @@ import type { Json, JsonObject } from '../core/json.ts';
 import type { TraceRecord } from './record.ts';
 
 /** `lost`: its sender or receiver died, or had a link closed. `open`: in flight when the run ended. */
-export type Fate = 'received' | 'dropped' | 'lost' | 'open';
+type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
 /** One copy of a message. A fault may make several. */
-export interface Copy {
+interface Copy {
   readonly from: NodeId;
   readonly to: NodeId;
   /** Unique in the run together with `from` and `to`. Absent for dropped messages, and in traces of older versions. */
@@ -24,54 +24,6 @@ export interface TracedMessage extends Copy {
   readonly receivedMs: number | null;
   readonly fate: Fate;
   readonly body: JsonObject;
-}
-
-/** The copies that a `send` record stands for; none for other records. */
-export function copiesSent({ kind, node, to, id, copies }: TraceRecord): readonly Copy[] {
-  if (kind !== 'send' || !isNodeId(to)) return [];
-  if (typeof id !== 'number') return [{ from: node, to, id: undefined }];
-  const length = typeof copies === 'number' ? copies : 1;
-  return Array.from({ length }, (_, index) => ({ from: node, to, id: id + index }));
-}
-
-/** The copy that a `receive` record stands for; undefined for other records. */
-export function copyReceived({ kind, node, from, id }: TraceRecord): Copy | undefined {
-  if (kind !== 'receive' || !isNodeId(from)) return undefined;
-  return { from, to: node, id: typeof id === 'number' ? id : undefined };
-}
-
-/** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */
-export class UnmatchedCopies<T> {
-  readonly #items = new Map<string, T[]>();
-
-  add(copy: Copy, body: JsonObject, item: T): void {
-    const key = keyOf(copy, body);
-    const items = this.#items.get(key);
-    if (items === undefined) this.#items.set(key, [item]);
-    else items.push(item);
-  }
-
-  has(copy: Copy, body: JsonObject): boolean {
-    return this.#items.has(keyOf(copy, body));
-  }
-
-  /** If several copies look the same, takes the first. */
-  take(copy: Copy, body: JsonObject): T | undefined {
-    const key = keyOf(copy, body);
-    const items = this.#items.get(key);
-    const first = items?.shift();
-    if (items?.length === 0) this.#items.delete(key);
-    return first;
-  }
-
-  *[Symbol.iterator](): Generator<T> {
-    for (const items of this.#items.values()) yield* items;
-  }
-}
-
-/** Traces of older versions have no ids, so the body identifies the message there. */
-function keyOf({ from, to, id }: Copy, body: JsonObject): string {
-  return `${from}>${to}:${id ?? JSON.stringify(body)}`;
 }
 
 type Sent = Omit<TracedMessage, 'receivedMs' | 'fate'>;
@@ -132,6 +84,54 @@ export class MessageReader {
     if (sent === undefined) this.#earlyReceipts.add(copy, body, receipt);
     else this.#emit({ ...sent, ...receipt });
   }
+}
+
+/** The copies that a `send` record stands for; none for other records. */
+export function copiesSent({ kind, node, to, id, copies }: TraceRecord): readonly Copy[] {
+  if (kind !== 'send' || !isNodeId(to)) return [];
+  if (typeof id !== 'number') return [{ from: node, to, id: undefined }];
+  const length = typeof copies === 'number' ? copies : 1;
+  return Array.from({ length }, (_, index) => ({ from: node, to, id: id + index }));
+}
+
+/** The copy that a `receive` record stands for; undefined for other records. */
+export function copyReceived({ kind, node, from, id }: TraceRecord): Copy | undefined {
+  if (kind !== 'receive' || !isNodeId(from)) return undefined;
+  return { from, to: node, id: typeof id === 'number' ? id : undefined };
+}
+
+/** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */
+export class UnmatchedCopies<T> {
+  readonly #items = new Map<string, T[]>();
+
+  add(copy: Copy, body: JsonObject, item: T): void {
+    const key = keyOf(copy, body);
+    const items = this.#items.get(key);
+    if (items === undefined) this.#items.set(key, [item]);
+    else items.push(item);
+  }
+
+  has(copy: Copy, body: JsonObject): boolean {
+    return this.#items.has(keyOf(copy, body));
+  }
+
+  /** If several copies look the same, takes the first. */
+  take(copy: Copy, body: JsonObject): T | undefined {
+    const key = keyOf(copy, body);
+    const items = this.#items.get(key);
+    const first = items?.shift();
+    if (items?.length === 0) this.#items.delete(key);
+    return first;
+  }
+
+  *[Symbol.iterator](): Generator<T> {
+    for (const items of this.#items.values()) yield* items;
+  }
+}
+
+/** Traces of older versions have no ids, so the body identifies the message there. */
+function keyOf({ from, to, id }: Copy, body: JsonObject): string {
+  return `${from}>${to}:${id ?? JSON.stringify(body)}`;
 }
 
 const EMPTY_BODY: JsonObject = {};

@@ -12,9 +12,10 @@
  * | `stop`      | master     | `round`: the oracle's stop                                          |
  * | `fault`     | master     | `turn` (begin, heal), `entry`, `action`, `nodes`, `over`: an entry of the schedule |
  * | `back`      | master     | `id`: a new process continues the work of a killed one              |
+ * | `unreachable` | master   | `id`, `forMs`, `isBack`: a node did not answer for a while          |
  * | `clocks`    | master     | `offsets`: by node `offsetMs` from its own clock, and `errorMs`     |
- * | `end`       | master     | `orderly`, `cause`, `plannedMs` (if that time was over), `runMs`: the last record; messages may come after `runMs` |
- * | `spread`, `known`, `averages`, `held`, `killed`, `traffic` | master | totals of a crowd, whose nodes write no records |
+ * | `end`       | master     | `orderly`, `cause`, `plannedMs` (if reached), `runMs`: the last record |
+ * | `spread`, `known`, `averages`, `held`, `killed`, `traffic` | master | totals over the nodes of a crowd |
  * | `round`     | node       | `round`, `value`, `heard`: the [sender, value] pairs it was made of |
  * | `missing`   | node       | `round`, `from`: silent nodes at the end of a synchronous round     |
  * | `estimate`  | node       | `rounds`: H under `stop: local`                                     |
@@ -31,11 +32,14 @@
  * | `averaged`  | node       | `value`: the result of averaging                                    |
  * | `clock`     | node       | `local`, `value`: its hardware and its logical clock, at the start  |
  * | `adjust`    | node       | the same after a correction, `round`, `by`, `heard`: the estimates  |
+ * | `severed`   | node       | `peer`, `code`: a link was closed permanently                       |
  * | `crash`     | node       | `afterSends`, `view`: its last fact, then it kills itself           |
  * | `counts`    | node       | the fields of `Counts`, and the process's `view`: its last record   |
  * | `send`      | node       | level `full`: `to`, `id`, `copies` (if a fault made several), `body` |
  * | `drop`      | node       | level `full`: `to`, `body`: a fault dropped it                      |
  * | `receive`   | node       | level `full`: `from`, `id` (that of its copy), `body`, `over`       |
+ *
+ * Messages may still be recorded after the `runMs` of `end`.
  *
  * The round in which a node crashed is that of its last `round` record. Its `view` may be ahead: a step
  * that finishes several rounds is over before its first send goes out.
@@ -74,4 +78,18 @@ export interface Counts {
   readonly byKind: Readonly<Record<string, number>>;
   /** By peer: [sent, dropped, received]. */
   readonly peers: Readonly<Record<string, readonly [number, number, number]>>;
+}
+
+/**
+ * Sorts records by time. The sort is stable, so that causes stay before their effects: a node is not dead before it
+ * starts.
+ */
+export function sortRecords(records: readonly TraceRecord[]): TraceRecord[] {
+  const ordered = records.toSorted((a, b) => a.at - b.at);
+  return [0, 1, 2].flatMap((rank) => ordered.filter((r) => rankOf(r) === rank));
+}
+
+/** The `run` record comes first and the `end` record last, whatever the clocks of the hosts say. */
+function rankOf({ kind }: TraceRecord): number {
+  return kind === 'run' ? 0 : kind === 'end' ? 2 : 1;
 }

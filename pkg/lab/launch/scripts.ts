@@ -8,7 +8,7 @@ import { nodePlaces } from '../../experiments/config/roster.ts';
 import { makeFolder } from '../../trace/folder.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { copyUserFiles } from '../needed-files.ts';
-import { assertOwnFolder } from '../own-folder.ts';
+import { assertOwnFolder } from '../run-folder.ts';
 import { writeSecret } from './secret.ts';
 import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
@@ -17,7 +17,7 @@ import { planRun } from '../../experiments/plan-run.ts';
 /** The least time to wait for nodes to join, as a person starts them one by one. */
 const BY_HAND_JOIN_MS = 600_000;
 
-export interface ScriptOptions {
+interface ScriptOptions {
   readonly config: ExperimentConfig;
   /** The file of the experiment. */
   readonly source: string;

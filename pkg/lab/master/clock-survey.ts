@@ -9,13 +9,13 @@
 import type { NodeId } from '../../core/ids.ts';
 
 /** How far a node's clock is ahead of the master's. */
-export interface ClockOffset {
+interface ClockOffset {
   readonly offsetMs: number;
   /** An upper bound on the error of the offset. */
   readonly errorMs: number;
 }
 
-export interface SurveyPort {
+interface SurveyPort {
   /** The master's clock, in ms since 1970. */
   readonly now: () => number;
   /** Requests a node's time; undefined when the node does not answer. */
@@ -64,11 +64,11 @@ function zeroIfInsignificant({ offsetMs, errorMs }: ClockOffset): ClockOffset {
 /** Makes one round trip, and keeps its offset if it is the most precise so far. */
 async function measureOffset(
   id: NodeId,
-  { now, requestTime: ask }: SurveyPort,
+  { now, requestTime }: SurveyPort,
   best: Map<NodeId, ClockOffset>,
 ): Promise<void> {
   const sentAt = now();
-  const nodeTime = await ask(id);
+  const nodeTime = await requestTime(id);
   const receivedAt = now();
   const errorMs = (receivedAt - sentAt) / 2;
   if (nodeTime === undefined || errorMs >= (best.get(id)?.errorMs ?? Infinity)) return;

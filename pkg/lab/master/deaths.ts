@@ -43,13 +43,13 @@ export class Deaths {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
     entry.exited = true;
-    this.#run.waiting.recheck();
-    const { incarnation: life } = entry;
+    this.#run.waits.recheck();
+    const { incarnation } = entry;
     // Its last messages may still be in the socket. If its host was lost, the process may even still be running.
     const timeoutMs = end.code === null && end.signal === null ? LINK_LOST_MS : LAST_MESSAGES_MS;
-    await this.#run.waiting.within(timeoutMs, () => !this.#run.node.mesh.isConnected(id));
+    await this.#run.waits.within(timeoutMs, () => !this.#run.node.mesh.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';
-    if (entry.incarnation === life)
+    if (entry.incarnation === incarnation)
       this.declareDead(id, `its process ended (${endText(end)})`, byItself);
   }
 
@@ -57,13 +57,13 @@ export class Deaths {
   async linkDown(id: NodeId): Promise<void> {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
-    const { incarnation: life } = entry;
-    this.#run.waiting.recheck();
+    const { incarnation } = entry;
+    this.#run.waits.recheck();
     const timeoutMs = this.#run.monitor.isCrashing(id) ? LAST_MESSAGES_MS : LINK_LOST_MS;
     const isBack = (): boolean => this.#run.isOver || this.#run.node.mesh.isConnected(id);
-    const back = await this.#run.waiting.within(timeoutMs, isBack);
+    const back = await this.#run.waits.within(timeoutMs, isBack);
     // The node may have been restarted in the meantime.
-    if (!back && entry.incarnation === life)
+    if (!back && entry.incarnation === incarnation)
       this.declareDead(id, `its link is down for ${timeoutMs} ms`);
   }
 
@@ -80,10 +80,10 @@ export class Deaths {
     this.#run.issue(this.#run.monitor.died(id, forNow));
     this.#run.broadcast({ kind: 'gone', id, forNow });
     if (this.#run.startedAt === undefined)
-      this.#run.waiting.abort(`${id} was lost before the experiment began: ${cause}`);
+      this.#run.waits.abort(`${id} was lost before the experiment began: ${cause}`);
     else this.#recordDeath(id, cause, planned);
     this.giveUpStranded();
-    this.#run.waiting.recheck();
+    this.#run.waits.recheck();
   }
 
   /** Records a death during the run, and ends the run when there were more than it can tolerate. */
@@ -92,7 +92,7 @@ export class Deaths {
     const { faulty, faultyMax: f } = this.#run.monitor;
     const killed = this.#run.nodes.where((entry) => entry.diedUnplanned);
     if (faulty <= f || this.#run.options.allowOverBudget || killed.length === 0) return;
-    this.#run.waiting.abort(
+    this.#run.waits.abort(
       `${idList(killed)} crashed unexpectedly, which makes ${faulty} faulty nodes, and f = ${f}: ${cause}`,
     );
   }
@@ -108,6 +108,6 @@ export class Deaths {
       this.#run.issue(this.#run.monitor.died(id, false));
       this.#run.broadcast({ kind: 'gone', id, forNow: false });
     }
-    if (ids.length > 0) this.#run.waiting.recheck();
+    if (ids.length > 0) this.#run.waits.recheck();
   }
 }

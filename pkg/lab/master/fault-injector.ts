@@ -5,7 +5,7 @@ import type { Signal } from '../../runtime/children.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
 import type { RunContext } from './run-context.ts';
 
-export interface FaultEvents {
+interface FaultEvents {
   /** It is time to restart a killed node. */
   readonly restartDue: (id: NodeId) => void;
   /** A node that was already dead has been killed permanently. */
@@ -58,7 +58,7 @@ export class FaultInjector {
     // A node that has already died needs no signal.
     if (this.#run.group.signal(id, name) || this.#run.group.launchesNodes) return;
     if (this.#run.nodes.get(id)?.gone === true) return;
-    this.#run.waiting.abort(
+    this.#run.waits.abort(
       `cannot send ${name} to ${id}: the lab reaches only nodes that it has launched`,
     );
   }

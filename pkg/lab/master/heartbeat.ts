@@ -16,7 +16,7 @@ const SILENT_BEATS = 15;
 /** The limit rises to this multiple of the slowest answer of any node, if that is longer. */
 const SLOWEST_ANSWER_FACTOR = 4;
 
-export interface HeartbeatOptions {
+interface HeartbeatOptions {
   /** Nodes that have to answer now. */
   readonly watched: () => readonly NodeId[];
   /** Resolves with true when the node answers; with false, or never, when it does not. */
@@ -55,7 +55,7 @@ export class Heartbeat {
 
   /** One beat: public for tests. */
   beat(): void {
-    const { watched, onSilent: silent } = this.#options;
+    const { watched, onSilent } = this.#options;
     const ids = watched();
     // Nodes that are not watched for a while start with a fresh count.
     this.#pending = new Map([...this.#pending].filter(([id]) => ids.includes(id)));
@@ -67,7 +67,7 @@ export class Heartbeat {
       } else {
         pending.beats += 1;
         if (!pending.inFlight) void this.#ping(id, pending);
-        if (pending.beats >= beatsMax) silent(id, pending.beats * BEAT_MS);
+        if (pending.beats >= beatsMax) onSilent(id, pending.beats * BEAT_MS);
       }
     }
   }

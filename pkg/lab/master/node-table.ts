@@ -33,9 +33,9 @@ export class NodeTable {
           connected: false,
           gone: false,
           reviving: false,
-          life: 0,
-          ended: false,
-          killed: false,
+          incarnation: 0,
+          exited: false,
+          diedUnplanned: false,
           records: 0,
           memorable: 0,
           missing: undefined,
@@ -53,8 +53,12 @@ export class NodeTable {
   renew(id: NodeId): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
-    const fresh = { address: undefined, connected: false, gone: false, ended: false };
-    Object.assign(entry, { ...fresh, reviving: true, life: entry.incarnation + 1 });
+    entry.address = undefined;
+    entry.connected = false;
+    entry.gone = false;
+    entry.exited = false;
+    entry.reviving = true;
+    entry.incarnation += 1;
   }
 
   /** Ids of the nodes for which `test` holds, in plan order. */

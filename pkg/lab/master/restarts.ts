@@ -26,10 +26,7 @@ export class Restarts {
     const kills = this.#faults.killsOf(id);
     const isDead = (): boolean => entry.gone && (entry.exited || !this.#run.group.launchesNodes);
     // The old process dies quickly, but a busy machine may report that late.
-    await this.#run.waiting.within(
-      this.#run.options.setup.runMs,
-      () => this.#run.isOver || isDead(),
-    );
+    await this.#run.waits.within(this.#run.options.setup.runMs, () => this.#run.isOver || isDead());
     // If it was killed again in the meantime, the later fault decides whether it restarts.
     if (this.#run.isOver || !isDead() || this.#faults.killsOf(id) !== kills) return;
     this.#faults.clearKill(id);
@@ -58,10 +55,11 @@ export class Restarts {
   }
 
   /** Lets a new process that is ready rejoin the experiment, unless it has died in the meantime. */
-  async resume(id: NodeId, life: number): Promise<void> {
+  async resume(id: NodeId, incarnation: number): Promise<void> {
     const clocks = await this.#run.group.measureClocks([id]);
     const entry = this.#run.nodes.get(id);
-    if (this.#run.isOver || entry === undefined || entry.gone || entry.incarnation !== life) return;
+    if (this.#run.isOver || entry === undefined || entry.gone || entry.incarnation !== incarnation)
+      return;
     this.#run.recorder.record(clocks);
     const missed = this.#run.monitor.back(id);
     entry.reviving = false;
@@ -71,6 +69,6 @@ export class Restarts {
     if (missed !== undefined) {
       this.#run.group.send(id, { kind: 'command', name: missed.command, args: missed.args });
     }
-    this.#run.waiting.recheck();
+    this.#run.waits.recheck();
   }
 }

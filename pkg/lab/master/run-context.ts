@@ -15,10 +15,10 @@ import { NodeGroup, type NodeGroupEvents } from './node-group.ts';
 import { NodeTable } from './node-table.ts';
 import { filesOf, type MasterOptions } from './options.ts';
 import { RunHosts } from './run-hosts.ts';
-import { Waiting } from './waiting.ts';
+import { WaitSet } from './waiting.ts';
 
 /** What the network and the launcher report about nodes. */
-export interface NodeEvents extends NodeGroupEvents {
+interface NodeEvents extends NodeGroupEvents {
   readonly processEnded: (id: NodeId, end: ProcessEnd) => void;
   readonly linkDown: (id: NodeId) => void;
 }
@@ -32,7 +32,7 @@ export class RunContext {
   readonly hosts: RunHosts | undefined;
   readonly group: NodeGroup;
   readonly monitor: RunMonitor;
-  readonly waiting = new Waiting();
+  readonly waits = new WaitSet();
   /** When the trace began, by `performance.now()`. */
   startedAt: number | undefined;
   /** The end of the run has been recorded, so deaths and restarts no longer count. */
@@ -85,7 +85,7 @@ export class RunContext {
       childEnded: (child, end) => events.processEnded(idOf(child), end),
     });
     node.observe({
-      peerUp: () => this.waiting.recheck(),
+      peerUp: () => this.waits.recheck(),
       peerDown: (id) => events.linkDown(id),
       peerFailed: (id, error) => events.lost(id, `its link failed: ${error.message}`),
     });

@@ -10,7 +10,7 @@ import { OWN_VERSION } from '../own-version.ts';
 import { LabNode, type NodeEnd } from './lab-node.ts';
 
 /** What a node must know to join, from its scripts or its command line. */
-export interface JoinOptions {
+interface JoinOptions {
   readonly id: NodeId;
   /** Where to listen; port 0 takes a free one. */
   readonly ip: string;

@@ -11,7 +11,7 @@ import { Recorder } from '../../trace/recorder.ts';
 import type { Resume } from '../control/messages.ts';
 import { asRecord, asString } from '../../wire/shape.ts';
 
-export interface JournalOptions {
+interface JournalOptions {
   readonly id: NodeId;
   readonly now: () => number;
   /** The file for stable storage; absent: nothing is kept. */
@@ -23,9 +23,9 @@ export class Journal {
   readonly #recorder: Recorder;
   readonly #storage: StableStorage | undefined;
 
-  constructor({ id, now, memoryFile, sendRecord: handIn }: JournalOptions) {
+  constructor({ id, now, memoryFile, sendRecord }: JournalOptions) {
     this.#storage = memoryFile === undefined ? undefined : new StableStorage(memoryFile);
-    this.#recorder = new Recorder(id, now, handIn);
+    this.#recorder = new Recorder(id, now, sendRecord);
   }
 
   record(fact: Fact): void {

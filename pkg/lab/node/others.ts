@@ -24,7 +24,7 @@ const REFUSED_MS = 5000;
 /** How many unreachable nodes a message names. */
 const NAMED_MAX = 3;
 
-export class Others {
+export class RunPeers {
   readonly #self: NodeId;
   readonly #node: TcpNode;
   /** Peers to which a link is still missing. */
@@ -36,7 +36,7 @@ export class Others {
   /** Peers whose link has failed. They may be alive, but their messages in flight are lost. */
   readonly #failedLinks = new Set<NodeId>();
   /** Why the last dial of each peer failed, and since when dials have failed for that reason. */
-  readonly #dialFailures = new Map<NodeId, { readonly why: string; readonly since: number }>();
+  readonly #dialFailures = new Map<NodeId, { readonly reason: string; readonly since: number }>();
   /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
   readonly #lastMessages = new Map<NodeId, () => void>();
   /** The restart that put this process in the place of a dead one; 0 for a first process. */
@@ -112,20 +112,20 @@ export class Others {
   /** Notes a failed dial. The mesh keeps trying. */
   dialFailed(id: NodeId, reason: string): void {
     const last = this.#dialFailures.get(id);
-    const since = last?.why === reason ? last.since : performance.now();
-    this.#dialFailures.set(id, { why: reason, since });
+    const since = last?.reason === reason ? last.since : performance.now();
+    this.#dialFailures.set(id, { reason, since });
   }
 
   /** Whether dials of a live peer have been refused for so long that further attempts are pointless. */
   isRefusedBy(id: NodeId): boolean {
-    const { why: reason = '', since = Infinity } = this.#dialFailures.get(id) ?? {};
+    const { reason = '', since = Infinity } = this.#dialFailures.get(id) ?? {};
     const isLong = performance.now() - since >= REFUSED_MS;
     return isLong && REFUSALS.has(reason) && this.#connecting.has(id);
   }
 
   /** Why the last dial of a peer failed, if it did. */
   dialFailure(id: NodeId): string | undefined {
-    return this.#dialFailures.get(id)?.why;
+    return this.#dialFailures.get(id)?.reason;
   }
 
   /** Describes the first few peers that this node cannot reach, with address and reason; '' for none. */

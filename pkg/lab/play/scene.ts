@@ -66,7 +66,7 @@ export interface Opened {
  * Explains why a run may fail: sentences on how many nodes fail and how many the algorithm
  * tolerates, with the lab's own numbers.
  */
-export function describeGuarantees(config: ExperimentConfig): readonly string[] {
+function describeGuarantees(config: ExperimentConfig): readonly string[] {
   const outside = outsideModelOf(config);
   const f = ownNumber(config, 'f');
   return [

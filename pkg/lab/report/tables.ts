@@ -10,7 +10,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { recordedMs } from '../../trace/recorder.ts';
 import type { Result } from '../../experiments/experiment.ts';
 
-export interface ExportRow {
+interface ExportRow {
   readonly table: string;
   /** By column. All rows of a table have the same columns in the same order. */
   readonly cells: Readonly<Record<string, unknown>>;

@@ -9,7 +9,7 @@ import { shardSchema, type Shard } from '../shard.ts';
 import type { SearchOutcome } from './search.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
-export interface Seeds {
+interface Seeds {
   readonly firstSeed: number;
   /** Seeds `firstSeed` ... `firstSeed + runs - 1`. */
   readonly runs: number;

@@ -18,7 +18,7 @@ export interface SweepCell {
 }
 
 /** A combination that is not a valid experiment, and is left out on request. */
-export interface SkippedCell extends Omit<SweepCell, 'config'> {
+interface SkippedCell extends Omit<SweepCell, 'config'> {
   readonly problem: string;
 }
 

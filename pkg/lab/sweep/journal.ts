@@ -40,7 +40,7 @@ const headSchema = z.object({
   config: z.unknown(),
 });
 
-export interface SweepJournalOptions {
+interface SweepJournalOptions {
   /** The part of the sweep whose runs it holds. */
   readonly shard?: Shard;
   /** Runs that were done elsewhere. They replace those of the journal. */

@@ -32,7 +32,7 @@ export interface SweepReport {
 
 type Values = Readonly<Record<string, unknown>>;
 
-export interface SkippedReport {
+interface SkippedReport {
   readonly cell: number;
   readonly values: Values;
   /** Why it is not valid. */

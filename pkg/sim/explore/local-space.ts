@@ -29,7 +29,7 @@ export interface StepOutcome {
   readonly afterSends?: number;
 }
 
-export interface LocalStep {
+interface LocalStep {
   readonly whole: StepOutcome;
   /**
    * The results of crashes during the step: before the first send when the process starts, and after each
@@ -40,7 +40,7 @@ export interface LocalStep {
   readonly idle: boolean;
 }
 
-export interface LocalSpaceOptions<M> {
+interface LocalSpaceOptions<M> {
   readonly id: NodeId;
   readonly make: () => Explorable<M>;
   /** A fact with its lists in an order that does not depend on the order of events. */

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { parseRecord } from '../../../../pkg/lab/control/parse-record.ts';
+import { parseRecord } from '../../../../pkg/lab/control/messages.ts';
 import { Trace } from '../../../support/records.ts';
 import { expectRefused } from '../../../support/refusal.ts';
 

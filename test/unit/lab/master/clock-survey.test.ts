@@ -11,7 +11,7 @@ function master(aheadMs: number, trips: readonly (readonly [there: number, back:
   let [now, trip] = [1000, 0];
   return {
     now: () => now,
-    ask: async (id: string) => {
+    requestTime: async (id: string) => {
       if (id === N2) return undefined;
       const [there, back] = trips[trip++ % trips.length]!;
       const theirs = now + there + aheadMs;

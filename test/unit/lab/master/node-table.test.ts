@@ -11,7 +11,7 @@ describe('Roster', () => {
       address: undefined,
       connected: false,
       gone: false,
-      killed: false,
+      diedUnplanned: false,
       reviving: false,
       records: 0,
       memorable: 0,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { RunEnded, Waiting } from '../../../../pkg/lab/master/waiting.ts';
+import { RunEnded, WaitSet } from '../../../../pkg/lab/master/waiting.ts';
 import { expectTold } from '../../../support/facts.ts';
 
 /** Far above what anything here takes. */
@@ -14,13 +14,13 @@ function failed(wait: Promise<void>): Promise<unknown> {
   );
 }
 
-describe('Waiting', () => {
+describe('WaitSet', () => {
   it('does not wait for what is true already', async () => {
-    expect(await new Waiting().within(0, () => true)).to.equal(true);
+    expect(await new WaitSet().within(0, () => true)).to.equal(true);
   });
 
   it('wakes those for whom it has become true, and lets the others wait', async () => {
-    const waiting = new Waiting();
+    const waiting = new WaitSet();
     const woken: string[] = [];
     let count = 0;
     const wait = (name: string, target: number): Promise<unknown> =>
@@ -40,7 +40,7 @@ describe('Waiting', () => {
   });
 
   it('looks only when it is told to, and never again after that', async () => {
-    const waiting = new Waiting();
+    const waiting = new WaitSet();
     let looked = 0;
     const done = waiting.within(LONG_MS, () => ++looked > 1);
     expect(looked).to.equal(1);
@@ -51,7 +51,7 @@ describe('Waiting', () => {
   });
 
   it('gives up in time, and does not look again', async () => {
-    const waiting = new Waiting();
+    const waiting = new WaitSet();
     let looked = 0;
     const reached = await waiting.within(1, () => {
       looked += 1;
@@ -63,7 +63,7 @@ describe('Waiting', () => {
   });
 
   it('says what was waited for in vain, and ends at once when the run is called off', async () => {
-    const waiting = new Waiting();
+    const waiting = new WaitSet();
     const inVain = waiting.until(
       () => false,
       1,

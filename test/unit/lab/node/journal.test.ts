@@ -47,7 +47,7 @@ describe('Journal', () => {
 
   it('goes on after several processes, of which one was killed while it wrote', () => {
     const memoryFile = join(folder, 'memory.jsonl');
-    const options = { id: nodeId('n1'), now: () => 0, memoryFile, handIn: () => undefined };
+    const options = { id: nodeId('n1'), now: () => 0, memoryFile, sendRecord: () => undefined };
     new Journal(options).record(ROUND);
     appendFileSync(memoryFile, '{"kind":"rou');
     const second = new Journal(options);

@@ -1,0 +1,106 @@
+/**
+ * A node's link to its master. It carries control messages and trace records, and has the timeouts that keep a node
+ * from outliving its run: one for a link that stays down, and a deadline for whatever the node waits for.
+ */
+import { MASTER, millis, type NodeId } from '../../core/ids.ts';
+import type { Transport } from '../../host/transport.ts';
+import type { TcpNode } from '../../runtime/tcp-node.ts';
+import type { NodeInfo } from '../../services/node-info.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { JOURNAL_CHANNEL, MASTER_LOST_MS, type ToMaster } from '../control/messages.ts';
+import { sendControl } from '../control/services.ts';
+
+export interface MasterLinkOptions {
+  readonly id: NodeId;
+  /** The version of the node's program. */
+  readonly version: string;
+  readonly master: NodeInfo;
+  /** The node was started by hand, so it must dial the master and send `join`. */
+  readonly byHand: boolean;
+}
+
+interface MasterLinkPort {
+  /** Why the last dial of the master failed, if it did. */
+  readonly dialFailure: () => string | undefined;
+  /** Called when the link has been down for too long, or the deadline has passed. */
+  readonly onTimeout: (reason: string) => void;
+}
+
+const NO_DELAY = millis(0);
+
+/** The addresses that listen on all interfaces of a host. */
+const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '::']);
+
+export class MasterLink {
+  readonly #node: TcpNode;
+  readonly #options: MasterLinkOptions;
+  readonly #port: MasterLinkPort;
+  #records: Transport<string> | undefined;
+  #deadline: NodeJS.Timeout | undefined;
+  /** Set while the link is down. */
+  #lostTimer: NodeJS.Timeout | undefined;
+
+  constructor(node: TcpNode, options: MasterLinkOptions, port: MasterLinkPort) {
+    this.#node = node;
+    this.#options = options;
+    this.#port = port;
+  }
+
+  /** Opens the channel for records, and dials the master if the node was started by hand. */
+  open(): void {
+    const { master, byHand } = this.#options;
+    const { mesh } = this.#node;
+    // Records leave first, so that the trace is never behind what peers have received.
+    mesh.writeFirstTo(MASTER);
+    // The master sends nothing on this channel.
+    this.#records = mesh.transport(JOURNAL_CHANNEL, String);
+    if (byHand) mesh.addPeer({ id: MASTER, ip: master.ip, port: master.port, dial: true });
+  }
+
+  send(message: ToMaster): void {
+    sendControl(this.#node, this.#options.master, message);
+  }
+
+  sendRecord(record: TraceRecord): void {
+    this.#records?.send(MASTER, JSON.stringify(record), NO_DELAY);
+  }
+
+  linkUp(): void {
+    clearTimeout(this.#lostTimer);
+    const isFirstConnection = this.#lostTimer === undefined;
+    if (isFirstConnection && this.#options.byHand) this.#join();
+    this.#lostTimer = undefined;
+  }
+
+  linkDown(): void {
+    this.#lostTimer ??= setTimeout(() => {
+      this.#port.onTimeout(`the master has been gone for ${MASTER_LOST_MS} ms`);
+    }, MASTER_LOST_MS);
+  }
+
+  /**
+   * Replaces the deadline.
+   * @param awaited What the node waits for, as the end of a sentence.
+   */
+  setDeadline(ms: number, awaited: string): void {
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(() => {
+      const failure = this.#node.mesh.isConnected(MASTER) ? undefined : this.#port.dialFailure();
+      const detail = failure === undefined ? '' : ` (${failure})`;
+      this.#port.onTimeout(`waited ${ms} ms for ${awaited}${detail}`);
+    }, ms);
+  }
+
+  clearTimeouts(): void {
+    clearTimeout(this.#deadline);
+    clearTimeout(this.#lostTimer);
+  }
+
+  #join(): void {
+    const { ip: own, port } = this.#node.self;
+    // Peers cannot dial a wildcard address, so they get the local address of the link to the master.
+    const ip = WILDCARDS.has(own) ? (this.#node.mesh.localIpTo(MASTER) ?? own) : own;
+    const { id, version } = this.#options;
+    this.send({ kind: 'join', from: id, ip, port, version });
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * The faults `pause` and `burn` on simulated machines. Both suspend a machine and they may overlap, so a machine runs
+ * only while neither holds it.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { SimNetwork } from '../../sim/sim-network.ts';
+import type { SimNode } from '../../sim/sim-node.ts';
+import { BUSY_MS, IDLE_MS } from '../burning.ts';
+
+export class Stalls<M> {
+  readonly #network: SimNetwork<M>;
+  readonly #isRunOver: () => boolean;
+  /** Each burning machine has a token of its current burn, so that the events of an earlier burn are ignored. */
+  readonly #burning = new Map<SimNode<M>, object>();
+  readonly #paused = new Set<SimNode<M>>();
+
+  constructor(network: SimNetwork<M>, isRunOver: () => boolean) {
+    this.#network = network;
+    this.#isRunOver = isRunOver;
+  }
+
+  /** Starts or ends a pause. */
+  pause(id: NodeId, on: boolean): void {
+    const node = this.#network.get(id);
+    if (node === undefined) return;
+    if (on) {
+      this.#paused.add(node);
+      node.suspend();
+    } else if (this.#paused.delete(node) && !this.#burning.has(node)) {
+      // A node that also burns continues at its next idle moment.
+      node.resume();
+    }
+  }
+
+  /** Starts or ends a burn: the machine runs for `IDLE_MS`, is suspended for `BUSY_MS`, and so on. */
+  burn(id: NodeId, on: boolean): void {
+    const node = this.#network.get(id);
+    if (node === undefined || node.dead) return;
+    if (!on) this.#burning.delete(node);
+    if (!on || this.#burning.has(node)) return;
+    const token = {};
+    this.#burning.set(node, token);
+    const { queue } = this.#network;
+    const cycle = (): void => {
+      const current = this.#burning.get(node);
+      if (current !== undefined && current !== token) return;
+      if (!this.#paused.has(node)) node.resume();
+      if (this.#isRunOver() || current === undefined) return;
+      queue.schedule(queue.now + IDLE_MS, () => {
+        if (this.#burning.get(node) === token) node.suspend();
+      });
+      queue.schedule(queue.now + IDLE_MS + BUSY_MS, cycle);
+    };
+    cycle();
+  }
+}
