@@ -1,10 +1,10 @@
-/** The log of the master in the folder of its run. */
+/** Writes `logs/master.log` in the folder of a run. */
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { streamLog, type Log } from '../runtime/log.ts';
 import type { RunFolder } from './run-folder.ts';
 
-export interface MasterLog {
+interface MasterLog {
   readonly write: Log;
   /** Resolves when the file is closed. */
   readonly end: () => Promise<void>;

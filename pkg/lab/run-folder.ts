@@ -1,10 +1,9 @@
-/**
- * The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`.
- */
-import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+/** The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`. */
+import { appendFileSync, mkdirSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LabError, errorText } from '../core/errors.ts';
 import {
+  exists,
   linkFolder,
   localStamp,
   makeFolder,
@@ -12,12 +11,11 @@ import {
   replaceFile,
 } from '../trace/folder.ts';
 import { folderName } from '../experiments/config/folder-name.ts';
-import { demandOwn } from './own-folder.ts';
-import { storedIn, type Stored } from './report/stored-folder.ts';
+import { outputKindIn, type OutputKind } from './report/stored-folder.ts';
 import type { Result } from '../experiments/experiment.ts';
 
-export interface RunFolderOptions {
-  /** The file of the experiment: its folder is not the run's. */
+interface RunFolderOptions {
+  /** The experiment file, which must not be overwritten. */
   readonly source?: string;
   /** What will be written there. Default: a run. */
   readonly holds?: 'run' | 'sweep' | 'search';
@@ -32,10 +30,9 @@ export class RunFolder {
   }
 
   /**
-   * Makes the folder.
-   * @param out Where; undefined: `runs/<time>-<name>`, and `runs/latest` then links to it.
-   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be made, or holds results already, or a
-   *   user's experiment.
+   * Creates the folder.
+   * @param out Its path. Default: `runs/<time>-<name>`, to which `runs/latest` then links.
+   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or already holds results or a user's experiment.
    */
   static create(
     out: string | undefined,
@@ -47,8 +44,8 @@ export class RunFolder {
     let path = wanted;
     try {
       if (out === undefined) path = makeFreshFolder(wanted);
-      demandFree(path, holds);
-      demandOwn(path, { mark: 'logs', source });
+      assertNoResults(path, holds);
+      assertOwnFolder(path, { mark: 'logs', source });
       makeFolder(join(path, 'logs'));
       if (out === undefined) linkFolder(join(dirname(path), 'latest'), path);
     } catch (error) {
@@ -68,8 +65,8 @@ export class RunFolder {
   }
 
   /**
-   * An empty folder for the logs of one run of several. Logs are appended to, and what a restarted node
-   * must not forget lies among them: one run must not find what another one has left.
+   * Creates an empty folder for the logs of one of several runs. Logs are appended to, and the nodes' stable
+   * storage lies among them, so a run must not find the files of an earlier one.
    * @throws {LabError} `ERR_RUN_FOLDER`.
    */
   freshLogs(name: string): string {
@@ -89,26 +86,53 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeConfig(yaml: string): void {
-    this.writeFile('config.yaml', yaml);
+    this.writeFile(CONFIG, yaml);
   }
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeFile(name: string, text: string): void {
-    writeWhole(join(this.path, name), text);
+    writeAtomically(join(this.path, name), text);
   }
 
-  /** Adds what a protocol says to the log of its node. The trace has it too, so a full disk loses nothing. */
+  /** Appends a protocol's log entry to the log of its node. The trace has it too, so a failed write loses nothing. */
   log(node: string, entry: object): void {
     try {
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
-      // The trace reports what is wrong with the disk.
+      // Writing the trace reports problems with the disk.
     }
   }
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeResult(result: Result): void {
-    writeWhole(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+    writeAtomically(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+  }
+}
+
+/** The name of the experiment file that the lab writes. Users may give their own the same name. */
+const CONFIG = 'config.yaml';
+
+interface Ownership {
+  /** A file or folder whose presence shows that the lab wrote the `config.yaml` beside it. */
+  readonly mark: string;
+  /** The file of the experiment that is about to be written into the folder. */
+  readonly source: string | undefined;
+}
+
+/**
+ * Keeps the lab from overwriting a user's experiment.
+ * @throws {Error} when the folder has a `config.yaml` that the lab must not replace.
+ */
+export function assertOwnFolder(path: string, { mark, source }: Ownership): void {
+  const config = join(path, CONFIG);
+  if (!exists(config)) return;
+  if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {
+    throw new Error(`its ${CONFIG} is the experiment itself, and would be replaced`);
+  }
+  if (!exists(join(path, mark))) {
+    throw new Error(
+      `it holds a ${CONFIG} which the lab has not written, and which would be replaced`,
+    );
   }
 }
 
@@ -116,14 +140,14 @@ export class RunFolder {
  * Refuses to overwrite a run's result or the page of another kind of output. An interrupted sweep
  * may continue in its folder, and an interrupted search may start again.
  */
-function demandFree(path: string, holds: Stored): void {
-  const found = storedIn(path);
+function assertNoResults(path: string, holds: OutputKind): void {
+  const found = outputKindIn(path);
   if (found === undefined || (found === holds && holds !== 'run')) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
   throw new Error(`it holds the results of ${what}; name another folder, or remove this one`);
 }
 
-function writeWhole(file: string, text: string): void {
+function writeAtomically(file: string, text: string): void {
   try {
     replaceFile(file, text);
   } catch (error) {

@@ -7,25 +7,25 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const folders = new Set<string>();
 
-/** Lends a new folder to a task. Nothing of it is left when the promise is settled. */
+/** Runs a task with a new folder, which is removed before the promise settles. */
 export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T>): Promise<T> {
-  // First of all: a signal may come as soon as the folder is there.
-  if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, end);
+  // Install the handlers first: a signal may arrive as soon as the folder exists.
+  if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, onSignal);
   const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));
   folders.add(folder);
   try {
     return await task(folder);
   } finally {
     remove(folder);
-    if (folders.size === 0) for (const signal of SIGNALS) process.off(signal, end);
+    if (folders.size === 0) for (const signal of SIGNALS) process.off(signal, onSignal);
   }
 }
 
-/** Where the program itself listens for the signal, it says when to end. */
-function end(signal: NodeJS.Signals): void {
+/** Removes the folders and raises the signal again, unless the program has its own handler and decides when to exit. */
+function onSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return;
   for (const folder of folders) remove(folder);
-  process.off(signal, end);
+  process.off(signal, onSignal);
   process.kill(process.pid, signal);
 }
 

@@ -1,4 +1,4 @@
-/** Reads a trace record by record, as it may be larger than the memory. */
+/** Reads a trace record by record, because it may not fit into memory. */
 import { Buffer } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
@@ -7,25 +7,25 @@ import { isNodeId } from '../core/ids.ts';
 import { LineSplitter } from '../core/line-splitter.ts';
 import type { TraceRecord } from './record.ts';
 
-const PIECE_BYTES = 1_048_576;
+const CHUNK_BYTES = 1_048_576;
 
 /**
- * The records of a trace, in the order of the file.
- * @throws {LabError} `ERR_TRACE` for a line that is no record. A last line without an end is left out if it is
- *   none: its writer was killed.
+ * The records of a trace, in the order of the file. An incomplete last line, as a killed writer leaves it, is
+ * skipped.
+ * @throws {LabError} `ERR_TRACE` for any other line that is not a record.
  */
 export function* readTrace(path: string): Generator<TraceRecord> {
   const file = openSync(path, 'r');
   try {
-    const piece = Buffer.allocUnsafe(PIECE_BYTES);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     const decoder = new StringDecoder('utf8');
     const lines: string[] = [];
     const splitter = new LineSplitter((line) => lines.push(line));
     let number = 0;
     for (;;) {
-      const bytes = readSync(file, piece);
+      const bytes = readSync(file, chunk);
       if (bytes === 0) break;
-      splitter.push(decoder.write(piece.subarray(0, bytes)));
+      splitter.push(decoder.write(chunk.subarray(0, bytes)));
       for (const line of lines.splice(0)) {
         number += 1;
         const record = parse(line);

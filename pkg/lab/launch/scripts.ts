@@ -7,17 +7,17 @@ import { LabError, errorText } from '../../core/errors.ts';
 import { nodePlaces } from '../../experiments/config/roster.ts';
 import { makeFolder } from '../../trace/folder.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { withFiles } from '../needed-files.ts';
-import { demandOwn } from '../own-folder.ts';
+import { copyUserFiles } from '../needed-files.ts';
+import { assertOwnFolder } from '../run-folder.ts';
 import { writeSecret } from './secret.ts';
 import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { planRun } from '../../experiments/plan-run.ts';
 
-/** People take longer than programs to start eight processes. */
+/** The least time to wait for nodes to join, as a person starts them one by one. */
 const BY_HAND_JOIN_MS = 600_000;
 
-export interface ScriptOptions {
+interface ScriptOptions {
   readonly config: ExperimentConfig;
   /** The file of the experiment. */
   readonly source: string;
@@ -27,7 +27,7 @@ export interface ScriptOptions {
 /**
  * Writes `config.yaml` with the files that it names, `secret`, `master.sh` and one `<node>.sh` per
  * node.
- * @returns what to tell the user.
+ * @returns instructions for the user.
  * @throws {LabError} `ERR_SCRIPTS` when the folder cannot be written, or holds a user's experiment.
  */
 export async function printScripts({ config, source, folder }: ScriptOptions): Promise<string> {
@@ -35,14 +35,16 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   const joinMs = Math.max(config.master.joinMs, BY_HAND_JOIN_MS);
   const fixed: ExperimentConfig = { ...config, master: { ...config.master, port, joinMs } };
   const path = resolve(folder);
-  // What the run needs does not depend on the seed.
+  // The files that the run needs do not depend on the seed.
   const plan = planRun(fixed, fixed.seed ?? 0);
   const ids = nodePlaces(fixed).map(({ id }) => id);
   try {
-    demandOwn(path, { mark: 'master.sh', source });
+    assertOwnFolder(path, { mark: 'master.sh', source });
     makeFolder(path);
-    const filed = withFiles(fixed, plan, (name, text) => writeFileSync(join(path, name), text));
-    writeFileSync(join(path, 'config.yaml'), stringify(filed));
+    const stored = copyUserFiles(fixed, plan, (name, text) =>
+      writeFileSync(join(path, name), text),
+    );
+    writeFileSync(join(path, 'config.yaml'), stringify(stored));
     writeSecret(join(path, 'secret'));
     writeScript(join(path, 'master.sh'), 'master.js', '');
     for (const id of ids) writeScript(join(path, `${id}.sh`), 'node.js', ` --id ${id}`);

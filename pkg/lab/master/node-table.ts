@@ -1,4 +1,4 @@
-/** What the master knows about each node: how far it has come, and whether it lives. */
+/** What the master knows about each node: its address, its phase in the run, and whether it is alive. */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
 
@@ -6,15 +6,15 @@ interface Entry {
   address: NodeAddress | undefined;
   connected: boolean;
   gone: boolean;
-  /** A process has been started in place of a dead one, and is not there yet. */
+  /** A process has been started in place of a dead one, and has not resumed the experiment yet. */
   reviving: boolean;
   /** How many processes of this node have been replaced: reports about an older one are ignored. */
-  life: number;
+  incarnation: number;
   /** Its process has ended, if the lab has launched it. */
-  ended: boolean;
-  /** Gone without having been told to. */
-  killed: boolean;
-  /** How many records of its trace have come, and how many of those are to be remembered. */
+  exited: boolean;
+  /** The node died, and the plan did not call for that. */
+  diedUnplanned: boolean;
+  /** How many of its records have arrived, and how many of those are also in its stable storage. */
   records: number;
   memorable: number;
   /** Set once it has reported its message counts: the nodes from which it got no `fin`. */
@@ -33,9 +33,9 @@ export class NodeTable {
           connected: false,
           gone: false,
           reviving: false,
-          life: 0,
-          ended: false,
-          killed: false,
+          incarnation: 0,
+          exited: false,
+          diedUnplanned: false,
           records: 0,
           memorable: 0,
           missing: undefined,
@@ -49,12 +49,16 @@ export class NodeTable {
     return this.#entries.get(id);
   }
 
-  /** A process is started in place of a dead one. */
+  /** Resets the entry for a process that is started in place of a dead one. */
   renew(id: NodeId): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
-    const fresh = { address: undefined, connected: false, gone: false, ended: false };
-    Object.assign(entry, { ...fresh, reviving: true, life: entry.life + 1 });
+    entry.address = undefined;
+    entry.connected = false;
+    entry.gone = false;
+    entry.exited = false;
+    entry.reviving = true;
+    entry.incarnation += 1;
   }
 
   /** Ids of the nodes for which `test` holds, in plan order. */
@@ -63,7 +67,7 @@ export class NodeTable {
   }
 
   /** The addresses of the live nodes. */
-  book(): NodeAddress[] {
+  liveAddresses(): NodeAddress[] {
     return [...this.#entries.values()].flatMap(({ address, gone }) =>
       address === undefined || gone ? [] : address,
     );

@@ -1,7 +1,7 @@
 /**
  * Restarts killed nodes. When the new process joins, it gets the setup and learns how much of its trace the master
  * has, and the other nodes get its address. Once it is ready, it gets the current link faults, the start time and
- * any order that it missed. It does not wait for its links, because other nodes may be paused.
+ * any command that it missed. It does not wait for its links, because other nodes may be paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -24,12 +24,9 @@ export class Restarts {
     const entry = this.#run.nodes.get(id);
     if (entry === undefined) return;
     const kills = this.#faults.killsOf(id);
-    const isDead = (): boolean => entry.gone && (entry.ended || !this.#run.group.launches);
+    const isDead = (): boolean => entry.gone && (entry.exited || !this.#run.group.launchesNodes);
     // The old process dies quickly, but a busy machine may report that late.
-    await this.#run.waiting.within(
-      this.#run.options.setup.runMs,
-      () => this.#run.isOver || isDead(),
-    );
+    await this.#run.waits.within(this.#run.options.setup.runMs, () => this.#run.isOver || isDead());
     // If it was killed again in the meantime, the later fault decides whether it restarts.
     if (this.#run.isOver || !isDead() || this.#faults.killsOf(id) !== kills) return;
     this.#faults.clearKill(id);
@@ -38,7 +35,7 @@ export class Restarts {
     this.#run.group.start(id);
   }
 
-  /** The new process has joined: it and the others learn of each other. */
+  /** Sends the setup to a new process that has joined, and its address to the other nodes. */
   introduce(
     address: NodeAddress,
     { records, memorable }: { readonly records: number; readonly memorable: number },
@@ -50,27 +47,28 @@ export class Restarts {
       return;
     }
     const restart = ++this.#count;
-    const book = this.#run.nodes.book();
-    for (const other of book) {
-      if (other.id !== id) this.#run.group.tell(other.id, { kind: 'back', address, restart });
+    const addresses = this.#run.nodes.liveAddresses();
+    for (const other of addresses) {
+      if (other.id !== id) this.#run.group.send(other.id, { kind: 'back', address, restart });
     }
-    this.#run.group.setUp(id, book, { records, memorable, restart });
+    this.#run.group.sendSetup(id, addresses, { records, memorable, restart });
   }
 
-  /** The new process is ready: it goes on with the others, unless it has died meanwhile. */
-  async resume(id: NodeId, life: number): Promise<void> {
-    const clocks = await this.#run.group.survey([id]);
+  /** Lets a new process that is ready rejoin the experiment, unless it has died in the meantime. */
+  async resume(id: NodeId, incarnation: number): Promise<void> {
+    const clocks = await this.#run.group.measureClocks([id]);
     const entry = this.#run.nodes.get(id);
-    if (this.#run.isOver || entry === undefined || entry.gone || entry.life !== life) return;
+    if (this.#run.isOver || entry === undefined || entry.gone || entry.incarnation !== incarnation)
+      return;
     this.#run.recorder.record(clocks);
     const missed = this.#run.monitor.back(id);
     entry.reviving = false;
     this.#run.recorder.record({ kind: 'back', id });
-    this.#run.group.tell(id, { kind: 'links', faults: this.#faults.links });
-    this.#run.group.go(id, this.#run.clock.epochMs);
+    this.#run.group.send(id, { kind: 'links', faults: this.#faults.links });
+    this.#run.group.sendGo(id, this.#run.clock.epochMs);
     if (missed !== undefined) {
-      this.#run.group.tell(id, { kind: 'command', name: missed.command, args: missed.args });
+      this.#run.group.send(id, { kind: 'command', name: missed.command, args: missed.args });
     }
-    this.#run.waiting.changed();
+    this.#run.waits.recheck();
   }
 }

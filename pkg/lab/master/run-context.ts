@@ -15,10 +15,10 @@ import { NodeGroup, type NodeGroupEvents } from './node-group.ts';
 import { NodeTable } from './node-table.ts';
 import { filesOf, type MasterOptions } from './options.ts';
 import { RunHosts } from './run-hosts.ts';
-import { Waiting } from './waiting.ts';
+import { WaitSet } from './waiting.ts';
 
 /** What the network and the launcher report about nodes. */
-export interface NodeEvents extends NodeGroupEvents {
+interface NodeEvents extends NodeGroupEvents {
   readonly processEnded: (id: NodeId, end: ProcessEnd) => void;
   readonly linkDown: (id: NodeId) => void;
 }
@@ -32,7 +32,7 @@ export class RunContext {
   readonly hosts: RunHosts | undefined;
   readonly group: NodeGroup;
   readonly monitor: RunMonitor;
-  readonly waiting = new Waiting();
+  readonly waits = new WaitSet();
   /** When the trace began, by `performance.now()`. */
   startedAt: number | undefined;
   /** The end of the run has been recorded, so deaths and restarts no longer count. */
@@ -45,25 +45,25 @@ export class RunContext {
     this.monitor = monitorOf(setup.plan);
     const launch = start.by === 'master' ? start.launch : undefined;
     this.hosts = launch === undefined ? undefined : new RunHosts(launch, nodes);
-    this.node = this.#networkNode(events);
+    this.node = this.#createNetworkNode(events);
     this.group = new NodeGroup(this.node, { ...options, hosts: this.hosts }, events);
     const publish = (record: TraceRecord): void => observe({ kind: 'record', record });
     this.recorder = new Recorder(MASTER, () => this.clock.now(), publish);
   }
 
-  /** Records the monitor's order, if there is one, and sends it to all nodes. */
+  /** Records the monitor's command, if there is one, and sends it to all nodes. */
   issue(order: Order | undefined): void {
     if (order === undefined) return;
     this.recorder.record(order.fact);
-    this.tellAll({ kind: 'command', name: order.command, args: order.args });
+    this.broadcast({ kind: 'command', name: order.command, args: order.args });
   }
 
-  tellAll(message: ToNode): void {
+  broadcast(message: ToNode): void {
     const present = this.nodes.where(({ address, gone }) => address !== undefined && !gone);
-    for (const id of present) this.group.tell(id, message);
+    for (const id of present) this.group.send(id, message);
   }
 
-  #networkNode(events: NodeEvents): TcpNode {
+  #createNetworkNode(events: NodeEvents): TcpNode {
     const options = this.options;
     const { ip, listen, port, run, secret, security, setup, limits, log } = options;
     const node = new TcpNode({
@@ -74,7 +74,7 @@ export class RunContext {
       security,
       // The lab's nodes have all the code that they need.
       shippedCode: false,
-      // The master says who is dead.
+      // The master decides which nodes are dead.
       membership: false,
       timeoutMs: setup.joinMs,
       limits,
@@ -85,7 +85,7 @@ export class RunContext {
       childEnded: (child, end) => events.processEnded(idOf(child), end),
     });
     node.observe({
-      peerUp: () => this.waiting.changed(),
+      peerUp: () => this.waits.recheck(),
       peerDown: (id) => events.linkDown(id),
       peerFailed: (id, error) => events.lost(id, `its link failed: ${error.message}`),
     });

@@ -1,21 +1,23 @@
 /**
  * Lowers the priority of nodes when many share few processors. Otherwise the master is scheduled
- * after all of them, and its order to stop comes many rounds late. A small number of nodes keeps
+ * after all of them, and its stop command comes many rounds late. A small number of nodes keeps
  * its priority: they would yield to every other program too, and miss the deadlines of timed
  * rounds.
  */
 import { availableParallelism, getPriority, setPriority } from 'node:os';
 
-/** More nodes than this on each processor are a crowd. */
-const CROWD = 8;
+/** With more nodes than this per processor, the nodes lower their priority. */
+const NODES_PER_PROCESSOR_MAX = 8;
 
-/** How much the nice value of crowded nodes exceeds the master's, and the highest nice value. */
-const NICER = 5;
-const NICEST = 19;
+/** How much the nodes' nice value then exceeds the master's, and the highest nice value. */
+const NICE_INCREMENT = 5;
+const NICE_MAX = 19;
 
 /** The nice value for a node, given that of the master. */
 export function niceness(master: number, nodes: number, processors: number): number {
-  return nodes > CROWD * processors ? Math.min(master + NICER, NICEST) : master;
+  return nodes > NODES_PER_PROCESSOR_MAX * processors
+    ? Math.min(master + NICE_INCREMENT, NICE_MAX)
+    : master;
 }
 
 /** Gives the master priority. This process has inherited the master's nice value. */

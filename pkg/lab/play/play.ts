@@ -1,10 +1,9 @@
-/** One simulated run with all that can be looked at: the result, the page, the run in motion and every step. */
+/** Simulates one run for the playground, and collects its result, report, animation and debugger steps. */
 import { pageOf } from '../../experiments/page.ts';
 import { resolve } from '../../experiments/config/resolved.ts';
 import { buildResult } from '../../experiments/result.ts';
 import type { Page } from '../../report/page.ts';
-import { inOrder } from '../../trace/order.ts';
-import type { TraceRecord } from '../../trace/record.ts';
+import { sortRecords, type TraceRecord } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
@@ -22,22 +21,22 @@ export interface PlayOptions {
 }
 
 export interface Played {
-  /** The trace, in order. Without messages when there are too many to be looked at. */
+  /** The trace, in order. Message records are left out if there are more than `MESSAGES_MAX`. */
   readonly records: readonly TraceRecord[];
   readonly result: Result;
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
-  /** Messages on their way during these steps. */
+  /** The messages in flight during these steps. */
   readonly flights: readonly Flight[];
-  /** There were more messages than can be looked at. */
+  /** There were too many messages to show. */
   readonly crowded: boolean;
 }
 
-/** Records of messages that are kept. Each takes about 200 bytes. */
+/** The limit on message records. Each takes about 200 bytes. */
 const MESSAGES_MAX = 400_000;
 
-const OF_MESSAGES: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
+const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
 
 export async function play(
   config: ExperimentConfig,
@@ -54,17 +53,17 @@ export async function play(
         if (event.kind !== 'record') return;
         const { record } = event;
         steps.observe(record);
-        if (OF_MESSAGES.has(record.kind)) messages += 1;
-        if (messages <= MESSAGES_MAX || !OF_MESSAGES.has(record.kind)) records.push(record);
+        if (MESSAGE_KINDS.has(record.kind)) messages += 1;
+        if (messages <= MESSAGES_MAX || !MESSAGE_KINDS.has(record.kind)) records.push(record);
       },
       signal,
       log: () => undefined,
     },
   );
   const crowded = messages > MESSAGES_MAX;
-  // A partial record would make messages look lost. No check reads them.
-  if (crowded) records = records.filter(({ kind }) => !OF_MESSAGES.has(kind));
-  records = inOrder(records);
+  // Keeping only some message records would make messages look lost. No check reads them.
+  if (crowded) records = records.filter(({ kind }) => !MESSAGE_KINDS.has(kind));
+  records = sortRecords(records);
   const resolved = resolve(config, drawnBy(plan));
   const result = buildResult({ plan, resolved, records, ending });
   const { ids } = plan.setup.plan;

@@ -18,17 +18,17 @@ import { liarIds, nodeCount, ownNumber } from '../../experiments/config/roster.t
 import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';
 
-/** All that the page shows of a run. */
+/** Everything that the page shows of a run. */
 export interface PlayScene {
   readonly page: Page;
   readonly stage: Stage;
   readonly steps: Steps;
   readonly flights: readonly Flight[];
-  /** There were more messages than can be looked at. */
+  /** There were too many messages to show. */
   readonly crowded: boolean;
   /** Sentences on which nodes fail and what theory guarantees then. */
   readonly proven: readonly string[];
-  /** Why it cannot run over TCP, if it cannot. */
+  /** Why the experiment cannot run over TCP, if it cannot. */
   readonly onlySimulated?: string;
 }
 
@@ -43,22 +43,22 @@ export function playSceneOf(
     steps,
     flights,
     crowded,
-    proven: provenOf(config),
+    proven: describeGuarantees(config),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
 }
 
-/** What `murmuration play` puts into the page. A page that is hosted as a file has none. */
+/** What `murmuration play` embeds in the page. The statically hosted playground has none of it. */
 export interface Opened {
-  /** The experiment that was asked for. */
+  /** The text of the requested experiment. */
   readonly text?: string;
-  /** Its file as the user would type it. */
+  /** The path of its file, as the user would type it. */
   readonly file?: string;
-  /** What came of the run over TCP that was opened. The page can only simulate it again. */
+  /** The outcome of the TCP run that was opened. The page can only simulate it again. */
   readonly overTcp?: string;
-  /** Runs an experiment: `node cmd/run.js --config`. */
+  /** The command that runs an experiment: `node cmd/run.js --config`. */
   readonly run?: string;
-  /** A run that was made in Node, as browsers cannot make it: one with code of a user. */
+  /** A run that was simulated in Node, because it has user code, which browsers cannot run. */
   readonly recorded?: PlayScene;
 }
 
@@ -66,20 +66,20 @@ export interface Opened {
  * Explains why a run may fail: sentences on how many nodes fail and how many the algorithm
  * tolerates, with the lab's own numbers.
  */
-export function provenOf(config: ExperimentConfig): readonly string[] {
+function describeGuarantees(config: ExperimentConfig): readonly string[] {
   const outside = outsideModelOf(config);
   const f = ownNumber(config, 'f');
   return [
-    ...failuresTold(config, f),
+    ...describeFailures(config, f),
     ...(config.experiment === 'agreement'
-      ? [toleranceOf(config)]
+      ? [describeTolerance(config)]
       : outside === undefined
         ? []
         : [`Theory guarantees nothing here, because of ${outside}.`]),
   ];
 }
 
-function failing(config: ExperimentConfig): {
+function faultyNodesOf(config: ExperimentConfig): {
   readonly lie: readonly NodeId[];
   readonly crash: readonly NodeId[];
 } {
@@ -89,10 +89,10 @@ function failing(config: ExperimentConfig): {
   };
 }
 
-function failuresTold(config: ExperimentConfig, f: number | undefined): readonly string[] {
-  const { lie, crash } = failing(config);
+function describeFailures(config: ExperimentConfig, f: number | undefined): readonly string[] {
+  const { lie, crash } = faultyNodesOf(config);
   if (f === undefined || lie.length + crash.length === 0) return [];
-  const deeds = [
+  const clauses = [
     ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'lies' : 'lie'}`]),
     ...(crash.length === 0 ? [] : [`${names(crash)} ${crash.length === 1 ? 'crashes' : 'crash'}`]),
   ];
@@ -100,11 +100,11 @@ function failuresTold(config: ExperimentConfig, f: number | undefined): readonly
     lie.length + crash.length > f
       ? ` The algorithm is set to tolerate ${counted(f, 'faulty node')}.`
       : '';
-  return [`${deeds.join(', and ')}.${set}`];
+  return [`${clauses.join(', and ')}.${set}`];
 }
 
 /** `7 nodes tolerate at most 2 faulty nodes, as n must be greater than 3f.` */
-function toleranceOf(config: AgreementConfig): string {
+function describeTolerance(config: AgreementConfig): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
   const algorithm = ALGORITHMS[model];
@@ -112,7 +112,7 @@ function toleranceOf(config: AgreementConfig): string {
   const n = nodeCount(config);
   const most = largestTolerable(model, n, stop);
   const factor = algorithm.nodesPerFault(stop);
-  const { lie, crash } = failing(config);
+  const { lie, crash } = faultyNodesOf(config);
   const failures = lie.length + crash.length;
   if (failures > setting.f && failures <= most) {
     return `With f = ${failures}, ${n} nodes would tolerate this.`;

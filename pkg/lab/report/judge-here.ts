@@ -8,24 +8,24 @@ import type { Metrics } from '../../experiments/search/kind-search.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { ExperimentPlan, KindName, Result } from '../../experiments/experiment.ts';
 
-/** Judges a run by its trace, and makes its result again. */
+/** Judges a run by its trace, and rebuilds its result. */
 export function judgeHere(run: StoredRun): Result {
   const { summary: _, ...stored } = run.result;
   const result: Result = { ...stored, ...reportOf(run.setup(), run.records()) };
   return { summary: summaryOf(result), ...result };
 }
 
-/** What its page shows. */
+/** The data of the run's report. */
 export function pageHere(run: StoredRun): Page {
   return pageOf(run.result, run.setup().plan, [...run.records()]);
 }
 
 /** The numbers by which runs of its kind are compared. */
 export function figuresHere(run: StoredRun): Metrics {
-  return followed(run.setup(), run);
+  return computeFigures(run.setup(), run);
 }
 
-function followed<K extends KindName>(
+function computeFigures<K extends KindName>(
   setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'trace'>,
   run: StoredRun,
 ): Metrics {

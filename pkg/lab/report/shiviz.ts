@@ -1,65 +1,60 @@
 /**
- * A log for ShiViz, which draws it as a space-time diagram: a line per event with its vector clock, which counts for
- * each node the events that came before it, as far as messages tell.
+ * Exports a trace for ShiViz, which draws a space-time diagram. Each event is one line with its vector clock,
+ * computed from the messages in the trace.
  *
- * The first line is the regular expression that reads the others. The second would separate several runs.
+ * The first line of the log is the regular expression that parses the others. The second, which would separate
+ * several runs, is empty.
  */
 import { MASTER, type NodeId } from '../../core/ids.ts';
-import { bodyOf, copiesSent, copyReceived, WaitingCopies } from '../../trace/messages.ts';
+import { bodyOf, copiesSent, copyReceived, UnmatchedCopies } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordText } from './record-text.ts';
 
 const HEAD = String.raw`(?<time>\S+) (?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)`;
 
-/**
- * How long after its receipt the sending of a message may appear in the trace. After that it counts
- * as missing.
- */
+/** How long after its receipt the send of a message may appear in the trace. After that it counts as missing. */
 const LATE_MS = 1000;
 
 type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /**
-   * Events that cannot be written yet: the first is the receipt of a message whose sending was not
-   * read.
-   */
+  /** Events that cannot be written yet, because the first is a receipt whose send has not been read. */
   readonly waiting: TraceRecord[];
 }
 
 /** @param records In order of time. */
-export function* shiviz(records: Iterable<TraceRecord>): Generator<string> {
-  const log = new Log();
+export function* shivizLines(records: Iterable<TraceRecord>): Generator<string> {
+  const log = new ShivizLog();
   yield `${HEAD}\n\n`;
   for (const record of records) {
     if (record.node !== MASTER && record.kind !== 'counts') yield* log.add(record);
   }
-  yield* log.tell(Infinity);
+  yield* log.flush(Infinity);
 }
 
-class Log {
+class ShivizLog {
   readonly #hosts = new Map<NodeId, Host>();
-  /** Those that have waiting events. */
-  readonly #behind = new Set<Host>();
-  /** The clocks of messages that are on their way. */
-  readonly #sent = new WaitingCopies<VectorClock>();
+  /** The hosts that have waiting events. */
+  readonly #blocked = new Set<Host>();
+  /** The vector clocks of the messages in flight. */
+  readonly #sent = new UnmatchedCopies<VectorClock>();
 
   *add(record: TraceRecord): Generator<string> {
     const host = this.#hostOf(record.node);
     host.waiting.push(record);
-    this.#behind.add(host);
-    yield* this.tell(record.at - LATE_MS);
+    this.#blocked.add(host);
+    yield* this.flush(record.at - LATE_MS);
   }
 
   /**
-   * Yields all events that are ready. @param late Receipts before this time stop waiting for their
-   * sending.
+   * Yields all events that are ready.
+   * @param late Receipts up to this time stop waiting for their send.
    */
-  *tell(late: number): Generator<string> {
+  *flush(late: number): Generator<string> {
     for (;;) {
-      yield* this.#tellKnown();
-      const [first] = [...this.#behind].toSorted((a, b) => headTime(a) - headTime(b));
+      yield* this.#flushReady();
+      const [first] = [...this.#blocked].toSorted((a, b) => headTime(a) - headTime(b));
       const record = first?.waiting[0];
       if (first === undefined || record === undefined || record.at > late) return;
       first.waiting.shift();
@@ -77,19 +72,19 @@ class Log {
   }
 
   /** One node's events may unblock those of others. */
-  *#tellKnown(): Generator<string> {
-    for (let isMoving = true; isMoving;) {
-      isMoving = false;
-      for (const host of this.#behind) {
+  *#flushReady(): Generator<string> {
+    for (let madeProgress = true; madeProgress;) {
+      madeProgress = false;
+      for (const host of this.#blocked) {
         for (let next = host.waiting[0]; next !== undefined; next = host.waiting[0]) {
           const received = copyReceived(next);
           const cause = received && this.#sent.take(received, bodyOf(next));
           if (received !== undefined && cause === undefined) break;
           host.waiting.shift();
-          isMoving = true;
+          madeProgress = true;
           yield this.#line(next, host, cause);
         }
-        if (host.waiting.length === 0) this.#behind.delete(host);
+        if (host.waiting.length === 0) this.#blocked.delete(host);
       }
     }
   }

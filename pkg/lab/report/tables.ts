@@ -1,6 +1,6 @@
 /**
  * The trace as tidy tables: one line per message, per round and node, per rumor and node, and per other event. A table
- * is only made when the run has something for it.
+ * exists only if the run has rows for it.
  */
 import { fromText, toNumber } from '../../agreement/rational.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -10,7 +10,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { recordedMs } from '../../trace/recorder.ts';
 import type { Result } from '../../experiments/experiment.ts';
 
-export interface ExportRow {
+interface ExportRow {
   readonly table: string;
   /** By column. All rows of a table have the same columns in the same order. */
   readonly cells: Readonly<Record<string, unknown>>;
@@ -18,12 +18,12 @@ export interface ExportRow {
 
 const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'drop', 'receive']);
 
-/** What a node holds at the start of a round, or after a cycle of averaging. */
+/** The records of a node's value at the start of a round, or after a cycle of averaging. */
 const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
 
-const HEAD: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
+const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
 
-/** @param result Says what became of each node. */
+/** @param result Supplies the fate of each node. */
 export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
   const rows: ExportRow[] = [];
   const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
@@ -33,8 +33,8 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   const messages = new MessageReader(({ body, ...message }) => {
     const { kind = null, round = null, value = null } = body;
     const { from, to, id, sentMs, receivedMs, fate } = message;
-    const said = { kind, round, value: plainValue(value), body };
-    add('messages', { from, to, id, sent_ms: sentMs, received_ms: receivedMs, fate, ...said });
+    const content = { kind, round, value: plainValue(value), body };
+    add('messages', { from, to, id, sent_ms: sentMs, received_ms: receivedMs, fate, ...content });
   });
   const rumors = new RumorReader((cells) => add('rumors', cells));
   for (const record of records) {
@@ -54,11 +54,11 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   yield* rows;
 }
 
-/** When each rumor began, and when each node heard it. */
+/** Produces a row for each node that publishes or hears a rumor. */
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
-  readonly #begun = new Map<Json | undefined, number>();
-  /** Clocks of two processes differ a little: a node may seem to hear a rumor before it began. */
+  readonly #publishedAt = new Map<Json | undefined, number>();
+  /** Deliveries that were recorded before the publication, because the clocks of two processes differ a little. */
   #early: TraceRecord[] = [];
 
   constructor(add: (cells: ExportRow['cells']) => void) {
@@ -69,34 +69,34 @@ class RumorReader {
   observe(record: TraceRecord): boolean {
     const { kind, at, id } = record;
     if (kind === 'publish') {
-      this.#begun.set(id, at);
-      this.#tell({ ...record, from: null, hops: 0 });
+      this.#publishedAt.set(id, at);
+      this.#addRow({ ...record, from: null, hops: 0 });
       const early = this.#early;
       this.#early = early.filter((other) => other['id'] !== id);
-      for (const other of early) if (other['id'] === id) this.#tell(other);
+      for (const other of early) if (other['id'] === id) this.#addRow(other);
     } else if (kind === 'deliver') {
-      if (this.#begun.has(id)) this.#tell(record);
+      if (this.#publishedAt.has(id)) this.#addRow(record);
       else this.#early.push(record);
     }
     return kind === 'publish' || kind === 'deliver';
   }
 
   end(): void {
-    for (const record of this.#early) this.#tell(record);
+    for (const record of this.#early) this.#addRow(record);
   }
 
-  #tell({ node, at, id, from, hops }: TraceRecord): void {
-    const begun = this.#begun.get(id);
+  #addRow({ node, at, id, from, hops }: TraceRecord): void {
+    const begun = this.#publishedAt.get(id);
     const after = begun === undefined ? null : recordedMs(at - begun);
     this.#add({ rumor: id, node, from, hops, at_ms: at, after_ms: after });
   }
 }
 
-/** Numbers and texts of a record. A point has a column for each coordinate. */
+/** The scalar fields of a record. A point gets a column for each coordinate. */
 function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   const cells: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(record)) {
-    if (HEAD.has(name)) continue;
+    if (COMMON_FIELDS.has(name)) continue;
     if (name === 'value' && Array.isArray(value)) {
       for (const [index, part] of value.entries()) {
         cells[`value_${index + 1}`] = plainValue(part);
@@ -108,7 +108,7 @@ function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   return cells;
 }
 
-/** Exact fractions are texts in the trace; tables have numbers. */
+/** Converts an exact fraction, which is a string in the trace, to a number. */
 function plainValue(value: unknown): unknown {
   const fraction = typeof value === 'string' ? fromText(value) : undefined;
   return fraction === undefined ? value : toNumber(fraction);

@@ -1,4 +1,7 @@
-/** The text of `shrunk.yaml`: what was violated, the sentence and how to replay it, above the case. */
+/**
+ * The text of `shrunk.yaml`: the smallest failing experiment, below a comment on the violation and how to replay
+ * it.
+ */
 import { nodeCount } from '../../experiments/config/roster.ts';
 import { validate } from '../../experiments/config/validate.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';
@@ -8,7 +11,7 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 const COLUMNS = 100;
 
-/** @param command Runs the file, in whatever engine. */
+/** @param command The command that runs the file, without an engine. */
 export function shrunkFile(counterexample: Counterexample, command: string): string {
   const { check, sentence, seed, tries, config } = counterexample;
   const reason = outsideModelOf(config);
@@ -17,53 +20,60 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
     ...(reason === undefined
       ? []
       : [`Outside its model on request, without guarantee: ${reason}.`]),
-    `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries. ${aboutOrder(counterexample)}`,
+    `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries. ${describeOrderDependence(counterexample)}`,
   ];
-  const replay = ['', `  ${simulated(command)}`, ...overTcp(counterexample, command)];
+  const replay = ['', `  ${simulated(command)}`, ...tcpCommands(counterexample, command)];
   const lines = [...paragraphs.flatMap((text) => ['', ...wrap(text)]).slice(1), ...replay];
   const comment = lines.map((line) => `# ${line}`.trimEnd()).join('\n');
   return `${comment}\n${minimalYaml(config)}`;
 }
 
-/** The command that runs it in the simulator. */
+/** The command with the simulator as its engine. */
 export function simulated(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Fewer nodes may be another setting: a majority of 2 is 2. */
+/** Mentions that nodes were removed, which can change the problem: a majority of 2 nodes is both. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
   return now === nodesBefore ? '' : ` among ${nodesBefore} nodes, of which ${now} are left`;
 }
 
-/** Whether the violation depends on the order that the simulator drew. */
-function aboutOrder({ othersFailing, config, needsOvertaking }: Counterexample): string {
+/** Explains whether the violation depends on the message order that the simulator drew. */
+function describeOrderDependence({
+  othersFailing,
+  config,
+  needsOvertaking,
+}: Counterexample): string {
   if (needsOvertaking === true) {
     return 'A message has to overtake another one for it: with network.ordered: true, as over one TCP connection, no seed that was tried violates it.';
   }
   if (othersFailing === OTHER_SEEDS) {
-    const overTcpToo = isForTcp(config) ? ', so it is to be expected over TCP too' : '';
+    const overTcpToo = canRunOverTcp(config) ? ', so it is to be expected over TCP too' : '';
     return `It does not depend on the order of messages: ${OTHER_SEEDS} other seeds violate it as well${overTcpToo}.`;
   }
-  const elsewhere = isForTcp(config)
+  const elsewhere = canRunOverTcp(config)
     ? ' Over TCP, where the machine decides on the order, it may not show.'
     : '';
-  const chance =
+  const dependency =
     config.network.loss > 0
       ? 'which messages are lost, and on the order in which the others arrive'
       : 'the order in which messages arrive';
   return (
-    `It depends on ${chance}: of ${OTHER_SEEDS} other seeds ` +
+    `It depends on ${dependency}: of ${OTHER_SEEDS} other seeds ` +
     `${othersFailing} violate it.${elsewhere}`
   );
 }
 
-function overTcp({ othersFailing, config }: Counterexample, command: string): readonly string[] {
-  return othersFailing < OTHER_SEEDS || !isForTcp(config) ? [] : [`  ${command} --engine tcp`];
+function tcpCommands(
+  { othersFailing, config }: Counterexample,
+  command: string,
+): readonly string[] {
+  return othersFailing < OTHER_SEEDS || !canRunOverTcp(config) ? [] : [`  ${command} --engine tcp`];
 }
 
 /** Some kinds need the simulator. */
-function isForTcp(config: ExperimentConfig): boolean {
+function canRunOverTcp(config: ExperimentConfig): boolean {
   return validate({ ...config, engine: 'tcp' }).experiment !== undefined;
 }
 

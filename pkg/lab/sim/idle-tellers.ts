@@ -1,13 +1,13 @@
 /**
- * Nodes that push rumors for ever to neighbours on whom it has no effect. On a line of n nodes they send on the order of
- * n^2 messages, and all others on the order of n. So their messages are counted instead of simulated.
+ * Idle senders are nodes that push rumors forever to neighbours on which they have no effect. On a line of n nodes
+ * they send O(n^2) messages, and all other nodes only O(n). So their messages are counted instead of simulated.
  */
 import { graphOf } from '../../gossip/neighbours.ts';
 import { ROUNDS_MAX, type GossipPlan } from '../../gossip/plan.ts';
 import type { Graph } from '../../topology/graph.ts';
 import type { RumorTally } from './rumor-tally.ts';
 
-export class IdleTellers {
+export class IdleSenders {
   readonly #graph: Graph;
   /** Hearing a rumor again brings a node closer to stopping. */
   readonly #countsHearings: boolean;
@@ -19,33 +19,36 @@ export class IdleTellers {
     this.#countsHearings = countsHearings;
   }
 
-  /** Undefined where a node cannot be known to do the same in all further rounds. */
-  static of({ rumors, cuts }: GossipPlan, nodes: number): IdleTellers | undefined {
+  /** Returns undefined for plans in which a node's future rounds cannot be predicted. */
+  static of({ rumors, cuts }: GossipPlan, nodes: number): IdleSenders | undefined {
     if (rumors?.mode !== 'push' || rumors.roundsMax < ROUNDS_MAX || cuts !== undefined)
       return undefined;
     const { topology, stop } = rumors;
     const graph = graphOf(topology, nodes);
     const mayBeDirected = topology?.kind === 'edges' || topology?.kind === 'chord';
     if (graph === undefined || mayBeDirected || 'feedback' in stop) return undefined;
-    return new IdleTellers(graph, stop.kind === 'heard');
+    return new IdleSenders(graph, stop.kind === 'heard');
   }
 
   /**
-   * Counts the messages of a node from now on, if it is idle. No crash and no rumor may be still to come.
-   * @returns whether it is.
+   * If a node is idle, counts its messages from now on. All crashes and publications must have happened.
+   * @returns whether the node is idle.
    */
   takeOver(
     node: number,
     rumors: readonly RumorTally[],
     isDead: (node: number) => boolean,
   ): boolean {
-    const near = this.#graph[node] ?? [];
-    const told = rumors.filter((rumor) => !rumor.hasStopped(node));
-    const isInVain = (rumor: RumorTally): boolean =>
+    const neighbours = this.#graph[node] ?? [];
+    const active = rumors.filter((rumor) => !rumor.hasStopped(node));
+    const hasNoEffect = (rumor: RumorTally): boolean =>
       rumor.knows(node) &&
-      near.every((other) => (this.#countsHearings ? rumor.hasStopped(other) : rumor.knows(other)));
-    if (near.length === 0 || near.some(isDead) || !told.every(isInVain)) return false;
-    this.messages += told.length;
+      neighbours.every((other) =>
+        this.#countsHearings ? rumor.hasStopped(other) : rumor.knows(other),
+      );
+    if (neighbours.length === 0 || neighbours.some(isDead) || !active.every(hasNoEffect))
+      return false;
+    this.messages += active.length;
     return true;
   }
 }

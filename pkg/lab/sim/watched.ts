@@ -1,14 +1,14 @@
-/** Lets an observer see each step of the simulated nodes. What the nodes do stays the same. */
+/** Lets an observer intercept each step of the simulated nodes, without changing their behaviour. */
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import type { ExperimentMessage, NodeProgram } from '../../experiments/node-program.ts';
 
-export interface StepAhead {
+export interface PendingStep {
   readonly node: NodeId;
   /** Virtual time. */
   readonly atMs: number;
-  /** Belongs to the node as soon as it takes the step. */
+  /** The process may modify the event once it takes the step. */
   readonly event: Event<ExperimentMessage>;
   /** Takes the step. */
   readonly take: () => readonly Effect<ExperimentMessage>[];
@@ -17,9 +17,13 @@ export interface StepAhead {
 }
 
 /** Must take the step exactly once and return its effects. */
-export type Watch = (step: StepAhead) => readonly Effect<ExperimentMessage>[];
+export type StepInterceptor = (step: PendingStep) => readonly Effect<ExperimentMessage>[];
 
-export function watched(program: NodeProgram, watch: Watch, time: () => number): NodeProgram {
+export function interceptSteps(
+  program: NodeProgram,
+  watch: StepInterceptor,
+  time: () => number,
+): NodeProgram {
   return {
     ...program,
     process: (self, context): Process<ExperimentMessage> => {

@@ -31,13 +31,13 @@ export function* plannedRuns({
   shard = WHOLE,
 }: SweepPlan): Generator<PlannedRun, void> {
   const { part, of } = shard;
-  // Parts take turns as well. Where both would be in step, the same part would get the same cells each
-  // time, and perhaps the slowest: so the turns shift by one whenever they begin at the same place again.
-  const round = (cells.length * of) / commonDivisor(cells.length, of);
-  // One by one: there may be millions of them.
+  // Runs are dealt to the parts round-robin, too. If both cycles were in step, a part would always get the same
+  // cells, perhaps the slowest. So the dealing shifts by one after each common period.
+  const period = (cells.length * of) / gcd(cells.length, of);
+  // Generated lazily, as there may be millions of runs.
   for (let index = 0; index < cells.length * repeat; index++) {
     const cell = cells[index % cells.length];
-    if ((index + Math.floor(index / round)) % of !== part - 1 || cell === undefined) continue;
+    if ((index + Math.floor(index / period)) % of !== part - 1 || cell === undefined) continue;
     const turn = Math.floor(index / cells.length);
     yield { cell, repeat: turn, seed: seed + turn };
   }
@@ -51,7 +51,7 @@ export function countRuns(plan: SweepPlan): number {
   return count;
 }
 
-/** Those of them that are not done yet. */
+/** The planned runs that are not done yet. */
 export function* missingRuns(
   plan: SweepPlan,
   done: readonly SweepRun[],
@@ -62,6 +62,6 @@ export function* missingRuns(
   }
 }
 
-function commonDivisor(a: number, b: number): number {
-  return b === 0 ? a : commonDivisor(b, a % b);
+function gcd(a: number, b: number): number {
+  return b === 0 ? a : gcd(b, a % b);
 }

@@ -1,4 +1,4 @@
-/** The records of one process on the explored paths, by number: equal outlines have the same number. */
+/** Interns outlines. An outline is what one process has recorded on a path; equal ones get the same number. */
 import { invariant } from '../../core/errors.ts';
 import type { Fact } from '../../core/process.ts';
 import type { StepOutcome } from './local-space.ts';
@@ -11,9 +11,9 @@ export interface Outline {
 }
 
 /** The outline of a process that has not recorded anything. */
-export const NOTHING = 0;
+export const EMPTY_OUTLINE = 0;
 
-export class Outlines {
+export class OutlineTable {
   readonly #known: Outline[] = [{ facts: [] }];
   readonly #numbers = new Map<string, number>();
   /** A cache of results, with outline and outcome combined into one number as the key. */

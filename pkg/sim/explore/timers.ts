@@ -1,7 +1,7 @@
 /**
- * The timers of one process, for a model checker without a clock. Arrival times of messages are unknown, so the
- * time at which a timer is due lies within bounds, seen from the last event. They tell which timer can be the
- * next.
+ * The timers of one process, for a model checker without a clock. The arrival times of messages are unknown, so
+ * each timer's due time is only known within bounds, relative to the last event. These bounds decide which timers
+ * can fire next.
  */
 import { invariant } from '../../core/errors.ts';
 import { START } from './messages.ts';
@@ -9,7 +9,7 @@ import { START } from './messages.ts';
 interface Timer {
   readonly name: string;
   readonly afterMs: number;
-  /** When it is due at the earliest and at the latest; null: there is no latest time. */
+  /** The bounds of the due time; null: there is no upper bound. */
   readonly earliest: number;
   readonly latest: number | null;
 }
@@ -17,14 +17,14 @@ interface Timer {
 export interface PendingTimers {
   /** In the order in which they were set. */
   readonly pending: readonly Timer[];
-  /** How long ago the last event may have happened, at most; null: any time. */
+  /** The uncertainty of the time of the last event; null: unbounded. */
   readonly spreadMs: number | null;
 }
 
 export const NO_TIMERS: PendingTimers = { pending: [], spreadMs: 0 };
 
-/** The event of the first name of a timer; further ones count down. */
-const FIRST = START - 1;
+/** The event number of the first timer name; further names count down. */
+const FIRST_TIMER = START - 1;
 
 type Change =
   | { readonly kind: 'setTimer'; readonly timer: string; readonly afterMs: number }
@@ -35,25 +35,27 @@ export class TimerTable {
   readonly #names: string[] = [];
 
   nameOf(event: number): string {
-    const name = this.#names[FIRST - event];
+    const name = this.#names[FIRST_TIMER - event];
     invariant(name !== undefined, `there is no timer ${event}`);
     return name;
   }
 
   /** The events of the timers that can be the next to fire. */
-  firing({ pending }: PendingTimers): readonly number[] {
+  firable({ pending }: PendingTimers): readonly number[] {
     return pending
-      .filter((timer, index) => !pending.some((other, at) => isBefore(other, at, timer, index)))
+      .filter(
+        (timer, index) => !pending.some((other, at) => mustFireBefore(other, at, timer, index)),
+      )
       .map(({ name }) => this.#eventOf(name));
   }
 
-  /** The other timers after an event, and the least time that has passed until then. */
+  /** The timers that remain after an event, and the least time that has passed until that event. */
   after(
     { pending }: PendingTimers,
     event: number,
   ): { readonly elapsedMs: number; readonly timers: PendingTimers } {
     const fired =
-      event <= FIRST ? pending.find(({ name }) => name === this.nameOf(event)) : undefined;
+      event <= FIRST_TIMER ? pending.find(({ name }) => name === this.nameOf(event)) : undefined;
     const elapsedMs = Math.max(0, fired?.earliest ?? 0);
     const latest = Math.min(...pending.map((timer) => timer.latest ?? Infinity));
     const rest = pending
@@ -81,12 +83,12 @@ export class TimerTable {
 
   #eventOf(name: string): number {
     const known = this.#names.indexOf(name);
-    return FIRST - (known < 0 ? this.#names.push(name) - 1 : known);
+    return FIRST_TIMER - (known < 0 ? this.#names.push(name) - 1 : known);
   }
 }
 
-/** Whether a timer fires before another one, whenever they were set. */
-function isBefore(timer: Timer, index: number, other: Timer, otherIndex: number): boolean {
+/** Whether `timer` must fire before `other`: its bounds are earlier, or it was set first and is no longer. */
+function mustFireBefore(timer: Timer, index: number, other: Timer, otherIndex: number): boolean {
   const isSure = timer.latest !== null && timer.latest < other.earliest;
   return isSure || (index < otherIndex && timer.afterMs <= other.afterMs);
 }

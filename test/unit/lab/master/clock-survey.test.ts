@@ -6,12 +6,12 @@ import { surveyClocks } from '../../../../pkg/lab/master/clock-survey.ts';
 
 const [N1, N2] = ['n1', 'n2'].map(nodeId) as [never, never];
 
-/** A node whose clock is ahead, on a way that takes these times there and back, trip by trip. */
+/** A node whose clock is ahead, with these delays of request and reply for each round trip. */
 function master(aheadMs: number, trips: readonly (readonly [there: number, back: number])[]) {
   let [now, trip] = [1000, 0];
   return {
     now: () => now,
-    ask: async (id: string) => {
+    requestTime: async (id: string) => {
       if (id === N2) return undefined;
       const [there, back] = trips[trip++ % trips.length]!;
       const theirs = now + there + aheadMs;
