@@ -1,4 +1,4 @@
-/** Grades one submission in a process group of its own, so that nothing it does by mistake harms the others. */
+/** Grades one submission in its own process group, so that its bugs cannot affect other submissions. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
@@ -9,12 +9,12 @@ import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
 
 export interface Grade {
   readonly submission: string;
-  /** `unknown`: it could not be judged to the end, and may deserve more points. */
+  /** `unknown`: grading did not finish, so the submission may deserve more points. */
   readonly verdict: Verdict;
-  /** How many worlds it passed, and how many there are. */
+  /** The number of worlds passed, and the total number of worlds. */
   readonly points: number;
   readonly of: number;
-  /** Where it stopped, and why. */
+  /** The first world that did not pass, the broken promise and the reason. */
   readonly world: string;
   readonly promise: string;
   readonly reason: string;
@@ -22,8 +22,8 @@ export interface Grade {
 
 const HEAP_MIB = 1000;
 
-/** Limits the memory of programs in other languages as well, where the system supports it. */
-const LIMITED = `ulimit -c 0; ulimit -d ${3 * HEAP_MIB * 1024} 2>/dev/null; exec "$@"`;
+/** Disables core dumps and, where the system supports it, limits the memory of programs in any language. */
+const ULIMIT_SCRIPT = `ulimit -c 0; ulimit -d ${3 * HEAP_MIB * 1024} 2>/dev/null; exec "$@"`;
 
 export async function gradeAttempt(
   { challenge, program, seed }: Attempt,
@@ -36,7 +36,7 @@ export async function gradeAttempt(
     packageFile('#cmd/murmuration.js'),
   ];
   const args = ['challenge', challenge.folder, resolve(program), `--seed=${seed}`, '--json'];
-  const { out, err, isLate } = await runInGroup([...node, ...args], limitSeconds, signal);
+  const { out, err, isLate } = await runInProcessGroup([...node, ...args], limitSeconds, signal);
   const results = out
     .split('\n')
     .slice(0, -1)
@@ -56,7 +56,7 @@ export async function gradeAttempt(
   if (points === worlds.length) return grade('pass', 'All promises held.');
   if (last !== undefined) return grade(last.verdict, last.reason, last.check);
   if (signal.aborted) return grade('unknown', 'Grading was interrupted.');
-  // Only a limit in real time ends a slow program, and the machine may be to blame.
+  // Only the wall-clock limit stops a slow program, and a busy machine may be to blame, so this is not a failure.
   if (isLate)
     return grade(
       'unknown',
@@ -70,12 +70,12 @@ export async function gradeAttempt(
   );
 }
 
-async function runInGroup(
+async function runInProcessGroup(
   command: readonly string[],
   limitSeconds: number,
   signal: AbortSignal,
 ): Promise<{ readonly out: string; readonly err: string; readonly isLate: boolean }> {
-  const child = spawn('/bin/sh', ['-c', LIMITED, 'sh', ...command], {
+  const child = spawn('/bin/sh', ['-c', ULIMIT_SCRIPT, 'sh', ...command], {
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -83,7 +83,7 @@ async function runInGroup(
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
-      // All its processes have ended.
+      // Every process of the group has already exited.
     }
   };
   let isLate = false;

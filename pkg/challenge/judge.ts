@@ -22,35 +22,35 @@ export interface Attempt {
 export interface WorldResult {
   readonly world: string;
   readonly verdict: Verdict;
-  /** Unless it passed: what happened, and which check says so. */
+  /** For a world that did not pass: the reason, and the check that reported it. */
   readonly reason?: string;
   readonly check?: string;
   /** The run that failed, and how long it took in real time. */
   readonly failure?: { readonly config: ExperimentConfig; readonly tookMs: number };
 }
 
-/** The checks that every protocol gets, as promises. Those of a challenge are named as promises. */
-const PROMISES: Readonly<Record<string, string>> = {
+/** The checks that every protocol gets, worded as promises. A challenge already names its own checks that way. */
+const BUILT_IN_PROMISES: Readonly<Record<string, string>> = {
   termination: 'every living node decides',
   'no-errors': 'the program runs without an error',
   determinism: 'the same events always lead to the same actions',
 };
 
 export function promiseOf(check: string): string {
-  return PROMISES[check] ?? check;
+  return BUILT_IN_PROMISES[check] ?? check;
 }
 
 const JAVASCRIPT = /\.m?[jt]s$/i;
 
-/** Seeds per world. A run in another language takes ten times as long, and learners check often. */
+/** The number of seeds per world. A run in another language takes ten times as long, and learners check often. */
 export function runsFor({ challenge, program }: Attempt): number {
   return JAVASCRIPT.test(program) ? challenge.runs : Math.ceil(challenge.runs / 4);
 }
 
-/** Virtual time after which nodes that are still talking count as never deciding. */
+/** The virtual time after which nodes that are still sending count as never deciding. */
 const RUN_MS = 20_000;
 
-/** Messages per node: twenty times what the solutions need. */
+/** The limit on messages per node: twenty times what the solutions need. */
 const SENDS_MAX = 5000;
 
 /**
@@ -61,14 +61,14 @@ export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<WorldResul
   validateChallenge(attempt.challenge);
   for (const world of Object.keys(attempt.challenge.worlds)) {
     let result = await judgeWorld(attempt, world);
-    // A busy machine may hold up a step once.
+    // Retry once, as a busy machine may have stalled a step.
     if (result.verdict === 'unknown') result = await judgeWorld(attempt, world);
     yield result;
     if (result.verdict !== 'pass') return;
   }
 }
 
-/** Plans all worlds without a learner's program, which must not be blamed for their mistakes. */
+/** Plans every world without a learner's program, so that mistakes in the challenge are not blamed on the learner. */
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
@@ -83,7 +83,7 @@ export function validateChallenge(challenge: Challenge): void {
 
 async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult> {
   const { program, seed } = attempt;
-  // Only the first run compares two copies of each node, which takes twice as long.
+  // Only the first run checks determinism by running two copies of each node, as that takes twice as long.
   for (const twice of [true, false]) {
     const config = worldConfig(attempt, world, twice);
     try {
@@ -93,7 +93,7 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
       return { world, verdict: 'fail', check: 'no-errors', reason: error.message };
     }
     const runs = twice ? 1 : runsFor(attempt);
-    // Not `fast`: promises about cost need the size of the messages.
+    // Not `fast`: checks of cost need the encoded size of the messages.
     const found = await searchSeedRange({
       config,
       firstSeed: seed,
@@ -103,8 +103,9 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
       run: simRunner(false),
     });
     const suspect = found.failed ?? (twice ? undefined : found.unknown);
-    if (suspect !== undefined) return { world, ...(await confirm(config, suspect, program)) };
-    // A client may also just hand something over.
+    if (suspect !== undefined)
+      return { world, ...(await confirmFailure(config, suspect, program)) };
+    // A missing answer is fine: a client may submit a request that needs none.
     const [missing] = twice ? [] : unseen(found).filter((name) => name !== 'an answer');
     if (missing !== undefined)
       return { world, verdict: 'unknown', reason: `No run has seen ${missing}.` };
@@ -112,8 +113,8 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
   return { world, verdict: 'pass' };
 }
 
-/** A failure counts only if its seed repeats it. */
-async function confirm(
+/** Reruns a seed: a failure counts only if it can be reproduced. */
+async function confirmFailure(
   searched: ExperimentConfig,
   seed: number,
   program: string,
@@ -132,14 +133,14 @@ async function confirm(
     : result;
 }
 
-/** What a check found, without the command line of the program and with only the end of a traceback. */
+/** The detail of a finding, with the program's command line shortened to its name and a traceback to its end. */
 export function reasonOf({ detail }: Finding, program: string): string {
   const name = basename(program);
   const text = detail.replaceAll(commandOf(program).join(' '), name);
   const [, where, line, error] =
     /^(.*?): [^:]* has ended.*", line (\d+).*\| (.*)$/s.exec(text) ?? [];
-  const said = error === undefined ? text : `${where}: ${name}, line ${line}: ${error}`;
-  return /[.?!]$/.test(said) ? said : `${said}.`;
+  const reason = error === undefined ? text : `${where}: ${name}, line ${line}: ${error}`;
+  return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 
 function worldConfig(
@@ -175,7 +176,7 @@ function commandOf(program: string): readonly string[] {
   const path = resolve(program);
   if (!/\.py$/i.test(path)) return [path];
   const python = ['python3', '-B', path];
-  // Learners hand in their file without the module that it imports.
+  // Learners may submit their file without the module that it imports.
   if (existsSync(join(dirname(path), 'murmuration.py'))) return python;
   return ['env', `PYTHONPATH=${packageFile('#examples/protocol')}`, ...python];
 }

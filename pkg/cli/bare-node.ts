@@ -1,4 +1,4 @@
-/** `node --ip --port`: one node with services and nothing else, started by hand. */
+/** `node --ip --port`: starts one standalone node that offers services and belongs to no experiment. */
 import { parse } from 'yaml';
 import { LabError, errorText } from '../core/errors.ts';
 import { readSecret } from '../lab/launch/secret.ts';
@@ -17,11 +17,11 @@ import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
-/** The default secret is in the folder in which the node is started. */
-const HERE = './';
+/** By default, the secret file is in the working directory. */
+const SECRET_FOLDER = './';
 
-/** Tells whether a command line means such a node, not one of an experiment. */
-export function meansBareNode(argv: readonly string[]): boolean {
+/** Whether a command line requests a standalone node rather than a node of an experiment. */
+export function isBareNodeCommand(argv: readonly string[]): boolean {
   return argv.some(
     (argument, i) =>
       /^--(?:ip|port)(?:=|$)/.test(argument) ||
@@ -30,7 +30,7 @@ export function meansBareNode(argv: readonly string[]): boolean {
   );
 }
 
-export function bareNode(argv: readonly string[]): Promise<number> {
+export function runBareNode(argv: readonly string[]): Promise<number> {
   const script = commandText('node');
   return withExitCode(script, async () => {
     const args = await withSecretOption(parser(argv, script))
@@ -54,10 +54,10 @@ export function bareNode(argv: readonly string[]): Promise<number> {
       .usage('$0 --ip 127.0.0.1 --port 7001\n\nOne node with services, for programs to use.')
       .parseAsync();
     if (isAnswered(args)) return EXIT.pass;
-    const text = args.config === undefined ? undefined : asWritten(args.config);
-    const config = configOf({ ...args, config: text });
-    const secret = readSecret(args.secretFile, HERE);
-    const stopping = interruption();
+    const text = args.config === undefined ? undefined : normalizeConfig(args.config);
+    const config = nodeConfigOf({ ...args, config: text });
+    const secret = readSecret(args.secretFile, SECRET_FOLDER);
+    const interrupt = interruption();
     const distribution = createDistribution({
       ...config,
       secret,
@@ -67,7 +67,7 @@ export function bareNode(argv: readonly string[]): Promise<number> {
         return isCallable(onStart) ? onStart(server) : undefined;
       },
     });
-    // This process is that node and nothing else.
+    // The process hosts only this node, so the node can be a global.
     Reflect.set(globalThis, 'distribution', distribution);
     const server = await distribution.node.start();
     const { ip, port } = server.address;
@@ -75,20 +75,20 @@ export function bareNode(argv: readonly string[]): Promise<number> {
     await new Promise<void>((resolve) => {
       const end = (): void => server.close(resolve);
       void distribution.node.ended.then(resolve);
-      if (stopping.signal.aborted) end();
-      else stopping.signal.addEventListener('abort', end);
+      if (interrupt.signal.aborted) end();
+      else interrupt.signal.addEventListener('abort', end);
     });
-    stopping.dispose();
+    interrupt.dispose();
     return EXIT.pass;
   });
 }
 
-function configOf(args: {
+function nodeConfigOf(args: {
   readonly ip: string | undefined;
   readonly port: string | undefined;
   readonly config: string | undefined;
 }): DistributionConfig {
-  const { onStart, ...more } = asRecord(read(args.config ?? '{}'), '--config');
+  const { onStart, ...more } = asRecord(parseConfig(args.config ?? '{}'), '--config');
   const { ip = more['ip'] ?? '127.0.0.1', port } = args;
   if (port === undefined && more['port'] === undefined) {
     throw new UsageError('say where to listen: --port 7001, or 0 for any free port');
@@ -105,30 +105,30 @@ function configOf(args: {
   );
 }
 
-const CODE = codePort({});
-const VALUES: ValueOptions = {
-  functions: { referenceOf: () => undefined, resolve: noFunction, ...CODE },
+const CODE_PORT = codePort({});
+const VALUE_OPTIONS: ValueOptions = {
+  functions: { referenceOf: () => undefined, resolve: rejectRemoteFunction, ...CODE_PORT },
 };
 
 /**
- * The configuration as `util.serialize` would have written it. People write it by hand, too: names without quotes, and
- * `onStart` as the text of a function.
+ * Rewrites `--config` as `util.serialize` would have written it. Users also write it by hand, with unquoted keys and
+ * with `onStart` as the source text of a function.
  */
-function asWritten(text: string): string {
-  const config = asRecord(read(text), '--config');
+function normalizeConfig(text: string): string {
+  const config = asRecord(parseConfig(text), '--config');
   const { onStart } = config;
-  if (typeof onStart !== 'string') return serialize(config, VALUES);
+  if (typeof onStart !== 'string') return serialize(config, VALUE_OPTIONS);
   try {
-    return serialize({ ...config, onStart: CODE.compile(onStart) }, VALUES);
+    return serialize({ ...config, onStart: CODE_PORT.compile(onStart) }, VALUE_OPTIONS);
   } catch {
     const hint = 'the shell may have removed its quotes';
     throw new UsageError(`--config: onStart is no function: ${onStart}; ${hint}`);
   }
 }
 
-function read(text: string): unknown {
+function parseConfig(text: string): unknown {
   try {
-    return deserialize(text, VALUES);
+    return deserialize(text, VALUE_OPTIONS);
   } catch (error) {
     try {
       return parse(text);
@@ -138,6 +138,6 @@ function read(text: string): unknown {
   }
 }
 
-function noFunction(): never {
+function rejectRemoteFunction(): never {
   throw new LabError('ERR_NO_RPC', 'a function of another node means nothing here');
 }

@@ -1,4 +1,4 @@
-/** Checks shared by the commands that start one process of a run by hand. */
+/** The option and the validation shared by the commands that start one process of a run by hand. */
 import type { Argv } from 'yargs';
 import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
@@ -30,8 +30,8 @@ export function demandTcp({ engine }: ExperimentConfig, file: string): void {
 }
 
 /**
- * Processes that are started by hand must know where the master will be.
- * @throws {ConfigError} when the master's port is left to chance.
+ * Processes that are started by hand must know the address of the master in advance.
+ * @throws {ConfigError} if `master.port` is 0, which means any free port.
  */
 export function demandFixedPort({ master }: ExperimentConfig, file: string): void {
   if (master.port !== 0) return;

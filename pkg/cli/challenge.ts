@@ -1,4 +1,4 @@
-/** `challenge`: lists the challenges, writes a program to begin with, and checks a learner's program. */
+/** `challenge`: lists the challenges, writes a starter file, and checks a learner's program. */
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import {
@@ -28,23 +28,23 @@ import { minimalYaml } from '../lab/search/minimal-yaml.ts';
 import { packageFile } from '../runtime/files.ts';
 import { withExitCode } from './command.ts';
 import { EXIT } from './exit-codes.ts';
-import { commandText, fromHere } from './invocation.ts';
+import { commandText, displayPath } from './invocation.ts';
 import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
 import { isAnswered, parser } from './parser.ts';
-import { giveReport } from './report.ts';
+import { publishReport } from './report.ts';
 import { UsageError } from './usage-error.ts';
-import { labelled, verdictText } from './view/ending.ts';
+import { labelledLine, verdictText } from './view/ending.ts';
 
 const WIDTH = 100;
 const MARKS = { pass: '✓', fail: '✗', unknown: '?' } as const;
 
-/** A run that takes longer, in ms, is told as it is: shrinking repeats it more than a hundred times. */
-const SHRINK_MS = 200;
+/** A run that takes longer is not shrunk, as shrinking repeats it about a hundred times. */
+const SHRINKABLE_MS_MAX = 200;
 
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('challenge');
   return withExitCode(script, async () => {
-    // `--hint` alone asks for one more than usual.
+    // `--hint` without a number shows one hint more than the default.
     const typed = argv.map((arg, i) =>
       arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
     );
@@ -75,33 +75,33 @@ export function main(argv: readonly string[]): Promise<number> {
       .parseAsync();
     if (isAnswered(args)) return EXIT.pass;
     const [name, program] = args._.map(String);
-    const hints = wholeNumber('--hint', args.hint);
-    const seed = wholeNumber('--seed', args.seed ?? drawSeed());
+    const hints = demandWholeNumber('--hint', args.hint);
+    const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
     if (args.start !== undefined && args._.length !== 1) {
       throw new UsageError(
         `--start needs one challenge, for example: ${script} hello --start mine.mjs`,
       );
     }
-    if (name === undefined) return list(script);
-    const challenge = await namedChallenge(name);
+    if (name === undefined) return listChallenges(script);
+    const challenge = await loadChallengeByName(name);
     const command = `${script} ${shellWord(name)}`;
-    if (program === undefined) return introduce(challenge, command, args.start);
+    if (program === undefined) return showTask(challenge, command, args.start);
     if (statSync(program, { throwIfNoEntry: false })?.isFile() !== true) {
       throw new UsageError(
         `${program} is not a file; name your program, or write one with --start`,
       );
     }
-    const again = `${command} ${shellWord(program)} --seed ${seed}`;
-    return check({ challenge, program, seed }, { json: args.json, hints, again });
+    const repeatCommand = `${command} ${shellWord(program)} --seed ${seed}`;
+    return checkProgram({ challenge, program, seed }, { json: args.json, hints, repeatCommand });
   });
 }
 
-export function wholeNumber(option: string, value: number): number {
+export function demandWholeNumber(option: string, value: number): number {
   if (Number.isInteger(value) && value >= 0 && value <= 1e15) return value;
   throw new UsageError(`${option} needs a whole number from 0, for example ${option} 2`);
 }
 
-export function namedChallenge(name: string): Promise<Challenge> {
+export function loadChallengeByName(name: string): Promise<Challenge> {
   const folder = challengeFolder(name);
   if (folder !== undefined) return loadChallenge(folder);
   if (GLOMERS_CHALLENGES.some(({ id }) => id === name)) {
@@ -119,7 +119,7 @@ function print(...lines: readonly string[]): void {
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-async function list(script: string): Promise<number> {
+async function listChallenges(script: string): Promise<number> {
   const series = await Promise.all([...seriesFolders().values()].map(loadChallenge));
   print(
     `Agreement, lies and failures. Begin with: ${script} hello --start hello.mjs`,
@@ -131,9 +131,9 @@ async function list(script: string): Promise<number> {
   return EXIT.pass;
 }
 
-function introduce(challenge: Challenge, command: string, file: string | undefined): number {
+function showTask(challenge: Challenge, command: string, file: string | undefined): number {
   const { name, title, minutes, idea, task } = challenge;
-  if (file !== undefined) writeStart(challenge, file);
+  if (file !== undefined) writeStarterFile(challenge, file);
   print(
     `${title} (about ${minutes} minutes)`,
     '',
@@ -150,7 +150,7 @@ function introduce(challenge: Challenge, command: string, file: string | undefin
   return EXIT.pass;
 }
 
-function writeStart(challenge: Challenge, file: string): void {
+function writeStarterFile(challenge: Challenge, file: string): void {
   if (!/\.(?:m?[jt]s|py)$/.test(file))
     throw new UsageError(`--start ${file}: name a file that ends in .mjs, .ts or .py`);
   if (existsSync(file))
@@ -169,7 +169,7 @@ function writeStart(challenge: Challenge, file: string): void {
     writeFileSync(module, readFileSync(packageFile('#examples/protocol/murmuration.py')));
 }
 
-/** With these, an editor knows what a node can do. */
+/** Adds type annotations, so that an editor can complete the API of a node. */
 function withTypes(code: string): string {
   const typed = code.replace(/^(export default \{.*?^\});/ms, '$1 satisfies Protocol<any, any>;');
   return `import type { Protocol } from 'murmuration/protocol';\n\n${typed}`;
@@ -178,11 +178,11 @@ function withTypes(code: string): string {
 interface CheckOptions {
   readonly json: boolean;
   readonly hints: number;
-  /** The command that makes the same runs. */
-  readonly again: string;
+  /** The command that repeats the same runs. */
+  readonly repeatCommand: string;
 }
 
-async function check(attempt: Attempt, options: CheckOptions): Promise<number> {
+async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<number> {
   const { challenge, program, seed } = attempt;
   const { json } = options;
   if (!json)
@@ -196,20 +196,20 @@ async function check(attempt: Attempt, options: CheckOptions): Promise<number> {
       json ? JSON.stringify({ ...result, failure: undefined }) : `  ${MARKS[verdict]}  ${world}`,
     );
     if (verdict === 'pass') continue;
-    if (!json) await explain(attempt, result, options);
+    if (!json) await explainResult(attempt, result, options);
     return EXIT[verdict];
   }
   if (!json) print('', verdictText('pass', `All promises held. ${challenge.next}`));
   return EXIT.pass;
 }
 
-async function explain(
+async function explainResult(
   { challenge, program }: Attempt,
   result: WorldResult,
-  { hints, again }: CheckOptions,
+  { hints, repeatCommand }: CheckOptions,
 ): Promise<void> {
   const { verdict, check: name = '', reason = '', failure } = result;
-  const isSlow = failure !== undefined && failure.tookMs > SHRINK_MS;
+  const isSlow = failure !== undefined && failure.tookMs > SHRINKABLE_MS_MAX;
   const story = failure && (await storyOf(failure.config, name, isSlow ? 0 : undefined));
   const headline =
     verdict === 'fail'
@@ -233,14 +233,14 @@ async function explain(
   }
   const all = verdict === 'fail' ? (challenge.hints[name] ?? []) : [];
   for (const hint of all.slice(0, hints)) print(...wrap(`Hint: ${hint}`, WIDTH), '');
-  if (hints < all.length) print(labelled('next hint', `${again} --hint ${hints + 1}`));
+  if (hints < all.length) print(labelledLine('next hint', `${repeatCommand} --hint ${hints + 1}`));
   if (story === undefined) return;
   const folder = RunFolder.create(undefined, challenge.name, { holds: 'search' }).path;
-  const file = fromHere(join(folder, 'shrunk.yaml'));
+  const file = displayPath(join(folder, 'shrunk.yaml'));
   writeFileSync(file, minimalYaml(story.config));
   print(
-    labelled('run again', `${commandText('run')} --config ${shellWord(file)}`),
-    labelled('step through', `${commandText('play')} ${shellWord(file)} --open`),
+    labelledLine('run again', `${commandText('run')} --config ${shellWord(file)}`),
+    labelledLine('step through', `${commandText('play')} ${shellWord(file)} --open`),
   );
-  await giveReport(story.page, { folder, out: process.stdout, quiet: false, open: false });
+  await publishReport(story.page, { folder, out: process.stdout, quiet: false, open: false });
 }

@@ -7,7 +7,7 @@ export const EXIT = {
   unknown: 2,
   /** Wrong usage of the command line. */
   usage: 64,
-  /** The experiment's description cannot be used. */
+  /** The experiment file is invalid. */
   config: 65,
   /** A bug, or an error that no command foresaw. */
   internal: 70,

@@ -8,17 +8,17 @@ import { csvLine } from '../lab/csv.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
-import { namedChallenge, wholeNumber } from './challenge.ts';
+import { loadChallengeByName, demandWholeNumber } from './challenge.ts';
 import { withExitCode, interruption } from './command.ts';
 import { EXIT } from './exit-codes.ts';
-import { commandText, fromHere } from './invocation.ts';
+import { commandText, displayPath } from './invocation.ts';
 import { isAnswered, parser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
-import { labelled } from './view/ending.ts';
+import { labelledLine } from './view/ending.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
-/** What `submissions/*` matches besides submissions. */
+/** Files that `submissions/*` matches but that are not submissions. */
 const IGNORED = new Set(['murmuration.py', '__pycache__']);
 
 export function main(argv: readonly string[]): Promise<number> {
@@ -58,8 +58,8 @@ export function main(argv: readonly string[]): Promise<number> {
     if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
       throw new UsageError(`--out ${args.out} holds grades already; choose another folder`);
     }
-    const seed = wholeNumber('--seed', args.seed ?? drawSeed());
-    const challenge = await namedChallenge(name);
+    const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
+    const challenge = await loadChallengeByName(name);
     validateChallenge(challenge);
     const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;
     process.stdout.write(
@@ -75,7 +75,7 @@ export function main(argv: readonly string[]): Promise<number> {
         if (signal.aborted) break;
         const grade = await gradeAttempt({ challenge, program, seed }, args.limit, signal);
         grades.push(grade);
-        writeTables(folder, { challenge: challenge.name, seed }, grades);
+        writeGrades(folder, { challenge: challenge.name, seed }, grades);
         const { verdict, points, of, reason } = grade;
         process.stdout.write(
           `  ${program.padEnd(width)}  ${verdict.padEnd(7)}  ${points} of ${of}  ${reason}\n`,
@@ -84,8 +84,8 @@ export function main(argv: readonly string[]): Promise<number> {
     } finally {
       dispose();
     }
-    const tables = labelled('results', `${fromHere(folder)}: grades.csv, grades.json`);
-    const again = labelled(
+    const tables = labelledLine('results', `${displayPath(folder)}: grades.csv, grades.json`);
+    const again = labelledLine(
       'explain one',
       `${commandText('challenge')} ${shellWord(name)} FILE --seed ${seed}`,
     );
@@ -96,7 +96,7 @@ export function main(argv: readonly string[]): Promise<number> {
   });
 }
 
-function writeTables(
+function writeGrades(
   folder: string,
   head: { readonly challenge: string; readonly seed: number },
   grades: readonly Grade[],

@@ -1,4 +1,4 @@
-/** `init --protocol`: writes a small protocol that works, and the experiment that runs it. */
+/** `init --protocol`: the files of a small working protocol, and of the experiment that runs it. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { packageFile } from '../runtime/files.ts';
@@ -11,7 +11,7 @@ export interface NewFile {
 }
 
 /** The template of a new protocol, by file extension. */
-const EXAMPLES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>> = {
+const TEMPLATES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>> = {
   '.mjs': 'start.mjs',
   '.js': 'start.mjs',
   '.ts': 'start.ts',
@@ -19,42 +19,42 @@ const EXAMPLES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>> 
   '.py': 'start.py',
 };
 
-/** What protocols in Python import. */
+/** The module that Python protocols import. */
 export const PYTHON_MODULE = 'murmuration.py';
 
 /**
- * @param file The protocol; its extension selects the language.
- * @param runText How the user runs an experiment file.
+ * @param file The path of the protocol; its extension selects the language.
+ * @param runText Returns the command that runs an experiment file.
  * @returns the experiment, the protocol and the files that it needs, all in one folder.
  */
 export function protocolFiles(
   file: string,
   runText: (experiment: string) => string,
 ): readonly [experiment: NewFile, protocol: NewFile, ...others: NewFile[]] {
-  const ending = extname(file);
-  const example = EXAMPLES[ending];
+  const extension = extname(file);
+  const example = TEMPLATES[extension];
   if (example === undefined) {
-    const endings = Object.keys(EXAMPLES).join(', ');
-    throw new UsageError(`--protocol ${file}: name a file that ends in one of ${endings}`);
+    const extensions = Object.keys(TEMPLATES).join(', ');
+    throw new UsageError(`--protocol ${file}: name a file that ends in one of ${extensions}`);
   }
-  const experiment = `${file.slice(0, -ending.length)}.yaml`;
+  const experiment = `${file.slice(0, -extension.length)}.yaml`;
   const name = basename(file);
   const path = /^[\w.-]+$/.test(name) ? `./${name}` : JSON.stringify(`./${name}`);
-  const text = read('start.yaml')
+  const text = readExample('start.yaml')
     .replace(/node cmd\/run\.js .*/, () => runText(experiment))
     .replace('start.mjs', () => name)
     .replace('file: ./start.mjs', () =>
-      ending === '.py' ? `program: [python3, ${path}]` : `file: ${path}`,
+      extension === '.py' ? `program: [python3, ${path}]` : `file: ${path}`,
     );
   return [
     { file: experiment, text },
-    { file, text: read(example) },
-    ...(ending === '.py'
-      ? [{ file: join(dirname(file), PYTHON_MODULE), text: read(PYTHON_MODULE) }]
+    { file, text: readExample(example) },
+    ...(extension === '.py'
+      ? [{ file: join(dirname(file), PYTHON_MODULE), text: readExample(PYTHON_MODULE) }]
       : []),
   ];
 }
 
-function read(example: string): string {
+function readExample(example: string): string {
   return readFileSync(packageFile(`#examples/protocol/${example}`), 'utf8');
 }

@@ -1,4 +1,4 @@
-/** `init`: writes an experiment file with a comment on every field, or a protocol, and says how to run it. */
+/** `init`: writes a fully commented experiment file, or a protocol, and prints how to run it. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
@@ -11,14 +11,14 @@ import { shellWord } from '../lab/launch/shell.ts';
 import { isAnswered, parser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 
-/** The name that the examples of the manual use. */
-const FILE = 'config.yaml';
+/** The file name used in the examples of the documentation. */
+const DEFAULT_FILE = 'config.yaml';
 
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('init');
   return withExitCode(script, async () => {
     const args = await parser(argv, script, 1)
-      .usage(`$0 [FILE]\n\nWrites an experiment file to start from (default: ${FILE}).`)
+      .usage(`$0 [FILE]\n\nWrites an experiment file to start from (default: ${DEFAULT_FILE}).`)
       .option('protocol', {
         type: 'string',
         describe:
@@ -32,7 +32,7 @@ export function main(argv: readonly string[]): Promise<number> {
         throw new UsageError(`--protocol names the experiment file itself; leave out ${given}`);
       }
       const files = protocolFiles(args.protocol, runText);
-      write(files, '--protocol my-protocol.mjs');
+      writeNewFiles(files, '--protocol my-protocol.mjs');
       const [experiment, protocol] = files;
       process.stdout.write(
         `Created ${protocol.file}, a protocol that works, and ${experiment.file}, an experiment that runs it.\n` +
@@ -40,8 +40,8 @@ export function main(argv: readonly string[]): Promise<number> {
       );
       return EXIT.pass;
     }
-    const file = String(given ?? FILE);
-    write([{ file, text: templateFor(file) }], 'my-experiment.yaml');
+    const file = String(given ?? DEFAULT_FILE);
+    writeNewFiles([{ file, text: templateFor(file) }], 'my-experiment.yaml');
     process.stdout.write(
       `Created ${file}, an experiment with a comment on every setting.\n` +
         `Run it:  ${runText(file)}\n`,
@@ -55,32 +55,34 @@ function runText(file: string): string {
 }
 
 /**
- * @param other Arguments that name another file, for the message.
- * @throws {LabError} `ERR_FILE` when one of the files exists, or cannot be written.
+ * @param alternative Example arguments that choose another file name, for the error message.
+ * @throws {LabError} `ERR_FILE` if one of the files exists, or cannot be written.
  */
-function write(files: readonly NewFile[], other: string): void {
-  const exists = (file: string): LabError =>
+function writeNewFiles(files: readonly NewFile[], alternative: string): void {
+  const existsError = (file: string): LabError =>
     new LabError(
       'ERR_FILE',
-      `${file} already exists and was not changed; choose another name: ${commandText('init')} ${other}`,
+      `${file} already exists and was not changed; choose another name: ${commandText('init')} ${alternative}`,
     );
-  // Before anything is written: half of a protocol is of no use.
-  const taken = files.find(({ file, text }) => existsSync(file) && !isThere(file, text));
-  if (taken !== undefined) throw exists(taken.file);
+  // Check all files before writing any, as a partly written protocol is useless.
+  const taken = files.find(
+    ({ file, text }) => existsSync(file) && !isSharedModuleInstalled(file, text),
+  );
+  if (taken !== undefined) throw existsError(taken.file);
   for (const { file, text } of files) {
-    if (isThere(file, text)) continue;
+    if (isSharedModuleInstalled(file, text)) continue;
     try {
       writeFileSync(file, text, { flag: 'wx' });
     } catch (error) {
-      if (errorCode(error) === 'EEXIST') throw exists(file);
-      const why = `cannot write ${file}: ${errorText(error)}`;
-      throw new LabError('ERR_FILE', why, { cause: error });
+      if (errorCode(error) === 'EEXIST') throw existsError(file);
+      const message = `cannot write ${file}: ${errorText(error)}`;
+      throw new LabError('ERR_FILE', message, { cause: error });
     }
   }
 }
 
-/** Several protocols share the module for Python. */
-function isThere(file: string, text: string): boolean {
+/** Whether this is the Python module, which protocols in one folder share, and an identical copy exists. */
+function isSharedModuleInstalled(file: string, text: string): boolean {
   return (
     basename(file) === PYTHON_MODULE && existsSync(file) && readFileSync(file, 'utf8') === text
   );
@@ -91,6 +93,6 @@ function templateFor(file: string): string {
   const docs = relative(dirname(resolve(file)), dirname(packageFile('#docs/config.md')));
   return readFileSync(packageFile('#config.yaml'), 'utf8')
     .replaceAll(/(?:\.\/)?docs\//g, `${docs.startsWith('.') ? '' : './'}${docs}/`)
-    .replaceAll(`node cmd/run.js --config ${FILE}`, runText(file))
+    .replaceAll(`node cmd/run.js --config ${DEFAULT_FILE}`, runText(file))
     .replaceAll('node cmd/run.js', commandText('run'));
 }

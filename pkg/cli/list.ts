@@ -1,4 +1,4 @@
-/** `run --list`: what an experiment can name, one per line. */
+/** `run --list`: prints the names that an experiment can use, such as algorithms or adversaries, one per line. */
 import type { Argv } from 'yargs';
 import {
   CATALOGUE,
@@ -19,7 +19,7 @@ export function withListOption<T>(argv: Argv<T>): Argv<T & ListArguments> {
   });
 }
 
-/** @param json As an array of `{name, kind, doc}`, in place of lines for people. */
+/** @param json Returns a JSON array of `{name, kind, doc}` instead of aligned lines. */
 export function catalogueText(name: CatalogueName, json: boolean): string {
   const entries: readonly CatalogueEntry[] = CATALOGUE[name];
   if (json) return `${JSON.stringify(entries, undefined, 2)}\n`;

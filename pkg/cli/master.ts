@@ -1,4 +1,4 @@
-/** `master`: only the master of an experiment; its nodes are started by hand. */
+/** `master`: runs only the master of an experiment whose nodes are started by hand. */
 import { readSecret } from '../lab/launch/secret.ts';
 import { tcpEngine } from '../lab/tcp-engine.ts';
 import { demandPlan } from '../lab/run.ts';
@@ -6,7 +6,11 @@ import { RunFolder } from '../lab/run-folder.ts';
 import { withExitCode } from './command.ts';
 import { isAnswered, parser } from './parser.ts';
 import { runAndReport } from './run-and-report.ts';
-import { loadSingle, withExperimentOptions, withOutputOptions } from './experiment-options.ts';
+import {
+  loadSingleExperiment,
+  withExperimentOptions,
+  withOutputOptions,
+} from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 import { demandFixedPort, demandTcp, withSecretOption } from './by-hand.ts';
@@ -24,7 +28,7 @@ export function main(argv: readonly string[]): Promise<number> {
       )
       .parseAsync();
     if (isAnswered(args)) return EXIT.pass;
-    const config = loadSingle(args);
+    const config = loadSingleExperiment(args);
     demandTcp(config, args.config);
     demandFixedPort(config, args.config);
     demandPlan(config);

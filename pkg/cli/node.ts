@@ -4,20 +4,20 @@ import { nodePlaces } from '../experiments/config/roster.ts';
 import { readSecret } from '../lab/launch/secret.ts';
 import { streamLog } from '../runtime/log.ts';
 import { takePart } from '../lab/node/by-hand.ts';
-import { bareNode, meansBareNode } from './bare-node.ts';
+import { runBareNode, isBareNodeCommand } from './bare-node.ts';
 import { demandFixedPort, demandTcp, withSecretOption } from './by-hand.ts';
 import { withExitCode, interruption } from './command.ts';
 import { isAnswered, parser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
-import { loadSingle, withExperimentOptions } from './experiment-options.ts';
+import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
-  return meansBareNode(argv) ? bareNode(argv) : experimentNode(argv);
+  return isBareNodeCommand(argv) ? runBareNode(argv) : runExperimentNode(argv);
 }
 
-function experimentNode(argv: readonly string[]): Promise<number> {
+function runExperimentNode(argv: readonly string[]): Promise<number> {
   const script = commandText('node');
   return withExitCode(script, async () => {
     const args = await withSecretOption(withExperimentOptions(parser(argv, script)))
@@ -34,7 +34,7 @@ function experimentNode(argv: readonly string[]): Promise<number> {
       )
       .parseAsync();
     if (isAnswered(args)) return EXIT.pass;
-    const config = loadSingle(args);
+    const config = loadSingleExperiment(args);
     demandTcp(config, args.config);
     demandFixedPort(config, args.config);
     const places = nodePlaces(config);
@@ -45,7 +45,7 @@ function experimentNode(argv: readonly string[]): Promise<number> {
     }
     const secret = readSecret(args.secretFile, args.config);
     const { frameBytesMax, queueBytesMax } = config.network;
-    const stopping = interruption();
+    const interrupt = interruption();
     process.stdout.write(
       `${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`,
     );
@@ -57,9 +57,9 @@ function experimentNode(argv: readonly string[]): Promise<number> {
       joinMs: config.master.joinMs,
       limits: { frameBytesMax, queueBytesMax },
       log: streamLog(place.id, process.stderr),
-      signal: stopping.signal,
+      signal: interrupt.signal,
     });
-    stopping.dispose();
+    interrupt.dispose();
     if (end.kind === 'done') {
       process.stdout.write(`${place.id} has finished; the master shows the result\n`);
       return EXIT.pass;

@@ -1,29 +1,29 @@
-/** `--open`: shows a file in the browser of the user's system. */
+/** `--open`: opens a file or URL in the user's default browser. */
 import { spawn } from 'node:child_process';
 import { errorText } from '../core/errors.ts';
 
-/** Programs that open a file with whatever the user has chosen for it. */
+/** The programs that open a file with its default application. */
 const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer.exe' };
-const OPENER_ELSEWHERE = 'xdg-open';
+const DEFAULT_OPENER = 'xdg-open';
 
-/** An opener may run for as long as the browser does. */
-const PATIENCE_MS = 2000;
+/** How long to wait for the opener to fail. It may keep running for as long as the browser does. */
+const OPENER_TIMEOUT_MS = 2000;
 
 /**
- * Starts the browser without a shell, and does not wait for it to end.
- * @returns why no browser opened, if that is known.
+ * Starts the browser without a shell, and does not wait for it to exit.
+ * @returns the reason why no browser opened, if one is known.
  */
-export function openFile(
+export function openInBrowser(
   path: string,
   platform: NodeJS.Platform = process.platform,
 ): Promise<string | undefined> {
-  const opener = OPENERS[platform] ?? OPENER_ELSEWHERE;
+  const opener = OPENERS[platform] ?? DEFAULT_OPENER;
   return new Promise((resolve) => {
     const child = spawn(opener, [path], { detached: true, stdio: 'ignore' });
-    const timer = setTimeout(() => resolve(undefined), PATIENCE_MS);
-    const end = (why: string | undefined): void => {
+    const timer = setTimeout(() => resolve(undefined), OPENER_TIMEOUT_MS);
+    const end = (reason: string | undefined): void => {
       clearTimeout(timer);
-      resolve(why);
+      resolve(reason);
     };
     child.once('error', (error) => end(errorText(error)));
     child.once('exit', (code) => {

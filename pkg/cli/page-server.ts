@@ -8,26 +8,25 @@ const HTTP_PORT = 80;
 export interface PageServer {
   /** `http://127.0.0.1:8080`. */
   readonly origin: string;
-  /** Ends all connections, those that are in use included. */
+  /** Stops listening and closes all connections, including active ones. */
   close(): void;
 }
 
 /**
- * Listens on the loopback address. Requests that name another host are refused: a foreign site may let its own
- * name point to this machine, and would otherwise read what is served here.
- *
- * @param port 0: any free one.
- * @throws {LabError} `ERR_PORT_TAKEN` when it cannot listen there.
+ * Listens on the loopback address. Requests for any other host name are refused, which prevents DNS rebinding: another
+ * site could point its own name at this machine and read the pages.
+ * @param port 0 selects any free port.
+ * @throws {LabError} `ERR_PORT_TAKEN` if it cannot listen on the port.
  */
 export async function servePages(
-  answer: (path: string, request: IncomingMessage, response: ServerResponse) => void,
+  handle: (path: string, request: IncomingMessage, response: ServerResponse) => void,
   port = 0,
 ): Promise<PageServer> {
   let hosts: readonly string[] = [];
   const server = createServer((request, response) => {
     const { host = '' } = request.headers;
-    if (hosts.includes(host)) answer(request.url ?? '/', request, response);
-    else refuse(response, 421, `this page is at ${hosts[0]}`);
+    if (hosts.includes(host)) handle(request.url ?? '/', request, response);
+    else sendError(response, 421, `this page is at ${hosts[0]}`);
   });
   server.listen(port, '127.0.0.1');
   try {
@@ -37,10 +36,10 @@ export async function servePages(
     throw new LabError('ERR_PORT_TAKEN', message, { cause: error });
   }
   const address = server.address();
-  const taken = typeof address === 'object' && address !== null ? address.port : port;
-  hosts = hostsOf(taken);
+  const boundPort = typeof address === 'object' && address !== null ? address.port : port;
+  hosts = allowedHosts(boundPort);
   return {
-    origin: `http://127.0.0.1:${taken}`,
+    origin: `http://127.0.0.1:${boundPort}`,
     close: () => {
       server.close();
       server.closeAllConnections();
@@ -49,13 +48,13 @@ export async function servePages(
 }
 
 /** The accepted values of the Host header. Browsers omit the default port. */
-export function hostsOf(port: number): readonly string[] {
+export function allowedHosts(port: number): readonly string[] {
   const names = ['127.0.0.1', 'localhost'];
   const full = names.map((name) => `${name}:${port}`);
   return port === HTTP_PORT ? [...full, ...names] : full;
 }
 
-export function refuse(response: ServerResponse, status: number, text: string): void {
+export function sendError(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' });
   response.end(`${text}\n`);
 }

@@ -7,17 +7,17 @@ import { knownWidth } from './view/terminal.ts';
 
 type Arguments = Readonly<Record<string, unknown>>;
 
-/** How yargs begins to say that an option is missing. */
-const MISSING = 'Missing required argument';
+/** The start of the yargs message for a missing option. */
+const MISSING_PREFIX = 'Missing required argument';
 
 /** Options that may be given more than once. */
 const REPEATABLE = new Set(['_', 'set', 'merge', 'node', 'n']);
 
 /**
- * A parser that throws a `UsageError` in place of ending the process.
- * @param files The number of positional arguments.
+ * Creates a parser that throws a `UsageError` instead of exiting the process.
+ * @param positionalsMax The number of positional arguments allowed.
  */
-export function parser(argv: readonly string[], script: string, files = 0): Argv {
+export function parser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
   // Reported only if nothing else is wrong, as the missing option may just be mistyped.
   let missing: string | undefined;
   const instance: Argv = yargs([...argv]);
@@ -33,12 +33,12 @@ export function parser(argv: readonly string[], script: string, files = 0): Argv
       .locale('en')
       .strictOptions()
       .check((args) => {
-        demandOnce(args);
-        demandValues(argv);
-        demandYesOrNo(argv, args);
-        const strangers = args._.slice(files);
-        if (strangers.length > 0) throw new UsageError(`Unknown argument: ${strangers.join(' ')}`);
-        if (missing !== undefined && !isRunless(args)) throw new UsageError(missing);
+        rejectRepeatedOptions(args);
+        rejectEmptyValues(argv);
+        rejectInvalidBooleans(argv, args);
+        const surplus = args._.slice(positionalsMax);
+        if (surplus.length > 0) throw new UsageError(`Unknown argument: ${surplus.join(' ')}`);
+        if (missing !== undefined && !isInformational(args)) throw new UsageError(missing);
         return true;
       })
       .version(version())
@@ -47,17 +47,17 @@ export function parser(argv: readonly string[], script: string, files = 0): Argv
       .wrap(Math.min(100, knownWidth(process.stdout.columns) ?? 100))
       .exitProcess(false)
       .fail((message, error) => {
-        // One of the checks above has thrown it.
+        // Thrown by one of the checks above.
         if (error instanceof UsageError) throw error;
-        const said = error instanceof Error ? error.message : message;
-        if (!said.startsWith(MISSING)) throw new UsageError(helped(said, instance));
-        missing = said;
+        const text = error instanceof Error ? error.message : message;
+        if (!text.startsWith(MISSING_PREFIX)) throw new UsageError(withSuggestion(text, instance));
+        missing = text;
       })
   );
 }
 
 /** Adds a suggestion to a message of yargs. */
-function helped(message: string, instance: Argv): string {
+function withSuggestion(message: string, instance: Argv): string {
   const { key, choices } = optionsOf(instance);
   const [, unknown] = /^Unknown arguments?: ([^,]+)/.exec(message) ?? [];
   if (unknown !== undefined) {
@@ -82,35 +82,35 @@ function optionsOf(instance: Argv): KnownOptions {
   return (instance as unknown as { getOptions(): KnownOptions }).getOptions();
 }
 
-/** Tells whether the parser has answered already: with the help, or the version. */
+/** Whether the parser has already printed the help or the version, so that the command has nothing left to do. */
 export function isAnswered(args: Arguments): boolean {
   return args['help'] === true || args['version'] === true;
 }
 
-/** Tells whether the command runs nothing, and so needs no experiment. */
-function isRunless(args: Arguments): boolean {
+/** Whether the command only prints information, and so needs no experiment. */
+function isInformational(args: Arguments): boolean {
   return isAnswered(args) || args['list'] !== undefined;
 }
 
-/** yargs makes a list of an option that is given twice, where one value is expected. */
-function demandOnce(args: Arguments): void {
+/** yargs would turn a repeated option into an array, even where one value is expected. */
+function rejectRepeatedOptions(args: Arguments): void {
   const twice = Object.keys(args).find((key) => !REPEATABLE.has(key) && Array.isArray(args[key]));
-  if (twice !== undefined) throw new UsageError(`--${kebab(twice)} is given more than once`);
+  if (twice !== undefined) throw new UsageError(`--${kebabCase(twice)} is given more than once`);
 }
 
-/** An option whose value is empty, as when a variable of the shell is not set: yargs takes that for 0. */
-function demandValues(argv: readonly string[]): void {
+/** yargs would read an empty value, such as that of an unset shell variable, as 0. */
+function rejectEmptyValues(argv: readonly string[]): void {
   const end = argv.indexOf('--');
   for (const [index, text] of argv.slice(0, end < 0 ? undefined : end).entries()) {
-    const [, glued] = /^--([^=]+)=$/.exec(text) ?? [];
+    const [, inline] = /^--([^=]+)=$/.exec(text) ?? [];
     const [, before] = text === '' ? (/^--?([^=]+)$/.exec(argv[index - 1] ?? '') ?? []) : [];
-    const name = glued ?? before;
+    const name = inline ?? before;
     if (name !== undefined) throw new UsageError(`--${name} is given without a value`);
   }
 }
 
-/** yargs reads an unknown value after `--json=` as false. */
-function demandYesOrNo(argv: readonly string[], args: Arguments): void {
+/** yargs would read any unknown value after `--json=` as false. */
+function rejectInvalidBooleans(argv: readonly string[], args: Arguments): void {
   for (const text of argv) {
     const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(text) ?? [];
     if (typeof args[name] !== 'boolean' || value === 'true' || value === 'false') continue;
@@ -118,6 +118,6 @@ function demandYesOrNo(argv: readonly string[], args: Arguments): void {
   }
 }
 
-function kebab(name: string): string {
+function kebabCase(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

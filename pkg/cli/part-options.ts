@@ -1,15 +1,15 @@
-/** The options that divide sweeps and searches: among machines, and among the cores of one. */
+/** The options that split sweeps and searches across machines (`--shard`, `--merge`) and cores (`--jobs`). */
 import type { Argv } from 'yargs';
 import { WHOLE, parseShard, type Shard } from '../lab/shard.ts';
 import { UsageError } from './usage-error.ts';
 
-export interface PartArguments {
+export interface ShardArguments {
   readonly shard: string | undefined;
   readonly merge: readonly string[] | undefined;
   readonly jobs: number | undefined;
 }
 
-export function withPartOptions<T>(argv: Argv<T>): Argv<T & PartArguments> {
+export function withShardOptions<T>(argv: Argv<T>): Argv<T & ShardArguments> {
   return argv
     .option('shard', {
       type: 'string',
@@ -30,12 +30,12 @@ export function withPartOptions<T>(argv: Argv<T>): Argv<T & PartArguments> {
 }
 
 /**
- * The part that was asked for.
- * @param runs How many the complete sweep or search has.
- * @throws {UsageError} when the options cannot be used, alone or together.
+ * The shard that the options select.
+ * @param runs The number of runs in the complete sweep or search.
+ * @throws {UsageError} if an option, or their combination, is invalid.
  */
 export function shardFrom(
-  { shard: text, merge, jobs, open }: PartArguments & { readonly open: boolean },
+  { shard: text, merge, jobs, open }: ShardArguments & { readonly open: boolean },
   { seed, runs }: { readonly seed: number | undefined; readonly runs: number },
 ): Shard {
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
@@ -57,7 +57,7 @@ export function shardFrom(
 }
 
 /** @throws {UsageError} when one of the options is given for a single run. */
-export function demandUndivided({ shard, merge, jobs }: PartArguments, file: string): void {
+export function rejectShardOptions({ shard, merge, jobs }: ShardArguments, file: string): void {
   const [name] =
     Object.entries({ shard, merge, jobs }).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;

@@ -1,4 +1,4 @@
-/** `play`: opens an experiment, or one that has run, in the playground: a page in the browser. */
+/** `play`: serves the playground, optionally with an experiment file or a finished run loaded. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
@@ -19,16 +19,16 @@ import { packageFile } from '../runtime/files.ts';
 import { consentPage } from './consent-page.ts';
 import { withExitCode, interruption } from './command.ts';
 import { EXIT } from './exit-codes.ts';
-import { commandText, fromHere } from './invocation.ts';
-import { refuse, sendPage, servePages } from './page-server.ts';
-import { openFile } from './open.ts';
+import { commandText, displayPath } from './invocation.ts';
+import { sendError, sendPage, servePages } from './page-server.ts';
+import { openInBrowser } from './open.ts';
 import { isAnswered, parser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import type { ExperimentConfig, KindName } from '../experiments/experiment.ts';
 import { planRun } from '../experiments/plan-run.ts';
 
-/** The seed of experiments that name none, as in the page itself. */
-const SEED = 1;
+/** The seed of experiments that set none. It must equal `PLAYGROUND_SEED` in `web/simulate.ts`. */
+const DEFAULT_SEED = 1;
 
 /** @param argv The arguments after the name of the command. @returns the exit code. */
 export function main(argv: readonly string[]): Promise<number> {
@@ -57,33 +57,36 @@ export function main(argv: readonly string[]): Promise<number> {
       throw new UsageError('--port takes a number from 0 to 65535');
     }
     const [given] = args._;
-    const visit = given === undefined ? undefined : visitTo(String(given));
+    const experiment = given === undefined ? undefined : readExperiment(String(given));
     // The file may come from a stranger, so its code must not run before the user agrees.
-    let html = visit === undefined || visit.code.length === 0 ? await playground(visit) : undefined;
+    let html =
+      experiment === undefined || experiment.code.length === 0
+        ? await playgroundHtml(experiment)
+        : undefined;
     const action = `/run/${randomUUID()}`;
     const server = await servePages((path, { method }, response) => {
-      if (path === action && method === 'POST' && visit !== undefined) {
-        void admit(visit, response, (made) => {
+      if (path === action && method === 'POST' && experiment !== undefined) {
+        void onConsent(experiment, response, (made) => {
           html = made;
         });
-      } else if (path !== '/') refuse(response, 404, 'the playground is at /');
-      else sendPage(response, html ?? consentPage({ file: '', code: [], ...visit, action }));
+      } else if (path !== '/') sendError(response, 404, 'the playground is at /');
+      else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
     }, port);
     const url = `${server.origin}/`;
     const { signal, dispose } = interruption();
     process.stdout.write(`${url}\nPress Ctrl-C to stop the playground.\n`);
-    const trouble = args.open ? await openFile(url) : undefined;
-    if (trouble !== undefined) {
-      process.stderr.write(`No browser could be opened (${trouble}). Open the address above.\n`);
+    const failure = args.open ? await openInBrowser(url) : undefined;
+    if (failure !== undefined) {
+      process.stderr.write(`No browser could be opened (${failure}). Open the address above.\n`);
     }
-    await ended(signal);
+    await waitForAbort(signal);
     dispose();
     server.close();
     return EXIT.pass;
   });
 }
 
-function ended(signal: AbortSignal): Promise<void> {
+function waitForAbort(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();
     signal.addEventListener('abort', () => resolve());
@@ -91,36 +94,36 @@ function ended(signal: AbortSignal): Promise<void> {
 }
 
 /** Called when the user has agreed to run the code. */
-async function admit(
-  visit: Visit,
+async function onConsent(
+  experiment: ExperimentSource,
   response: ServerResponse,
-  opened: (html: string) => void,
+  setPage: (html: string) => void,
 ): Promise<void> {
   try {
-    opened(await playground(visit));
+    setPage(await playgroundHtml(experiment));
     response.writeHead(303, { location: '/' }).end();
   } catch (error) {
-    refuse(response, 500, errorText(error));
+    sendError(response, 500, errorText(error));
   }
 }
 
-/** A file or run folder to be shown. */
-interface Visit {
+/** The experiment file to be shown. */
+interface ExperimentSource {
   readonly file: string;
   readonly text: string;
-  /** What it would run. */
+  /** The user code that the experiment would run. */
   readonly code: readonly string[];
 }
 
-function visitTo(path: string): Visit {
-  const file = fileIn(path);
+function readExperiment(path: string): ExperimentSource {
+  const file = experimentFileIn(path);
   const text = readSource(file);
   const source = parseYaml(text);
   return { file, text, code: 'value' in source ? codeNamedIn(source.value) : [] };
 }
 
-async function playground(visit: Visit | undefined): Promise<string> {
-  const opened = visit === undefined ? {} : await openedBy(visit);
+async function playgroundHtml(experiment: ExperimentSource | undefined): Promise<string> {
+  const opened = experiment === undefined ? {} : await pageDataOf(experiment);
   const page = brotliDecompressSync(readFileSync(packageFile('#lib/play.html.br'))).toString();
   return withData(page, { ...opened, run: `${commandText('run')} --config` });
 }
@@ -132,22 +135,22 @@ function withData(page: string, data: object): string {
 }
 
 /** The data that the page needs to show a file or a run folder. */
-async function openedBy({ file, text }: Visit): Promise<Opened> {
+async function pageDataOf({ file, text }: ExperimentSource): Promise<Opened> {
   const overTcp = outcomeOverTcp(file);
-  const named = {
+  const data = {
     text,
-    file: shellWord(fromHere(file)),
+    file: shellWord(displayPath(file)),
     ...(overTcp === undefined ? {} : { overTcp }),
   };
-  const config = validIn(file, text);
-  if (config === undefined) return named;
-  const seed = config.seed ?? SEED;
-  if (!needsNode(config, seed)) return named;
-  // A browser could not run it, so the page gets the run as it was.
-  return { ...named, recorded: playSceneOf(config, await play(config, { seed })) };
+  const config = tryLoadConfig(file, text);
+  if (config === undefined) return data;
+  const seed = config.seed ?? DEFAULT_SEED;
+  if (!hasUserCode(config, seed)) return data;
+  // A browser cannot run user code, so the run is simulated here and embedded in the page.
+  return { ...data, recorded: playSceneOf(config, await play(config, { seed })) };
 }
 
-function fileIn(path: string): string {
+function experimentFileIn(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return path;
   const file = ['shrunk.yaml', 'config.yaml'].map((name) => join(path, name)).find(existsSync);
   if (file !== undefined) return file;
@@ -164,8 +167,8 @@ function outcomeOverTcp(file: string): string | undefined {
   return result.engine === 'tcp' ? summaryOf(result) : undefined;
 }
 
-/** @returns undefined when it is not valid: the page says why, and it can be mended there. */
-function validIn(file: string, text: string): ExperimentConfig | undefined {
+/** @returns undefined if the experiment is invalid; the page then shows the errors, which can be fixed there. */
+function tryLoadConfig(file: string, text: string): ExperimentConfig | undefined {
   try {
     return loadConfig({ file, text, overrides: { engine: 'sim' } });
   } catch (error) {
@@ -174,8 +177,8 @@ function validIn(file: string, text: string): ExperimentConfig | undefined {
   }
 }
 
-/** Whether it contains code of users. */
-function needsNode<K extends KindName>(config: ExperimentConfig<K>, seed: number): boolean {
+/** Whether the experiment runs user code, which needs Node. */
+function hasUserCode<K extends KindName>(config: ExperimentConfig<K>, seed: number): boolean {
   const kind = kindOf<K>(config);
   return (
     config.experiment === 'protocol' ||

@@ -1,4 +1,4 @@
-/** What `run` and `master` share: run the experiment, show it, and say how it went. */
+/** What `run` and `master` share: run the experiment, show its progress, and report the result. */
 import type { Engine } from '../lab/engine.ts';
 import { masterLog } from '../lab/master-log.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
@@ -7,19 +7,19 @@ import { interruption } from './command.ts';
 import type { OutputArguments } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import type { Page } from '../report/page.ts';
-import { fromHere } from './invocation.ts';
-import { giveReport } from './report.ts';
-import { hasColour, widthOf } from './view/terminal.ts';
+import { displayPath } from './invocation.ts';
+import { publishReport } from './report.ts';
+import { hasColour, terminalWidth } from './view/terminal.ts';
 import { LiveView } from './live-view.ts';
-import { createView } from './view/view.ts';
-import { repeatText, summary, verdictLine } from './view/summary.ts';
+import { createProgressView } from './view/view.ts';
+import { repeatCommandText, summary, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
 export interface RunAndReportOptions extends OutputArguments {
   readonly config: ExperimentConfig;
   readonly folder: RunFolder;
   readonly engine: Engine;
-  /** Shows the run in a browser while it goes on, and lets the user inject faults. */
+  /** Shows the run live in a browser, and lets the user inject faults. */
   readonly ui?: boolean;
   /** How programs are started on other hosts. */
   readonly launch?: string | undefined;
@@ -33,13 +33,13 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
   const { config, folder, engine, json, quiet, open, details, ui = false, launch } = options;
   const seed = config.seed ?? drawSeed();
   const out = json ? process.stderr : process.stdout;
-  const stopping = interruption();
+  const interrupt = interruption();
   const live = ui ? await LiveView.open(config, seed) : undefined;
-  // Before the view, which redraws its lines in a terminal and would wipe out the address.
-  await live?.invite({ out, open, signal: stopping.signal });
-  const view = createView({ config, seed, out, quiet });
+  // This must precede the progress view, whose redraws would erase the URL.
+  await live?.announce({ out, open, signal: interrupt.signal });
+  const view = createProgressView({ config, seed, out, quiet });
   const log = masterLog(folder);
-  const path = fromHere(folder.path);
+  const path = displayPath(folder.path);
   try {
     const { result, unwritten, journalLost, page } = await runExperiment({
       config,
@@ -51,13 +51,13 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
         live?.observe(event);
       },
       ...(live === undefined ? {} : { control: live.control }),
-      signal: stopping.signal,
+      signal: interrupt.signal,
       log: log.write,
     });
     view.end();
     if (quiet && !json) out.write(verdictLine(result));
     if (!quiet) {
-      const screen = { colour: hasColour(out), columns: widthOf(out) };
+      const screen = { colour: hasColour(out), columns: terminalWidth(out) };
       out.write(summary(result, path, { ...screen, launch, details }));
     }
     if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
@@ -66,15 +66,15 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
     }
     await live?.end(result);
     if (unwritten !== undefined) throw unwritten;
-    const withCommand = (): Page => ({ ...page(), repeat: repeatText(path, launch) });
+    const withCommand = (): Page => ({ ...page(), repeat: repeatCommandText(path, launch) });
     // With the live view, a browser is already open.
-    const isNew = open && live === undefined;
-    await giveReport(withCommand, { folder: folder.path, out, quiet, open: isNew });
+    const shouldOpen = open && live === undefined;
+    await publishReport(withCommand, { folder: folder.path, out, quiet, open: shouldOpen });
     return EXIT[result.verdict];
   } finally {
     view.end();
     live?.close();
-    stopping.dispose();
+    interrupt.dispose();
     await log.end();
   }
 }

@@ -12,12 +12,12 @@ import { isAnswered, parser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { runAndReport } from './run-and-report.ts';
 import { loadExperiment, withExperimentOptions, withOutputOptions } from './experiment-options.ts';
-import { demandUndivided, withPartOptions } from './part-options.ts';
+import { rejectShardOptions, withShardOptions } from './part-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
-/** Each command has a line of its own: yargs would break it to fit beside its explanation. */
+/** Examples go in the epilogue, one command per line: yargs would wrap a command to fit beside its explanation. */
 const EXAMPLES = `Examples:
   Repeat the inputs and faults of a run:
     $0 --config config.yaml --seed 7
@@ -31,7 +31,7 @@ export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('run');
   return withExitCode(script, async () => {
     const args = await withListOption(
-      withPartOptions(withOutputOptions(withExperimentOptions(parser(argv, script)))),
+      withShardOptions(withOutputOptions(withExperimentOptions(parser(argv, script)))),
     )
       .option('ui', {
         type: 'boolean',
@@ -62,14 +62,14 @@ export function main(argv: readonly string[]): Promise<number> {
     }
     const config = loadExperiment(args);
     const { printScripts: scripts } = args;
-    const starts = scripts === undefined && args.merge === undefined;
-    const prefix = starts ? prefixOf(config, args.launch) : undefined;
+    const startsNodes = scripts === undefined && args.merge === undefined;
+    const prefix = startsNodes ? launchPrefixOf(config, args.launch) : undefined;
     if (config.sweep !== undefined) {
       if (scripts !== undefined) throw new UsageError('a sweep has no launch scripts of its own');
-      const { sweep } = await import('./sweep/sweep.ts');
+      const { runSweepCommand: sweep } = await import('./sweep/sweep.ts');
       return sweep({ ...args, config, file: args.config, sets: args.set ?? [], prefix });
     }
-    demandUndivided(args, args.config);
+    rejectShardOptions(args, args.config);
     if (scripts !== undefined) {
       demandTcp(config, args.config);
       const { printScripts } = await import('../lab/launch/scripts.ts');
@@ -89,8 +89,11 @@ export function main(argv: readonly string[]): Promise<number> {
   });
 }
 
-/** @throws {UsageError} when the experiment and the option do not go together. */
-function prefixOf(config: ExperimentConfig, launch: string | undefined): LaunchPrefix | undefined {
+/** @throws {UsageError} if `--launch` does not fit the experiment. */
+function launchPrefixOf(
+  config: ExperimentConfig,
+  launch: string | undefined,
+): LaunchPrefix | undefined {
   try {
     return launchFor(config, launch);
   } catch (error) {

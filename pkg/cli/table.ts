@@ -1,4 +1,4 @@
-/** Tables of figures, for terminals and files alike: without colours, and without lines between rows. */
+/** Text tables for terminals and files alike: without colours, and without lines between rows. */
 import Table from 'cli-table3';
 
 export function plainTable(head: readonly string[]): Table.Table {

@@ -1,7 +1,7 @@
 /** A command line that the program does not understand. */
 import { LabError } from '../core/errors.ts';
 
-/** The command line is used wrongly; the message says how. */
+/** An invalid command line. The message says how to correct it. */
 export class UsageError extends LabError {
   constructor(message: string) {
     super('ERR_USAGE', message);

@@ -1,4 +1,4 @@
-/** Text for SVG and HTML. */
+/** Escapes and formats text for SVG and HTML. */
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -13,17 +13,17 @@ export function escape(text: string): string {
     .replaceAll(/[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu, '\u{FFFD}');
 }
 
-/** The same for an attribute in double quotes. */
+/** Escapes text for use in a double-quoted attribute. */
 export function escapeAttribute(text: string): string {
   return escape(text).replaceAll('"', '&quot;');
 }
 
-/** At most `max` characters, the last of which says that there is more. */
+/** Truncates a text to `max` characters, including the ellipsis. */
 export function ellipsize(text: string, max: number): string {
   return text.length <= max ? text : `${text.slice(0, max - 1)}…`;
 }
 
-/** Pixels with one decimal at most: files of many points stay small. */
+/** Formats a coordinate with at most one decimal, which keeps files with many points small. */
 export function px(value: number): string {
   return `${Math.round(value * 10) / 10}`;
 }

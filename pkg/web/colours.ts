@@ -2,6 +2,6 @@
 import { paletteCss } from '../report/draw/palette.ts';
 import { element } from './dom.ts';
 
-export function useColours(): void {
+export function installPalette(): void {
   document.head.append(element('style', {}, paletteCss()));
 }

@@ -7,31 +7,34 @@ export function element<T extends keyof Tags>(
   attributes: Readonly<Record<string, string>> = {},
   ...children: readonly (Node | string)[]
 ): Tags[T] {
-  const made = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  made.append(...children);
-  return made;
+  const created = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, value);
+  created.append(...children);
+  return created;
 }
 
-/** A choice among texts. @param chosen Called with the index of the chosen one. */
-export function choice(
+/**
+ * A labelled `<select>`.
+ * @param onChange Called with the index of the selected option.
+ */
+export function dropdown(
   name: string,
   texts: readonly string[],
-  chosen: (place: number) => void,
+  onChange: (index: number) => void,
 ): { readonly element: HTMLElement; readonly select: HTMLSelectElement } {
   const options = texts.map((text, i) => element('option', { value: String(i) }, text));
   const select = element('select', {}, ...options);
-  select.addEventListener('change', () => chosen(Number(select.value)));
+  select.addEventListener('change', () => onChange(Number(select.value)));
   return { element: element('label', {}, `${name} `, select), select };
 }
 
-/** @param name What it does, where its text does not say it. */
-export function button(text: string, pressed: () => void, name?: string): HTMLButtonElement {
-  const made = element('button', {
+/** @param name The accessible name and tooltip, for a button whose text does not explain it. */
+export function button(text: string, onClick: () => void, name?: string): HTMLButtonElement {
+  const created = element('button', {
     type: 'button',
     ...(name === undefined ? {} : { 'aria-label': name, title: name }),
   });
-  made.textContent = text;
-  made.addEventListener('click', pressed);
-  return made;
+  created.textContent = text;
+  created.addEventListener('click', onClick);
+  return created;
 }

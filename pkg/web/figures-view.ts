@@ -1,4 +1,4 @@
-/** All figures of a page. */
+/** Shows all figures of a page in a grid. */
 import type { Figure } from '../report/page.ts';
 import { element } from './dom.ts';
 import { figureView, type FigureView } from './figure-view.ts';
@@ -7,7 +7,7 @@ export class FiguresView {
   readonly element = element('div', { class: 'figures' });
   #views: readonly FigureView[] = [];
 
-  /** Shows other figures. Where they are of the same kinds, what the reader has chosen and opened stays. */
+  /** Shows new figures. If their kinds are unchanged, the reader's selections and open tables are kept. */
   show(figures: readonly Figure[]): void {
     const isSame =
       figures.length === this.#views.length &&
@@ -16,28 +16,28 @@ export class FiguresView {
       for (const [i, figure] of figures.entries()) this.#views[i]?.show(figure);
       return;
     }
-    // What is chosen in one figure is chosen in all.
-    const choose = (name: string): void => {
-      for (const view of this.#views) view.choose(name);
+    // A selection in one figure is highlighted in all of them.
+    const highlight = (name: string): void => {
+      for (const view of this.#views) view.highlight(name);
     };
-    this.#views = figures.map((figure) => figureView(figure, choose));
+    this.#views = figures.map((figure) => figureView(figure, highlight));
     for (const [i, view] of this.#views.entries()) {
       if (isWide(figures, i)) view.element.classList.add('wide');
     }
     this.element.replaceChildren(...this.#views.map((view) => view.element));
   }
 
-  /** Shows a moment of the run, in ms; undefined: none. */
-  moment(atMs: number | undefined): void {
-    for (const view of this.#views) view.moment(atMs);
+  /** Moves the time cursor of all figures; undefined removes it. */
+  setTime(atMs: number | undefined): void {
+    for (const view of this.#views) view.setTime(atMs);
   }
 }
 
-/** On wide screens plots are laid out in pairs; all else, and a plot without a partner, has a row for itself. */
-function isWide(figures: readonly Figure[], place: number): boolean {
-  if (figures[place]?.kind !== 'lines') return true;
-  let first = place;
+/** Whether a figure takes a full row. Only adjacent line charts share one, in pairs. */
+function isWide(figures: readonly Figure[], index: number): boolean {
+  if (figures[index]?.kind !== 'lines') return true;
+  let first = index;
   while (figures[first - 1]?.kind === 'lines') first -= 1;
-  const isSecond = (place - first) % 2 === 1;
-  return !isSecond && figures[place + 1]?.kind !== 'lines';
+  const isSecond = (index - first) % 2 === 1;
+  return !isSecond && figures[index + 1]?.kind !== 'lines';
 }

@@ -1,11 +1,11 @@
 /** The page of a run in progress (`--ui`): the same figures as in its report, and buttons that inject faults. */
 import type { Page } from '../report/page.ts';
-import { useColours } from './colours.ts';
+import { installPalette } from './colours.ts';
 import { unpackPageData } from './data.ts';
 import { button, element } from './dom.ts';
 import { figureView, type FigureView } from './figure-view.ts';
 import { showPage } from './page-view.ts';
-import { tellTitles } from './tips.ts';
+import { enableTooltips } from './tips.ts';
 
 const FAULTS: readonly (readonly [fault: string, text: string, explanation: string])[] = [
   ['crash', 'Crash', 'Crash the chosen nodes'],
@@ -14,37 +14,36 @@ const FAULTS: readonly (readonly [fault: string, text: string, explanation: stri
   ['partition', 'Cut off', 'Cut the chosen nodes off from the others'],
 ];
 
-/** The page while the run goes on. What readers have zoomed or chosen stays when new data come. */
+/** The page during the run. The reader's zoom and selections survive updates. */
 class RunningPage {
   readonly #verdict = element('p', { class: 'verdict', role: 'status' }, 'Starting the nodes');
   readonly #title = element('h1', {});
   readonly #state = element('p', { class: 'about' });
   readonly #figures = element('div', { class: 'figures' });
   readonly #nodes = element('fieldset', { class: 'bar' });
-  readonly #trouble = element('p', { class: 'fail', role: 'alert' });
+  readonly #error = element('p', { class: 'fail', role: 'alert' });
   readonly #faults = element('fieldset', { class: 'bar', disabled: '' });
   #views: FigureView[] = [];
 
   constructor(root: HTMLElement, ids: readonly string[]) {
     const faults = FAULTS.map(([fault, text, explanation]) =>
-      this.#button(fault, text, explanation),
+      this.#faultButton(fault, text, explanation),
     );
     const boxes = ids.map((id) =>
       element('label', {}, element('input', { type: 'checkbox', value: id }), id),
     );
     const legend = element('legend', {}, 'Nodes');
     this.#nodes.append(legend, ...boxes);
-    const heal = this.#button('heal', 'Heal', 'End all faults that you caused here');
+    const heal = this.#faultButton('heal', 'Heal', 'End all faults that you caused here');
     this.#faults.append(element('legend', {}, 'What happens to them'), ...faults, heal);
     root.replaceChildren(
       element('header', {}, this.#verdict, this.#title, this.#state),
-      element('section', { 'aria-label': 'Faults' }, this.#nodes, this.#faults, this.#trouble),
+      element('section', { 'aria-label': 'Faults' }, this.#nodes, this.#faults, this.#error),
       this.#figures,
     );
   }
 
-  /** Faults can be injected from now on. */
-  begin(): void {
+  enableFaults(): void {
     this.#faults.disabled = false;
     this.#verdict.textContent = 'Running';
   }
@@ -64,28 +63,28 @@ class RunningPage {
     for (const view of this.#views.splice(page.figures.length)) view.element.remove();
   }
 
-  #button(fault: string, text: string, explanation: string): HTMLButtonElement {
-    const made = button(text, () => void this.#order(fault));
-    made.title = explanation;
-    return made;
+  #faultButton(fault: string, text: string, explanation: string): HTMLButtonElement {
+    const created = button(text, () => void this.#requestFault(fault));
+    created.title = explanation;
+    return created;
   }
 
-  async #order(fault: string): Promise<void> {
+  async #requestFault(fault: string): Promise<void> {
     const chosen = [...this.#nodes.querySelectorAll<HTMLInputElement>('input:checked')];
     const body = JSON.stringify({ fault, nodes: chosen.map(({ value }) => value) });
-    const answer = await fetch('faults', { method: 'POST', body }).catch(() => undefined);
-    this.#trouble.textContent =
-      answer === undefined ? 'The lab does not answer.' : await answer.text();
+    const response = await fetch('faults', { method: 'POST', body }).catch(() => undefined);
+    this.#error.textContent =
+      response === undefined ? 'The lab does not answer.' : await response.text();
   }
 }
 
-function follow(root: HTMLElement): void {
+function followRun(root: HTMLElement): void {
   const events = new EventSource('events');
   let running: RunningPage | undefined;
   events.addEventListener('nodes', ({ data }: MessageEvent<string>) => {
     running = new RunningPage(root, JSON.parse(data));
   });
-  events.addEventListener('begin', () => running?.begin());
+  events.addEventListener('begin', () => running?.enableFaults());
   events.addEventListener('page', ({ data }: MessageEvent<string>) => {
     void unpackPageData(data).then((page) => running?.show(page));
   });
@@ -99,9 +98,9 @@ function follow(root: HTMLElement): void {
       element('p', { class: 'fail', role: 'alert' }, 'The run is over, and the lab has stopped.'),
     );
   });
-  tellTitles(root);
+  enableTooltips(root);
 }
 
-useColours();
+installPalette();
 const root = document.querySelector<HTMLElement>('#page');
-if (root !== null) follow(root);
+if (root !== null) followRun(root);

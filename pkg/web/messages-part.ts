@@ -1,65 +1,67 @@
-/** The diagram of messages with an overview of the whole run: zoom, move, filter, and point at a message. */
+/** The interactive message diagram: an overview of the whole run, zoom, pan, filters and tooltips. */
 import { px } from '../report/markup.ts';
 import { svgElement } from '../report/draw/drawing.ts';
-import { messagesDrawing, openingView } from '../report/draw/messages.ts';
-import { numbersOf } from '../report/draw/numbers.ts';
+import { messagesDrawing, initialViewport } from '../report/draw/messages.ts';
+import { dataTablesOf } from '../report/draw/numbers.ts';
 import { overviewDrawing } from '../report/draw/overview.ts';
 import { paint } from '../report/draw/palette.ts';
 import {
-  frameOf,
-  shapeKindOf,
-  sceneOf,
-  type MessagesView,
-  type Scene,
+  diagramFrameOf,
+  kindOfMessageText,
+  layOutMessages,
+  type MessageViewport,
+  type MessageLayout,
 } from '../report/draw/scene.ts';
 import type { MessagesFigure } from '../report/page.ts';
-import { button, choice, element } from './dom.ts';
-import type { FigurePart } from './figure-view.ts';
-import { NumbersView } from './numbers.ts';
-import { Picture } from './picture.ts';
-import { lineAt, messageText, nodeAt } from './pointing.ts';
-import { hideTip, showTip, toldBy } from './tips.ts';
+import { button, dropdown, element } from './dom.ts';
+import type { FigureBody } from './figure-view.ts';
+import { DataTablesView } from './numbers.ts';
+import { ResponsiveSvg } from './picture.ts';
+import { messageLineAt, messageTooltip, nodeRowAt } from './pointing.ts';
+import { hideTooltip, showTooltip, tooltipOf } from './tips.ts';
 import { TimeWindow } from './window.ts';
 
 const HELP = 'Drag to move, + and − to zoom, point at a line to read the message.';
-const ZOOM = 0.6;
-const STEP = 0.2;
+const ZOOM_FACTOR = 0.6;
+const PAN_SHARE = 0.2;
 
-type Filter = Omit<MessagesView, 'fromMs' | 'untilMs'>;
+type Filter = Omit<MessageViewport, 'fromMs' | 'untilMs'>;
 
-export class MessagesPart implements FigurePart<MessagesFigure> {
+export class MessageDiagram implements FigureBody<MessagesFigure> {
   readonly element: HTMLElement;
   #figure: MessagesFigure;
   readonly #window: TimeWindow;
   #filter: Filter = {};
-  #scene: Scene | undefined;
-  readonly #diagram: Picture;
-  readonly #overview: Picture;
-  readonly #numbers: NumbersView;
+  #layout: MessageLayout | undefined;
+  readonly #diagram: ResponsiveSvg;
+  readonly #overview: ResponsiveSvg;
+  readonly #tables: DataTablesView;
   readonly #count = element('span', { class: 'soft', role: 'status' });
   readonly #filters = element('span', { class: 'filters' });
-  #nodes: HTMLSelectElement | undefined;
+  #nodeSelect: HTMLSelectElement | undefined;
 
   constructor(figure: MessagesFigure) {
     this.#figure = figure;
-    const { fromMs, untilMs } = openingView(figure);
+    const { fromMs, untilMs } = initialViewport(figure);
     this.#window = new TimeWindow(figure.endMs, fromMs, untilMs);
-    this.#diagram = new Picture((width) => this.#draw(width));
-    this.#overview = new Picture((width) =>
-      svgElement(overviewDrawing(this.#figure, width, this.#view), 'The whole run'),
+    this.#diagram = new ResponsiveSvg((width) => this.#draw(width));
+    this.#overview = new ResponsiveSvg((width) =>
+      svgElement(overviewDrawing(this.#figure, width, this.#viewport), 'The whole run'),
     );
-    this.#numbers = new NumbersView(figure.title, () => numbersOf(this.#figure, this.#view));
-    this.#offerFilters();
+    this.#tables = new DataTablesView(figure.title, () =>
+      dataTablesOf(this.#figure, this.#viewport),
+    );
+    this.#renderFilters();
     const bar = element(
       'div',
       { class: 'bar' },
-      button('+', () => this.#zoom(ZOOM), 'Zoom in'),
-      button('−', () => this.#zoom(1 / ZOOM), 'Zoom out'),
-      button('all', () => this.#all(), 'Show all of the run'),
+      button('+', () => this.#zoom(ZOOM_FACTOR), 'Zoom in'),
+      button('−', () => this.#zoom(1 / ZOOM_FACTOR), 'Zoom out'),
+      button('all', () => this.#showAll(), 'Show all of the run'),
       this.#filters,
       this.#count,
     );
-    this.#listen();
+    this.#addListeners();
     this.element = element(
       'div',
       {},
@@ -67,79 +69,79 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
       bar,
       this.#overview.element,
       this.#diagram.element,
-      this.#numbers.element,
+      this.#tables.element,
     );
   }
 
   show(figure: MessagesFigure): void {
     this.#figure = figure;
-    this.#window.fit(figure.endMs);
-    this.#offerFilters();
-    this.#changed();
+    this.#window.setRunLength(figure.endMs);
+    this.#renderFilters();
+    this.#refresh();
   }
 
-  moment(atMs: number | undefined): void {
+  setTime(atMs: number | undefined): void {
     this.#filter = { ...this.#filter, nowMs: atMs };
     this.#diagram.redraw();
   }
 
-  get #view(): MessagesView {
+  get #viewport(): MessageViewport {
     const { fromMs, untilMs } = this.#window;
     return { ...this.#filter, fromMs, untilMs };
   }
 
   #draw(width: number): string {
-    const scene = sceneOf(this.#figure, width, this.#view);
-    this.#scene = scene;
+    const layout = layOutMessages(this.#figure, width, this.#viewport);
+    this.#layout = layout;
     const all = this.#figure.messages.sentMs.length;
-    const some = scene.lines.length < scene.inView ? ', some of them drawn' : '';
+    const sampleNote = layout.lines.length < layout.inView ? ', some of them drawn' : '';
     this.#count.hidden = all === 0;
-    this.#count.textContent = `${scene.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${some}`;
-    const drawing = messagesDrawing(this.#figure, width, this.#view, scene);
+    this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${sampleNote}`;
+    const drawing = messagesDrawing(this.#figure, width, this.#viewport, layout);
     return svgElement(drawing, this.#figure.title);
   }
 
-  #changed(): void {
+  #refresh(): void {
     this.#diagram.redraw();
     this.#overview.redraw();
-    this.#numbers.update();
-    hideTip();
+    this.#tables.update();
+    hideTooltip();
   }
 
   #zoom(factor: number, at?: number): void {
     this.#window.zoom(factor, at);
-    this.#changed();
+    this.#refresh();
   }
 
-  #all(): void {
-    this.#window.all();
-    this.#changed();
+  #showAll(): void {
+    this.#window.showAll();
+    this.#refresh();
   }
 
-  #set(filter: Filter): void {
+  #setFilter(filter: Filter): void {
     this.#filter = { ...this.#filter, ...filter };
-    this.#changed();
+    this.#refresh();
   }
 
   #chooseNode(node: number | undefined): void {
-    if (this.#nodes !== undefined) this.#nodes.value = String((node ?? -1) + 1);
-    this.#set({ node });
+    if (this.#nodeSelect !== undefined) this.#nodeSelect.value = String((node ?? -1) + 1);
+    this.#setFilter({ node });
   }
 
-  /** Offers a filter only if there is more than one choice. */
-  #offerFilters(): void {
+  /** The filters by kind and by loss appear only if they would make a difference. */
+  #renderFilters(): void {
     const { nodes, messages } = this.#figure;
-    const kinds = [...new Set(messages.texts.map(shapeKindOf))];
+    const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
     const parts: HTMLElement[] = [];
-    const byNode = choice('node', ['all', ...nodes.map(({ id }) => id)], (place) =>
-      this.#set({ node: place === 0 ? undefined : place - 1 }),
+    const byNode = dropdown('node', ['all', ...nodes.map(({ id }) => id)], (index) =>
+      this.#setFilter({ node: index === 0 ? undefined : index - 1 }),
     );
     byNode.select.value = String((this.#filter.node ?? -1) + 1);
-    this.#nodes = byNode.select;
+    this.#nodeSelect = byNode.select;
     parts.push(byNode.element);
     if (kinds.length > 1) {
-      const byKind = choice('kind', ['all', ...kinds], (place) =>
-        this.#set({ kind: place === 0 ? undefined : kinds[place - 1] }),
+      const byKind = dropdown('kind', ['all', ...kinds], (index) =>
+        this.#setFilter({ kind: index === 0 ? undefined : kinds[index - 1] }),
       );
       byKind.select.value = String(kinds.indexOf(this.#filter.kind ?? '') + 1);
       parts.push(byKind.element);
@@ -147,13 +149,13 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
     if (messages.fate.some((fate) => fate !== 'received')) {
       const box = element('input', { type: 'checkbox' });
       box.checked = this.#filter.onlyLost === true;
-      box.addEventListener('change', () => this.#set({ onlyLost: box.checked }));
+      box.addEventListener('change', () => this.#setFilter({ onlyLost: box.checked }));
       parts.push(element('label', {}, box, ' only lost messages'));
     }
     this.#filters.replaceChildren(...parts);
   }
 
-  #listen(): void {
+  #addListeners(): void {
     const diagram = this.#diagram.element;
     diagram.classList.add('diagram');
     diagram.tabIndex = 0;
@@ -162,9 +164,9 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
       'aria-label',
       'Messages over time. Left and right move, plus and minus zoom, up and down choose a node, Home shows all.',
     );
-    diagram.addEventListener('keydown', (event) => this.#key(event));
-    diagram.addEventListener('pointermove', (event) => this.#point(event));
-    diagram.addEventListener('pointerleave', hideTip);
+    diagram.addEventListener('keydown', (event) => this.#onKeyDown(event));
+    diagram.addEventListener('pointermove', (event) => this.#onPointerMove(event));
+    diagram.addEventListener('pointerleave', hideTooltip);
     diagram.addEventListener(
       'wheel',
       (event) => {
@@ -175,17 +177,17 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
       },
       { passive: false },
     );
-    drag(diagram, {
-      began: (event) => this.#isName(event),
-      moved: (pixels) => {
+    trackDrag(diagram, {
+      onStart: (event) => this.#selectRowAt(event),
+      onMove: (pixels) => {
         const { left, right } = this.#box;
         this.#window.pan(-pixels / (right - left));
-        this.#changed();
+        this.#refresh();
       },
     });
     const overview = this.#overview.element;
     overview.classList.add('overview');
-    // Keys do the same on the diagram.
+    // The diagram's keyboard controls do the same, so screen readers can skip the overview.
     overview.setAttribute('aria-hidden', 'true');
     const centre = (event: PointerEvent): void => {
       const { left, right } = this.#box;
@@ -193,16 +195,16 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
       const { lengthMs } = this.#window;
       const middle = at * this.#figure.endMs;
       this.#window.move(middle - lengthMs / 2, middle + lengthMs / 2);
-      this.#changed();
+      this.#refresh();
     };
-    drag(overview, {
-      began: (event) => (centre(event), false),
-      moved: (_, event) => centre(event),
+    trackDrag(overview, {
+      onStart: (event) => (centre(event), false),
+      onMove: (_, event) => centre(event),
     });
   }
 
   get #box(): { readonly left: number; readonly right: number } {
-    return frameOf(this.#figure, this.#diagram.width).box;
+    return diagramFrameOf(this.#figure, this.#diagram.width).box;
   }
 
   #shareAt(event: MouseEvent): number {
@@ -211,29 +213,32 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
     return Math.min(1, Math.max(0, (x - left) / (right - left)));
   }
 
-  /** Names left of the rows choose their node. @returns whether there was one. */
-  #isName(event: PointerEvent): boolean {
+  /**
+   * Toggles the node filter if the pointer is on a row label.
+   * @returns whether it was.
+   */
+  #selectRowAt(event: PointerEvent): boolean {
     const { left, top } = this.#diagram.element.getBoundingClientRect();
     if (event.clientX - left > this.#box.left - 4) return false;
-    const node = nodeAt(this.#figure, this.#diagram.width, event.clientY - top);
+    const node = nodeRowAt(this.#figure, this.#diagram.width, event.clientY - top);
     if (node === undefined) return false;
     this.#chooseNode(this.#filter.node === node ? undefined : node);
     return true;
   }
 
-  #key(event: KeyboardEvent): void {
+  #onKeyDown(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const node = this.#filter.node ?? -1;
     const count = this.#figure.nodes.length;
     const actions: Readonly<Record<string, () => void>> = {
-      ArrowLeft: () => this.#pan(-STEP),
-      ArrowRight: () => this.#pan(STEP),
+      ArrowLeft: () => this.#pan(-PAN_SHARE),
+      ArrowRight: () => this.#pan(PAN_SHARE),
       ArrowUp: () => this.#chooseNode(node <= 0 ? undefined : node - 1),
       ArrowDown: () => this.#chooseNode(Math.min(count - 1, node + 1)),
-      '+': () => this.#zoom(ZOOM),
-      '=': () => this.#zoom(ZOOM),
-      '-': () => this.#zoom(1 / ZOOM),
-      Home: () => this.#all(),
+      '+': () => this.#zoom(ZOOM_FACTOR),
+      '=': () => this.#zoom(ZOOM_FACTOR),
+      '-': () => this.#zoom(1 / ZOOM_FACTOR),
+      Home: () => this.#showAll(),
     };
     const action = actions[event.key];
     if (action === undefined) return;
@@ -243,11 +248,11 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
 
   #pan(share: number): void {
     this.#window.pan(share);
-    this.#changed();
+    this.#refresh();
   }
 
-  /** What happened at a node lies on top of lines, and faults lie behind them. */
-  #point(event: PointerEvent): void {
+  /** Shows the tooltip of what is on top: an event, else a message, else a fault band. */
+  #onPointerMove(event: PointerEvent): void {
     // The page's own handler shows only titles, and would hide this tooltip.
     event.stopPropagation();
     const svg = this.#diagram.element.querySelector('svg');
@@ -256,17 +261,17 @@ export class MessagesPart implements FigurePart<MessagesFigure> {
     const { left, top } = svg.getBoundingClientRect();
     const line = isEvent
       ? undefined
-      : lineAt(this.#scene?.lines ?? [], event.clientX - left, event.clientY - top);
-    mark(svg, line);
+      : messageLineAt(this.#layout?.lines ?? [], event.clientX - left, event.clientY - top);
+    highlightLine(svg, line);
     const text =
-      line === undefined ? toldBy(event.target) : messageText(this.#figure, line.message);
-    if (text === undefined) hideTip();
-    else showTip(text, event);
+      line === undefined ? tooltipOf(event.target) : messageTooltip(this.#figure, line.message);
+    if (text === undefined) hideTooltip();
+    else showTooltip(text, event);
   }
 }
 
-/** Draws the line that the reader points at once more, on top. */
-function mark(svg: SVGSVGElement, line: Scene['lines'][number] | undefined): void {
+/** Highlights the line under the pointer by drawing it again on top. */
+function highlightLine(svg: SVGSVGElement, line: MessageLayout['lines'][number] | undefined): void {
   const known = svg.querySelector('.pointed');
   const path = known ?? document.createElementNS('http://www.w3.org/2000/svg', 'path');
   if (known === null) svg.append(path);
@@ -281,23 +286,23 @@ function mark(svg: SVGSVGElement, line: Scene['lines'][number] | undefined): voi
 }
 
 /** Follows a pointer from where it is pressed until it is released. */
-function drag(
+function trackDrag(
   target: HTMLElement,
   handlers: {
-    /** @returns true when it was something else, and nothing is dragged. */
-    readonly began: (event: PointerEvent) => boolean;
-    readonly moved: (pixels: number, event: PointerEvent) => void;
+    /** @returns true if the press was handled as a click, and so starts no drag. */
+    readonly onStart: (event: PointerEvent) => boolean;
+    readonly onMove: (pixels: number, event: PointerEvent) => void;
   },
 ): void {
   let last: number | undefined;
   target.addEventListener('pointerdown', (event) => {
-    if (event.button !== 0 || handlers.began(event)) return;
+    if (event.button !== 0 || handlers.onStart(event)) return;
     last = event.clientX;
     target.setPointerCapture(event.pointerId);
   });
   target.addEventListener('pointermove', (event) => {
     if (last === undefined) return;
-    handlers.moved(event.clientX - last, event);
+    handlers.onMove(event.clientX - last, event);
     last = event.clientX;
   });
   const end = (): void => {

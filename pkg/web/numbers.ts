@@ -1,32 +1,32 @@
-/** The numbers behind a figure. They are written when the reader opens them. */
-import type { NumberTable } from '../report/draw/numbers.ts';
+/** The collapsible data tables below a figure. They are rendered only while they are open. */
+import type { DataTable } from '../report/draw/numbers.ts';
 import { tableHtml } from '../report/draw/table.ts';
 import { element } from './dom.ts';
 
-/** The tables are not updated while a figure moves. */
-const PAUSE_MS = 200;
+/** Updates are debounced, so that the tables are not rebuilt during a pan or zoom. */
+const DEBOUNCE_MS = 200;
 
-export class NumbersView {
+export class DataTablesView {
   readonly #body = element('div', { class: 'scroll', tabindex: '0', role: 'region' });
   readonly element: HTMLDetailsElement;
-  readonly #tables: () => readonly NumberTable[];
+  readonly #tables: () => readonly DataTable[];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** @param name The name of the figure, for screen readers. */
-  constructor(name: string, tables: () => readonly NumberTable[]) {
+  constructor(name: string, tables: () => readonly DataTable[]) {
     this.#tables = tables;
     this.#body.setAttribute('aria-label', `Numbers: ${name}`);
     this.element = element('details', {}, element('summary', {}, 'Numbers'), this.#body);
-    this.element.addEventListener('toggle', () => this.#write());
+    this.element.addEventListener('toggle', () => this.#render());
   }
 
-  /** The figure shows something else now. */
+  /** Schedules an update after the figure has changed. */
   update(): void {
     clearTimeout(this.#timer);
-    if (this.element.open) this.#timer = setTimeout(() => this.#write(), PAUSE_MS);
+    if (this.element.open) this.#timer = setTimeout(() => this.#render(), DEBOUNCE_MS);
   }
 
-  #write(): void {
+  #render(): void {
     if (this.element.open)
       this.#body.innerHTML = this.#tables()
         .map((t) => tableHtml(t))

@@ -2,20 +2,20 @@
 import type { Page } from '../report/page.ts';
 import { element } from './dom.ts';
 import { FiguresView } from './figures-view.ts';
-import { tellTitles } from './tips.ts';
-import { checksView, headView } from './verdict.ts';
+import { enableTooltips } from './tips.ts';
+import { checksView, headerView } from './verdict.ts';
 
 export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
   figures.show(page.figures);
   root.replaceChildren(
-    headView(page),
+    headerView(page),
     checksView(page),
     figures.element,
     ...(page.repeat === undefined ? [] : [repeatView(page.repeat)]),
   );
-  tellTitles(root);
+  enableTooltips(root);
 }
 
 function repeatView(command: string): HTMLElement {

@@ -1,46 +1,46 @@
-/** A drawing that is as wide as the page lets it be, and is drawn again when that changes. */
+/** An SVG drawing that fills the width of its container, and is redrawn when that width changes. */
 import { element } from './dom.ts';
 
-/** Wide enough for the paper of most countries. */
-const PRINTED_PX = 720;
+/** A width that suits the common paper sizes. */
+const PRINT_WIDTH_PX = 720;
 
-export class Picture {
+export class ResponsiveSvg {
   readonly element = element('div', { class: 'picture' });
   readonly #draw: (width: number) => string;
   #width = 0;
-  #due = false;
+  #isRedrawPending = false;
 
   /** @param draw Returns SVG for a width in pixels. */
   constructor(draw: (width: number) => string) {
     this.#draw = draw;
     // Also called as soon as the element is added to the page.
-    new ResizeObserver(() => this.#fit()).observe(this.element);
-    addEventListener('beforeprint', () => this.#show(PRINTED_PX));
-    addEventListener('afterprint', () => this.#show(this.#width));
+    new ResizeObserver(() => this.#onResize()).observe(this.element);
+    addEventListener('beforeprint', () => this.#render(PRINT_WIDTH_PX));
+    addEventListener('afterprint', () => this.#render(this.#width));
   }
 
   get width(): number {
     return this.#width;
   }
 
-  /** Draws it again before the screen is painted, once for all calls until then. */
+  /** Schedules a redraw for the next animation frame. Several calls before then cause one redraw. */
   redraw(): void {
-    if (this.#due) return;
-    this.#due = true;
+    if (this.#isRedrawPending) return;
+    this.#isRedrawPending = true;
     requestAnimationFrame(() => {
-      this.#due = false;
-      this.#show(this.#width);
+      this.#isRedrawPending = false;
+      this.#render(this.#width);
     });
   }
 
-  #fit(): void {
+  #onResize(): void {
     const width = Math.floor(this.element.clientWidth);
     if (width === this.#width) return;
     this.#width = width;
-    this.#show(width);
+    this.#render(width);
   }
 
-  #show(width: number): void {
+  #render(width: number): void {
     if (width > 0) this.element.innerHTML = this.#draw(width);
   }
 }

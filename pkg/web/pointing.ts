@@ -1,17 +1,17 @@
-/** Finds the message whose line the reader points at, and says what is known of it. */
-import { frameOf, type MessageLine } from '../report/draw/scene.ts';
+/** Hit testing in the message diagram: finds the message or row under the pointer, and describes a message. */
+import { diagramFrameOf, type MessageLine } from '../report/draw/scene.ts';
 import { numberText, timeText, timeUnit } from '../report/draw/text.ts';
 import type { MessagesFigure } from '../report/page.ts';
 
-const REACH_PX = 7;
+const HIT_RADIUS_PX = 7;
 
-export function lineAt(
+export function messageLineAt(
   lines: readonly MessageLine[],
   x: number,
   y: number,
 ): MessageLine | undefined {
   let nearest: MessageLine | undefined;
-  let least = REACH_PX;
+  let least = HIT_RADIUS_PX;
   for (const line of lines) {
     const distance = distanceTo(line, x, y);
     if (distance >= least) continue;
@@ -21,7 +21,7 @@ export function lineAt(
   return nearest;
 }
 
-/** From a point to the nearest point of the line. */
+/** The distance from a point to the line segment. */
 function distanceTo({ from, to }: MessageLine, x: number, y: number): number {
   const [dx, dy] = [to[0] - from[0], to[1] - from[1]];
   const along = ((x - from[0]) * dx + (y - from[1]) * dy) / (dx * dx + dy * dy || 1);
@@ -29,13 +29,16 @@ function distanceTo({ from, to }: MessageLine, x: number, y: number): number {
   return Math.hypot(x - from[0] - share * dx, y - from[1] - share * dy);
 }
 
-/** The node whose row or name is there. */
-export function nodeAt(figure: MessagesFigure, width: number, y: number): number | undefined {
-  const node = Math.floor(y / frameOf(figure, width).rowPx);
+/** The index of the node whose row contains `y`. */
+export function nodeRowAt(figure: MessagesFigure, width: number, y: number): number | undefined {
+  const node = Math.floor(y / diagramFrameOf(figure, width).rowPx);
   return node >= 0 && node < figure.nodes.length ? node : undefined;
 }
 
-export function messageText({ nodes, messages, endMs }: MessagesFigure, message: number): string {
+export function messageTooltip(
+  { nodes, messages, endMs }: MessagesFigure,
+  message: number,
+): string {
   const idOf = (node: number | undefined): string => nodes[node ?? -1]?.id ?? '';
   const sent = messages.sentMs[message] ?? 0;
   const received = messages.receivedMs[message] ?? undefined;

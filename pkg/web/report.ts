@@ -1,13 +1,13 @@
-/** The page of a run that has ended: `report.html` in its folder. */
-import { useColours } from './colours.ts';
-import { pageData } from './data.ts';
+/** The script of `report.html`, the page of a finished run, sweep or search. */
+import { installPalette } from './colours.ts';
+import { readEmbeddedPage } from './data.ts';
 import { showPage } from './page-view.ts';
 
 async function show(): Promise<void> {
-  useColours();
+  installPalette();
   const root = document.querySelector<HTMLElement>('#page');
   if (root === null) return;
-  const page = await pageData();
+  const page = await readEmbeddedPage();
   if (page === undefined) root.textContent = 'This page carries no run.';
   else showPage(root, page);
 }

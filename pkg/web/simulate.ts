@@ -4,23 +4,26 @@ import { parseYaml } from '../experiments/config/yaml-source.ts';
 import { play, type Played, type PlayOptions } from '../lab/play/play.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
-/** The seed of experiments that name none. */
-export const SEED = 1;
+/** The seed of experiments that set none. */
+export const PLAYGROUND_SEED = 1;
 
 /**
  * @param source The text of an experiment file, or an object with its fields.
- * @throws {ConfigError} with everything that is wrong with it.
+ * @throws {ConfigError} with all issues of the experiment.
  */
 export async function simulate(
   source: string | object,
   options: Partial<PlayOptions> = {},
 ): Promise<Played> {
-  const config = configOf(source);
-  return play(config, { seed: config.seed ?? SEED, ...options });
+  const config = playgroundConfigOf(source);
+  return play(config, { seed: config.seed ?? PLAYGROUND_SEED, ...options });
 }
 
-/** @throws {ConfigError} with everything that is wrong. */
-export function configOf(source: string | object): ExperimentConfig {
+/**
+ * Validates an experiment for the browser: always simulated, and without access to files.
+ * @throws {ConfigError} with all issues of the experiment.
+ */
+export function playgroundConfigOf(source: string | object): ExperimentConfig {
   const data =
     typeof source === 'string' ? parseYaml(source) : { value: source, lineOf: () => undefined };
   return accept(data, {

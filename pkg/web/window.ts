@@ -1,4 +1,4 @@
-/** The stretch of time that a reader looks at, within a run. */
+/** The visible time range of a run, with zoom and pan. */
 
 /** The shortest window, at full zoom. */
 const LENGTH_MIN_MS = 0.01;
@@ -9,32 +9,32 @@ export class TimeWindow {
   #endMs = 1;
 
   constructor(endMs: number, fromMs = 0, untilMs = endMs) {
-    this.fit(endMs);
+    this.setRunLength(endMs);
     this.move(fromMs, untilMs);
   }
 
-  /** The run is longer or shorter now. */
-  fit(endMs: number): void {
-    const all = this.fromMs === 0 && this.untilMs === this.#endMs;
+  /** Adapts to a new length of the run. A window that showed the whole run still does. */
+  setRunLength(endMs: number): void {
+    const showsAll = this.fromMs === 0 && this.untilMs === this.#endMs;
     this.#endMs = Math.max(endMs, LENGTH_MIN_MS);
-    this.move(this.fromMs, all ? this.#endMs : this.untilMs);
+    this.move(this.fromMs, showsAll ? this.#endMs : this.untilMs);
   }
 
   get lengthMs(): number {
     return this.untilMs - this.fromMs;
   }
 
-  /** Keeps the length where it can, and stays within the run. */
+  /** Sets the window, shifting or shortening it to stay within the run. */
   move(fromMs: number, untilMs: number): void {
     const length = Math.min(this.#endMs, Math.max(LENGTH_MIN_MS, untilMs - fromMs));
     this.fromMs = Math.min(Math.max(0, fromMs), this.#endMs - length);
     this.untilMs = this.fromMs + length;
   }
 
-  /** @param at What stays where it is, as a share of the length. */
+  /** @param at The point that stays fixed, as a fraction of the window. */
   zoom(factor: number, at = 0.5): void {
     const centre = this.fromMs + this.lengthMs * at;
-    // At both ends of the scale the length does not change, and neither may the place.
+    // Clamp the length first, so that zooming past a limit does not shift the window.
     const length = Math.min(this.#endMs, Math.max(LENGTH_MIN_MS, this.lengthMs * factor));
     this.move(centre - length * at, centre + length * (1 - at));
   }
@@ -43,7 +43,7 @@ export class TimeWindow {
     this.move(this.fromMs + this.lengthMs * share, this.untilMs + this.lengthMs * share);
   }
 
-  all(): void {
+  showAll(): void {
     this.move(0, this.#endMs);
   }
 }

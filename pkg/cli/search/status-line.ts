@@ -1,21 +1,21 @@
-/** A progress line: redrawn in place on a terminal, printed now and then elsewhere. */
+/** A progress line: redrawn in place on a terminal, and printed at intervals to files and pipes. */
 import { createLogUpdate } from 'log-update';
 import { canRedraw } from '../view/terminal.ts';
 
 export interface StatusLine {
   show(text: string): void;
-  /** Leaves what was shown last on the screen. */
+  /** Leaves the last text on the screen. */
   end(): void;
 }
 
-/** Time between two lines, in ms: often enough on a terminal, rarely enough in a file. */
+/** The minimum time between two updates. It is long for files, where each update adds a line. */
 const REDRAW_MS = { terminal: 100, file: 5000 };
 
-export function statusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {
+export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {
   if (quiet) return { show: () => undefined, end: () => undefined };
   const isLive = canRedraw(out);
   const update = isLive ? createLogUpdate(out) : undefined;
-  const every = isLive ? REDRAW_MS.terminal : REDRAW_MS.file;
+  const intervalMs = isLive ? REDRAW_MS.terminal : REDRAW_MS.file;
   let last = performance.now();
   let pending: string | undefined;
   const write = (): void => {
@@ -28,7 +28,7 @@ export function statusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine 
   return {
     show: (text) => {
       pending = text;
-      if (performance.now() - last >= every) write();
+      if (performance.now() - last >= intervalMs) write();
     },
     end: () => {
       write();

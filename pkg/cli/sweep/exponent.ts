@@ -1,35 +1,35 @@
 /**
- * The exponent of a curve that grows like a power, such as the time of gossip on a line, a grid or in space. On two
- * logarithmic axes it is the slope of a straight line.
+ * Fits a power law to a curve, such as the time of gossip on a line or on a grid in two or three dimensions. The
+ * exponent is the slope in a log-log plot.
  */
 
 type Points = readonly (readonly [x: number, y: number])[];
 
-/** There is a straight line through any two points. */
+/** Any two points fit a line exactly. */
 const POINTS_MIN = 3;
 
-/** How far the points may be from the power law, typically, as a share of their values. */
-const MISFIT_MAX = 0.2;
+/** The largest root-mean-square deviation from the power law, relative to the values. */
+const RESIDUAL_MAX = 0.2;
 
-/** Over the sizes of a sweep, log x looks like a power with a smaller exponent. */
+/** Over the sizes of a sweep, log x resembles a power law with an exponent below this. */
 const EXPONENT_MIN = 0.25;
 
-/** Fits to a few noisy means of x itself stay below this. What is above may be x log x. */
+/** Fits to noisy linear growth stay below this exponent. Anything above may be x log x. */
 const LINEAR_MAX = 1.1;
 
 /**
- * A fit is good if the points lie close to the power law, and closer than to a + b log x, which is how gossip
- * grows where every node can reach every other. The same must hold for y / x, as the messages of such gossip
+ * A fit is good if the points lie close to the power law, and closer than to a + b log x, which is how the time of
+ * gossip grows on a complete graph. Above `LINEAR_MAX` the same must hold for y / x, as the messages of such gossip
  * grow like x log x.
- * @returns undefined where no fit is good.
+ * @returns undefined if the fit is not good.
  */
 export function exponentOf(points: Points): number | undefined {
   if (points.length < POINTS_MIN || points.some(([x, y]) => x <= 0 || y <= 0)) return undefined;
-  const power = lineThrough(points.map(([x, y]) => [Math.log(x), Math.log(y), 1]));
-  // Differences of logarithms are shares, so this line is fitted to shares as well.
-  const logarithm = lineThrough(points.map(([x, y]) => [Math.log(x), y, y]));
+  const power = fitLine(points.map(([x, y]) => [Math.log(x), Math.log(y), 1]));
+  // The fit above minimizes relative errors, so weight this one by y to make the two comparable.
+  const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y, y]));
   const isGood =
-    power.misfit <= MISFIT_MAX &&
+    power.misfit <= RESIDUAL_MAX &&
     power.misfit < logarithm.misfit &&
     Math.abs(power.slope) >= EXPONENT_MIN;
   if (!isGood) return undefined;
@@ -37,8 +37,11 @@ export function exponentOf(points: Points): number | undefined {
   return power.slope > LINEAR_MAX && exponentOf(perX) === undefined ? undefined : power.slope;
 }
 
-/** Least squares. @param points Each with the size of an error that counts as 1. */
-function lineThrough(points: readonly (readonly [x: number, y: number, error: number])[]): {
+/**
+ * Weighted least squares.
+ * @param points Each residual is divided by the `error` of its point.
+ */
+function fitLine(points: readonly (readonly [x: number, y: number, error: number])[]): {
   readonly slope: number;
   /** The root mean square of the residuals. */
   readonly misfit: number;
@@ -46,8 +49,8 @@ function lineThrough(points: readonly (readonly [x: number, y: number, error: nu
   const sum = (of: (x: number, y: number) => number): number =>
     points.reduce((total, [x, y, error]) => total + of(x, y) / error ** 2, 0);
   const mean = (of: (x: number, y: number) => number): number => sum(of) / sum(() => 1);
-  const [middle, height] = [mean((x) => x), mean((_, y) => y)];
-  const slope = mean((x, y) => (x - middle) * (y - height)) / mean((x) => (x - middle) ** 2);
-  const squares = sum((x, y) => (y - height - slope * (x - middle)) ** 2);
+  const [meanX, meanY] = [mean((x) => x), mean((_, y) => y)];
+  const slope = mean((x, y) => (x - meanX) * (y - meanY)) / mean((x) => (x - meanX) ** 2);
+  const squares = sum((x, y) => (y - meanY - slope * (x - meanX)) ** 2);
   return { slope, misfit: Math.sqrt(squares / points.length) };
 }

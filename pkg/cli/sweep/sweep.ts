@@ -26,10 +26,10 @@ import { version } from '../../runtime/version.ts';
 import { freshSecret } from '../../runtime/secret.ts';
 import { drawSeed } from '../../lab/run.ts';
 import { EXIT } from '../exit-codes.ts';
-import { fromHere, commandText, launchText } from '../invocation.ts';
-import { giveReport } from '../report.ts';
-import { shardFrom, type PartArguments } from '../part-options.ts';
-import { statusLine } from '../search/status-line.ts';
+import { displayPath, commandText, launchOptionText } from '../invocation.ts';
+import { publishReport } from '../report.ts';
+import { shardFrom, type ShardArguments } from '../part-options.ts';
+import { createStatusLine } from '../search/status-line.ts';
 import { verdictText } from '../view/ending.ts';
 import { hasColour } from '../view/terminal.ts';
 import { sweepPage } from './page.ts';
@@ -37,9 +37,9 @@ import { sweepSentence, sweepSummary } from './table.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import type { SweptValue } from '../../experiments/config/combinations.ts';
 import { shellWord } from '../../lab/launch/shell.ts';
-import { sourceText } from '../experiment-options.ts';
+import { configArgumentsText } from '../experiment-options.ts';
 
-export interface SweepCommand extends SweepSource, PartArguments {
+export interface SweepCommand extends SweepSource, ShardArguments {
   readonly config: ExperimentConfig;
   readonly out: string | undefined;
   readonly json: boolean;
@@ -50,11 +50,11 @@ export interface SweepCommand extends SweepSource, PartArguments {
 }
 
 /**
- * @returns 1 when a run failed, 2 when one is unknown or missing, 0 otherwise.
- * @throws {LabError} `ERR_RUN_FOLDER` when another process is at work in the same folder; `ERR_PARTS` when the
- *   parts to merge are no complete sweep.
+ * @returns 1 if a run failed, 2 if one is unknown or missing, and 0 otherwise.
+ * @throws {LabError} `ERR_RUN_FOLDER` if another process is using the folder; `ERR_PARTS` if the shards to merge do not
+ *   form a complete sweep.
  */
-export async function sweep(command: SweepCommand): Promise<number> {
+export async function runSweepCommand(command: SweepCommand): Promise<number> {
   const { config, merge } = command;
   const expanded = expandSweep(config, dirname(resolve(command.file)));
   const { cells } = expanded;
@@ -65,24 +65,24 @@ export async function sweep(command: SweepCommand): Promise<number> {
   const folder = RunFolder.create(command.out, `${config.name}-sweep`, place);
   const lock = FolderLock.take(join(folder.path, 'sweep.lock'));
   try {
-    return await sweepIn(folder, command, { expanded, repeat, shard, merged });
+    return await sweepInFolder(folder, command, { expanded, repeat, shard, merged });
   } finally {
     lock.release();
   }
 }
 
-interface Task {
+interface SweepTask {
   readonly expanded: SweepCells;
   readonly repeat: number;
   readonly shard: Shard;
-  /** Runs of parts that were done elsewhere. */
+  /** The runs of shards that ran elsewhere. */
   readonly merged: readonly SweepRun[];
 }
 
-async function sweepIn(
+async function sweepInFolder(
   folder: RunFolder,
   command: SweepCommand,
-  { expanded, repeat, shard, merged }: Task,
+  { expanded, repeat, shard, merged }: SweepTask,
 ): Promise<number> {
   const { config, json, quiet } = command;
   const out = json ? process.stderr : process.stdout;
@@ -90,11 +90,11 @@ async function sweepIn(
   const journal = SweepJournal.open(path, config, drawSeed, { shard, merged });
   const { seed, damaged } = journal;
   const plan = { cells: expanded.cells, repeat, seed, shard };
-  // The journal may hold more repetitions, if the sweep had more before.
+  // The journal may hold extra repetitions from an earlier session with a higher `repeat`.
   const earlier = journal.earlier.filter((run) => run.repeat < repeat);
   const runs: SweepRun[] = [...earlier];
-  const line = statusLine(out, quiet);
-  const stopping = interruption();
+  const line = createStatusLine(out, quiet);
+  const interrupt = interruption();
   const start = performance.now();
   const total = countRuns(plan);
   if (!quiet) out.write(heading(config, { ...plan, total, known: runs.length, damaged }));
@@ -103,7 +103,7 @@ async function sweepIn(
       ...plan,
       earlier,
       workers: command.jobs,
-      signal: stopping.signal,
+      signal: interrupt.signal,
       done: (run) => {
         journal.add(run);
         runs.push(run);
@@ -120,28 +120,28 @@ async function sweepIn(
     });
   } finally {
     line.end();
-    stopping.dispose();
+    interrupt.dispose();
   }
   const report = {
     ...reportSweep(config, seed, expanded, runs, replayText(command), shard),
     versions: { murmuration: version(), node: process.version },
   };
-  write(folder.path, report);
+  writeResults(folder.path, report);
   const missing = total - runs.length;
   if (quiet && !json) out.write(`${verdictText(report.verdict, sweepSentence(report, missing))}\n`);
   if (!quiet) {
-    const here = fromHere(folder.path);
-    const goOn = goOnText(command, here, shard);
-    out.write(sweepSummary(report, { colour: hasColour(out), folder: here, missing, goOn }));
+    const here = displayPath(folder.path);
+    const resume = resumeCommand(command, here, shard);
+    out.write(sweepSummary(report, { colour: hasColour(out), folder: here, missing, resume }));
   }
   if (json) process.stdout.write(`${JSON.stringify(sweepJson(report))}\n`);
-  // Its page would look like that of a result, and there may be hundreds of parts.
+  // A shard gets no page: it would look like a complete result, and there may be hundreds of shards.
   if (shard.of > 1) return EXIT[report.verdict];
-  await giveReport(() => sweepPage(report, missing), { ...command, folder: folder.path, out });
+  await publishReport(() => sweepPage(report, missing), { ...command, folder: folder.path, out });
   return EXIT[report.verdict];
 }
 
-function write(folder: string, report: SweepReport): void {
+function writeResults(folder: string, report: SweepReport): void {
   writeFileSync(join(folder, 'sweep.json'), `${JSON.stringify(sweepJson(report), null, 2)}\n`);
   writeFileSync(join(folder, 'sweep.csv'), sweepCsv(report));
 }
@@ -176,18 +176,19 @@ function progressLine(state: {
   readonly seconds: number;
 }): string {
   const { done, fresh, total, seconds } = state;
-  const left = fresh === 0 ? '' : `, about ${duration((seconds / fresh) * (total - done))} left`;
+  const left =
+    fresh === 0 ? '' : `, about ${durationText((seconds / fresh) * (total - done))} left`;
   return `${done} of ${total} runs${left}`;
 }
 
-function duration(seconds: number): string {
+function durationText(seconds: number): string {
   const whole = Math.ceil(seconds);
   if (whole < 120) return `${whole} s`;
   const minutes = Math.ceil(whole / 60);
   return minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
-/** How the experiment was named on the command line. */
+/** The command-line arguments that printed commands must repeat. */
 export interface SweepSource {
   readonly file: string;
   readonly sets: readonly string[];
@@ -199,34 +200,34 @@ export interface SweepSource {
   readonly launch?: string | undefined;
 }
 
-/** The command that repeats one run of one combination, alone. */
+/** Builds the command that repeats a single run of one combination. */
 function replayText({ file, sets, engine, launch }: SweepSource): ReplayText {
   const own = sets.filter((set) => !/^\s*sweep\b/.test(set));
   return ({ values, config }, seed) => {
-    const source = sourceText(file, [...own, 'sweep=null', ...values.map(setText)]);
-    const carrier = engine === undefined ? '' : ` --engine ${config.engine}`;
-    return `${commandText('run')} --config ${source} --seed ${seed}${carrier}${launchText(launch)}`;
+    const source = configArgumentsText(file, [...own, 'sweep=null', ...values.map(setText)]);
+    const engineOption = engine === undefined ? '' : ` --engine ${config.engine}`;
+    return `${commandText('run')} --config ${source} --seed ${seed}${engineOption}${launchOptionText(launch)}`;
   };
 }
 
 /** The command that runs what is missing. */
-function goOnText(
+function resumeCommand(
   { file, sets, seed, engine, jobs, launch }: SweepSource,
   folder: string,
   shard: Shard,
 ): string {
   return (
     [
-      `${commandText('run')} --config ${sourceText(file, sets)} --out ${shellWord(folder)}`,
+      `${commandText('run')} --config ${configArgumentsText(file, sets)} --out ${shellWord(folder)}`,
       ...(seed === undefined ? [] : [`--seed ${seed}`]),
       ...(engine === undefined ? [] : [`--engine ${engine}`]),
       ...(shard.of === 1 ? [] : [`--shard ${shardText(shard)}`]),
       ...(jobs === undefined ? [] : [`--jobs ${jobs}`]),
-    ].join(' ') + launchText(launch)
+    ].join(' ') + launchOptionText(launch)
   );
 }
 
-/** A value as `--set` takes it: JSON is YAML, and a plain word needs no quotes. */
+/** Formats a value for `--set`: JSON is valid YAML, and a plain word needs no quotes. */
 function setText({ name, value }: SweptValue): string {
   const isWord = typeof value === 'string' && /^(?!(true|false|null)$)[a-z][a-z-]*$/.test(value);
   return `${name}=${isWord ? value : JSON.stringify(value)}`;

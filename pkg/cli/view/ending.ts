@@ -1,4 +1,4 @@
-/** The form in which every command ends: the verdict with a sentence, then what can be found where. */
+/** The closing lines that all commands share: the verdict with a sentence, then labelled paths and commands. */
 import type { Verdict } from '../../checkers/finding.ts';
 
 /** `PASS  All 1,000 runs passed.` */
@@ -6,7 +6,7 @@ export function verdictText(verdict: Verdict, sentence: string): string {
   return `${verdict.toUpperCase()}  ${sentence}`;
 }
 
-/** `  run again    node cmd/run.js ...`: never wrapped, as it is there to be copied. */
-export function labelled(label: string, value: string, dim = (text: string) => text): string {
+/** `  run again    node cmd/run.js ...`. The line is never wrapped, so that it can be copied. */
+export function labelledLine(label: string, value: string, dim = (text: string) => text): string {
   return `  ${dim(label.padEnd('all numbers  '.length))}${value}`;
 }

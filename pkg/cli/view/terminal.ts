@@ -8,7 +8,7 @@ import colours from 'picocolors';
 type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'> & { readonly fd: number };
 
 /** The columns of a terminal; undefined for files and pipes, and if the width is unknown. */
-export function widthOf(out: Screen): number | undefined {
+export function terminalWidth(out: Screen): number | undefined {
   return isatty(out.fd) ? knownWidth(out.columns) : undefined;
 }
 
@@ -16,7 +16,7 @@ export function knownWidth(columns: number | undefined): number | undefined {
   return columns === undefined || columns <= 0 ? undefined : columns;
 }
 
-/** Whether what was written can be drawn again in its place. That takes control sequences, and the width of a line. */
+/** Whether output can be redrawn in place, which needs control sequences and a known width. */
 export function canRedraw(
   { isTTY, columns }: Pick<Screen, 'isTTY' | 'columns'>,
   term = process.env['TERM'],

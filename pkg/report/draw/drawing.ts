@@ -1,4 +1,4 @@
-/** A drawing as SVG text: for a page, or as a file by itself. */
+/** SVG building blocks: a drawing as an inline element or a standalone file, tooltips and text labels. */
 import { ellipsize, escape, escapeAttribute, px } from '../markup.ts';
 import { paint, withColours } from './palette.ts';
 import { FONT_PX, textWidth } from './text.ts';
@@ -10,7 +10,7 @@ export interface Drawing {
   readonly body: string;
 }
 
-/** Where the curves of a plot are, in pixels. */
+/** The edges of a rectangle, in pixels. */
 export interface Rectangle {
   readonly left: number;
   readonly right: number;
@@ -18,40 +18,43 @@ export interface Rectangle {
   readonly bottom: number;
 }
 
-const FONT = `font-family="system-ui, 'Segoe UI', 'DejaVu Sans', sans-serif" font-size="${FONT_PX}" fill="${paint('soft')}"`;
+const FONT_ATTRIBUTES = `font-family="system-ui, 'Segoe UI', 'DejaVu Sans', sans-serif" font-size="${FONT_PX}" fill="${paint('soft')}"`;
 
-/** For a page whose style declares the colours. @param title The text for screen readers. */
+/**
+ * An inline `<svg>` for a page that declares the colours (`paletteCss`).
+ * @param title The text for screen readers.
+ */
 export function svgElement({ width, height, body }: Drawing, title: string): string {
-  return `<svg ${sizeText(width, height)} role="img" aria-label="${escapeAttribute(title)}" ${FONT}>${body}</svg>`;
+  return `<svg ${sizeAttributes(width, height)} role="img" aria-label="${escapeAttribute(title)}" ${FONT_ATTRIBUTES}>${body}</svg>`;
 }
 
-const PAD = 16;
+const PADDING_PX = 16;
 const TITLE_PX = 16;
 
 /** A standalone SVG file, with a background and a title. */
 export function svgFile(drawing: Drawing, title: string): string {
-  const width = drawing.width + 2 * PAD;
-  const height = drawing.height + 2 * PAD + TITLE_PX + 8;
-  const room = Math.floor(drawing.width / textWidth('n', TITLE_PX));
+  const width = drawing.width + 2 * PADDING_PX;
+  const height = drawing.height + 2 * PADDING_PX + TITLE_PX + 8;
+  const titleCharsMax = Math.floor(drawing.width / textWidth('n', TITLE_PX));
   return `${withColours(
-    `<svg xmlns="http://www.w3.org/2000/svg" ${sizeText(width, height)} ${FONT}>\n` +
+    `<svg xmlns="http://www.w3.org/2000/svg" ${sizeAttributes(width, height)} ${FONT_ATTRIBUTES}>\n` +
       `<title>${escape(title)}</title>\n` +
       `<rect width="100%" height="100%" fill="${paint('paper')}"/>\n` +
-      `<text x="${PAD}" y="${PAD + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(title, room))}</text>\n` +
-      `<g transform="translate(${PAD} ${PAD + TITLE_PX + 8})">\n${drawing.body}\n</g>\n</svg>`,
+      `<text x="${PADDING_PX}" y="${PADDING_PX + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(title, titleCharsMax))}</text>\n` +
+      `<g transform="translate(${PADDING_PX} ${PADDING_PX + TITLE_PX + 8})">\n${drawing.body}\n</g>\n</svg>`,
   )}\n`;
 }
 
-function sizeText(width: number, height: number): string {
+function sizeAttributes(width: number, height: number): string {
   return `width="${px(width)}" height="${px(height)}" viewBox="0 0 ${px(width)} ${px(height)}"`;
 }
 
 /**
- * A group with a tooltip.
- * @param kind A class, for pages that tell some groups from others.
+ * Wraps SVG in a group that has a tooltip.
+ * @param className Lets a page recognize groups of a certain kind.
  */
-export function told(text: string, body: string, kind?: string): string {
-  const group = kind === undefined ? '<g>' : `<g class="${kind}">`;
+export function withTooltip(text: string, body: string, className?: string): string {
+  const group = className === undefined ? '<g>' : `<g class="${className}">`;
   return `${group}<title>${escape(text)}</title>${body}</g>`;
 }
 
@@ -64,7 +67,7 @@ export interface LabelOptions {
   readonly halo?: true;
 }
 
-export function label(
+export function labelSvg(
   text: string,
   [x, y]: readonly [number, number],
   { anchor = 'start', ink, bold, size, halo }: LabelOptions = {},

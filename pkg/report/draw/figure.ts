@@ -1,4 +1,4 @@
-/** Any figure as a picture. */
+/** Renders any figure but a table as SVG. */
 import type { Figure, TableFigure } from '../page.ts';
 import { svgElement, svgFile, type Drawing } from './drawing.ts';
 import { linesDrawing } from './lines.ts';
@@ -6,11 +6,11 @@ import { messagesDrawing } from './messages.ts';
 import { spansDrawing } from './spans.ts';
 import { treesDrawing } from './trees.ts';
 
-/** All but tables, which are text. */
-export type DrawnFigure = Exclude<Figure, TableFigure>;
+/** Every kind of figure but tables, which are HTML. */
+export type ChartFigure = Exclude<Figure, TableFigure>;
 
 /** Draws a figure in its initial state. */
-function drawingOf(figure: DrawnFigure, width: number): Drawing {
+function drawingOf(figure: ChartFigure, width: number): Drawing {
   switch (figure.kind) {
     case 'lines':
       return linesDrawing(figure, width);
@@ -23,12 +23,12 @@ function drawingOf(figure: DrawnFigure, width: number): Drawing {
   }
 }
 
-/** For a page with the colours of `paletteCss`. */
-export function figureSvg(figure: DrawnFigure, width: number): string {
+/** An inline `<svg>` for a page that declares the colours (`paletteCss`). */
+export function figureSvg(figure: ChartFigure, width: number): string {
   return svgElement(drawingOf(figure, width), figure.title);
 }
 
-/** A whole SVG file, with the title of the figure. */
-export function figureFile(figure: DrawnFigure, width = 900): string {
+/** A standalone SVG file that includes the title of the figure. */
+export function figureFile(figure: ChartFigure, width = 900): string {
   return svgFile(drawingOf(figure, width), figure.title);
 }

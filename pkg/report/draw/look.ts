@@ -1,16 +1,16 @@
-/** How each role looks, everywhere: a colour, and a dash or a shape that says the same. */
+/** The style of each role in all figures: a colour, plus a dash pattern or shape that carries the same meaning. */
 import { px } from '../markup.ts';
 import type { Mark, Role, Series } from '../page.ts';
 import { paint, type Colour } from './palette.ts';
 
-export interface Look {
+export interface LineStyle {
   readonly colour: Colour;
   readonly width: number;
   readonly dash?: string;
   readonly opacity?: number;
 }
 
-const LOOKS: Readonly<Record<Role, Look>> = {
+const ROLE_STYLES: Readonly<Record<Role, LineStyle>> = {
   correct: { colour: 'correct', width: 2.2 },
   faulty: { colour: 'faulty', width: 2, dash: '7 4' },
   crashed: { colour: 'crashed', width: 2, dash: '2 3' },
@@ -21,37 +21,39 @@ const LOOKS: Readonly<Record<Role, Look>> = {
   compared: { colour: 'correct', width: 2 },
 };
 
-/** Dash patterns that tell several lines of one role apart. */
+/** Dash patterns that distinguish lines of the same role, by variant. */
 const DASHES = [undefined, '10 3 2 3', '2 4', '14 5', '6 3 2 3 2 3', '7 4'] as const;
 
 /** Compared series also differ in colour. */
-const COMPARED = ['correct', 'faulty', 'goal', 'chosen', 'suspect', 'ink'] as const;
+const COMPARED_COLOURS = ['correct', 'faulty', 'goal', 'chosen', 'suspect', 'ink'] as const;
 
-/** @param variant Which of several of the same role it is. */
-export function lookOf(role: Role, variant = 0): Look {
+/** @param variant The index among several series of the same role. */
+export function roleStyleOf(role: Role, variant = 0): LineStyle {
   const dash = DASHES[variant % DASHES.length];
-  const look = dash === undefined ? LOOKS[role] : { ...LOOKS[role], dash };
-  if (role !== 'compared') return look;
-  return { ...look, colour: COMPARED[variant % COMPARED.length] ?? look.colour };
+  const style = dash === undefined ? ROLE_STYLES[role] : { ...ROLE_STYLES[role], dash };
+  if (role !== 'compared') return style;
+  return { ...style, colour: COMPARED_COLOURS[variant % COMPARED_COLOURS.length] ?? style.colour };
 }
 
-export function hasBars({ intervals = [] }: Series): boolean {
+export function hasErrorBars({ intervals = [] }: Series): boolean {
   return intervals.length > 0;
 }
 
-/** Curves with bars are shifted a little sideways, or the bars would hide one another. */
-export function asidePx(series: Series): number {
-  return hasBars(series) ? 5 * (series.variant ?? 0) : 0;
+/** The horizontal offset of a series. Series with error bars are shifted so that their bars do not overlap. */
+export function dodgePx(series: Series): number {
+  return hasErrorBars(series) ? 5 * (series.variant ?? 0) : 0;
 }
 
-/** The more lines there are, the fainter each is, so that single ones stay visible. */
-export function amongMany(look: Look, count: number): Look & { readonly opacity: number } {
-  const opacity = (look.opacity ?? 1) * Math.min(1, Math.max(0.45, 12 / Math.sqrt(count)));
-  return { ...look, opacity: Math.round(opacity * 100) / 100 };
+/** Lowers the opacity as the number of lines grows, so that individual lines stay visible. */
+export function fadeByCount(
+  style: LineStyle,
+  count: number,
+): LineStyle & { readonly opacity: number } {
+  const opacity = (style.opacity ?? 1) * Math.min(1, Math.max(0.45, 12 / Math.sqrt(count)));
+  return { ...style, opacity: Math.round(opacity * 100) / 100 };
 }
 
-/** The attributes of a line. */
-export function strokeOf({ colour, width, dash, opacity }: Look): string {
+export function strokeAttributes({ colour, width, dash, opacity }: LineStyle): string {
   return (
     `fill="none" stroke="${paint(colour)}" stroke-width="${width}" stroke-linejoin="round" stroke-linecap="round"` +
     (dash === undefined ? '' : ` stroke-dasharray="${dash}"`) +
@@ -59,7 +61,7 @@ export function strokeOf({ colour, width, dash, opacity }: Look): string {
   );
 }
 
-/** Path data of a shape around a point. A cross has no inside: draw it as a line. */
+/** The path data of a marker centred on a point. A cross has no interior, so it must be stroked. */
 export function shapePath(shape: Mark['shape'], x: number, y: number, size: number): string {
   const s = px(size);
   switch (shape) {
@@ -72,7 +74,6 @@ export function shapePath(shape: Mark['shape'], x: number, y: number, size: numb
   }
 }
 
-/** A shape in its colour. */
 export function shapeSvg(
   shape: Mark['shape'],
   [x, y]: readonly [number, number],

@@ -1,49 +1,52 @@
-/** Names of curves beside their ends, so that readers need no key. */
+/** Direct labels: the names of curves beside their ends, so that readers need no legend. */
 import type { Series } from '../page.ts';
-import { label, type Rectangle } from './drawing.ts';
-import { asidePx, lookOf } from './look.ts';
+import { labelSvg, type Rectangle } from './drawing.ts';
+import { dodgePx, roleStyleOf } from './look.ts';
 import { paint } from './palette.ts';
-import { seenOn, type Scale } from './scale.ts';
-import { movedApart, numberText, textWidth } from './text.ts';
+import { domainLength, type Scale } from './scale.ts';
+import { separateLabels, numberText, textWidth } from './text.ts';
 
-/** More names would be a list, not a picture. */
-export const NAMES_MAX = 14;
+/** Above this number of curves, labels would clutter the chart. */
+export const DIRECT_LABELS_MAX = 14;
 const GAP_PX = 16;
-/** How much wider bold letters are. */
-const BOLD = 1.14;
-/** Names that would take more of the width than this go into the key. */
-const WIDTH_MAX = 0.24;
+/** How much wider bold text is than regular text. */
+const BOLD_WIDTH_FACTOR = 1.14;
+/** Labels that would take a larger share of the chart's width are replaced by a legend. */
+const WIDTH_SHARE_MAX = 0.24;
 
-interface Name {
+interface DirectLabel {
   readonly text: string;
   readonly ink: string;
   readonly at: number;
   /** Where the curve ends, on the x axis. */
   readonly end: number;
-  readonly asidePx: number;
+  readonly offsetPx: number;
 }
 
-export interface Names {
+export interface DirectLabels {
   readonly side: 'left' | 'right';
   readonly width: number;
-  readonly names: readonly Name[];
+  readonly labels: readonly DirectLabel[];
 }
 
-export interface NamesOptions {
+export interface DirectLabelOptions {
   readonly width: number;
-  /** At the left end, the value is shown with the name. */
+  /** Whether a label on the left also shows the first value of its curve. */
   readonly withValues: boolean;
 }
 
-/** Names go on the side on which the curves are further apart. @returns undefined: there is no room. */
-export function namesOf(
+/**
+ * Places the labels on the side where they have to be moved least to avoid overlap.
+ * @returns undefined if there are no curves or too many, or if the labels are too wide.
+ */
+export function placeDirectLabels(
   series: readonly Series[],
   y: Scale,
-  { width, withValues }: NamesOptions,
-): Names | undefined {
-  if (series.length === 0 || series.length > NAMES_MAX) return undefined;
+  { width, withValues }: DirectLabelOptions,
+): DirectLabels | undefined {
+  if (series.length === 0 || series.length > DIRECT_LABELS_MAX) return undefined;
   const [bottom, top] = y.pixels;
-  const apart = seenOn(y);
+  const resolution = domainLength(y);
   const sides = (['right', 'left'] as const).map((side) => {
     const ends = series.flatMap((one) => {
       const { name, role, variant, stepped, points } = one;
@@ -51,29 +54,33 @@ export function namesOf(
       const [end, value] = (side === 'left' ? known[0] : known.at(-1)) ?? [];
       if (end === undefined || typeof value !== 'number') return [];
       const isInput = withValues && side === 'left' && stepped !== true && role !== 'compared';
-      const text = isInput ? `${name}  ${numberText(value, apart)}` : name;
-      const ink = paint(role === 'correct' ? 'ink' : lookOf(role, variant).colour);
-      return [{ text, ink, end, asidePx: asidePx(one), wanted: y(value) }];
+      const text = isInput ? `${name}  ${numberText(value, resolution)}` : name;
+      const ink = paint(role === 'correct' ? 'ink' : roleStyleOf(role, variant).colour);
+      return [{ text, ink, end, asidePx: dodgePx(one), wanted: y(value) }];
     });
     const wanted = ends.map((end) => end.wanted);
-    const placed = movedApart(wanted, GAP_PX, [top, bottom]);
+    const placed = separateLabels(wanted, GAP_PX, [top, bottom]);
     return {
       side,
-      width: Math.max(0, ...ends.map(({ text }) => BOLD * textWidth(text))),
+      width: Math.max(0, ...ends.map(({ text }) => BOLD_WIDTH_FACTOR * textWidth(text))),
       moved: placed.reduce((sum, at, i) => sum + Math.abs(at - (wanted[i] ?? at)), 0),
-      names: ends.map((end, i): Name => ({ ...end, at: placed[i] ?? 0 })),
+      names: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
     };
   });
   const [best] = sides.toSorted((a, b) => a.moved - b.moved);
-  return best === undefined || best.width > WIDTH_MAX * width ? undefined : best;
+  return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
 }
 
-export function namesSvg({ side, names }: Names, x: Scale, { left }: Rectangle): string {
-  return names
-    .map(({ text, ink, at, end, asidePx: aside }) =>
+export function directLabelsSvg(
+  { side, labels }: DirectLabels,
+  x: Scale,
+  { left }: Rectangle,
+): string {
+  return labels
+    .map(({ text, ink, at, end, offsetPx: aside }) =>
       side === 'left'
-        ? label(text, [left - 10, at + 4], { anchor: 'end', ink, bold: true })
-        : label(text, [x(end) + aside + 10, at + 4], { ink, bold: true, halo: true }),
+        ? labelSvg(text, [left - 10, at + 4], { anchor: 'end', ink, bold: true })
+        : labelSvg(text, [x(end) + aside + 10, at + 4], { ink, bold: true, halo: true }),
     )
     .join('');
 }

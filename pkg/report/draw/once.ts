@@ -1,9 +1,11 @@
-/** Caches what is computed from a figure, so that redraws do not repeat the work. */
-export function once<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, { readonly value: Value }>();
+/** Caches what is computed from a figure for as long as the figure lives, so that redraws do not repeat the work. */
+export function memoizeWeakly<Key extends object, Value>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const cache = new WeakMap<Key, { readonly value: Value }>();
   return (key) => {
-    const found = known.get(key) ?? { value: make(key) };
-    known.set(key, found);
+    const found = cache.get(key) ?? { value: compute(key) };
+    cache.set(key, found);
     return found.value;
   };
 }

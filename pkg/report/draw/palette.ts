@@ -1,6 +1,6 @@
 /**
- * The colours of pages and figures, by what they mean. Colour never carries a meaning alone: a shape, a dash or
- * a word says it too. Blue, orange and bluish green differ for all kinds of colour blindness.
+ * The colours of pages and figures, named by meaning. Colour is never the only cue: a shape, a dash pattern or a label
+ * repeats it. Blue, orange and bluish green are distinct for all kinds of colour blindness.
  */
 const COLOURS = {
   paper: ['#fdfdfc', '#14171a'],
@@ -36,21 +36,21 @@ export function paint(colour: Colour): string {
   return `var(--${colour})`;
 }
 
-/** Declares the colours for a page. On paper they are always the light ones. */
+/** The CSS that declares the colours for a page. Printed pages always get the light theme. */
 export function paletteCss(): string {
   return (
-    `:root{color-scheme:light dark;${declared(0)}}` +
-    `@media screen and (prefers-color-scheme:dark){:root{${declared(1)}}}`
+    `:root{color-scheme:light dark;${declarations(0)}}` +
+    `@media screen and (prefers-color-scheme:dark){:root{${declarations(1)}}}`
   );
 }
 
-function declared(shade: 0 | 1): string {
+function declarations(shade: 0 | 1): string {
   return Object.entries(COLOURS)
     .map(([name, shades]) => `--${name}:${shades[shade]}`)
     .join(';');
 }
 
-/** The same drawing with the light colours written out, for programs that know no variables. */
+/** Replaces the CSS variables with the light colours, for programs that do not support variables. */
 export function withColours(svg: string): string {
   return svg.replaceAll(/var\(--(\w+)\)/g, (variable, name: string) =>
     isColour(name) ? COLOURS[name][0] : variable,

@@ -1,6 +1,6 @@
 /**
- * Turns values into pixels. The round numbers on axes are those of d3-array. Its companion d3-scale also knows
- * colours, dates and languages, for which a page has no use and an installed package no room.
+ * Linear and logarithmic scales, which map values to pixels. Round tick values come from d3-array. d3-scale is not
+ * used: its support for colours, dates and locales would only enlarge pages and the installed package.
  */
 import { ticks, tickStep } from 'd3-array';
 import type { Axis } from '../page.ts';
@@ -10,16 +10,16 @@ type Ends = readonly [number, number];
 
 export interface Scale {
   (value: number): number;
-  /** The values at both ends. */
+  /** The domain: the values at both ends. */
   readonly values: Ends;
-  /** The positions of both ends. */
+  /** The range: the positions of both ends. */
   readonly pixels: Ends;
-  /** Round numbers, about as many as asked for. */
+  /** About `count` ticks at round values. */
   readonly ticks: (count: number) => readonly { readonly value: number; readonly text: string }[];
 }
 
 export function linearScale(values: Ends, pixels: Ends): Scale {
-  return Object.assign(between(values, pixels), {
+  return Object.assign(interpolator(values, pixels), {
     values,
     pixels,
     ticks: (count: number) => {
@@ -38,40 +38,42 @@ export function linearScale(values: Ends, pixels: Ends): Scale {
   });
 }
 
-/** The span of a linear scale: numbers on it need enough digits to show this difference. */
-export function seenOn({ values: [from, until] }: Scale): number {
+/** The length of the domain. Numbers on a linear scale need enough digits to resolve this difference. */
+export function domainLength({ values: [from, until] }: Scale): number {
   return Math.abs(until - from);
 }
 
-/** Over so few powers of ten, there are always ticks between them; over more, where there is room. */
-const POWERS_FEW = 2;
+/** Up to this many decades, there are always ticks at 2 and 5 times each power of ten; above, only if they fit. */
+const DECADES_FEW = 2;
 
-/** An exact power of ten may come out a little off. */
-const OFF = 1e-9;
+/** Absorbs rounding errors at exact powers of ten. */
+const LOG_TOLERANCE = 1e-9;
 
-/** Steps of the same length multiply by the same number. @param values Above 0. */
+/** @param values Must be positive. */
 function logarithmicScale(values: Ends, pixels: Ends): Scale {
   const [from, until] = [Math.log10(values[0]), Math.log10(values[1])];
-  const place = between([from, until], pixels);
-  return Object.assign((value: number) => (value > 0 ? place(Math.log10(value)) : pixels[0]), {
+  const toPixel = interpolator([from, until], pixels);
+  return Object.assign((value: number) => (value > 0 ? toPixel(Math.log10(value)) : pixels[0]), {
     values,
     pixels,
     ticks: (count: number) => {
-      const powers = until - from;
-      if (powers < 1 - OFF) return linearScale(values, pixels).ticks(count);
-      const step = Math.max(1, Math.ceil(powers / count - OFF));
-      const factors = powers <= Math.max(POWERS_FEW, count / 3) + OFF ? [1, 2, 5] : [1];
-      // The numbers between two powers may be seen where the lower one is not.
-      const first = Math.ceil(from - OFF) - step;
-      return Array.from({ length: Math.ceil(powers / step) + 2 }, (_, i) => first + i * step)
+      const decades = until - from;
+      if (decades < 1 - LOG_TOLERANCE) return linearScale(values, pixels).ticks(count);
+      const step = Math.max(1, Math.ceil(decades / count - LOG_TOLERANCE));
+      const factors = decades <= Math.max(DECADES_FEW, count / 3) + LOG_TOLERANCE ? [1, 2, 5] : [1];
+      // Start one step early: 2 or 5 times a power of ten may be in range although the power itself is not.
+      const first = Math.ceil(from - LOG_TOLERANCE) - step;
+      return Array.from({ length: Math.ceil(decades / step) + 2 }, (_, i) => first + i * step)
         .flatMap((power) => factors.map((factor) => Number(`${factor}e${power}`)))
-        .filter((value) => Math.log10(value) >= from - OFF && Math.log10(value) <= until + OFF)
+        .filter(
+          (value) =>
+            Math.log10(value) >= from - LOG_TOLERANCE && Math.log10(value) <= until + LOG_TOLERANCE,
+        )
         .map((value) => ({ value, text: numberText(value) }));
     },
   });
 }
 
-/** The scale of an axis. */
 export function scaleOf(
   { logarithmic }: Pick<Axis, 'logarithmic'>,
   values: Ends,
@@ -80,7 +82,7 @@ export function scaleOf(
   return logarithmic === true ? logarithmicScale(values, pixels) : linearScale(values, pixels);
 }
 
-function between([from, until]: Ends, [start, end]: Ends): (value: number) => number {
+function interpolator([from, until]: Ends, [start, end]: Ends): (value: number) => number {
   const perValue = (end - start) / (until - from);
   return (value) => start + (value - from) * perValue;
 }

@@ -1,45 +1,48 @@
-/** Which messages of a run are in view, and where their lines run: for drawing, and for pointing at them. */
+/**
+ * The layout of a message diagram: which messages are in view, and where their lines run. Used for drawing and for hit
+ * testing.
+ */
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Rectangle } from './drawing.ts';
-import { once } from './once.ts';
+import { memoizeWeakly } from './once.ts';
 import { linearScale, type Scale } from './scale.ts';
 import { textWidth } from './text.ts';
 
-/** What the reader looks at. */
-export interface MessagesView {
+/** The visible time range of a message diagram, and its filters. */
+export interface MessageViewport {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Only what this node sends and receives: its index in `nodes`. */
+  /** Only messages from or to this node, given by its index in `nodes`. */
   readonly node?: number | undefined;
   /** Only messages of this kind. */
   readonly kind?: string | undefined;
-  /** Only what never arrived. */
+  /** Only messages that never arrived. */
   readonly onlyLost?: boolean | undefined;
-  /** Only what had been sent at this moment, which gets a line. */
+  /** Only messages sent up to this time, at which the time cursor is drawn. */
   readonly nowMs?: number | undefined;
 }
 
 export interface MessageLine {
-  /** Its index in the columns of messages. */
+  /** The index in `MessageColumns`. */
   readonly message: number;
   readonly from: readonly [x: number, y: number];
   readonly to: readonly [x: number, y: number];
-  /** Its end is in view: an arrow, or the cross of what was dropped. */
-  readonly ends: boolean;
+  /** Whether the end is in view, and so can get an arrowhead or, if the message was dropped, a cross. */
+  readonly isEndVisible: boolean;
 }
 
-export interface Scene {
+export interface MessageLayout {
   readonly box: Rectangle;
   readonly x: Scale;
   readonly rowPx: number;
   readonly lines: readonly MessageLine[];
-  /** How many messages are in view, of which `lines` may be a selection. */
+  /** The number of messages in view. `lines` may hold only a sample of them. */
   readonly inView: number;
 }
 
 /**
- * More lines than this blur together and are slow. The same limit applies to messages that mattered and to the
- * others.
+ * More lines than this blur together and are slow to draw. The limit applies separately to messages that mattered or
+ * were dropped, and to all others.
  */
 const LINES_MAX = 2500;
 
@@ -48,25 +51,29 @@ const ROW_MAX_PX = 54;
 const ROW_MIN_PX = 2;
 const HEIGHT_MAX_PX = 1100;
 
-/** What did not arrive ends after this share of its way. */
+/** The line of a message that never arrived ends at this fraction of the distance. */
 const LOST_AT = 0.55;
 
-export function sceneOf(figure: MessagesFigure, width: number, view: MessagesView): Scene {
+export function layOutMessages(
+  figure: MessagesFigure,
+  width: number,
+  view: MessageViewport,
+): MessageLayout {
   const { nodes, messages } = figure;
-  const { box, rowPx } = frameOf(figure, width);
+  const { box, rowPx } = diagramFrameOf(figure, width);
   const x = linearScale([view.fromMs, view.untilMs], [box.left, box.right]);
   const y = (node: number): number => rowPx * (node + 0.5);
-  const typical = typicalMs(figure);
+  const latency = meanLatencyMs(figure);
   const kinds = kindsOf(messages);
-  const chosen: number[] = [];
+  const visible: number[] = [];
   for (const [i, sent] of messages.sentMs.entries()) {
     if (sent > view.untilMs || sent > (view.nowMs ?? Infinity)) break;
-    if ((messages.receivedMs[i] ?? sent + typical) < view.fromMs) continue;
-    if (isWanted(figure, view, kinds, i)) chosen.push(i);
+    if ((messages.receivedMs[i] ?? sent + latency) < view.fromMs) continue;
+    if (matchesFilter(figure, view, kinds, i)) visible.push(i);
   }
-  const strong = chosen.filter((i) => isStrong(figure, i));
-  const others = chosen.filter((i) => !isStrong(figure, i));
-  const lines = [...sampleOf(others), ...sampleOf(strong)].flatMap(
+  const strong = visible.filter((i) => isStrong(figure, i));
+  const others = visible.filter((i) => !isStrong(figure, i));
+  const lines = [...downsample(others), ...downsample(strong)].flatMap(
     (message): readonly MessageLine[] => {
       const from = messages.from[message] ?? 0;
       const to = messages.to[message] ?? 0;
@@ -75,39 +82,39 @@ export function sceneOf(figure: MessagesFigure, width: number, view: MessagesVie
       const share = received === undefined ? LOST_AT : 1;
       const start = [x(sent), y(from)] as const;
       const end = [
-        x(received ?? sent + typical * LOST_AT),
+        x(received ?? sent + latency * LOST_AT),
         y(from) + (y(to) - y(from)) * share,
       ] as const;
-      return clipped(start, end, box).map((line) => ({ message, ...line }));
+      return clipLine(start, end, box).map((line) => ({ message, ...line }));
     },
   );
-  return { box, x, rowPx: nodes.length === 0 ? 0 : rowPx, lines, inView: chosen.length };
+  return { box, x, rowPx: nodes.length === 0 ? 0 : rowPx, lines, inView: visible.length };
 }
 
-/** The room for rows and names, which does not depend on what is in view. */
-export function frameOf(
+/** The plot rectangle and the row height, which do not depend on the viewport. */
+export function diagramFrameOf(
   { nodes }: MessagesFigure,
   width: number,
 ): { readonly box: Rectangle; readonly rowPx: number } {
-  const room = width < 560 ? ROWS_PX.narrow : ROWS_PX.wide;
+  const budget = width < 560 ? ROWS_PX.narrow : ROWS_PX.wide;
   const count = Math.max(1, nodes.length);
-  const wanted = Math.min(ROW_MAX_PX, Math.max(14, room / count));
+  const wanted = Math.min(ROW_MAX_PX, Math.max(14, budget / count));
   const rowPx = Math.max(ROW_MIN_PX, Math.min(wanted, HEIGHT_MAX_PX / count));
   const names = nodes.map(({ id, role }) => textWidth(role === 'faulty' ? `${id}◆ ` : id));
   const left = Math.min(Math.max(16, ...names), width / 5) + 14;
   return { box: { left, right: width - 18, top: 0, bottom: rowPx * count }, rowPx };
 }
 
-/** The word before the first space. */
-export function shapeKindOf(text: string): string {
+/** The kind of a message is the first word of its text. */
+export function kindOfMessageText(text: string): string {
   return text.split(' ', 1)[0] ?? text;
 }
 
 /** The kind of each entry of `texts`. */
-const kindsOf = once(({ texts }: MessageColumns) => texts.map(shapeKindOf));
+const kindsOf = memoizeWeakly(({ texts }: MessageColumns) => texts.map(kindOfMessageText));
 
-/** How long messages take on average. */
-const typicalMs = once(({ messages, endMs }: MessagesFigure): number => {
+/** The mean latency, which sets the slope of messages that never arrived. */
+const meanLatencyMs = memoizeWeakly(({ messages, endMs }: MessagesFigure): number => {
   let [sum, count] = [0, 0];
   for (const [i, received] of messages.receivedMs.entries()) {
     if (received === null) continue;
@@ -117,9 +124,9 @@ const typicalMs = once(({ messages, endMs }: MessagesFigure): number => {
   return count === 0 ? endMs / 50 : sum / count;
 });
 
-function isWanted(
+function matchesFilter(
   { messages }: MessagesFigure,
-  { node, kind, onlyLost }: MessagesView,
+  { node, kind, onlyLost }: MessageViewport,
   kinds: readonly string[],
   i: number,
 ): boolean {
@@ -128,18 +135,21 @@ function isWanted(
   return onlyLost !== true || messages.fate[i] !== 'received';
 }
 
-/** A sample of the messages, spread over the whole time. */
-function sampleOf(messages: readonly number[]): readonly number[] {
+/** Keeps at most `LINES_MAX` messages, evenly spaced in the order of sending. */
+function downsample(messages: readonly number[]): readonly number[] {
   const step = Math.ceil(messages.length / LINES_MAX);
-  return messages.filter((_, place) => place % step === 0);
+  return messages.filter((_, index) => index % step === 0);
 }
 
 function isStrong({ messages }: MessagesFigure, i: number): boolean {
   return messages.matters[i] === true || messages.fate[i] === 'dropped';
 }
 
-/** The part of a line between the left and the right end of the box. */
-function clipped(
+/**
+ * Clips a line to the left and right edges of the box.
+ * @returns an empty list if the line is outside.
+ */
+function clipLine(
   start: readonly [number, number],
   end: readonly [number, number],
   { left, right }: Rectangle,
@@ -152,6 +162,10 @@ function clipped(
     x2 === x1 ? y1 : y1 + ((y2 - y1) * (x - x1)) / (x2 - x1),
   ];
   return [
-    { from: x1 < left ? at(left) : start, to: x2 > right ? at(right) : end, ends: x2 <= right },
+    {
+      from: x1 < left ? at(left) : start,
+      to: x2 > right ? at(right) : end,
+      isEndVisible: x2 <= right,
+    },
   ];
 }

@@ -1,19 +1,19 @@
-/** Numbers and words as figures write them, and the room that words take. */
+/** Formats numbers and times for figures, and estimates the width of text. */
 import { decimalsFor, digitsFor } from '../../core/digits.ts';
 
 /**
- * At most four significant digits: `0.4432`, `1.4e-4`, `15,145`.
- * @param apart More digits are used if numbers this far apart would look the same.
+ * Formats a number with about four significant digits: `0.4432`, `1.4e-4`, `15,145`.
+ * @param resolution More digits are used if numbers that differ by this much would look the same.
  */
-export function numberText(value: number, apart = 0): string {
+export function numberText(value: number, resolution = 0): string {
   const size = Math.abs(value);
-  const scientific = digitsFor(value, apart, 2);
+  const scientific = digitsFor(value, resolution, 2);
   if (size !== 0 && (size < 1e-3 || (size >= 1e9 && scientific === 2))) {
     const [digits = '', power = ''] = value.toExponential(scientific - 1).split('e');
     return `${Number(digits)}e${Number(power)}`;
   }
-  if (size < 1000) return String(Number(value.toPrecision(digitsFor(value, apart, 4))));
-  return value.toLocaleString('en', { maximumFractionDigits: decimalsFor(apart) });
+  if (size < 1000) return String(Number(value.toPrecision(digitsFor(value, resolution, 4))));
+  return value.toLocaleString('en', { maximumFractionDigits: decimalsFor(resolution) });
 }
 
 /** Longer runs are shown in seconds. */
@@ -33,7 +33,7 @@ export function timeText(atMs: number, unit: TimeUnit): string {
   return `${Number((atMs / unit.ms).toFixed(3))} ${unit.name}`;
 }
 
-/** `n1, n2 and n3`; a long list is cut. */
+/** `n1, n2 and n3`; a list longer than `max` is truncated. */
 export function listText(names: readonly string[], max = 8): string {
   if (names.length > max) {
     return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
@@ -44,17 +44,17 @@ export function listText(names: readonly string[], max = 8): string {
 
 export const FONT_PX = 13;
 
-/** Estimates the width of a text, which cannot be measured here. */
+/** Estimates the width of a text in pixels; measuring it would need a browser. */
 export function textWidth(text: string, fontPx = FONT_PX): number {
   return text.length * fontPx * 0.6;
 }
 
 /**
- * Moves labels apart, each by as little as possible, so that none covers another.
+ * Moves labels apart until they are at least `gap` from each other, within the given bounds if they fit.
  * @param wanted The preferred positions, in any order.
  * @returns the final positions, in the same order.
  */
-export function movedApart(
+export function separateLabels(
   wanted: readonly number[],
   gap: number,
   [low, high]: readonly [low: number, high: number],

@@ -2,19 +2,19 @@
 import { px } from '../markup.ts';
 import type { TreesFigure } from '../page.ts';
 import { X_AXIS_PX, xAxisSvg } from './axes.ts';
-import { label, told, type Drawing } from './drawing.ts';
+import { labelSvg, withTooltip, type Drawing } from './drawing.ts';
 import { shapeSvg } from './look.ts';
 import { paint } from './palette.ts';
 import { linearScale } from './scale.ts';
 import { listText, textWidth, timeText, timeUnit } from './text.ts';
 
 const ROW_MAX_PX = 19;
-/** Rows with names are at least this high. */
-const NAMED_ROW_PX = 12;
+/** Rows get labels only if they are at least this tall. */
+const LABELLED_ROW_PX = 12;
 const HEIGHT_MAX_PX = 1000;
 
 export interface TreesOptions {
-  /** Its index in `trees`. Default: the one that the figure shows first. */
+  /** The index of the tree to draw. Default: `chosen` of the figure. */
   readonly chosen?: number | undefined;
 }
 
@@ -30,19 +30,19 @@ export function treesDrawing(
     edges.map(([node, from, afterMs]) => ({ node, from, afterMs })),
   );
   const rowPx = Math.min(ROW_MAX_PX, HEIGHT_MAX_PX / rows.length);
-  const isNamed = rowPx >= NAMED_ROW_PX;
+  const hasLabels = rowPx >= LABELLED_ROW_PX;
   const nameOf = (node: number): string => nodes[node] ?? '';
-  const namePx = isNamed ? 14 + Math.max(...rows.map(({ node }) => textWidth(nameOf(node)))) : 8;
+  const namePx = hasLabels ? 14 + Math.max(...rows.map(({ node }) => textWidth(nameOf(node)))) : 8;
   const last = Math.max(rows.at(-1)?.afterMs ?? 0, 1e-3);
   const box = { left: 14, right: width - namePx, top: 4, bottom: 4 + rowPx * rows.length };
   const x = linearScale([0, last], [box.left, box.right]);
   const unit = timeUnit(last);
-  const places = new Map(
+  const positions = new Map(
     rows.map(({ node, afterMs }, row) => [node, [x(afterMs), 4 + rowPx * (row + 0.5)] as const]),
   );
-  const missed = nodes.filter((_, node) => !places.has(node));
+  const missed = nodes.filter((_, node) => !positions.has(node));
   const links = rows.slice(1).map(({ node, from }) => {
-    const [start, end] = [places.get(from), places.get(node)];
+    const [start, end] = [positions.get(from), positions.get(node)];
     if (start === undefined || end === undefined) return '';
     return `M${px(start[0])} ${px(start[1])}V${px(end[1])}H${px(end[0])}`;
   });
@@ -51,19 +51,19 @@ export function treesDrawing(
     xAxisSvg(x, box, { name: 'since the rumor began', unit: 'ms' }, true),
     `<path d="${links.join('')}" fill="none" stroke="${paint('message')}" stroke-width="1.5"/>`,
     ...rows.map(({ node, from, afterMs }, row) => {
-      const at = places.get(node) ?? [0, 0];
+      const at = positions.get(node) ?? [0, 0];
       const text =
         row === 0
           ? `${nameOf(node)} began it`
           : `${nameOf(from)} told ${nameOf(node)} after ${timeText(afterMs, unit)}`;
       const shape = row === 0 ? 'diamond' : 'dot';
-      const name = isNamed ? label(nameOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
+      const name = hasLabels ? labelSvg(nameOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
       const size = Math.min(row === 0 ? 6 : 4.5, Math.max(1.5, rowPx / 3));
-      return told(text, shapeSvg(shape, at, size, row === 0 ? 'chosen' : 'correct') + name);
+      return withTooltip(text, shapeSvg(shape, at, size, row === 0 ? 'chosen' : 'correct') + name);
     }),
     missed.length === 0
       ? ''
-      : label(`✕ never heard it: ${listText(missed, width < 560 ? 4 : 14)}`, [8, below + 12], {
+      : labelSvg(`✕ never heard it: ${listText(missed, width < 560 ? 4 : 14)}`, [8, below + 12], {
           ink: paint('faulty'),
           bold: true,
         }),

@@ -1,11 +1,11 @@
-/** What the nodes hold over time, as curves: the time of the player is a line in it. */
+/** The line chart beside the player: the values of the nodes over time. */
 import type { Curve, Stage } from '../../lab/play/stage.ts';
 import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 
-/** With more curves, each is one of many. */
-const NAMED_MAX = 25;
+/** With more nodes than this, their curves are drawn faintly. */
+const DISTINCT_CURVES_MAX = 25;
 
-export function chartOf(stage: Stage, figures: readonly Figure[]): LinesFigure {
+export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFigure {
   const { title, unit, endMs, nodes, curves } = stage;
   const messages = figures.find((figure) => figure.kind === 'messages');
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
@@ -34,14 +34,14 @@ function curveOf({ name, points }: Curve, endMs: number): Series {
 }
 
 function seriesOf(nodes: Stage['nodes'], endMs: number): readonly Series[] {
-  const plain: Role = nodes.length > NAMED_MAX ? 'faint' : 'correct';
+  const plain: Role = nodes.length > DISTINCT_CURVES_MAX ? 'faint' : 'correct';
   return (
     nodes
-      // What a liar holds is not what it says.
+      // A liar's own value says nothing about the values that it sends.
       .filter(({ lies, holds }) => !lies && holds.some(({ value }) => value !== null))
       .map(({ id, holds, dead }) => {
         const last = holds.at(-1);
-        // A dead node holds nothing more, but others may still say something of it.
+        // A curve ends when its node dies, unless a later value was recorded for the node.
         const until = Math.max(Math.min(dead.at(-1)?.[0] ?? endMs, endMs), last?.atMs ?? 0);
         const points = holds.map(({ atMs, value }) => [atMs, value] as const);
         return {

@@ -1,4 +1,4 @@
-/** Lists and buttons for the fields of an experiment that can be chosen. */
+/** Renders the controls of an experiment (`controls.ts`) as dropdowns and counters. */
 import type { ConfigIssue } from '../../core/errors.ts';
 import { button, element } from '../dom.ts';
 import type { Control } from './controls.ts';
@@ -9,35 +9,35 @@ export class ControlBar {
     role: 'group',
     'aria-label': 'Experiment',
   });
-  readonly #declined = element('p', { class: 'declined', role: 'status' });
+  readonly #rejection = element('p', { class: 'declined', role: 'status' });
   #controls: readonly Control[] = [];
-  readonly #chosen: (field: string, value: string) => void;
+  readonly #onChange: (field: string, value: string) => void;
 
-  constructor(chosen: (field: string, value: string) => void) {
-    this.#chosen = chosen;
+  constructor(onChange: (field: string, value: string) => void) {
+    this.#onChange = onChange;
   }
 
   /** Explains why a choice is invalid, and restores the current values. */
-  decline(issues: readonly ConfigIssue[]): void {
+  showRejection(issues: readonly ConfigIssue[]): void {
     this.show(this.#controls);
     const reasons = issues.map(({ path, message }) => `${path}: ${message}`);
-    this.#declined.textContent = `The lab refuses this. ${reasons.join('; ')}`;
+    this.#rejection.textContent = `The lab refuses this. ${reasons.join('; ')}`;
   }
 
   show(controls: readonly Control[]): void {
     this.#controls = controls;
-    this.#declined.textContent = '';
+    this.#rejection.textContent = '';
     // Keeps the keyboard focus on the same control.
     const focused = document.activeElement?.getAttribute('data-field');
     this.element.replaceChildren(
-      ...controls.flatMap((control) => this.#partsOf(control)),
-      this.#declined,
+      ...controls.flatMap((control) => this.#elementsOf(control)),
+      this.#rejection,
     );
     if (focused === null || focused === undefined) return;
     this.element.querySelector<HTMLElement>(`[data-field="${CSS.escape(focused)}"]`)?.focus();
   }
 
-  #partsOf(control: Control): readonly HTMLElement[] {
+  #elementsOf(control: Control): readonly HTMLElement[] {
     const { field, name, value, choices, counts } = control;
     if (counts !== undefined) return [this.#counter(control, counts)];
     const select = element('select', { 'data-field': field });
@@ -48,7 +48,7 @@ export class ControlBar {
     }
     select.value = value;
     select.title = choices.find((choice) => choice.value === value)?.doc ?? '';
-    select.addEventListener('change', () => this.#chosen(field, select.value));
+    select.addEventListener('change', () => this.#onChange(field, select.value));
     return [element('label', {}, element('span', {}, name), select)];
   }
 
@@ -57,10 +57,10 @@ export class ControlBar {
     const count = Number(value);
     const most = Number(choices.at(-1)?.value ?? 0);
     const change = (by: 1 | -1, text: string, id: string): HTMLButtonElement => {
-      const made = button(text, () => this.#chosen(field, `${count + by}`));
-      made.setAttribute('data-field', `${field} ${id}`);
-      made.disabled = count + by < 0 || count + by > most;
-      return made;
+      const created = button(text, () => this.#onChange(field, `${count + by}`));
+      created.setAttribute('data-field', `${field} ${id}`);
+      created.disabled = count + by < 0 || count + by > most;
+      return created;
     };
     const more = change(1, `one more ${noun}`, 'more');
     more.classList.add('danger');

@@ -15,18 +15,22 @@ import {
 
 export type YamlPath = readonly string[];
 
-/** @param value undefined: removes the entry. @returns the new text. */
-export function withValue(text: string, path: YamlPath, value: unknown): string {
+/**
+ * Edits the text in place if possible, and otherwise reformats the document.
+ * @param value undefined removes the entry.
+ * @returns the new text.
+ */
+export function setYamlValue(text: string, path: YamlPath, value: unknown): string {
   const document = parseDocument(text);
-  const found = splice(text, document, path, value);
+  const spliced = splice(text, document, path, value);
   if (value === undefined && !document.hasIn(path)) return text;
   if (value === undefined) document.deleteIn(path);
   else document.setIn(path, value);
-  if (found !== undefined && saysSame(found, document)) return found;
+  if (spliced !== undefined && isEquivalent(spliced, document)) return spliced;
   return document.toString({ lineWidth: 0 });
 }
 
-function saysSame(text: string, wanted: Document): boolean {
+function isEquivalent(text: string, wanted: Document): boolean {
   const document = parseDocument(text);
   return (
     document.errors.length === 0 &&
@@ -34,7 +38,7 @@ function saysSame(text: string, wanted: Document): boolean {
   );
 }
 
-/** @returns undefined where it takes more than replacing a piece of the text. */
+/** @returns undefined if the change needs more than replacing one piece of the text. */
 function splice(
   text: string,
   document: Document,
@@ -44,12 +48,12 @@ function splice(
   const put = (from: number, until: number, piece: string): string =>
     text.slice(0, from) + piece + text.slice(until);
   const node = document.getIn(path, true);
-  if (value === undefined) return cutOut(text, document, path);
+  if (value === undefined) return removeEntry(text, document, path);
   if (isScalar(node) || (isCollection(node) && node.flow === true)) {
     const [from = 0, until = 0] = node.range ?? [];
-    return from === until ? undefined : put(from, until, inline(value));
+    return from === until ? undefined : put(from, until, flowText(value));
   }
-  if (isCollection(node)) return inPlaceOf(text, node, inline(value));
+  if (isCollection(node)) return replaceBlockValue(text, node, flowText(value));
   if (node !== undefined) return undefined;
   for (let depth = path.length - 1; depth >= 0; depth--) {
     const parent = depth === 0 ? document.contents : document.getIn(path.slice(0, depth), true);
@@ -66,24 +70,24 @@ function splice(
 }
 
 /** Replaces a value in block style by one in flow style, on the line of its key. */
-function inPlaceOf(text: string, node: Node, piece: string): string | undefined {
+function replaceBlockValue(text: string, node: Node, piece: string): string | undefined {
   const [from, until] = node.range ?? [];
   if (from === undefined || until === undefined) return undefined;
   const colon = text.slice(0, from).trimEnd().length;
   const lineEnd = text[until - 1] === '\n' ? '\n' : '';
-  // A comment between them belongs to what is replaced.
+  // A comment between the key and the value cannot be kept here, so leave that case to the fallback.
   return text[colon - 1] === ':'
     ? `${text.slice(0, colon)} ${piece}${lineEnd}${text.slice(until)}`
     : undefined;
 }
 
-/** `liars: { nodes: 2 }` for the keys that lead to the value. */
+/** Formats an entry with the rest of its path nested inside: `liars: { nodes: 2 }`. */
 function entryText([key = '', ...below]: YamlPath, value: unknown): string {
   const inner = below.reduceRight((held: unknown, name) => ({ [name]: held }), value);
-  return `${key}: ${inline(inner)}`;
+  return `${key}: ${flowText(inner)}`;
 }
 
-function inline(value: unknown): string {
+function flowText(value: unknown): string {
   const options = { collectionStyle: 'flow', lineWidth: 0 } as const;
   return stringify(value, { ...options, flowCollectionPadding: !Array.isArray(value) }).trimEnd();
 }
@@ -104,7 +108,7 @@ function columnOf(text: string, { items }: YAMLMap): number {
 }
 
 /** Removes an entry that has lines of its own. */
-function cutOut(text: string, document: Document, path: YamlPath): string | undefined {
+function removeEntry(text: string, document: Document, path: YamlPath): string | undefined {
   const parent = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
   if (!isMap(parent) || parent.flow === true) return undefined;
   const pair = parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1));

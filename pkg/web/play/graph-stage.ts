@@ -1,26 +1,26 @@
-/** What the picture of gossip on a graph needs beside the stage: the graph of the run, and who stopped when. */
+/** The data that the graph drawing needs in addition to the stage: the layout, and when each node stopped. */
 import type { Played } from '../../lab/play/play.ts';
 import { layoutOf, type Layout } from '../../topology/layout.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { planRun } from '../../experiments/plan-run.ts';
 
 export interface GraphStage extends Layout {
-  /** By node: when it decided, or when it stopped telling each rumor. */
+  /** For each node: when it decided, or when it stopped spreading each rumor. */
   readonly stopsMs: readonly (readonly number[])[];
-  /** For averaging: the initial values of the nodes. */
+  /** For averaging: the minimum, mean and maximum of the initial values. */
   readonly inputs?: { readonly low: number; readonly mean: number; readonly high: number };
 }
 
-/** @returns undefined without a topology, and where it is too large to be drawn. */
+/** @returns undefined if the run has no topology, or one that is too large to draw. */
 export function graphStageOf(
   config: ExperimentConfig,
   seed: number,
   { records, stage }: Played,
 ): GraphStage | undefined {
   if (config.experiment !== 'gossip') return undefined;
-  // Random graphs are drawn with the plan.
+  // Random graphs are generated as part of the plan.
   const { ids, rumors, averaging } = planRun<'gossip'>(config, seed).setup.plan;
-  // Where there are both, the stage holds the estimates.
+  // In a run with both, the stage shows the estimates, so use the graph of the averaging.
   const topology = (averaging ?? rumors)?.topology;
   if (topology === undefined || ids.length === 0) return undefined;
   const layout = layoutOf(topology, ids.length);

@@ -1,26 +1,23 @@
-/**
- * A link that holds an experiment: its YAML, packed, behind the `#`. Browsers do not send that part of an address to
- * any server.
- */
-const KEY = 'experiment=';
+/** Shareable links: the YAML of an experiment, compressed into the URL fragment, which browsers send to no server. */
+const PREFIX = 'experiment=';
 
-/** As large as an experiment file may be. Packed, a small link could hold a text that fills the memory. */
+/** Limits the decompressed text, as a short link could otherwise expand until it fills the memory. */
 const BYTES_MAX = 2 ** 20;
 
-/** What comes behind the `#`. */
-export async function fragmentOf(text: string): Promise<string> {
+/** @returns the fragment without its `#`. */
+export async function encodeFragment(text: string): Promise<string> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   const base64 = btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''));
-  return `${KEY}${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`;
+  return `${PREFIX}${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`;
 }
 
-/** @returns the experiment; undefined when there is none, or none that can be read. */
-export async function experimentIn(fragment: string): Promise<string | undefined> {
+/** @returns the YAML text; undefined if the fragment holds none, or is corrupt or too large. */
+export async function decodeFragment(fragment: string): Promise<string | undefined> {
   const packed = fragment.replace(/^#/, '');
-  if (!packed.startsWith(KEY)) return undefined;
+  if (!packed.startsWith(PREFIX)) return undefined;
   try {
-    const base64 = packed.slice(KEY.length).replaceAll('-', '+').replaceAll('_', '/');
+    const base64 = packed.slice(PREFIX.length).replaceAll('-', '+').replaceAll('_', '/');
     const bytes = Uint8Array.from(atob(base64), (character) => character.codePointAt(0) ?? 0);
     const reader = new Blob([bytes])
       .stream()

@@ -12,14 +12,14 @@ export type WorkerRequest =
       readonly fromStep: number;
       readonly hurried: NonNullable<PlayOptions['hurried']>;
     }
-  /** A control was used. */
+  /** Applies the value of a control to the text. */
   | {
       readonly kind: 'choose';
       readonly text: string;
       readonly field: string;
       readonly value: string;
     }
-  /** Another seed. */
+  /** Increments the seed in the text. */
   | { readonly kind: 'reseed'; readonly text: string };
 
 export type WorkerReply =
@@ -29,9 +29,10 @@ export type WorkerReply =
       readonly controls: readonly Control[];
       readonly graph: GraphStage | undefined;
     }
-  /** The text is no valid experiment. */
+  /** The text is not a valid experiment. */
   | { readonly kind: 'refused'; readonly issues: readonly ConfigIssue[] }
   /** The choice would make the experiment invalid, so the text stays unchanged. */
   | { readonly kind: 'declined'; readonly issues: readonly ConfigIssue[] }
   | { readonly kind: 'edited'; readonly text: string }
+  /** An unexpected error, which is a bug. */
   | { readonly kind: 'broken'; readonly message: string };

@@ -1,47 +1,46 @@
-/** The clock of the playground: plays a run, stops it, and moves through it by time or by steps. */
+/** The playback controls: play, pause, seek and step through a run. */
 import { button, element } from '../dom.ts';
 
-/** The time that it takes to play a whole run. */
+/** The real time in which a whole run is played. */
 const PLAY_MS = 20_000;
 
-/** Parts of the slider. */
-const PARTS = 1000;
+const SLIDER_STEPS = 1000;
 
 export interface PlayerEvents {
-  /** The time has changed: by playing, or by hand. */
-  readonly moved: (atMs: number) => void;
-  readonly stepped: (by: 1 | -1) => void;
+  /** Called when playback or the reader changes the time. */
+  readonly onTimeChange: (atMs: number) => void;
+  readonly onStep: (by: 1 | -1) => void;
 }
 
 export class Player {
   readonly element: HTMLElement;
   readonly #events: PlayerEvents;
-  readonly #play = button('Play', () => this.#toggle());
+  readonly #playButton = button('Play', () => this.#toggle());
   readonly #slider = element('input', {
     type: 'range',
     min: '0',
-    max: `${PARTS}`,
+    max: `${SLIDER_STEPS}`,
     value: '0',
     'aria-label': 'time',
   });
   readonly #time = element('output', { class: 'time' });
   #endMs = 1;
   #atMs = 0;
-  #isMoved = false;
-  /** When the last picture was drawn; undefined while paused. */
-  #last: number | undefined;
+  #isTimeChosen = false;
+  /** The real time of the last animation frame; undefined while paused. */
+  #lastFrameAt: number | undefined;
 
   constructor(events: PlayerEvents) {
     this.#events = events;
-    this.#play.className = 'main';
+    this.#playButton.className = 'main';
     this.#slider.addEventListener('input', () => {
       this.stop();
-      this.#move((Number(this.#slider.value) / PARTS) * this.#endMs);
+      this.#seek((Number(this.#slider.value) / SLIDER_STEPS) * this.#endMs);
     });
     this.element = element(
       'div',
       { class: 'player', role: 'group', 'aria-label': 'Player' },
-      this.#play,
+      this.#playButton,
       button('◀ step', () => this.#step(-1), 'one step back'),
       button('step ▶', () => this.#step(1), 'one step on'),
       this.#slider,
@@ -53,77 +52,77 @@ export class Player {
     return this.#atMs;
   }
 
-  /** The run time that passes while a brief event is on screen. */
-  get glanceMs(): number {
+  /** The minimum run time for which a brief event stays on screen. */
+  get minVisibleMs(): number {
     return this.#endMs / 60;
   }
 
   /** Whether the reader has chosen the time, or played the run. */
-  get isMoved(): boolean {
-    return this.#isMoved;
+  get isTimeChosen(): boolean {
+    return this.#isTimeChosen;
   }
 
   get isPlaying(): boolean {
-    return this.#last !== undefined;
+    return this.#lastFrameAt !== undefined;
   }
 
   /** Loads another run, and keeps the reader's chosen time if possible. */
   load(endMs: number, beginMs: number): void {
     this.#endMs = Math.max(endMs, 1e-3);
-    this.#show(this.#isMoved ? Math.min(this.#atMs, this.#endMs) : beginMs);
+    this.#show(this.#isTimeChosen ? Math.min(this.#atMs, this.#endMs) : beginMs);
   }
 
   /** Shows a time that the reader has chosen elsewhere. */
   jump(atMs: number): void {
     this.stop();
-    this.#isMoved = true;
+    this.#isTimeChosen = true;
     this.#show(atMs);
   }
 
   #show(atMs: number): void {
     this.#atMs = atMs;
-    this.#slider.value = `${(atMs / this.#endMs) * PARTS}`;
+    this.#slider.value = `${(atMs / this.#endMs) * SLIDER_STEPS}`;
     const text = this.#endMs > 10_000 ? `${(atMs / 1000).toFixed(2)} s` : `${atMs.toFixed(1)} ms`;
     this.#time.textContent = text;
     this.#slider.setAttribute('aria-valuetext', text);
   }
 
   stop(): void {
-    this.#last = undefined;
-    this.#play.textContent = 'Play';
+    this.#lastFrameAt = undefined;
+    this.#playButton.textContent = 'Play';
   }
 
   #toggle(): void {
-    if (this.#last !== undefined) {
+    if (this.#lastFrameAt !== undefined) {
       this.stop();
-      this.#events.moved(this.#atMs);
+      this.#events.onTimeChange(this.#atMs);
       return;
     }
-    if (this.#atMs >= this.#endMs) this.#move(0);
-    this.#play.textContent = 'Pause';
-    this.#last = performance.now();
+    if (this.#atMs >= this.#endMs) this.#seek(0);
+    this.#playButton.textContent = 'Pause';
+    this.#lastFrameAt = performance.now();
     requestAnimationFrame((now) => this.#tick(now));
   }
 
   #tick(now: number): void {
-    if (this.#last === undefined) return;
-    const passed = (Math.max(0, now - this.#last) / PLAY_MS) * this.#endMs;
-    this.#last = now;
+    if (this.#lastFrameAt === undefined) return;
+    const passed = (Math.max(0, now - this.#lastFrameAt) / PLAY_MS) * this.#endMs;
+    this.#lastFrameAt = now;
     const atMs = Math.min(this.#endMs, this.#atMs + passed);
     if (atMs >= this.#endMs) this.stop();
-    this.#move(atMs);
+    this.#seek(atMs);
     if (this.isPlaying) requestAnimationFrame((next) => this.#tick(next));
   }
 
-  #move(atMs: number): void {
-    this.#isMoved = true;
+  #seek(atMs: number): void {
+    this.#isTimeChosen = true;
     this.#show(atMs);
-    this.#events.moved(atMs);
+    this.#events.onTimeChange(atMs);
   }
 
   #step(by: 1 | -1): void {
-    this.#isMoved = true;
+    this.#isTimeChosen = true;
     this.stop();
-    this.#events.stepped(by);
+    this.#events.onStep(by);
   }
 }

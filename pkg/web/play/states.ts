@@ -1,31 +1,31 @@
-/** The steps of a run by number, and the states of all nodes at each of them. */
+/** Indexes the steps of a run, to look up the state of any node after any step. Indices refer to `Steps.kept`. */
 import type { DebugStep, Steps } from '../../lab/play/steps.ts';
-import { dataIn } from './step-detail.ts';
+import { parseStepData } from './step-detail.ts';
 
-/** What a node held after a step: by name, as text. */
-export type State = ReadonlyMap<string, string>;
+/** The state of a node, flattened: the text of each field, by name. */
+export type StateFields = ReadonlyMap<string, string>;
 
-export class States {
+export class StepHistory {
   readonly steps: Steps;
-  /** By node: the indices in `kept` of the steps that changed its state. */
+  /** For each node, the indices of the steps that changed its state. */
   readonly #changes = new Map<string, number[]>();
 
   constructor(steps: Steps) {
     this.steps = steps;
-    for (const [place, { node, state }] of steps.kept.entries()) {
+    for (const [index, { node, state }] of steps.kept.entries()) {
       if (state === undefined) continue;
-      const places = this.#changes.get(node);
-      if (places === undefined) this.#changes.set(node, [place]);
-      else places.push(place);
+      const indices = this.#changes.get(node);
+      if (indices === undefined) this.#changes.set(node, [index]);
+      else indices.push(index);
     }
   }
 
-  at(place: number): DebugStep | undefined {
-    return this.steps.kept[place];
+  stepAt(index: number): DebugStep | undefined {
+    return this.steps.kept[index];
   }
 
-  /** The last step that had happened at a time; -1: none. */
-  placeAt(atMs: number): number {
+  /** The index of the last step at or before a time; -1 if there is none. */
+  indexAt(atMs: number): number {
     const { kept } = this.steps;
     let [low, high] = [0, kept.length];
     while (low < high) {
@@ -36,35 +36,35 @@ export class States {
     return low - 1;
   }
 
-  /** The next step of a node, or of any, before or after an index. */
-  next(place: number, by: 1 | -1, node: string | undefined): number | undefined {
+  /** The index of the next or previous step of a node, or of any node if `node` is undefined. */
+  nextIndex(index: number, by: 1 | -1, node: string | undefined): number | undefined {
     const { kept } = this.steps;
-    for (let next = place + by; next >= 0 && next < kept.length; next += by) {
+    for (let next = index + by; next >= 0 && next < kept.length; next += by) {
       if (node === undefined || kept[next]?.node === node) return next;
     }
     return undefined;
   }
 
-  /** What a node held after a step. */
-  of(node: string, place: number): State {
-    const text = this.#textOf(node, place);
-    return text === undefined ? new Map() : fieldsOf(text);
+  /** The flattened state of a node after a step. */
+  fieldsAfter(node: string, index: number): StateFields {
+    const text = this.#textAfter(node, index);
+    return text === undefined ? new Map() : flattenState(text);
   }
 
-  /** The same state as it was reported, with its nesting. */
-  dataOf(node: string, place: number): unknown {
-    const text = this.#textOf(node, place);
-    return text === undefined ? undefined : dataIn(text);
+  /** The state of a node after a step, nested as it was reported. */
+  stateAfter(node: string, index: number): unknown {
+    const text = this.#textAfter(node, index);
+    return text === undefined ? undefined : parseStepData(text);
   }
 
-  #textOf(node: string, place: number): string | undefined {
-    const change = this.#changes.get(node)?.findLast((other) => other <= place);
+  #textAfter(node: string, index: number): string | undefined {
+    const change = this.#changes.get(node)?.findLast((other) => other <= index);
     return change === undefined ? this.steps.before[node] : this.steps.kept[change]?.state;
   }
 }
 
-/** The fields of a state, those of its parts too: `averaging.value`. */
-function fieldsOf(text: string): State {
+/** Flattens two levels of a state into dotted names: `averaging.value`. */
+function flattenState(text: string): StateFields {
   const fields = new Map<string, string>();
   const add = (value: unknown, name: string, depth: number): void => {
     if (typeof value === 'object' && value !== null && !Array.isArray(value) && depth < 2) {
@@ -75,6 +75,6 @@ function fieldsOf(text: string): State {
       fields.set(name, typeof value === 'string' ? value : JSON.stringify(value));
     }
   };
-  add(dataIn(text), '', 0);
+  add(parseStepData(text), '', 0);
   return fields;
 }

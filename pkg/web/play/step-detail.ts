@@ -1,19 +1,19 @@
 /**
- * One step in words: what happened to the node, what it did then, and what changed in its state. Data are shown
- * as a tree, a line for each field: all of it, or only the changes.
+ * Describes one step: the event, the node's response, and the changes to its state. Data are shown as a tree with one
+ * line per field: in full for the message, and as a diff for the state.
  */
 import { digitsFor } from '../../core/digits.ts';
 import type { DebugStep } from '../../lab/play/steps.ts';
 import { element } from '../dom.ts';
 import { briefly } from '../../lab/play/briefly.ts';
 
-/** @param before, after The state of the node. */
+/** `before` and `after` are the states of the node around the step. */
 export function stepDetail(
   { atMs, node, event, said, did }: DebugStep,
   { before, after }: { readonly before: unknown; readonly after: unknown },
 ): readonly HTMLElement[] {
-  const message = said === undefined ? undefined : treeOf(withoutKind(dataIn(said)));
-  const changes = changesIn(before, after);
+  const message = said === undefined ? undefined : treeOf(withoutKind(parseStepData(said)));
+  const changes = diffTree(before, after);
   return [
     element('h3', {}, `${node}: ${event}`),
     element('p', { class: 'soft' }, `after ${atMs.toFixed(2)} ms`),
@@ -26,13 +26,13 @@ export function stepDetail(
   ];
 }
 
-/** Enough digits to tell values apart. */
+/** Formats a number with enough digits to tell nearby values apart. */
 export function stepNumberText(value: number): string {
   return `${Number(value.toPrecision(digitsFor(value, 1e-5, 7)))}`;
 }
 
-/** Data that were truncated remain text. */
-export function dataIn(text: string): unknown {
+/** Parses JSON. A truncated text does not parse, and is returned as `{ text }`. */
+export function parseStepData(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -47,7 +47,7 @@ function withoutKind(value: unknown): unknown {
   return fields;
 }
 
-/** Deeper data, and more lines of one list, are written on one line. */
+/** Deeper data are written on one line, and longer lists are truncated. */
 const DEPTH_MAX = 5;
 const LINES_MAX = 30;
 
@@ -57,24 +57,27 @@ export function treeOf(value: unknown): HTMLElement | undefined {
   return listOf([...fieldsOf(value)].map(([name, inner]) => lineOf(name, inner, 1)));
 }
 
-/** Undefined when both are the same. */
-function changesIn(before: unknown, after: unknown, depth = 1): HTMLElement | undefined {
+/**
+ * A tree of the fields that differ.
+ * @returns undefined if none does.
+ */
+function diffTree(before: unknown, after: unknown, depth = 1): HTMLElement | undefined {
   const [old, now] = [fieldsOf(before), fieldsOf(after)];
   const names = [...new Set([...old.keys(), ...now.keys()])];
   const lines = names.flatMap((name): readonly HTMLElement[] => {
     const [was, is] = [old.get(name), now.get(name)];
     if (JSON.stringify(was) === JSON.stringify(is)) return [];
     if (!now.has(name)) return [element('li', {}, `${name}: `, element('del', {}, briefly(was)))];
-    if (!old.has(name)) return [marked(name, briefly(is))];
+    if (!old.has(name)) return [changedLine(name, briefly(is))];
     const inner = isBranch(was) && isBranch(is) && depth < DEPTH_MAX;
-    const changes = inner ? changesIn(was, is, depth + 1) : undefined;
+    const changes = inner ? diffTree(was, is, depth + 1) : undefined;
     if (changes !== undefined) return [element('li', {}, name, changes)];
-    return [marked(name, briefly(is), briefly(was))];
+    return [changedLine(name, briefly(is), briefly(was))];
   });
   return listOf(lines);
 }
 
-function marked(name: string, now: string, before?: string): HTMLElement {
+function changedLine(name: string, now: string, before?: string): HTMLElement {
   return element(
     'li',
     {},
@@ -105,7 +108,7 @@ function listOf(lines: readonly HTMLElement[]): HTMLElement | undefined {
   );
 }
 
-/** Lists of lists and of objects have branches; one of numbers fits on a line. */
+/** Whether a value is shown as a subtree: an object, or an array that holds objects or arrays. */
 function isBranch(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return !Array.isArray(value) || value.some((one) => typeof one === 'object' && one !== null);

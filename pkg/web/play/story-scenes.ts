@@ -1,11 +1,11 @@
-/** What the guided story tells: five experiments, each with one change, a sentence before and one after the run. */
+/** The script of the guided story: five experiments, each with one change, an introduction and an outcome. */
 import type { Stage } from '../../lab/play/stage.ts';
 
 export interface StoryScene {
   /** What is new, in a few words. */
   readonly change: string;
   readonly sentence: string;
-  /** The outcome, once the run is over. `VALUE` stands for what the survivors hold. */
+  /** Shown when the run is over. `VALUE` is replaced by the final value of a correct node. */
   readonly outcome: string;
   readonly isGood: boolean;
   /** The experiment file. */
@@ -54,9 +54,9 @@ export const STORY: readonly StoryScene[] = [
     agreement: 'model: sync-byzantine, f: 2',
     faults: 'liars: { nodes: 3, strategy: extreme }',
   },
-].map(({ agreement, faults, ...told }) => ({
-  ...told,
-  text: `# ${told.sentence}
+].map(({ agreement, faults, ...scene }) => ({
+  ...scene,
+  text: `# ${scene.sentence}
 experiment: agreement
 nodes:
   count: 7

@@ -1,31 +1,31 @@
-/** The simulator of the playground, in a thread of its own: the page stays quick whatever is computed. */
+/** The web worker that simulates runs for the playground, so that the page stays responsive. */
 import * as z from 'zod';
 import { ConfigError, errorText, LabError } from '../../core/errors.ts';
 import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';
-import { configOf, SEED } from '../simulate.ts';
-import { chosen, controlsOf } from './controls.ts';
-import { withValue } from './edit.ts';
+import { playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
+import { applyChoice, controlsOf } from './controls.ts';
+import { setYamlValue } from './edit.ts';
 import { graphStageOf } from './graph-stage.ts';
 import type { WorkerReply, WorkerRequest } from './messages.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
-// zod would compile validators from text, which the security policy of the page forbids.
+// zod would compile validators from strings, which the page's content security policy forbids.
 z.config({ jitless: true });
 
-/** A run that takes longer is for the command line. */
+/** A run that takes longer in real time is stopped, and the reader is referred to the command line. */
 const RUN_MS_MAX = 30_000;
 
-/** Ends the run that is under way. */
-let stop = new AbortController();
+/** Aborts the current request. */
+let current = new AbortController();
 
 globalThis.addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
-  stop.abort('something else is to be shown');
-  stop = new AbortController();
-  void answer(data, stop);
+  current.abort('something else is to be shown');
+  current = new AbortController();
+  void handleRequest(data, current);
 });
 
-async function answer(request: WorkerRequest, control: AbortController): Promise<void> {
+async function handleRequest(request: WorkerRequest, control: AbortController): Promise<void> {
   const reply = await replyTo(request, control);
   if (reply !== undefined) globalThis.postMessage(reply);
 }
@@ -35,22 +35,22 @@ async function replyTo(
   control: AbortController,
 ): Promise<WorkerReply | undefined> {
   try {
-    const config = configOf(request.text);
+    const config = playgroundConfigOf(request.text);
     switch (request.kind) {
       case 'play':
-        return await played(config, request, control);
+        return await playReply(config, request, control);
       case 'choose':
-        return { kind: 'edited', text: chosen(request.text, request.field, request.value) };
+        return { kind: 'edited', text: applyChoice(request.text, request.field, request.value) };
       case 'reseed': {
-        const seed = (config.seed ?? SEED) + 1;
-        return { kind: 'edited', text: withValue(request.text, ['seed'], seed) };
+        const seed = (config.seed ?? PLAYGROUND_SEED) + 1;
+        return { kind: 'edited', text: setYamlValue(request.text, ['seed'], seed) };
       }
     }
   } catch (error) {
     if (error instanceof ConfigError) {
       return { kind: request.kind === 'play' ? 'refused' : 'declined', issues: error.issues };
     }
-    // Such as code of users, which cannot run here.
+    // For example, the experiment names user code, which cannot run in a browser.
     if (error instanceof LabError) {
       return { kind: 'refused', issues: [{ path: '', message: error.message }] };
     }
@@ -58,7 +58,7 @@ async function replyTo(
   }
 }
 
-async function played(
+async function playReply(
   config: ExperimentConfig,
   { fromStep, hurried }: Extract<WorkerRequest, { readonly kind: 'play' }>,
   control: AbortController,
@@ -68,11 +68,11 @@ async function played(
     () => control.abort(`stopped after ${RUN_MS_MAX / 1000} s: run it with the command below`),
     RUN_MS_MAX,
   );
-  const seed = config.seed ?? SEED;
+  const seed = config.seed ?? PLAYGROUND_SEED;
   const run = await play(config, { seed, fromStep, hurried, signal });
   clearTimeout(timer);
-  // Another request has come.
-  if (control !== stop) return undefined;
+  // A newer request has superseded this one.
+  if (control !== current) return undefined;
   return {
     kind: 'played',
     controls: controlsOf(config),

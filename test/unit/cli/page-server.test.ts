@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { hostsOf } from '../../../pkg/cli/page-server.ts';
+import { allowedHosts } from '../../../pkg/cli/page-server.ts';
 
 /** What a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;
@@ -8,7 +8,7 @@ const host = (port: number): string => new URL(`http://localhost:${port}`).host;
 describe('the names of a page server', () => {
   it('have no port only where browsers leave it out', () => {
     expect(host(80)).to.equal('localhost');
-    expect(hostsOf(80)).to.include(host(80));
-    expect(hostsOf(8080)).to.include(host(8080)).and.not.to.include('localhost');
+    expect(allowedHosts(80)).to.include(host(80));
+    expect(allowedHosts(8080)).to.include(host(8080)).and.not.to.include('localhost');
   });
 });

@@ -1,24 +1,24 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { figureFile, figureSvg, type DrawnFigure } from '../../../pkg/report/draw/figure.ts';
+import { figureFile, figureSvg, type ChartFigure } from '../../../pkg/report/draw/figure.ts';
 import { linesDrawing } from '../../../pkg/report/draw/lines.ts';
 import { messagesDrawing } from '../../../pkg/report/draw/messages.ts';
-import { numbersOf } from '../../../pkg/report/draw/numbers.ts';
-import { sceneOf } from '../../../pkg/report/draw/scene.ts';
+import { dataTablesOf } from '../../../pkg/report/draw/numbers.ts';
+import { layOutMessages } from '../../../pkg/report/draw/scene.ts';
 import { linearScale } from '../../../pkg/report/draw/scale.ts';
-import { movedApart, numberText } from '../../../pkg/report/draw/text.ts';
+import { separateLabels, numberText } from '../../../pkg/report/draw/text.ts';
 import type { Axis, LinesFigure, MessagesFigure, Series } from '../../../pkg/report/page.ts';
 import { examplePage } from '../../support/pages.ts';
 
 const WIDTHS = [360, 720, 1500];
 
 const drawn = examplePage().figures.filter(
-  (figure): figure is DrawnFigure => figure.kind !== 'table',
+  (figure): figure is ChartFigure => figure.kind !== 'table',
 );
 
-function found<K extends DrawnFigure['kind']>(kind: K): Extract<DrawnFigure, { kind: K }> {
-  const figure = drawn.find((one): one is Extract<DrawnFigure, { kind: K }> => one.kind === kind);
+function found<K extends ChartFigure['kind']>(kind: K): Extract<ChartFigure, { kind: K }> {
+  const figure = drawn.find((one): one is Extract<ChartFigure, { kind: K }> => one.kind === kind);
   if (figure === undefined) throw new Error(`the example has no ${kind}`);
   return figure;
 }
@@ -47,7 +47,7 @@ describe('a figure', () => {
 
   it('has its numbers as tables', () => {
     for (const figure of examplePage().figures) {
-      const tables = numbersOf(figure);
+      const tables = dataTablesOf(figure);
       const all = tables.flatMap((table) => table.rows);
       expect(all, figure.title).to.have.length.above(0);
       for (const { columns, rows } of tables) {
@@ -122,7 +122,7 @@ describe('curves', () => {
     const wanted = fc.array(fc.double({ noNaN: true, min: 0, max: 300 }), { maxLength: 15 });
     fc.assert(
       fc.property(wanted, (places) => {
-        const placed = movedApart(places, 16, [0, 300]).toSorted((a, b) => a - b);
+        const placed = separateLabels(places, 16, [0, 300]).toSorted((a, b) => a - b);
         for (const [i, place] of placed.entries()) {
           if (i > 0) expect(place - (placed[i - 1] ?? 0)).to.be.at.least(16 - 1e-9);
         }
@@ -159,12 +159,12 @@ describe('the diagram of messages', () => {
 
   it('shows what is in view', () => {
     const all = { fromMs: 0, untilMs: 12 };
-    expect(sceneOf(figure, 700, all).inView).to.equal(3);
-    expect(sceneOf(figure, 700, { ...all, node: 1 }).inView).to.equal(2);
-    expect(sceneOf(figure, 700, { ...all, kind: 'echo' }).inView).to.equal(2);
-    expect(sceneOf(figure, 700, { ...all, onlyLost: true }).inView).to.equal(1);
-    expect(sceneOf(figure, 700, { ...all, nowMs: 0.5 }).inView).to.equal(1);
-    expect(sceneOf(figure, 700, { fromMs: 6, untilMs: 8 }).inView).to.equal(0);
+    expect(layOutMessages(figure, 700, all).inView).to.equal(3);
+    expect(layOutMessages(figure, 700, { ...all, node: 1 }).inView).to.equal(2);
+    expect(layOutMessages(figure, 700, { ...all, kind: 'echo' }).inView).to.equal(2);
+    expect(layOutMessages(figure, 700, { ...all, onlyLost: true }).inView).to.equal(1);
+    expect(layOutMessages(figure, 700, { ...all, nowMs: 0.5 }).inView).to.equal(1);
+    expect(layOutMessages(figure, 700, { fromMs: 6, untilMs: 8 }).inView).to.equal(0);
   });
 
   it('draws a selection of very many, and all that mattered among them', () => {
@@ -181,7 +181,10 @@ describe('the diagram of messages', () => {
       matters: column((i) => i % 1000 === 7),
       texts: ['x'],
     };
-    const { inView, lines } = sceneOf({ ...figure, messages }, 700, { fromMs: 0, untilMs: 12 });
+    const { inView, lines } = layOutMessages({ ...figure, messages }, 700, {
+      fromMs: 0,
+      untilMs: 12,
+    });
     expect(inView).to.equal(count);
     expect(lines).to.have.length.below(7000);
     expect(lines.filter(({ message }) => messages.matters[message])).to.have.length(100);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parse } from 'yaml';
-import { withValue } from '../../../pkg/web/play/edit.ts';
+import { setYamlValue } from '../../../pkg/web/play/edit.ts';
 import { STARTERS } from '../../../pkg/web/play/starters.ts';
 
 const TEXT = `# What it shows.
@@ -44,12 +44,12 @@ describe('withValue', () => {
   for (const [what, path, value, from, to] of cases) {
     it(`${what} and leaves the rest as it was typed`, () => {
       expect(TEXT).to.include(from);
-      expect(withValue(TEXT, path, value)).to.equal(TEXT.replace(from, to));
+      expect(setYamlValue(TEXT, path, value)).to.equal(TEXT.replace(from, to));
     });
   }
 
   it('adds to a section that is empty', () => {
-    const text = withValue(TEXT, ['faults', 'liars', 'nodes'], 2);
+    const text = setYamlValue(TEXT, ['faults', 'liars', 'nodes'], 2);
     expect(parse(text)).to.deep.include({ faults: { liars: { nodes: 2 } } });
     expect(text).to.include('# built for so many');
   });
@@ -58,7 +58,7 @@ describe('withValue', () => {
     for (const { text } of STARTERS) {
       for (const path of [['seed'], ['nodes', 'count'], ['faults', 'liars'], ['network', 'loss']]) {
         for (const value of [7, { a: [1, 'two'] }, undefined]) {
-          const changed = withValue(text, path, value);
+          const changed = setYamlValue(text, path, value);
           const found = path.reduce((data, key) => data?.[key], parse(changed));
           expect(found ?? undefined, `${path.join('.')} in ${changed}`).to.deep.equal(value);
           expect(changed.match(/#.*/g)).to.include.members([...(text.match(/^#.*/gm) ?? [])]);

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { chosen } from '../../../pkg/web/play/controls.ts';
+import { applyChoice } from '../../../pkg/web/play/controls.ts';
 import { graphDrawing } from '../../../pkg/web/play/graph-drawing.ts';
 import { graphStageOf } from '../../../pkg/web/play/graph-stage.ts';
 import { STARTERS } from '../../../pkg/web/play/starters.ts';
-import { configOf, SEED, simulate } from '../../../pkg/web/simulate.ts';
+import { playgroundConfigOf, PLAYGROUND_SEED, simulate } from '../../../pkg/web/simulate.ts';
 
 const [GRID = '', LINE = ''] = STARTERS.map(({ text }) => text).filter((text) =>
   text.includes('topology'),
@@ -12,9 +12,10 @@ const [GRID = '', LINE = ''] = STARTERS.map(({ text }) => text).filter((text) =>
 
 async function drawn(text: string) {
   const run = await simulate(text);
-  const graph = graphStageOf(configOf(text), SEED, run) ?? expect.fail('no graph');
+  const graph =
+    graphStageOf(playgroundConfigOf(text), PLAYGROUND_SEED, run) ?? expect.fail('no graph');
   const nodesAt = (atMs: number, word: string): readonly string[] =>
-    graphDrawing(run.stage, graph, undefined, 400, { atMs, shownMs: 1 })
+    graphDrawing(run.stage, graph, undefined, 400, { atMs, minVisibleMs: 1 })
       .body.split('\n')
       .filter((line) => line.includes('graph-node') && line.includes(word));
   return { ...run, graph, nodesAt };
@@ -41,7 +42,7 @@ describe('the picture of a graph', () => {
   });
 
   it('has the random graph on which the messages went', async () => {
-    const { graph, page } = await drawn(chosen(GRID, 'gossip.topology', 'imperfect-grid'));
+    const { graph, page } = await drawn(applyChoice(GRID, 'gossip.topology', 'imperfect-grid'));
     const { messages } = page.figures.find((figure) => figure.kind === 'messages') ?? expect.fail();
     const edges = graph.edges.flatMap(([a, b]) => [`${a} ${b}`, `${b} ${a}`]);
     expect(edges).to.include.members(messages.from.map((from, i) => `${from} ${messages.to[i]}`));

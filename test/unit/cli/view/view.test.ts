@@ -2,7 +2,7 @@ import { Writable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { createView } from '../../../../pkg/cli/view/view.ts';
+import { createProgressView } from '../../../../pkg/cli/view/view.ts';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
 import { SMALL, SMALL_GOSSIP } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
@@ -22,7 +22,7 @@ function shown(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
   });
   const out = Object.assign(stream, { isTTY, columns: 80, rows: 24 }) as unknown;
   const config = loadConfig({ file: 'x.yaml', text: yaml });
-  const view = createView({ config, seed: 7, out: out as NodeJS.WriteStream, quiet });
+  const view = createProgressView({ config, seed: 7, out: out as NodeJS.WriteStream, quiet });
   for (const event of EVENTS) view.observe(event);
   view.end();
   const ended = text;
