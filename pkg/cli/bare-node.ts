@@ -20,6 +20,12 @@ import { commandText } from './invocation.ts';
 /** By default, the secret file is in the working directory. */
 const SECRET_FOLDER = './';
 
+const CODE_PORT = codePort({});
+
+const VALUE_OPTIONS: ValueOptions = {
+  functions: { referenceOf: () => undefined, resolve: rejectRemoteFunction, ...CODE_PORT },
+};
+
 /** Whether a command line requests a standalone node rather than a node of an experiment. */
 export function isBareNodeCommand(argv: readonly string[]): boolean {
   return argv.some(
@@ -97,18 +103,13 @@ function nodeConfigOf(args: {
     throw new UsageError(`--port ${port}: expected a number from 0 to 65535`);
   }
   if (onStart !== undefined && !isCallable(onStart)) {
-    throw new UsageError('--config: onStart is to be a function');
+    throw new UsageError('--config: onStart must be a function');
   }
   return asNodeInfo(
     { ...more, ip, port: port === undefined ? more['port'] : Number(port) },
     'node',
   );
 }
-
-const CODE_PORT = codePort({});
-const VALUE_OPTIONS: ValueOptions = {
-  functions: { referenceOf: () => undefined, resolve: rejectRemoteFunction, ...CODE_PORT },
-};
 
 /**
  * Rewrites `--config` as `util.serialize` would have written it. Users also write it by hand, with unquoted keys and
@@ -122,7 +123,7 @@ function normalizeConfig(text: string): string {
     return serialize({ ...config, onStart: CODE_PORT.compile(onStart) }, VALUE_OPTIONS);
   } catch {
     const hint = 'the shell may have removed its quotes';
-    throw new UsageError(`--config: onStart is no function: ${onStart}; ${hint}`);
+    throw new UsageError(`--config: onStart is not a function: ${onStart}; ${hint}`);
   }
 }
 
@@ -139,5 +140,5 @@ function parseConfig(text: string): unknown {
 }
 
 function rejectRemoteFunction(): never {
-  throw new LabError('ERR_NO_RPC', 'a function of another node means nothing here');
+  throw new LabError('ERR_NO_RPC', '--config cannot refer to a function of another node');
 }

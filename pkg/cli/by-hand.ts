@@ -4,7 +4,7 @@ import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
-export interface SecretArguments {
+interface SecretArguments {
   readonly secretFile: string | undefined;
 }
 

@@ -33,10 +33,9 @@ import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
 import { isAnswered, parser } from './parser.ts';
 import { publishReport } from './report.ts';
 import { UsageError } from './usage-error.ts';
-import { labelledLine, verdictText } from './view/ending.ts';
+import { labelledLine, VERDICT_MARKS, verdictText } from './view/ending.ts';
 
 const WIDTH = 100;
-const MARKS = { pass: '✓', fail: '✗', unknown: '?' } as const;
 
 /** A run that takes longer is not shrunk, as shrinking repeats it about a hundred times. */
 const SHRINKABLE_MS_MAX = 200;
@@ -193,7 +192,9 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
   for await (const result of judgeAttempt(attempt)) {
     const { verdict, world } = result;
     print(
-      json ? JSON.stringify({ ...result, failure: undefined }) : `  ${MARKS[verdict]}  ${world}`,
+      json
+        ? JSON.stringify({ ...result, failure: undefined })
+        : `  ${VERDICT_MARKS[verdict]}  ${world}`,
     );
     if (verdict === 'pass') continue;
     if (!json) await explainResult(attempt, result, options);

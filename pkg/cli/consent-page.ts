@@ -1,16 +1,4 @@
-/** The page that requests consent before an experiment's code is run, as the file may come from someone else. */
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-};
-
-const escapeHtml = (text: string): string =>
-  text.replaceAll(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
-
-export interface ConsentRequest {
+interface ConsentRequest {
   /** The path of the experiment file. */
   readonly file: string;
   /** The code that the experiment would run. */
@@ -38,4 +26,17 @@ button { font: inherit; padding: 0.5rem 1rem; cursor: pointer; }
 <p>Go on if you have written it, or trust who has.</p>
 <form method="post" action="${escapeHtml(action)}"><button autofocus>Run it</button></form>
 `;
+}
+
+/** The page that requests consent before an experiment's code is run, as the file may come from someone else. */
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+};
+
+function escapeHtml(text: string): string {
+  return text.replaceAll(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 }

@@ -7,7 +7,7 @@ import {
   type CatalogueName,
 } from '../experiments/catalogue.ts';
 
-export interface ListArguments {
+interface ListArguments {
   readonly list: CatalogueName | undefined;
 }
 

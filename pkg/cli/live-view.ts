@@ -178,7 +178,7 @@ export class LiveView {
       sendError(response, 404, 'this address is incomplete; copy all of it from the terminal');
     else if (request.method === 'POST' && path === 'faults')
       void this.#injectFault(request, response);
-    else if (request.method !== 'GET') sendError(response, 405, 'this page is only read');
+    else if (request.method !== 'GET') sendError(response, 405, 'this page is read-only');
     else if (path === 'events') this.#subscribe(response);
     else if (path === '') sendPage(response, readFileSync(packageFile('#lib/live.html'), 'utf8'));
     else sendError(response, 404, 'there is no such page');

@@ -32,7 +32,7 @@ export async function servePages(
   try {
     await once(server, 'listening');
   } catch (error) {
-    const message = `cannot serve pages on port ${port}: it is taken; take another one, or 0 for any`;
+    const message = `cannot serve pages on port ${port}: it is taken; choose another port, or 0 for any free one`;
     throw new LabError('ERR_PORT_TAKEN', message, { cause: error });
   }
   const address = server.address();

@@ -50,9 +50,10 @@ export function shardFrom(
   const refuse = (message: string): UsageError => new UsageError(`--shard ${text}: ${message}`);
   const shard = parseShard(text);
   if (shard === undefined) throw refuse('say which part of how many, from 1/8 to 8/8');
-  if (merge !== undefined) throw refuse('--merge is for when all parts are done; give one of both');
-  if (open) throw refuse('a part has no report.html; --open shows that of the merged parts');
-  if (shard.of > runs) throw refuse(`these are more parts than runs; make at most ${runs}`);
+  if (merge !== undefined)
+    throw refuse('--merge combines finished parts; use either --shard or --merge');
+  if (open) throw refuse('a part has no report.html; use --open with --merge');
+  if (shard.of > runs) throw refuse(`there are more parts than runs; use at most ${runs}`);
   return shard;
 }
 
@@ -62,6 +63,6 @@ export function rejectShardOptions({ shard, merge, jobs }: ShardArguments, file:
     Object.entries({ shard, merge, jobs }).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
   throw new UsageError(
-    `--${name} only works for sweeps and searches, and ${file} has no section sweep`,
+    `--${name} only works for sweeps and searches, and ${file} has no sweep section`,
   );
 }

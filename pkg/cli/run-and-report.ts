@@ -15,7 +15,7 @@ import { createProgressView } from './view/view.ts';
 import { repeatCommandText, summary, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
-export interface RunAndReportOptions extends OutputArguments {
+interface RunAndReportOptions extends OutputArguments {
   readonly config: ExperimentConfig;
   readonly folder: RunFolder;
   readonly engine: Engine;

@@ -66,8 +66,8 @@ export function main(argv: readonly string[]): Promise<number> {
     const prefix = startsNodes ? launchPrefixOf(config, args.launch) : undefined;
     if (config.sweep !== undefined) {
       if (scripts !== undefined) throw new UsageError('a sweep has no launch scripts of its own');
-      const { runSweepCommand: sweep } = await import('./sweep/sweep.ts');
-      return sweep({ ...args, config, file: args.config, sets: args.set ?? [], prefix });
+      const { runSweepCommand } = await import('./sweep/sweep.ts');
+      return runSweepCommand({ ...args, config, file: args.config, sets: args.set ?? [], prefix });
     }
     rejectShardOptions(args, args.config);
     if (scripts !== undefined) {

@@ -1,10 +1,9 @@
 /** The page of a run in progress (`--ui`): the same figures as in its report, and buttons that inject faults. */
 import type { Page } from '../report/page.ts';
-import { installPalette } from './colours.ts';
 import { unpackPageData } from './data.ts';
 import { button, element } from './dom.ts';
 import { figureView, type FigureView } from './figure-view.ts';
-import { showPage } from './page-view.ts';
+import { installPalette, showPage } from './page-view.ts';
 import { enableTooltips } from './tips.ts';
 
 const FAULTS: readonly (readonly [fault: string, text: string, explanation: string])[] = [

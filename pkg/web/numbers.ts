@@ -1,6 +1,5 @@
 /** The collapsible data tables below a figure. They are rendered only while they are open. */
-import type { DataTable } from '../report/draw/numbers.ts';
-import { tableHtml } from '../report/draw/table.ts';
+import { tableHtml, type DataTable } from '../report/draw/numbers.ts';
 import { element } from './dom.ts';
 
 /** Updates are debounced, so that the tables are not rebuilt during a pan or zoom. */

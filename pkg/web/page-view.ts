@@ -1,4 +1,5 @@
 /** A whole page: verdict, checks, figures, and how to repeat the run. */
+import { paletteCss } from '../report/draw/palette.ts';
 import type { Page } from '../report/page.ts';
 import { element } from './dom.ts';
 import { FiguresView } from './figures-view.ts';
@@ -16,6 +17,11 @@ export function showPage(root: HTMLElement, page: Page): void {
     ...(page.repeat === undefined ? [] : [repeatView(page.repeat)]),
   );
   enableTooltips(root);
+}
+
+/** Declares the colour variables that the styles and all figures use. */
+export function installPalette(): void {
+  document.head.append(element('style', {}, paletteCss()));
 }
 
 function repeatView(command: string): HTMLElement {

@@ -1,7 +1,6 @@
 /** The script of `report.html`, the page of a finished run, sweep or search. */
-import { installPalette } from './colours.ts';
 import { readEmbeddedPage } from './data.ts';
-import { showPage } from './page-view.ts';
+import { installPalette, showPage } from './page-view.ts';
 
 async function show(): Promise<void> {
   installPalette();

@@ -32,10 +32,10 @@ export function tooltipOf(target: EventTarget | null): string | undefined {
   const title = group.querySelector(':scope > title');
   if (title !== null) {
     // Remove the title, or the browser would show its own tooltip as well.
-    group.dataset['told'] = title.textContent;
+    group.dataset['tooltip'] = title.textContent;
     title.remove();
   }
-  return group.dataset['told'];
+  return group.dataset['tooltip'];
 }
 
 /** Shows the SVG titles of all drawings inside an element as tooltips. */

@@ -39,7 +39,19 @@ import type { SweptValue } from '../../experiments/config/combinations.ts';
 import { shellWord } from '../../lab/launch/shell.ts';
 import { configArgumentsText } from '../experiment-options.ts';
 
-export interface SweepCommand extends SweepSource, ShardArguments {
+/** The command-line arguments that printed commands must repeat. */
+interface SweepSource {
+  readonly file: string;
+  readonly sets: readonly string[];
+  /** `--seed` and `--engine`, when they were given. */
+  readonly seed: number | undefined;
+  readonly engine: string | undefined;
+  readonly jobs: number | undefined;
+  /** How programs are started on other hosts. */
+  readonly launch?: string | undefined;
+}
+
+interface SweepCommand extends SweepSource, ShardArguments {
   readonly config: ExperimentConfig;
   readonly out: string | undefined;
   readonly json: boolean;
@@ -186,18 +198,6 @@ function durationText(seconds: number): string {
   if (whole < 120) return `${whole} s`;
   const minutes = Math.ceil(whole / 60);
   return minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-}
-
-/** The command-line arguments that printed commands must repeat. */
-export interface SweepSource {
-  readonly file: string;
-  readonly sets: readonly string[];
-  /** `--seed` and `--engine`, when they were given. */
-  readonly seed: number | undefined;
-  readonly engine: string | undefined;
-  readonly jobs: number | undefined;
-  /** How programs are started on other hosts. */
-  readonly launch?: string | undefined;
 }
 
 /** Builds the command that repeats a single run of one combination. */

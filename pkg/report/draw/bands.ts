@@ -1,5 +1,5 @@
 /** Bands: shaded intervals of the x axis behind the curves, such as a partition, with their labels above the plot. */
-import { px } from '../markup.ts';
+import { ellipsize, px } from '../markup.ts';
 import type { Band } from '../page.ts';
 import type { PlotArea } from './curve.ts';
 import { labelSvg, withTooltip } from './drawing.ts';
@@ -13,7 +13,7 @@ const FONT_PX = 12;
 const TEXT_CHARS_MAX = 40;
 
 /** A band with the row of its label. From row `ROWS_MAX` on, the label is not drawn. */
-export interface PlacedBand extends Band {
+interface PlacedBand extends Band {
   readonly row: number;
 }
 
@@ -30,7 +30,7 @@ export function placeBands(
     const from = x(band.from);
     const free = rowEnds.findIndex((end) => end < from);
     const row = free === -1 ? rowEnds.length : free;
-    rowEnds[row] = from + textWidth(shortText(band), FONT_PX) + 12;
+    rowEnds[row] = from + textWidth(ellipsize(band.text, TEXT_CHARS_MAX), FONT_PX) + 12;
     return { ...band, row };
   });
 }
@@ -48,10 +48,8 @@ export function bandSvg(band: PlacedBand, { x, box }: PlotArea): string {
   return withTooltip(
     text,
     `<rect x="${px(left)}" y="${px(top)}" width="${size[0]}" height="${size[1]}" fill="${paint(role)}" opacity="${BAND_OPACITY / 2}"/>` +
-      (hasLabel ? labelSvg(shortText(band), [left, top - 4], { size: FONT_PX }) : ''),
+      (hasLabel
+        ? labelSvg(ellipsize(text, TEXT_CHARS_MAX), [left, top - 4], { size: FONT_PX })
+        : ''),
   );
-}
-
-function shortText({ text }: Band): string {
-  return text.length <= TEXT_CHARS_MAX ? text : `${text.slice(0, TEXT_CHARS_MAX - 1)}…`;
 }

@@ -58,7 +58,7 @@ export function withTooltip(text: string, body: string, className?: string): str
   return `${group}<title>${escape(text)}</title>${body}</g>`;
 }
 
-export interface LabelOptions {
+interface LabelOptions {
   readonly anchor?: 'start' | 'middle' | 'end';
   readonly ink?: string;
   readonly bold?: true;

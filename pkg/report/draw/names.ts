@@ -4,7 +4,7 @@ import { labelSvg, type Rectangle } from './drawing.ts';
 import { dodgePx, roleStyleOf } from './look.ts';
 import { paint } from './palette.ts';
 import { domainLength, type Scale } from './scale.ts';
-import { separateLabels, numberText, textWidth } from './text.ts';
+import { numberText, textWidth } from './text.ts';
 
 /** Above this number of curves, labels would clutter the chart. */
 export const DIRECT_LABELS_MAX = 14;
@@ -23,13 +23,13 @@ interface DirectLabel {
   readonly offsetPx: number;
 }
 
-export interface DirectLabels {
+interface DirectLabels {
   readonly side: 'left' | 'right';
   readonly width: number;
   readonly labels: readonly DirectLabel[];
 }
 
-export interface DirectLabelOptions {
+interface DirectLabelOptions {
   readonly width: number;
   /** Whether a label on the left also shows the first value of its curve. */
   readonly withValues: boolean;
@@ -56,7 +56,7 @@ export function placeDirectLabels(
       const isInput = withValues && side === 'left' && stepped !== true && role !== 'compared';
       const text = isInput ? `${name}  ${numberText(value, resolution)}` : name;
       const ink = paint(role === 'correct' ? 'ink' : roleStyleOf(role, variant).colour);
-      return [{ text, ink, end, asidePx: dodgePx(one), wanted: y(value) }];
+      return [{ text, ink, end, offsetPx: dodgePx(one), wanted: y(value) }];
     });
     const wanted = ends.map((end) => end.wanted);
     const placed = separateLabels(wanted, GAP_PX, [top, bottom]);
@@ -64,7 +64,7 @@ export function placeDirectLabels(
       side,
       width: Math.max(0, ...ends.map(({ text }) => BOLD_WIDTH_FACTOR * textWidth(text))),
       moved: placed.reduce((sum, at, i) => sum + Math.abs(at - (wanted[i] ?? at)), 0),
-      names: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
+      labels: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
     };
   });
   const [best] = sides.toSorted((a, b) => a.moved - b.moved);
@@ -77,10 +77,34 @@ export function directLabelsSvg(
   { left }: Rectangle,
 ): string {
   return labels
-    .map(({ text, ink, at, end, offsetPx: aside }) =>
+    .map(({ text, ink, at, end, offsetPx }) =>
       side === 'left'
         ? labelSvg(text, [left - 10, at + 4], { anchor: 'end', ink, bold: true })
-        : labelSvg(text, [x(end) + aside + 10, at + 4], { ink, bold: true, halo: true }),
+        : labelSvg(text, [x(end) + offsetPx + 10, at + 4], { ink, bold: true, halo: true }),
     )
     .join('');
+}
+
+/**
+ * Moves labels apart until they are at least `gap` from each other, within the given bounds if they fit.
+ * @param wanted The preferred positions, in any order.
+ * @returns the final positions, in the same order.
+ */
+export function separateLabels(
+  wanted: readonly number[],
+  gap: number,
+  [low, high]: readonly [low: number, high: number],
+): readonly number[] {
+  const order = wanted.map((at, index) => ({ at, index })).toSorted((a, b) => a.at - b.at);
+  let free = low;
+  for (const label of order) {
+    label.at = Math.max(free, label.at);
+    free = label.at + gap;
+  }
+  let last = high;
+  for (const label of order.toReversed()) {
+    label.at = Math.min(last, label.at);
+    last = label.at - gap;
+  }
+  return order.toSorted((a, b) => a.index - b.index).map(({ at }) => at);
 }

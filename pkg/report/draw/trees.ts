@@ -6,14 +6,16 @@ import { labelSvg, withTooltip, type Drawing } from './drawing.ts';
 import { shapeSvg } from './look.ts';
 import { paint } from './palette.ts';
 import { linearScale } from './scale.ts';
-import { listText, textWidth, timeText, timeUnit } from './text.ts';
+import { textWidth, timeText, timeUnit } from './text.ts';
 
 const ROW_MAX_PX = 19;
 /** Rows get labels only if they are at least this tall. */
 const LABELLED_ROW_PX = 12;
 const HEIGHT_MAX_PX = 1000;
 
-export interface TreesOptions {
+const INK = paint('ink');
+
+interface TreesOptions {
   /** The index of the tree to draw. Default: `chosen` of the figure. */
   readonly chosen?: number | undefined;
 }
@@ -71,4 +73,11 @@ export function treesDrawing(
   return { width, height: below + (missed.length === 0 ? 0 : 20), body };
 }
 
-const INK = paint('ink');
+/** `n1, n2 and n3`; a list longer than `max` is truncated. */
+function listText(names: readonly string[], max = 8): string {
+  if (names.length > max) {
+    return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
+  }
+  const last = names.at(-1) ?? '';
+  return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;
+}

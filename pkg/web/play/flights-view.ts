@@ -8,7 +8,7 @@ const LISTED_MAX = 40;
 /** Receive times are rounded to microseconds. */
 const ROUNDING_MS = 0.001;
 
-export interface FlightsEvents {
+interface FlightsEvents {
   /** Called with the message that is to arrive next. */
   readonly onChoose: (flight: Flight) => void;
   /** Called to undo all of the reader's choices. */

@@ -15,7 +15,7 @@ import {
   isDeadAt,
   type PlayerFrame,
   type ScreenPoint,
-} from './ring.ts';
+} from './frame.ts';
 
 /** More edges would blur into a grey disc, and be slow to draw. */
 const EDGES_MAX = 2000;
@@ -138,6 +138,6 @@ function legendEntries({ inputs, edges }: GraphStage): readonly LegendEntry[] {
     })),
     { text: 'message', swatch: (x, y) => shapeSvg('dot', [x + 16, y], 3, 'message') },
     { text: 'this step', swatch: (x, y) => circleSvg([x + 16, y], 6, 'none', 'chosen', 2) },
-    ...(edges.length > EDGES_MAX ? [{ text: 'too many edges to draw', sample: () => '' }] : []),
+    ...(edges.length > EDGES_MAX ? [{ text: 'too many edges to draw', swatch: () => '' }] : []),
   ];
 }

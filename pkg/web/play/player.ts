@@ -6,7 +6,7 @@ const PLAY_MS = 20_000;
 
 const SLIDER_STEPS = 1000;
 
-export interface PlayerEvents {
+interface PlayerEvents {
   /** Called when playback or the reader changes the time. */
   readonly onTimeChange: (atMs: number) => void;
   readonly onStep: (by: 1 | -1) => void;

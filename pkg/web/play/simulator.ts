@@ -1,5 +1,9 @@
 /** Starts the embedded simulator (`worker.ts`) in a web worker, and defines the messages exchanged with it. */
-import type { WorkerReply, WorkerRequest } from './messages.ts';
+import type { ConfigIssue } from '../../core/errors.ts';
+import type { PlayOptions } from '../../lab/play/play.ts';
+import type { PlayScene } from '../../lab/play/scene.ts';
+import type { Control } from './controls.ts';
+import type { GraphStage } from './graph-stage.ts';
 
 export interface Simulator {
   send(request: WorkerRequest): void;
@@ -13,3 +17,35 @@ export function startSimulator(onReply: (reply: WorkerReply) => void): Simulator
   worker.addEventListener('error', ({ message }) => onReply({ kind: 'broken', message }));
   return { send: (request) => worker.postMessage(request) };
 }
+
+export type WorkerRequest =
+  | {
+      readonly kind: 'play';
+      readonly text: string;
+      readonly fromStep: number;
+      readonly hurried: NonNullable<PlayOptions['hurried']>;
+    }
+  /** Applies the value of a control to the text. */
+  | {
+      readonly kind: 'choose';
+      readonly text: string;
+      readonly field: string;
+      readonly value: string;
+    }
+  /** Increments the seed in the text. */
+  | { readonly kind: 'reseed'; readonly text: string };
+
+export type WorkerReply =
+  | {
+      readonly kind: 'played';
+      readonly scene: PlayScene;
+      readonly controls: readonly Control[];
+      readonly graph: GraphStage | undefined;
+    }
+  /** The text is not a valid experiment. */
+  | { readonly kind: 'refused'; readonly issues: readonly ConfigIssue[] }
+  /** The choice would make the experiment invalid, so the text stays unchanged. */
+  | { readonly kind: 'declined'; readonly issues: readonly ConfigIssue[] }
+  | { readonly kind: 'edited'; readonly text: string }
+  /** An unexpected error, which is a bug. */
+  | { readonly kind: 'broken'; readonly message: string };

@@ -53,7 +53,7 @@ const LINES_MAX = 30;
 
 type Fields = ReadonlyMap<string, unknown>;
 
-export function treeOf(value: unknown): HTMLElement | undefined {
+function treeOf(value: unknown): HTMLElement | undefined {
   return listOf([...fieldsOf(value)].map(([name, inner]) => lineOf(name, inner, 1)));
 }
 

@@ -1,7 +1,7 @@
 /** The script of the guided story: five experiments, each with one change, an introduction and an outcome. */
 import type { Stage } from '../../lab/play/stage.ts';
 
-export interface StoryScene {
+interface StoryScene {
   /** What is new, in a few words. */
   readonly change: string;
   readonly sentence: string;

@@ -7,7 +7,7 @@ import { playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
 import { applyChoice, controlsOf } from './controls.ts';
 import { setYamlValue } from './edit.ts';
 import { graphStageOf } from './graph-stage.ts';
-import type { WorkerReply, WorkerRequest } from './messages.ts';
+import type { WorkerReply, WorkerRequest } from './simulator.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 // zod would compile validators from strings, which the page's content security policy forbids.

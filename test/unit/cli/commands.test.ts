@@ -19,7 +19,7 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const X = ['--config', 'x.yaml'];
 
-/** How a command ends whose body throws this. */
+/** The exit code and output of a command whose body throws this error. */
 const failure = (error: unknown): Promise<Captured> =>
   captured(() =>
     withExitCode('node cmd/x.js', async () => {
@@ -27,7 +27,7 @@ const failure = (error: unknown): Promise<Captured> =>
     }),
   );
 
-describe('guarded', () => {
+describe('withExitCode', () => {
   it('returns the exit code of a body that ends well', async () => {
     const ended = await captured(() => withExitCode('x', () => Promise.resolve(EXIT.fail)));
     expect(ended).to.deep.equal({ code: 1, out: '', err: '' });
@@ -35,16 +35,16 @@ describe('guarded', () => {
 
   const issues = [{ path: 'agreement.f', line: 6, value: '9', message: 'too many' }];
   const taken = new LabError('ERR_PORT_TAKEN', 'port 7000 is taken');
-  const cases: readonly [error: Error, code: number, ...told: Fact[]][] = [
+  const cases: readonly [error: Error, code: number, ...facts: Fact[]][] = [
     [new UsageError('no such thing'), 64, 'no such thing', 'node cmd/x.js --help'],
     [new ConfigError('x.yaml', issues), 65, 'x.yaml:6', 'agreement.f', 9, 'too many'],
     [taken, 2, 'ERR_PORT_TAKEN', 'port 7000 is taken'],
   ];
-  for (const [error, code, ...told] of cases) {
+  for (const [error, code, ...facts] of cases) {
     it(`tells a ${error.name} in its own words, with ${code}`, async () => {
       const { err, ...ended } = await failure(error);
       expect(ended).to.deep.equal({ code, out: '' });
-      expectTold(err, ...told);
+      expectTold(err, ...facts);
     });
   }
 
@@ -64,7 +64,7 @@ describe('EXIT', () => {
   });
 });
 
-describe('interruption', () => {
+describe('listenForInterrupt', () => {
   it('aborts with the reason on the first signal, and listens no more once it is disposed of', () => {
     const before = process.listenerCount('SIGHUP');
     const { signal, dispose } = interruption();
@@ -106,41 +106,42 @@ describe('commands', () => {
 
   const PORT = ['--set', 'master.port=7000'];
   type Main = (argv: readonly string[]) => Promise<number>;
-  const refused: readonly [main: Main, argv: readonly string[], code: number, ...told: Fact[]][] = [
-    [run, [], 64, '--config config.yaml'],
-    [run, ['--config'], 64, 'config'],
-    [run, [...X, '--nope'], 64, 'nope'],
-    [run, [...X, 'extra'], 64, 'extra'],
-    [run, [...X, '--no-out'], 64, 'no-out'],
-    [run, [...X, '--seed', 'x'], 64, '--seed'],
-    [run, [...X, '--seed', '0.5'], 64, '--seed'],
-    [run, [...X, '--engine', 'udp'], 64, 'engine', 'udp', 'tcp', 'sim'],
-    [run, [...X, ...X], 64, '--config'],
-    [run, [...X, '--out', 'a', '--out', 'b'], 64, '--out'],
-    [run, [...X, '--print-scripts', 'a', '--print-scripts', 'b'], 64, '--print-scripts'],
-    [run, ['--nope'], 64, 'nope'],
-    [run, [...X, '--', 'extra'], 64, 'extra'],
-    [run, [...X, '--json=maybe'], 64, '--json=maybe', 'true', 'false'],
-    [run, [...X, '--out', ''], 64, '--out'],
-    [run, [...X, '--print-scripts='], 64, '--print-scripts'],
-    [run, ['--config', 'none.yaml'], 65, 'none.yaml'],
-    [run, [...X, '--seed', '-1'], 65, '--seed -1', 'seed', -1, 0],
-    [run, [...X, '--set', 'agreement.f=9'], 65, '--set agreement.f=9', 'agreement.f', 9, 3],
-    [run, [...X, '--set', 'nonsense'], 65, '--set nonsense', 'agreement.f=2'],
-    [master, [...X, ...PORT, '--engine', 'sim'], 65, 'x.yaml', 'engine', 'sim', 'tcp'],
-    [run, [...X, '--out', 'x.yaml'], 2, 'ERR_RUN_FOLDER', 'x.yaml', 'ENOTDIR'],
-    [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7000'],
-    [master, [...X, ...PORT, '--secret-file', 'none'], 2, 'ERR_SECRET', 'none', 'ENOENT'],
-    [node, X, 64, '--id n1'],
-    [node, [...X, '--id', 'n1'], 65, 'x.yaml', 'master.port', 0],
-    [node, [...X, ...PORT, '--id', 'n9'], 64, '--id n9', 'n1', 'n2', 'n3'],
-    [node, [...X, ...PORT, '--id', ''], 64, '--id'],
-  ];
-  for (const [main, argv, code, ...told] of refused) {
+  const refused: readonly [main: Main, argv: readonly string[], code: number, ...facts: Fact[]][] =
+    [
+      [run, [], 64, '--config config.yaml'],
+      [run, ['--config'], 64, 'config'],
+      [run, [...X, '--nope'], 64, 'nope'],
+      [run, [...X, 'extra'], 64, 'extra'],
+      [run, [...X, '--no-out'], 64, 'no-out'],
+      [run, [...X, '--seed', 'x'], 64, '--seed'],
+      [run, [...X, '--seed', '0.5'], 64, '--seed'],
+      [run, [...X, '--engine', 'udp'], 64, 'engine', 'udp', 'tcp', 'sim'],
+      [run, [...X, ...X], 64, '--config'],
+      [run, [...X, '--out', 'a', '--out', 'b'], 64, '--out'],
+      [run, [...X, '--print-scripts', 'a', '--print-scripts', 'b'], 64, '--print-scripts'],
+      [run, ['--nope'], 64, 'nope'],
+      [run, [...X, '--', 'extra'], 64, 'extra'],
+      [run, [...X, '--json=maybe'], 64, '--json=maybe', 'true', 'false'],
+      [run, [...X, '--out', ''], 64, '--out'],
+      [run, [...X, '--print-scripts='], 64, '--print-scripts'],
+      [run, ['--config', 'none.yaml'], 65, 'none.yaml'],
+      [run, [...X, '--seed', '-1'], 65, '--seed -1', 'seed', -1, 0],
+      [run, [...X, '--set', 'agreement.f=9'], 65, '--set agreement.f=9', 'agreement.f', 9, 3],
+      [run, [...X, '--set', 'nonsense'], 65, '--set nonsense', 'agreement.f=2'],
+      [master, [...X, ...PORT, '--engine', 'sim'], 65, 'x.yaml', 'engine', 'sim', 'tcp'],
+      [run, [...X, '--out', 'x.yaml'], 2, 'ERR_RUN_FOLDER', 'x.yaml', 'ENOTDIR'],
+      [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7000'],
+      [master, [...X, ...PORT, '--secret-file', 'none'], 2, 'ERR_SECRET', 'none', 'ENOENT'],
+      [node, X, 64, '--id n1'],
+      [node, [...X, '--id', 'n1'], 65, 'x.yaml', 'master.port', 0],
+      [node, [...X, ...PORT, '--id', 'n9'], 64, '--id n9', 'n1', 'n2', 'n3'],
+      [node, [...X, ...PORT, '--id', ''], 64, '--id'],
+    ];
+  for (const [main, argv, code, ...facts] of refused) {
     const name = main === run ? 'run' : main === master ? 'master' : 'node';
     it(`${name} ${argv.join(' ')} is refused with ${code}, and leaves nothing behind`, async () => {
       const ended = await captured(() => main(argv));
-      expectTold(ended.err, ...told);
+      expectTold(ended.err, ...facts);
       expect(ended).to.deep.include({ code, out: '' });
       expect(readdirSync('.')).to.deep.equal(['x.yaml']);
     });
@@ -174,7 +175,7 @@ describe('commands', () => {
     });
   }
 
-  for (const [name, ...told] of [
+  for (const [name, ...facts] of [
     ['./none.py'],
     ['./plain.py', 'chmod +x'],
     ['no-such-program'],
@@ -186,7 +187,7 @@ describe('commands', () => {
       writeFileSync('plain.py', 'print()');
       for (const main of [run, sim]) {
         const { code, err } = await captured(() => main(X));
-        expectTold(err, 'ERR_PROTOCOL', 'protocol.program', name.replace('./', ''), ...told);
+        expectTold(err, 'ERR_PROTOCOL', 'protocol.program', name.replace('./', ''), ...facts);
         expect(code).to.equal(2);
       }
       expect(readdirSync('.').toSorted()).to.deep.equal(['plain.py', 'x.yaml']);

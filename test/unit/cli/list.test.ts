@@ -8,7 +8,7 @@ import { KIND_NAMES } from '../../../pkg/experiments/kinds.ts';
 import { captured } from '../../support/capture.ts';
 import { expectTold } from '../../support/facts.ts';
 
-const listed = async (...options: string[]): Promise<string> => {
+const listOutput = async (...options: string[]): Promise<string> => {
   const { code, out, err } = await captured(() => run(['--list', ...options]));
   expect({ code, err }).to.deep.equal({ code: 0, err: '' });
   return out;
@@ -20,8 +20,8 @@ describe('run --list', () => {
     const kinds = CATALOGUE.experiments.map(
       (kind) => `${kind.name.padEnd(longest)}  ${kind.doc}\n`,
     );
-    expect(await listed('experiments')).to.equal(kinds.join(''));
-    const lines = (await listed('adversaries')).split('\n');
+    expect(await listOutput('experiments')).to.equal(kinds.join(''));
+    const lines = (await listOutput('adversaries')).split('\n');
     const { doc = '' } = CATALOGUE.adversaries[2] ?? {};
     expect(lines[2]).to.equal(`extreme             liar       ${doc}`);
     expect(lines).to.have.length(ADVERSARIES.length + 1);
@@ -39,12 +39,12 @@ describe('run --list', () => {
   });
 
   it('has the checks that only some runs of a kind get', async () => {
-    expect(await listed('checkers')).to.match(/^linearizable +protocol +\S/m);
+    expect(await listOutput('checkers')).to.match(/^linearizable +protocol +\S/m);
   });
 
   it('speaks JSON', async () => {
     for (const name of CATALOGUE_NAMES) {
-      expect(JSON.parse(await listed(name, '--json'))).to.deep.equal(CATALOGUE[name]);
+      expect(JSON.parse(await listOutput(name, '--json'))).to.deep.equal(CATALOGUE[name]);
     }
   });
 

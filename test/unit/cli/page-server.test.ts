@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { allowedHosts } from '../../../pkg/cli/page-server.ts';
 
-/** What a browser sends. */
+/** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;
 
 describe('the names of a page server', () => {

@@ -15,15 +15,15 @@ const report = (...argv: string[]): Promise<Captured> => captured(() => main(arg
 describe('report', () => {
   const folder = temporaryFolders();
 
-  /** Of the first release: with facts only. */
-  function stored(name: string): string {
+  /** Copies a run folder written by the first release, whose trace has only facts. */
+  function copyFixture(name: string): string {
     const path = join(folder(), name);
     cpSync(join(TOP, 'test/fixtures/released', name), path, { recursive: true });
     return path;
   }
 
   it('writes the page, the tables and the figures of a run, and names them', async () => {
-    const run = stored('gossip');
+    const run = copyFixture('gossip');
     const page = await report(run);
     const tables = await report(run, '--to', 'csv', '--out', join(run, 'tables'));
     const figures = await report(run, '--to', 'svg');
@@ -38,7 +38,7 @@ describe('report', () => {
   });
 
   it('judges a run again with the exit codes of run, and leaves its result as it is', async () => {
-    const run = stored('agreement');
+    const run = copyFixture('agreement');
     const file = join(run, 'result.json');
     const text = readFileSync(file, 'utf8').replace('"verdict": "pass"', '"verdict": "fail"');
     writeFileSync(file, text);
@@ -47,7 +47,7 @@ describe('report', () => {
     expect(out).to.match(VERDICT_LINES.pass);
     expectTold(out.split('\n').find((line) => line.includes('result.json')) ?? '', 'fail');
     expect(readFileSync(file, 'utf8')).to.equal(text);
-    // A decision that nobody came to.
+    // Forge a decision that no node made.
     const trace = join(run, 'trace.jsonl');
     const changed = readFileSync(trace, 'utf8').replace(
       /("kind":"decide".*"value":)[\d.]+/,
@@ -58,23 +58,23 @@ describe('report', () => {
   });
 
   it('compares two runs of the same kind', async () => {
-    const run = stored('agreement');
+    const run = copyFixture('agreement');
     const same = await report(run, run);
     expect(same.code).to.equal(0);
     expectTold(same.out, 'rounds', 'sent', 134);
     expect(same.out).not.to.include('epsilon');
-    const other = stored('agreement');
+    const other = copyFixture('agreement');
     const file = join(other, 'result.json');
     const changed = readFileSync(file, 'utf8').replace(/("epsilon": )[\d.]+/, '$10.125');
     writeFileSync(file, changed);
     expectTold((await report(run, other)).out, 'agreement.epsilon', '0.001', '0.125');
-    const { code, err } = await report(run, stored('gossip'));
+    const { code, err } = await report(run, copyFixture('gossip'));
     expect(code).to.equal(2);
     expectTold(err, 'ERR_COMPARE', 'agreement', 'gossip');
   });
 
   it('says how to get what was not recorded', async () => {
-    const run = stored('agreement');
+    const run = copyFixture('agreement');
     const { code, err } = await report(run, '--to', 'shiviz');
     expect(code).to.equal(2);
     expectTold(err, 'trace.level', 'facts', '--set trace.level=full');
@@ -104,7 +104,7 @@ describe('report', () => {
   const others = { sweep: 'sweep.json', search: 'shrunk.yaml' };
   for (const [name, file] of Object.entries(others)) {
     it(`shows the page of a ${name}, and says where it is when a single run is needed`, async () => {
-      const path = stored(name);
+      const path = copyFixture(name);
       const page = join(path, 'report.html');
       const { err: without } = await report(path);
       expectTold(without, 'ERR_NO_RUN', path);
@@ -122,7 +122,7 @@ describe('report', () => {
   }
 
   it('never writes over the run itself', async () => {
-    const run = stored('agreement');
+    const run = copyFixture('agreement');
     const trace = join(run, 'trace.jsonl');
     const before = readFileSync(trace, 'utf8');
     const { code, err } = await report(run, '--to', 'trace', '--out', trace);
@@ -131,17 +131,17 @@ describe('report', () => {
     expect(readFileSync(trace, 'utf8')).to.equal(before);
   });
 
-  const wrong: readonly (readonly [argv: readonly string[], ...told: Fact[]])[] = [
+  const wrong: readonly (readonly [argv: readonly string[], ...facts: Fact[]])[] = [
     [[], 'runs/latest'],
     [['a', '--out', 'x'], '--out', '--to'],
     [['a', 'b', 'c'], 'c'],
     [['a', '--to', 'pdf'], 'pdf', 'csv'],
   ];
-  for (const [argv, ...told] of wrong) {
+  for (const [argv, ...facts] of wrong) {
     it(`explains a wrong command line: report ${argv.join(' ')}`, async () => {
       const { code, err } = await report(...argv);
       expect(code).to.equal(64);
-      expectTold(err, ...told);
+      expectTold(err, ...facts);
     });
   }
 });

@@ -7,29 +7,30 @@ import { messagesDrawing } from '../../../pkg/report/draw/messages.ts';
 import { dataTablesOf } from '../../../pkg/report/draw/numbers.ts';
 import { layOutMessages } from '../../../pkg/report/draw/scene.ts';
 import { linearScale } from '../../../pkg/report/draw/scale.ts';
-import { separateLabels, numberText } from '../../../pkg/report/draw/text.ts';
+import { separateLabels } from '../../../pkg/report/draw/names.ts';
+import { numberText } from '../../../pkg/report/draw/text.ts';
 import type { Axis, LinesFigure, MessagesFigure, Series } from '../../../pkg/report/page.ts';
 import { examplePage } from '../../support/pages.ts';
 
 const WIDTHS = [360, 720, 1500];
 
-const drawn = examplePage().figures.filter(
+const charts = examplePage().figures.filter(
   (figure): figure is ChartFigure => figure.kind !== 'table',
 );
 
-function found<K extends ChartFigure['kind']>(kind: K): Extract<ChartFigure, { kind: K }> {
-  const figure = drawn.find((one): one is Extract<ChartFigure, { kind: K }> => one.kind === kind);
+function exampleFigure<K extends ChartFigure['kind']>(kind: K): Extract<ChartFigure, { kind: K }> {
+  const figure = charts.find((one): one is Extract<ChartFigure, { kind: K }> => one.kind === kind);
   if (figure === undefined) throw new Error(`the example has no ${kind}`);
   return figure;
 }
 
-/** Where things stand that no browser could draw. */
+/** Excerpts of the SVG that contain NaN, Infinity or undefined. */
 function flawsOf(svg: string): readonly string[] {
   return svg.match(/.{0,30}(?:NaN|Infinity|undefined).{0,10}/g) ?? [];
 }
 
 describe('a figure', () => {
-  for (const figure of drawn) {
+  for (const figure of charts) {
     it(`can be drawn in any width: ${figure.kind}`, () => {
       for (const width of WIDTHS) {
         const svg = figureSvg(figure, width);
@@ -66,7 +67,7 @@ const points = fc.array(fc.tuple(fc.nat(50), fc.option(number)), { maxLength: 8 
 const axis = fc.constantFrom<Axis>({ name: 'value' }, { name: 'value', logarithmic: true });
 
 describe('curves', () => {
-  const figure = found('lines');
+  const figure = exampleFigure('lines');
 
   it('can be drawn whatever their values are', () => {
     fc.assert(
@@ -131,14 +132,14 @@ describe('curves', () => {
   });
 });
 
-/** Names, ticks, and the words of the key. */
+/** The row labels, tick labels and legend labels. */
 const textsOf = (figure: MessagesFigure): readonly string[] =>
   [...messagesDrawing(figure, 700).body.matchAll(/<text[^>]*>([^<]*\w[^<]*)</g)].map(
     ([, text = '']) => text,
   );
 
 describe('the diagram of messages', () => {
-  const figure = found('messages');
+  const figure = exampleFigure('messages');
 
   it('explains what was dropped and what violates a check where there is such a thing', () => {
     const { messages, events } = figure;

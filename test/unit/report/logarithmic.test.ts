@@ -22,7 +22,7 @@ const figure: LinesFigure = {
 
 type Place = readonly [x: number, y: number];
 
-/** Where the numbers of an axis stand. */
+/** The positions of the tick labels of an axis. */
 function ticksOf(body: string, axis: 'x' | 'y'): ReadonlyMap<string, number> {
   const anchor = { x: 'middle', y: 'end' }[axis];
   const texts = body.matchAll(/<text x="([\d.]+)" y="([\d.]+)" text-anchor="(\w+)">([\d.,]+)</g);
@@ -45,7 +45,7 @@ function barsOf(body: string): readonly string[] {
   return path.split(/(?=M)/);
 }
 
-/** How far it is from one number to the next. */
+/** The distance between two ticks, in pixels. */
 function between(ticks: ReadonlyMap<string, number>, from: string, until: string): number {
   return (ticks.get(until) ?? Number.NaN) - (ticks.get(from) ?? Number.NaN);
 }
@@ -93,7 +93,7 @@ describe('a figure with two logarithmic axes', () => {
     expect([...heights.keys()])
       .to.include.members(['100', '10,000'])
       .and.not.include('10');
-    // Numbers stand 4 pixels below their lines.
+    // Tick labels are 4 pixels below their grid lines.
     const edge = (heights.get('100') ?? 0) - 4;
     const [negative = '', zero = '', tiny = '', whole = ''] = barsOf(body);
     for (const bar of [negative, zero, tiny]) {
@@ -103,17 +103,17 @@ describe('a figure with two logarithmic axes', () => {
   });
 });
 
-/** The names in the keys of two panels with a curve each. */
-function keyOf(names: readonly string[]): readonly string[] {
+/** The legend labels of two panels with one curve each. */
+function legendOf(names: readonly string[]): readonly string[] {
   const panels = names.map((name, i) => ({ name: `panel ${i}`, series: [{ ...scaling, name }] }));
   const { body } = linesDrawing({ ...figure, series: [], panels }, 900);
   return [...body.matchAll(/>(fanout[^<:]*)</g)].map(([, text = '']) => text);
 }
 
 describe('panels', () => {
-  it('have one key, or each its own if their curves have other names', () => {
-    expect(keyOf(['fanout = 1', 'fanout = 1'])).to.deep.equal(['fanout = 1']);
-    expect(keyOf(['fanout = 1, n^1', 'fanout = 1, n^2'])).to.deep.equal([
+  it('share one legend, unless their curves have different names', () => {
+    expect(legendOf(['fanout = 1', 'fanout = 1'])).to.deep.equal(['fanout = 1']);
+    expect(legendOf(['fanout = 1, n^1', 'fanout = 1, n^2'])).to.deep.equal([
       'fanout = 1, n^1',
       'fanout = 1, n^2',
     ]);

@@ -15,7 +15,7 @@ function pageWith(messages: MessageColumns): Page {
   };
 }
 
-/** One message: sender, receiver, the time since the last one and on the way, in hundredths of a ms. */
+/** One message. `pause` is the time since the previous send and `took` the latency, in hundredths of a ms. */
 const message = fc.record({
   from: fc.nat(300),
   to: fc.nat(300),

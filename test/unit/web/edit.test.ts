@@ -14,7 +14,7 @@ agreement:
 faults: {}
 `;
 
-describe('withValue', () => {
+describe('setYamlValue', () => {
   const cases: readonly (readonly [
     what: string,
     path: readonly string[],

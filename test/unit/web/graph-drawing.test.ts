@@ -10,7 +10,7 @@ const [GRID = '', LINE = ''] = STARTERS.map(({ text }) => text).filter((text) =>
   text.includes('topology'),
 );
 
-async function drawn(text: string) {
+async function simulateGraph(text: string) {
   const run = await simulate(text);
   const graph =
     graphStageOf(playgroundConfigOf(text), PLAYGROUND_SEED, run) ?? expect.fail('no graph');
@@ -23,7 +23,7 @@ async function drawn(text: string) {
 
 describe('the picture of a graph', () => {
   it('shows who has stopped and who is dead, from then on', async () => {
-    const { records, stage, nodesAt } = await drawn(
+    const { records, stage, nodesAt } = await simulateGraph(
       `${GRID}faults: { schedule: [{ fault: crash, nodes: [n49], atMs: 200 }] }`,
     );
     const stops = records.filter(({ kind }) => kind === 'stopped');
@@ -34,7 +34,7 @@ describe('the picture of a graph', () => {
   });
 
   it('shows that nodes of a line decide far below and far above the mean', async () => {
-    const { graph, stage, nodesAt } = await drawn(LINE);
+    const { graph, stage, nodesAt } = await simulateGraph(LINE);
     expect(graph.inputs).to.deep.equal({ low: 1, mean: 13, high: 25 });
     const decided = nodesAt(stage.endMs, 'decided');
     expect(decided[0]).to.match(/--correct\) [5-9]\d%/);
@@ -42,7 +42,9 @@ describe('the picture of a graph', () => {
   });
 
   it('has the random graph on which the messages went', async () => {
-    const { graph, page } = await drawn(applyChoice(GRID, 'gossip.topology', 'imperfect-grid'));
+    const { graph, page } = await simulateGraph(
+      applyChoice(GRID, 'gossip.topology', 'imperfect-grid'),
+    );
     const { messages } = page.figures.find((figure) => figure.kind === 'messages') ?? expect.fail();
     const edges = graph.edges.flatMap(([a, b]) => [`${a} ${b}`, `${b} ${a}`]);
     expect(edges).to.include.members(messages.from.map((from, i) => `${from} ${messages.to[i]}`));

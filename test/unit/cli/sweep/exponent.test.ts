@@ -25,7 +25,7 @@ describe('exponentOf', () => {
     expect(exponentOf(points)).to.be.closeTo(0.75, 1e-9);
   });
 
-  /** Mean rounds of push gossip among 8, 32, 128 and 512 nodes who can all reach each other. */
+  /** Mean rounds of push gossip on complete graphs of 8, 32, 128 and 512 nodes. */
   const measured = [
     [8, 5.3],
     [32, 9.3],

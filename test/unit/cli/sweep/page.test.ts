@@ -38,7 +38,7 @@ function cellsOf(
   });
 }
 
-/** The only figure of a sweep that differs between combinations. */
+/** The plot of a sweep in which only one metric differs between combinations. */
 function plotOf(
   all: readonly Values[],
   measure: (values: Values) => number,

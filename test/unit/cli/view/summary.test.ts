@@ -21,7 +21,7 @@ const node = (id: string, rest: Partial<NodeResult> = {}): NodeResult => ({
   ...rest,
 });
 
-const one = (name: string, verdict: 'pass' | 'fail' | 'unknown'): Result['checks'][number] => ({
+const checkOf = (name: string, verdict: 'pass' | 'fail' | 'unknown'): Result['checks'][number] => ({
   name,
   verdict,
   detail: 'x',
@@ -78,19 +78,19 @@ function lines(result: Result, columns?: number, folder = 'runs/x', details = fa
 const detailed = (result: Result, columns?: number): string[] =>
   lines(result, columns, 'runs/x', true);
 
-/** What stands beside a label at the end. */
-const beside = (label: string, shown: readonly string[]): string =>
+/** The value of one of the labelled lines at the end. */
+const valueOfLabel = (label: string, shown: readonly string[]): string =>
   shown
     .find((line) => line.startsWith(`  ${label}  `))
     ?.slice(label.length + 2)
     .trimStart() ?? '';
 
-const repeat = (folder: string): string => beside('run again', lines(PASS, 80, folder));
+const repeat = (folder: string): string => valueOfLabel('run again', lines(PASS, 80, folder));
 
 const withNodes = (...nodes: readonly NodeResult[]): Result => ({ ...PASS, nodes });
 
-/** What a summary says became of n1, beside its columns. */
-const became = (given: NodeResult): string =>
+/** The text that describes the fate of n1, without the columns before it. */
+const fateText = (given: NodeResult): string =>
   detailed(withNodes(given))
     .find((line) => line.startsWith(N1_COLUMNS))
     ?.slice(N1_COLUMNS.length) ?? '';
@@ -115,7 +115,7 @@ describe('verdictLine', () => {
   });
 });
 
-describe('summary', () => {
+describe('runSummary', () => {
   it('says that all is well, and what that rests on', () => {
     const [blank, verdict = '', ...shown] = lines(PASS);
     expect(blank).to.equal('');
@@ -126,9 +126,11 @@ describe('summary', () => {
       '  ✓  epsilon-agreement  2 decisions within 0',
       '',
     ]);
-    expect(beside('results', shown)).to.equal('runs/x');
-    expect(beside('run again', shown)).to.equal('node cmd/run.js --config runs/x/config.yaml');
-    expect(beside('all numbers', shown)).to.match(/ report runs\/x --check --details$/);
+    expect(valueOfLabel('results', shown)).to.equal('runs/x');
+    expect(valueOfLabel('run again', shown)).to.equal(
+      'node cmd/run.js --config runs/x/config.yaml',
+    );
+    expect(valueOfLabel('all numbers', shown)).to.match(/ report runs\/x --check --details$/);
     expect(shown).to.have.length(8);
   });
 
@@ -139,26 +141,26 @@ describe('summary', () => {
     expect(lines({ ...PASS, checks }).join('\n')).to.not.include(more);
     const shown = detailed({ ...PASS, checks });
     expect(shown[4]?.trim()).to.equal(more);
-    const nodes: readonly (readonly [columns: string, ...told: Fact[]])[] = [
+    const nodes: readonly (readonly [columns: string, ...facts: Fact[]])[] = [
       ['  n1     0.1  ', '1.5', 3],
       ['  n2   12.25  ', '0.3333333', 3],
       ['  n10      1  ', 1],
     ];
-    for (const [i, [columns, ...told]] of nodes.entries()) {
+    for (const [i, [columns, ...facts]] of nodes.entries()) {
       const line = shown[7 + i] ?? '';
       expect(line.slice(0, columns.length)).to.equal(columns);
-      expectTold(line.slice(columns.length), ...told);
+      expectTold(line.slice(columns.length), ...facts);
     }
-    expectTold(beside('messages', shown), 14, 10, 3, 1, 700);
-    expectTold(beside('time', shown), 210, 84, PASS.cause);
+    expectTold(valueOfLabel('messages', shown), 14, 10, 3, 1, 700);
+    expectTold(valueOfLabel('time', shown), 210, 84, PASS.cause);
   });
 
   it('begins with what failed, and ends with what was not promised', () => {
     const checks = [
-      { ...one('a', 'pass'), skipped: true as const },
-      one('b', 'pass'),
-      one('c', 'unknown'),
-      one('d', 'fail'),
+      { ...checkOf('a', 'pass'), skipped: true as const },
+      checkOf('b', 'pass'),
+      checkOf('c', 'unknown'),
+      checkOf('d', 'fail'),
     ];
     const shown = lines({ ...PASS, verdict: 'fail', checks, why: 'They never met.' });
     expect(shown[1]).to.match(VERDICT_LINES.fail).and.include(SENTENCE);
@@ -233,7 +235,7 @@ describe('summary', () => {
     expect(stripVTControlCharacters(text).split('\n')).to.deep.equal(lines(PASS));
   });
 
-  const FATES: readonly [name: string, node: NodeResult, ...told: Fact[]][] = [
+  const FATES: readonly [name: string, node: NodeResult, ...facts: Fact[]][] = [
     ['decided and crashed', node('n1', { fate: 'crashed' }), '1.5', 3],
     ['lied', node('n1', { fate: 'byzantine' })],
     ['was cut short', node('n1', { decision: null, round: 2 }), 2],
@@ -248,12 +250,12 @@ describe('summary', () => {
       3,
     ],
   ];
-  for (const [name, given, ...told] of FATES) {
+  for (const [name, given, ...facts] of FATES) {
     it(`has words for a node that ${name}`, () => {
-      const words = became(given);
+      const words = fateText(given);
       expect(words).to.match(/\S/);
-      expect(FATES.filter(([, other]) => became(other) === words)).to.have.length(1);
-      if (told.length > 0) expectTold(words, ...told);
+      expect(FATES.filter(([, other]) => fateText(other) === words)).to.have.length(1);
+      if (facts.length > 0) expectTold(words, ...facts);
     });
   }
 

@@ -12,7 +12,7 @@ import { PROGRESS } from '../../../support/texts.ts';
 const EVENTS = [...startUp(3), ...round(0, { n1: 1, n2: 2, n3: 3 }), ending('interrupted')];
 
 /** What a view writes while these events happen. */
-function shown(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
+function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
   let text = '';
   const stream = new Writable({
     write: (chunk: unknown, _encoding, done) => {
@@ -31,20 +31,20 @@ function shown(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
   return text;
 }
 
-/** So many characters of a head are enough to find it. */
+/** This many characters of the heading are enough to find it. */
 const HEAD_CHARS = 12;
 
-/** The last picture that a terminal shows, from its head on, which is also the first line in a pipe. */
+/** The last frame on a terminal, starting at its heading, which is also the first line in a pipe. */
 function picture(head: string, yaml?: string): string[] {
-  const text = stripVTControlCharacters(shown(true, { yaml }));
-  // It may take two lines.
+  const text = stripVTControlCharacters(outputOf(true, { yaml }));
+  // The heading may wrap, so search only for its start.
   const last = text.slice(text.lastIndexOf(head.slice(0, HEAD_CHARS)));
   return last.split('\n').map((line) => line.trimEnd());
 }
 
-describe('createView', () => {
+describe('createProgressView', () => {
   it('writes lines to a pipe, without colours', () => {
-    const [head = '', ...lines] = shown(false).split('\n');
+    const [head = '', ...lines] = outputOf(false).split('\n');
     expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
     const [first = '', last = '', end] = lines.slice(-3);
     expect(first).to.match(PROGRESS.round(0));
@@ -55,7 +55,7 @@ describe('createView', () => {
   });
 
   it('draws a picture on a terminal, and leaves the last one there', () => {
-    const [head = ''] = shown(false).split('\n');
+    const [head = ''] = outputOf(false).split('\n');
     const shownRows = picture(head);
     const [columns = '', row = '', last = '', ...end] = shownRows.slice(
       shownRows.findIndex((line) => line.includes('spread')),
@@ -67,13 +67,13 @@ describe('createView', () => {
   });
 
   it('writes nothing when it is to be quiet', () => {
-    expect(shown(true, { quiet: true })).to.equal('');
-    expect(shown(false, { quiet: true })).to.equal('');
+    expect(outputOf(true, { quiet: true })).to.equal('');
+    expect(outputOf(false, { quiet: true })).to.equal('');
   });
 
   it('shows gossip in its own way, in lines and as a picture', () => {
     const yaml = SMALL_GOSSIP;
-    const [head = '', ...lines] = shown(false, { yaml }).split('\n');
+    const [head = '', ...lines] = outputOf(false, { yaml }).split('\n');
     expectTold(head, 'x', 4, 10, 'reliable', 7);
     const [running, last, end] = lines.slice(-3);
     expect(running).to.match(PROGRESS.running);
