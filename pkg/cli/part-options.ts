@@ -1,15 +1,15 @@
-/** The options that divide sweeps and searches: among machines, and among the cores of one. */
+/** The options that split sweeps and searches across machines (`--shard`, `--merge`) and cores (`--jobs`). */
 import type { Argv } from 'yargs';
 import { WHOLE, parseShard, type Shard } from '../lab/shard.ts';
 import { UsageError } from './usage-error.ts';
 
-export interface PartArguments {
+export interface ShardArguments {
   readonly shard: string | undefined;
   readonly merge: readonly string[] | undefined;
   readonly jobs: number | undefined;
 }
 
-export function withPartOptions<T>(argv: Argv<T>): Argv<T & PartArguments> {
+export function withShardOptions<T>(argv: Argv<T>): Argv<T & ShardArguments> {
   return argv
     .option('shard', {
       type: 'string',
@@ -30,12 +30,12 @@ export function withPartOptions<T>(argv: Argv<T>): Argv<T & PartArguments> {
 }
 
 /**
- * The part that was asked for.
- * @param runs How many the complete sweep or search has.
- * @throws {UsageError} when the options cannot be used, alone or together.
+ * The shard that the options select.
+ * @param runs The number of runs in the complete sweep or search.
+ * @throws {UsageError} if an option, or their combination, is invalid.
  */
 export function shardFrom(
-  { shard: text, merge, jobs, open }: PartArguments & { readonly open: boolean },
+  { shard: text, merge, jobs, open }: ShardArguments & { readonly open: boolean },
   { seed, runs }: { readonly seed: number | undefined; readonly runs: number },
 ): Shard {
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
@@ -50,18 +50,19 @@ export function shardFrom(
   const refuse = (message: string): UsageError => new UsageError(`--shard ${text}: ${message}`);
   const shard = parseShard(text);
   if (shard === undefined) throw refuse('say which part of how many, from 1/8 to 8/8');
-  if (merge !== undefined) throw refuse('--merge is for when all parts are done; give one of both');
-  if (open) throw refuse('a part has no report.html; --open shows that of the merged parts');
-  if (shard.of > runs) throw refuse(`these are more parts than runs; make at most ${runs}`);
+  if (merge !== undefined)
+    throw refuse('--merge combines finished parts; use either --shard or --merge');
+  if (open) throw refuse('a part has no report.html; use --open with --merge');
+  if (shard.of > runs) throw refuse(`there are more parts than runs; use at most ${runs}`);
   return shard;
 }
 
 /** @throws {UsageError} when one of the options is given for a single run. */
-export function demandUndivided({ shard, merge, jobs }: PartArguments, file: string): void {
+export function rejectShardOptions({ shard, merge, jobs }: ShardArguments, file: string): void {
   const [name] =
     Object.entries({ shard, merge, jobs }).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
   throw new UsageError(
-    `--${name} only works for sweeps and searches, and ${file} has no section sweep`,
+    `--${name} only works for sweeps and searches, and ${file} has no sweep section`,
   );
 }
