@@ -1,4 +1,4 @@
-/** Which nodes failed, and how many a run tolerates, as the checks of all kinds say it. */
+/** Sentences that all kinds share about which nodes failed, and how many failures a run tolerates. */
 import type { NodeId } from '../core/ids.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
@@ -27,7 +27,7 @@ export function failuresText(
 
 /**
  * `2 faulty nodes are tolerated`
- * @param isProven Whether theory says so: otherwise it is only what the algorithm is set to.
+ * @param isProven Whether theory guarantees the number. If not, f is only a setting of the algorithm.
  */
 export function toleratedText(f: number, isProven = true): string {
   if (!isProven) return `the algorithm is set to tolerate ${count(f, 'faulty node')}`;

@@ -1,4 +1,4 @@
-/** Reads fields of trace records, which are plain JSON. A field of another shape gives undefined. */
+/** Readers for the fields of trace records, which are plain JSON. Each returns undefined for a wrong shape. */
 import { isCheckpoint, type Weights } from '../agreement/delphi/grid.ts';
 import { fromText, type Rational } from '../agreement/rational.ts';
 import { isNodeId, type NodeId } from '../core/ids.ts';

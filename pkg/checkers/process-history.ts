@@ -1,9 +1,10 @@
-/** The facts that any process of a run reported, in its own order, and what the master recorded about it. */
+/** The history of one node: the facts that it reported, in its own order, and what the master recorded about it. */
 import type { NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { countOf, idOf, objectOf, peersOf, tallyOf } from './fields.ts';
 
+/** The message counts of a node, from its `counts` record. */
 export interface CountsFact {
   readonly sent: number;
   readonly received: number;
@@ -14,7 +15,7 @@ export interface CountsFact {
   readonly peers: ReadonlyMap<string, readonly [sent: number, dropped: number, received: number]>;
 }
 
-/** The facts that every kind of experiment has. Subclasses read those of their own kind. */
+/** Reads the facts that all kinds of experiments share. Subclasses read the facts of their own kind. */
 export class ProcessHistory {
   readonly id: NodeId;
   readonly counts: CountsFact[] = [];
@@ -22,9 +23,9 @@ export class ProcessHistory {
   crash: { readonly afterSends: number; readonly at: number } | undefined;
   /** Set when the master recorded that the process is dead. */
   gone: { readonly planned: boolean; readonly cause: string } | undefined;
-  /** How often a new process took over from one that had died. */
+  /** How often the node was restarted after a death. */
   restarts = 0;
-  /** Nodes to which the link was closed: messages on their way, or sent later, are lost. */
+  /** Peers whose link was closed. Messages in flight on such a link, or sent later, are lost. */
   readonly severed = new Set<NodeId>();
   /** The schedule of faults kills this node. */
   scheduledKill = false;
@@ -44,12 +45,12 @@ export class ProcessHistory {
     return this.crash !== undefined || this.gone !== undefined;
   }
 
-  /** Killed during its work, by the schedule or from outside: its last facts and its counts are lost. */
+  /** The node was killed without warning, by the schedule or from outside, so its last facts and counts are lost. */
   get cutShort(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }
 
-  /** The total that it sent is unknown: its counts, or those of an earlier process, were lost with it. */
+  /** How much the node sent is unknown, because its counts, or those from before a restart, were lost in a crash. */
   get uncounted(): boolean {
     return this.restarts > 0 || this.cutShort || (this.dead && this.counts.length === 0);
   }
@@ -75,8 +76,8 @@ export class ProcessHistory {
   }
 
   /**
-   * Reads a fact of the experiment.
-   * @returns false when it cannot be read.
+   * Reads a fact that is specific to the kind of experiment.
+   * @returns false when the record cannot be read.
    */
   protected read(_record: TraceRecord): boolean {
     return true;

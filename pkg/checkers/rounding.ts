@@ -1,14 +1,14 @@
-/** Numbers in sentences: short, and never better than what was measured. */
+/** Rounds numbers for sentences: briefly, but never so that a result looks better than it was measured. */
 import { fromText, toNumber } from '../agreement/rational.ts';
 import { digitsFor } from '../core/digits.ts';
 
-/** The most digits of a value that is not compared with another: more do not help the reader. */
+/** The most digits shown of a value that is not compared with another. More would not help the reader. */
 const DIGITS_MAX = 5;
 
-/** What a double can hold. */
+/** Enough digits to identify any double. */
 const DIGITS_ALL = 17;
 
-/** A value as the trace has it, a number or a fraction as text; undefined for anything else. */
+/** Reads a value of the trace, which is a number or a fraction as text; undefined for anything else. */
 export function numberOf(json: unknown): number | undefined {
   if (typeof json === 'number') return json;
   const exact = typeof json === 'string' ? fromText(json) : undefined;
@@ -22,24 +22,24 @@ export function short(value: number, digits = 4): string {
   const plain = String(rounded);
   if (size === 0 || (size >= 1e-5 && size < 1e6)) return plain;
   const scientific = rounded.toExponential().replace('e+', 'e');
-  // Zeros in place of digits would be taken for what was measured.
+  // Padding zeros would be mistaken for measured digits.
   const isKnown = size >= 1 && digits > Math.log10(size);
   return isKnown && plain.length < scientific.length ? plain : scientific;
 }
 
-/** An upper limit with few digits, rounded up: what is true of `value` is true of it. */
+/** Rounds up to `digits` significant digits, so that the result is still an upper bound. */
 export function atMost(value: number, digits = 2): string {
   const rounded = Number(value.toPrecision(digits));
-  // Differences of doubles are a little off: 2.00021 - 2 is above 0.00021.
+  // Tolerates floating-point error: 2.00021 - 2 is slightly above 0.00021.
   if (!(rounded < value * (1 - 1e-9))) return short(rounded, digits);
   const unit = 10 ** (Math.floor(Math.log10(value)) - digits + 1);
   return short(rounded + unit, digits);
 }
 
 /**
- * The shortest number from `low` to `high`, for values that differ too little to name them all: none of them is further
- * from it than from each other. If there is only one, it is rounded.
- * @param apart What has to be seen of it, such as epsilon.
+ * The number with the fewest digits from `low` to `high`. It stands for values that are too close to list, and is no
+ * further from any of them than `low` is from `high`. If `low` equals `high`, that value is rounded.
+ * @param resolution The smallest difference that must remain visible, such as epsilon.
  */
 export function shortestBetween(low: number, high: number, apart = 0): string {
   const middle = low === high ? low : low / 2 + high / 2;
@@ -56,7 +56,7 @@ export function duration(ms: number): string {
   return ms < 1000 ? `${short(ms, 3)} ms` : `${short(ms / 1000, 3)} s`;
 }
 
-/** A duration that nothing exceeded, rounded up. */
+/** Like `duration`, but rounded up, for sentences such as "within 1.8 s". */
 export function within(ms: number): string {
   return ms < 1000 ? `${atMost(ms, 3)} ms` : `${atMost(ms / 1000, 3)} s`;
 }

@@ -1,18 +1,18 @@
 /**
- * Decides whether an event that did not happen is a violation, or whether the run ended too early for it. A
- * protocol that repeats lost messages may need several attempts. So this computes how many attempts there was
- * time for, and how likely it is that all of them failed.
+ * Decides whether an event that did not happen is a violation, or whether the run ended too early for it. A protocol
+ * that resends lost messages may need several attempts, so it is given time for as many attempts as make it unlikely
+ * that all of them fail.
  */
 import { duration } from './rounding.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 
-/** An event counts as a violation if its probability in a whole run of a correct program is below this. */
+/** A missing event is a violation if a correct program would miss it, in a whole run, with a lower probability. */
 export const UNLIKELY = 1e-6;
 
 /** How soon a protocol makes something happen. */
 export interface ProtocolPace {
-  /** The longest time it takes when no message is lost. */
+  /** The longest time until the event when no message is lost. */
   readonly firstMs: number;
   /** The longest time between two attempts. */
   readonly againMs: number;
@@ -32,10 +32,10 @@ export function neededMs({ firstMs, againMs, messages, loss, things }: ProtocolP
 }
 
 /**
- * Why the event may only have lacked time; undefined when there was enough time, so that its absence is a
- * violation.
- * @param due The latest time at which it should have happened, in ms since the start of the run.
- * @param over The last time at which it could have been observed.
+ * Why a missing event may only have lacked time, as a clause; undefined if there was enough time, so that its absence
+ * is a violation.
+ * @param due The latest time at which the event should have happened, in ms since the start of the run.
+ * @param observedUntil The last time at which the event could have been observed.
  */
 export function cutShort(
   history: RunHistory<ProcessHistory>,

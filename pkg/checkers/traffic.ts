@@ -36,15 +36,15 @@ export interface PairTraffic {
   readonly sent: number;
   readonly dropped: number;
   readonly received: number;
-  /** Whether one of the nodes is dead, so that messages may be lost with it. */
+  /** One of the two nodes died during the run, so messages may have been lost in the crash. */
   readonly withDead: boolean;
-  /** Whether the link between them was closed, so that messages may be lost with it. */
+  /** The link between the two nodes was closed, so messages may have been lost. */
   readonly severed: boolean;
 }
 
 export interface Traffic {
   readonly totals: TrafficTotals;
-  /** Those with messages. */
+  /** Only the pairs that exchanged messages. */
   readonly pairs: readonly PairTraffic[];
   /** Nodes that died without reporting counts: what others received from them counts as sent. */
   readonly uncounted: readonly NodeId[];
@@ -54,7 +54,7 @@ export interface Traffic {
 
 type NumberOf<T> = { [K in keyof T]: T[K] extends number ? K : never }[keyof T];
 
-/** A thousand nodes are a million pairs, and several checks ask for them. */
+/** Several checks need the traffic, and a thousand nodes make a million pairs. Valid until the next record. */
 const known = new WeakMap<object, { readonly recorded: number; readonly traffic: Traffic }>();
 
 export function trafficOf(history: RunHistory<ProcessHistory>): Traffic {
@@ -97,7 +97,7 @@ function reckon(history: RunHistory<ProcessHistory>): Traffic {
   };
 }
 
-/** In the order of the nodes. Most of a million pairs may have had nothing to say to each other. */
+/** The pairs that exchanged messages, in node order. Does not visit the other pairs, which may be a million. */
 function pairsOf(nodes: readonly ProcessHistory[]): PairTraffic[] {
   const places = new Map<string, number>(nodes.map(({ id }, place) => [id, place]));
   const receivers = nodes.map(() => new Set<number>());
@@ -121,7 +121,7 @@ function counted(nodes: readonly ProcessHistory[], name: NumberOf<CountsFact>): 
   return nodes.reduce((sum, { counts }) => sum + (counts.at(-1)?.[name] ?? 0), 0);
 }
 
-/** Sent, and neither dropped nor received. */
+/** The number of messages that were sent, but neither dropped nor received. */
 export function restOf({ sent, dropped, received }: PairTraffic): number {
   return sent - dropped - received;
 }

@@ -1,4 +1,4 @@
-/** How findings write numbers and names, so that all checks read alike. */
+/** Formats numbers and names for the sentences of findings, so that all checks read alike. */
 import { compare, fromText, sub, toNumber, toText, type Rational } from '../agreement/rational.ts';
 import { digitsFor } from '../core/digits.ts';
 import type { Json } from '../core/json.ts';
@@ -11,8 +11,8 @@ const EXACT_CHARS_MAX = 12;
 const DIGITS = 6;
 
 /**
- * An exact number for people: short decimals and fractions in full (0.5, 1/3), others with six digits, or as many as it
- * takes to see what is `apart`.
+ * Formats an exact number: short decimals and fractions in full (0.5, 1/3), others with six digits.
+ * @param resolution The smallest difference that must remain visible; it may add digits.
  */
 export function show(value: Rational, apart = 0): string {
   const decimal = `${toNumber(value)}`;
@@ -26,7 +26,7 @@ export function show(value: Rational, apart = 0): string {
   return `${Number(number.toPrecision(digitsFor(number, apart, DIGITS)))}`;
 }
 
-/** A closed range, with ends that look different if they are. */
+/** Formats a closed interval with enough digits to tell its ends apart. */
 export function interval({
   low,
   high,
@@ -53,13 +53,13 @@ export function whole(number: number): string {
   return number < 10_000 ? `${number}` : number.toLocaleString('en');
 }
 
-/** A share for people: `96.4 %`. `100 %` stands only for all. */
+/** Formats a share as `96.4 %`. A share below 1 is never rounded to `100 %`. */
 export function percent(share: number): string {
   const rounded = Number((100 * share).toFixed(share > 0.99 && share < 1 ? 3 : 1));
   return `${share < 1 && rounded === 100 ? '> 99.999' : rounded} %`;
 }
 
-/** More names than this are not read: the first few stand for them. */
+/** A longer list is cut down to its first `NAMES_SHOWN` names and a count. */
 const NAMES_MAX = 16;
 const NAMES_SHOWN = 5;
 

@@ -1,4 +1,4 @@
-/** Everything that an experiment can name, one line each, from the registries. */
+/** The catalogue of everything that an experiment file can name, with a line of help each, from the registries. */
 import { ALGORITHMS } from '../agreement/algorithms/registry.ts';
 import { NEIGHBOUR_RULES } from '../agreement/neighbour-rules.ts';
 import { isAverage } from '../agreement/plan.ts';
@@ -9,12 +9,12 @@ import { KIND_LIST } from './kinds.ts';
 
 export interface CatalogueEntry {
   readonly name: string;
-  /** What sort of thing it is, where the list has several. */
+  /** The entry's category within its list; empty if the list has no categories. */
   readonly kind: string;
   readonly doc: string;
 }
 
-/** Lists by what they are lists of: one line each to add one. */
+/** The lists by topic. A new list also needs its name in `CATALOGUE_NAMES`. */
 export const CATALOGUE = {
   experiments: KIND_LIST.map(([name, { doc }]) => ({ name, kind: '', doc })),
   algorithms: Object.values(ALGORITHMS).map(({ model, timing, doc }) => ({
@@ -45,7 +45,7 @@ export const CATALOGUE = {
 
 export type CatalogueName = keyof typeof CATALOGUE;
 
-/** What can be listed. */
+/** The topics, in the order in which they are offered. */
 export const CATALOGUE_NAMES: readonly CatalogueName[] = [
   'experiments',
   'algorithms',

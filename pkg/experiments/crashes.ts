@@ -5,9 +5,9 @@ import { drawCrashPlan } from '../faults/crash-plan.ts';
 import type { PlanContext } from './plan.ts';
 
 /**
- * @param faults What the file says: exactly these crashes, or with which probability.
- * @param faulty The nodes that fail in other ways, liars for example: they do not crash, and count against f.
- * @returns the crashes of the file, or else drawn ones.
+ * Which nodes crash, and after how many sends: the crashes that the file lists, or else random ones.
+ * @param faults The section `faults` of the file: either exact crashes, or a probability.
+ * @param faulty Nodes that fail in other ways, such as liars. They do not crash, but count against f.
  */
 export function plannedCrashes(
   {

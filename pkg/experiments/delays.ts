@@ -1,4 +1,4 @@
-/** What the field `network.delayMs` says about the time that messages take. */
+/** Interprets the field `network.delayMs`: the bounds of message delays, and the regions of nodes. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { DelayMs, RegionalMs } from './config/sections/network.ts';
 
@@ -14,19 +14,22 @@ export function delayBounds(delay: DelayMs): { readonly min: number; readonly ma
   const longest = all.reduce((most, ms) => Math.max(most, ms), 0) * (1 + delay.jitter);
   return {
     min: all.reduce((least, ms) => Math.min(least, ms), Infinity),
-    // As people compute it: 110 * 1.1 is 121, where doubles have a little more.
+    // Removes floating-point noise: 110 * 1.1 should be 121, not slightly more.
     max: Number(longest.toPrecision(12)),
   };
 }
 
-/** The field `delayMs` of a plan, whose checks must know what there was time for; none where the lab delays nothing. */
+/**
+ * The field `delayMs` of a plan: the longest delay, from which checks compute their deadlines. The field is absent if
+ * messages are not delayed.
+ */
 export function longestDelay(delay: DelayMs): { readonly delayMs?: Millis } {
   const ms =
     typeof delay === 'object' && 'mean' in delay ? MEANS * delay.mean : delayBounds(delay).max;
   return ms === 0 ? {} : { delayMs: millis(ms) };
 }
 
-/** The region of each node: the one that is given, or else each in turn. */
+/** The region of each node: the one that the file gives it, or else one assigned round-robin. */
 export function regionsOf(
   { regions, nodes = {} }: RegionalMs,
   ids: readonly NodeId[],

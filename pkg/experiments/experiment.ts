@@ -1,4 +1,4 @@
-/** The types of an experiment, its plan and its result. Each kind declares its own, so this file imports none of them. */
+/** The types of an experiment, its plan and its result. Each kind declares its own, so this file imports no kind. */
 import type { ValueJson } from '../agreement/arithmetic.ts';
 import type { Json } from '../core/json.ts';
 import type { PointJson } from '../agreement/vectors/point.ts';
@@ -11,29 +11,33 @@ export interface KindTypes {}
 
 export type KindName = keyof KindTypes;
 
-/** Spelled so that the compiler knows, also of a kind that is a type parameter, that its parts name it. */
+/**
+ * One of the types of kind K. The mapped type lets the compiler see that `experiment` is K, even when K is a type
+ * parameter.
+ */
 type Of<K extends KindName, Part extends keyof KindTypes[KindName]> = {
   [Name in K]: KindTypes[Name][Part] & { readonly experiment: Name };
 }[K];
 
-/** What the schema makes of a file: every default applied that does not depend on the file's name. */
+/** A file as the schema parses it, with all defaults except those that depend on the file's name. */
 export type Experiment<K extends KindName = KindName> = Of<K, 'experiment'>;
 
-/** A valid experiment with all defaults applied. `seed` is absent when it is to be drawn. */
+/** A valid experiment with all defaults applied. `seed` is absent if it is yet to be drawn. */
 export type ExperimentConfig<K extends KindName = KindName> = Experiment<K> & {
   readonly name: string;
 };
 
-/** What the experiments of all kinds have, for code that looks at nothing else. */
+/** The fields that the experiments of all kinds share. */
 export type AnyExperiment = Pick<
   Experiment,
   'experiment' | 'seed' | 'nodes' | 'network' | 'faults'
 >;
 
-/** What the nodes of an experiment are handed, and are judged by. */
+/** What every node receives before the run, and what the checks judge the run against. */
 export type ExperimentPlan<K extends KindName = KindName> = Of<K, 'plan'>;
 
+/** The content of `result.json`. */
 export type Result<K extends KindName = KindName> = Of<K, 'result'>;
 
-/** What each node starts with, by its id. */
+/** The input of each node, by node id. */
 export type InputsById = Readonly<Record<string, ValueJson | PointJson | Json>>;

@@ -1,4 +1,4 @@
-/** Experiments as people write them: the types of the fields of an experiment file, for programs. */
+/** The type of an experiment as a program passes it to `murmuration/lab`: the file's fields, before defaults. */
 import type * as z from 'zod';
 import type { DeepReadonly } from './config/common.ts';
 import type { KindName, KindTypes } from './experiment.ts';
@@ -16,12 +16,12 @@ type Written<Fields extends { readonly nodes: unknown }> = DeepReadonly<
 > &
   Nodes<DeepReadonly<Counted<Fields['nodes']>>>;
 
-/** The section can be left out where none of its fields is required. */
+/** The section `nodes` is optional if none of its fields is required. */
 type Nodes<Section> = object extends Section
   ? { readonly nodes?: Section | undefined }
   : { readonly nodes: Section };
 
-/** A list of inputs says how many nodes there are. */
+/** `count` is optional, because a list of inputs implies it. */
 type Counted<Section> = Section extends { count: number }
   ? Omit<Section, 'count'> & { count?: number | undefined }
   : Section;

@@ -4,7 +4,10 @@ import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import type { Inputs, NodePlace } from './config/roster.ts';
 
-/** By node; each has a stream of its own, so another node shifts no draw. */
+/**
+ * The input of each node: as the file lists it, or drawn from the seed. Each node has its own random stream, so adding
+ * a node does not change the other inputs.
+ */
 export function drawInputs(
   inputs: Inputs,
   { nodes, random }: { readonly nodes: readonly NodePlace[]; readonly random: Random },

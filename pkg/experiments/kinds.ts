@@ -1,4 +1,7 @@
-/** Finds the kind of an experiment. docs/architecture.md lists the steps to add one. */
+/**
+ * Looks up the kind of an experiment in the registry. The kinds themselves must not import this file, because it loads
+ * all of them. docs/architecture.md lists the steps to add a kind.
+ */
 import type { Kind } from './kind.ts';
 import type { RunMonitor } from './run-monitor.ts';
 import type { Metric } from './search/kind-search.ts';
@@ -19,23 +22,23 @@ export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
   ([, { schema }]) => schema.shape.experiment.value,
 );
 
-/** Why no guarantee holds for a valid experiment; undefined where one does, or where nothing is promised. */
+/** Why no guarantee holds for a valid experiment; undefined if one holds, or if the kind guarantees nothing. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
 }
 
-/** The numbers by which runs of this kind are compared, in the order of the files. */
+/** All metrics by which the runs of an experiment are compared, in the order of the output files. */
 export function metricsOf<K extends KindName>(experiment: Experiment<K>): readonly Metric[] {
   const own = ownMetricsOf(experiment).map((name): Metric => ({ name, mayLack: true }));
   return [...kindOf<K>(experiment).search.figures, ...own, { name: 'runMs' }];
 }
 
-/** Those of them that depend on the experiment. */
+/** The names of the metrics that this experiment adds to those of its kind. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
   return kindOf<K>(experiment).search.ownFigures?.(experiment) ?? [];
 }
 
-/** What follows a run of this plan, and says when it is over. */
+/** Creates the monitor that decides when a run of this plan is over. */
 export function monitorOf<K extends KindName>(plan: ExperimentPlan<K>): RunMonitor {
   return kindOf<K>(plan).monitor(plan);
 }

@@ -1,4 +1,4 @@
-/** A run that is over when each living node has recorded its last fact: who is waited for, and who has died. */
+/** A monitor for runs that are over when every surviving node has recorded its last fact. */
 import { millis, type NodeId } from '../core/ids.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import type { Conclusion, RunMonitor } from './run-monitor.ts';
@@ -7,14 +7,16 @@ export interface LastFactOptions {
   readonly ids: readonly NodeId[];
   /** No facts are expected from these nodes. */
   readonly liars: readonly NodeId[];
-  /** Most nodes that fail. */
+  /** The number of faulty nodes that the run tolerates. */
   readonly f: number;
   readonly awaited: string;
-  /** Why the run is over then. */
+  /** Why the run ends once no node is unfinished, as a clause. */
   readonly cause: string;
+  /** Whether a record is the last fact that is expected from its node. */
   readonly isLast: (record: TraceRecord) => boolean;
 }
 
+/** Ends a run when every surviving honest node has recorded its last fact. */
 export class LastFactMonitor implements RunMonitor {
   readonly awaited: string;
   readonly conclusion: Conclusion;
@@ -52,7 +54,7 @@ export class LastFactMonitor implements RunMonitor {
     if (kind === 'crash' || this.#isLast(record)) this.#unfinished.delete(node);
   }
 
-  /** No node restarts: there is no schedule of faults. */
+  /** A death is permanent: kinds that use this monitor have no schedule of faults, and so no restarts. */
   died(id: NodeId): undefined {
     this.#faulty.add(id);
     this.#unfinished.delete(id);

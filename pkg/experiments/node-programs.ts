@@ -1,4 +1,4 @@
-/** The programs of nodes, by kind of experiment. A node loads that of its own kind only, and so starts faster. */
+/** Loads the node program of an experiment. A node loads only that of its own kind, and so starts faster. */
 import type { NodeProgram } from './node-program.ts';
 import type { RunSetup } from './plan.ts';
 import type { ExperimentPlan, KindName } from './experiment.ts';

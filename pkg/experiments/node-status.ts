@@ -1,15 +1,15 @@
-/** What a node shows of its part in an experiment, by `status.get`. */
+/** The progress that a node reports through the service call `status.get`. */
 import type { Json } from '../core/json.ts';
 import type { Fact } from '../core/process.ts';
 
+/** The progress that a node reports through the service call `status.get`. */
 export interface NodeStatus {
-  /** Takes note of a fact of the node. */
   observe(fact: Fact): void;
-  /** By the name that `status.get` is asked for. */
+  /** The current values, by the name that a caller passes to `status.get`. */
   readonly figures: Readonly<Record<string, () => Json>>;
 }
 
-/** `delivered`: how many rumors or values a node has heard. */
+/** Reports `delivered`: how many rumors or values the node has delivered. */
 export function deliveryStatus(): NodeStatus {
   let delivered = 0;
   return {
@@ -21,8 +21,8 @@ export function deliveryStatus(): NodeStatus {
 }
 
 /**
- * `round` and `value` of the round that a node has ended last; null before the first.
- * @param more Further figures of that round.
+ * Reports `round` and `value` of the node's latest `round` fact; both are null before the first.
+ * @param extraFields Further fields that are read from that fact.
  */
 export function roundStatus(
   more: Readonly<Record<string, (last: Fact | undefined) => Json>> = {},

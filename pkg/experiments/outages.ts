@@ -1,6 +1,6 @@
 /**
- * The periods in which death or a scheduled fault kept a node from taking part. Checks excuse the node during
- * them, and expect the others to notice.
+ * The periods in which a death or a scheduled fault kept a node from taking part. Checks excuse the node during these
+ * periods, and expect the other nodes to notice.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { ProcessHistory } from '../checkers/process-history.ts';
@@ -8,31 +8,33 @@ import type { RunHistory, ScheduledTurn } from '../checkers/run-history.ts';
 
 type AnyHistory = RunHistory<ProcessHistory>;
 
-/** A time in ms since the start of the run; `to` is Infinity for what lasted to the end. */
+/** A period in ms since the start of the run; `to` is Infinity if it lasted until the end. */
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** A node did not answer: its process was dead, or stopped. */
+/** A period in which a node did not respond, because its process was dead or paused. */
 export interface Absence extends Span {
   readonly id: NodeId;
 }
 
-/** Nodes were cut off from the others, in one direction at least. */
+/** A period in which a fault affected a group of nodes. */
 export interface GroupFault extends Span {
   readonly group: ReadonlySet<NodeId>;
-  /** The share of messages that it hits, and by how much it delays them; 0 where that means nothing. */
+  /** The share of messages that the fault affects, and their delay in ms; each is 0 where it does not apply. */
   readonly share: number;
   readonly ms: number;
 }
 
-/** What kept the nodes of a run from taking part. */
+/** The outages of a run. A query with a span asks whether something held at any time within that span. */
 export class Outages {
+  /** Deaths and pauses, by start time. */
   readonly absences: readonly Absence[];
   readonly #deaths: readonly Absence[];
+  /** Groups that were cut off from the other nodes, in at least one direction. */
   readonly #cuts: readonly GroupFault[];
-  /** Losses and delays, with their sizes. */
+  /** Cut edges, losses and delays. */
   readonly #links: readonly GroupFault[];
   /** Nodes that were slow, or whose messages were lost or late. */
   readonly #impaired: readonly Absence[];
@@ -47,47 +49,46 @@ export class Outages {
   }
 
   /**
-   * When nodes died, were stopped or cut off for the last time or, if that ended, when it ended last: what is gone
-   * for good is not waited for.
+   * The last time at which a death, pause or partition began or healed. A fault that never healed counts with its
+   * start, because no check waits for its end.
    */
   get reunitedAt(): number {
     const lasting = [...this.absences, ...this.#cuts];
     return Math.max(0, ...lasting.map(({ from, to }) => (to === Infinity ? from : to)));
   }
 
-  /** Since when no node is slow or hard to reach; Infinity: some were to the end. */
+  /** Since when no node has been slow or hard to reach; Infinity if some node was until the end. */
   get unimpairedSince(): number {
     return Math.max(0, ...this.#impaired.map(({ to }) => to));
   }
 
-  /** Tells whether a node was dead or stopped at any time in between. */
+  /** Whether a node was dead or paused. */
   absent(id: NodeId, span: Span): boolean {
     return this.absences.some((absence) => absence.id === id && overlap(absence, span));
   }
 
-  /** Tells whether its process was dead at any time in between. */
   died(id: NodeId, span: Span): boolean {
     return this.#deaths.some((death) => death.id === id && overlap(death, span));
   }
 
-  /** Tells whether a node was slow or hard to reach at any time in between. */
+  /** Whether a node was slow or hard to reach. */
   impaired(id: NodeId, span: Span): boolean {
     return this.#impaired.some((trouble) => trouble.id === id && overlap(trouble, span));
   }
 
-  /** Tells whether any nodes were cut off from others at any time in between. */
+  /** Whether any nodes were cut off from the others. */
   parted(span: Span): boolean {
     return this.#cuts.some((cut) => overlap(cut, span));
   }
 
-  /** Tells whether nodes lost most of their messages at any time in between, or had them so late. */
+  /** Whether any nodes lost at least `SEVERE_LOSS_SHARE` of their messages, or had a delay of at least `lateMs`. */
   deafened(span: Span, lateMs: number): boolean {
     return this.#links.some(
       (trouble) => overlap(trouble, span) && (trouble.share >= DEAF_SHARE || trouble.ms >= lateMs),
     );
   }
 
-  /** Tells whether two nodes could not talk to each other at any time in between. */
+  /** Whether two nodes were on different sides of a partition. */
   apart(a: NodeId, b: NodeId, span: Span): boolean {
     return this.#cuts.some((cut) => cut.group.has(a) !== cut.group.has(b) && overlap(cut, span));
   }
@@ -104,7 +105,7 @@ export function tooFewSurvivors({ nodes }: AnyHistory, troubles: Outages): strin
   return `${who} survived, so there are no two nodes to compare.`;
 }
 
-/** The end of the run. */
+/** The span that overlaps only what lasted until the end of the run. */
 export const END: Span = { from: Number.MAX_VALUE, to: Infinity };
 
 function overlap(a: Span, b: Span): boolean {
@@ -143,8 +144,8 @@ function outages(history: AnyHistory): GroupFault[] {
 }
 
 /**
- * Entries of the schedule of these kinds, each until it was healed. If two are alike, the first is assumed to be
- * healed first: together they last as long either way.
+ * The scheduled faults of these kinds, each from its start until it healed. Of two identical faults the first is
+ * assumed to heal first; together they cover the same time either way.
  */
 function entries({ turns }: AnyHistory, kinds: readonly string[]): GroupFault[] {
   const healed = new Set<ScheduledTurn>();

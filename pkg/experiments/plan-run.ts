@@ -1,4 +1,7 @@
-/** Plans a run: draws inputs, crashes and the nodes of the schedule from the seed. */
+/**
+ * The planner: draws the inputs, the crashes and the targets of scheduled faults of a run from the seed. It looks up
+ * the kind in the registry, so it is apart from `plan.ts`, which the kinds import.
+ */
 import { Random } from '../core/random.ts';
 import type { LinkDelays, NetworkFaults } from '../faults/link-rules.ts';
 import type { DelayMs } from './config/sections/network.ts';
@@ -20,7 +23,7 @@ export function planRun<K extends KindName>(
   seed: number,
   { disturbed = false }: PlanOptions = {},
 ): RunPlan<ExperimentPlan<K>> {
-  // The nodes of a crowd have no names here: the simulation draws what happens to which of them.
+  // The nodes of a crowd have no ids here: the simulation itself draws which of them the faults hit.
   const crowd = isCrowd(config);
   const nodes = crowd ? [] : nodePlaces(config);
   const random = Random.fromSeed(seed);
@@ -37,7 +40,7 @@ export function planRun<K extends KindName>(
   return { config, setup, nodes, schedule };
 }
 
-/** What the plan drew, in the order of the configuration's nodes. */
+/** The random choices of a plan, with inputs in the order of the configuration's nodes. */
 export function drawnBy({ setup, nodes, schedule }: RunPlan): Drawn {
   const { plan, seed } = setup;
   const inputs = kindOf(plan).inputsOf(plan);

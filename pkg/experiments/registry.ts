@@ -1,4 +1,4 @@
-/** One line for each kind of experiment. Re-exports also carry its types into the package's declarations. */
+/** The registry of kinds, one line each. Re-exporting a kind also puts its types into the package's declarations. */
 export { agreement } from './agreement/kind.ts';
 export { gossip } from './gossip/kind.ts';
 export { broadcast } from './broadcast/kind.ts';

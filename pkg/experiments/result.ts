@@ -1,6 +1,6 @@
 /**
- * The result of a run: `result.json`, and what `--json` prints (docs/results.md). Built from the trace
- * and the verdicts alone. Fields are added, never renamed, within a version.
+ * Builds the result of a run: `result.json`, which `--json` also prints (docs/results.md). It follows from the trace
+ * and the verdicts alone. Within a version, fields may be added but are never renamed.
  */
 import type { TraceRecord } from '../trace/record.ts';
 import { kindOf } from './kinds.ts';
@@ -17,7 +17,7 @@ export interface ResultParts {
   readonly versions?: Versions;
 }
 
-/** Judges a run from its trace, and says all there is to say about it. */
+/** Judges a run from its trace, and assembles the complete result. */
 export function buildResult({ plan, resolved, records, ending, versions }: ResultParts): Result {
   const { config, setup } = plan;
   const { cause, orderly, startupMs, runMs, control, hosts } = ending;
@@ -38,12 +38,12 @@ export function buildResult({ plan, resolved, records, ending, versions }: Resul
   return { summary: summaryOf(result), ...result };
 }
 
-/** What came of a run, in one sentence. */
+/** The outcome of a run in one sentence. */
 export function summaryOf<K extends KindName>(result: Result<K>): string {
   return result.summary ?? kindOf<K>(result).view.summary(result);
 }
 
-/** Judges a run from its trace: the part of the result that its kind makes. */
+/** Judges a run from its trace, and returns only the part of the result that its kind computes. */
 export function reportOf<K extends KindName>(
   setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>,
   records: Iterable<TraceRecord>,

@@ -1,4 +1,4 @@
-/** What a run tells those who watch it while it goes on. */
+/** The events by which a run reports its progress to observers, such as the view on the terminal. */
 import type { NodeId } from '../core/ids.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
@@ -7,7 +7,7 @@ export type RunEvent =
   | { readonly kind: 'joined'; readonly id: NodeId; readonly count: number; readonly of: number }
   | { readonly kind: 'connected'; readonly id: NodeId; readonly count: number; readonly of: number }
   | { readonly kind: 'running' }
-  /** Every record of the trace, in order of arrival; times are the writers'. */
+  /** One event per trace record, in order of arrival. A record's time is that of its writer's clock. */
   | { readonly kind: 'record'; readonly record: TraceRecord }
   | { readonly kind: 'ending'; readonly cause: string };
 

@@ -1,14 +1,13 @@
 /**
- * What the master concludes from what it hears, whichever way it hears it: who has still something to
- * do, what all are to be told, and when the run is over. Pure; the TCP master and the simulator feed it
- * and do what it says.
+ * Run monitors follow the records of a run, and decide which nodes are unfinished, which commands all nodes receive,
+ * and when the run is over. They are pure: the TCP master and the simulator both feed a monitor and act on its answers.
  */
 import type { Millis, NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import type { Fact } from '../core/process.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
-/** Something that all nodes are to be told: a command for their processes, and a fact for the trace. */
+/** A command for the processes of all nodes, with the fact that records it in the trace. */
 export interface Order {
   readonly fact: Fact;
   readonly command: string;
@@ -17,23 +16,23 @@ export interface Order {
 
 /** Why a run ended, if it was not cut short. */
 export interface Conclusion {
-  /** As people read it, after "the run ended because". */
+  /** A clause that completes "the run ended because". */
   readonly cause: string;
-  /** Its planned time, if it ended because that was over. */
+  /** The planned duration of the run, if it ended because that time was over. */
   readonly plannedMs?: number;
 }
 
-/** The end of a run whose planned time is over. */
+/** The conclusion of a run whose planned time is over. */
 export function timeIsOver(plannedMs: number): Conclusion {
   return { cause: `the planned ${plannedMs / 1000} s were over`, plannedMs };
 }
 
 export interface RunMonitor {
-  /** The nodes that live and have something to do yet: the run waits for them. */
+  /** The live nodes that still have work to do. The run waits for them. */
   readonly unfinished: ReadonlySet<NodeId>;
-  /** What they are waited for: `to decide`. */
+  /** What the run waits for them to do: `to decide`. */
   readonly awaited: string;
-  /** Why the run is over when no node is waited for any more. */
+  /** Why the run ends once no node is unfinished. */
   readonly conclusion: Conclusion;
   /** When the run is over by its plan, even if nodes are unfinished; Infinity: never. */
   readonly endsAt: Millis;
@@ -41,17 +40,20 @@ export interface RunMonitor {
   readonly isOpenEnded?: boolean;
   /** How many nodes are, or once were, dead or Byzantine. */
   readonly faulty: number;
-  /** How many of them the run can tolerate. */
+  /** How many faulty nodes the run tolerates. */
   readonly faultyMax: number;
-  /** Tells whether a node has announced its planned crash. */
+  /** Whether a node has announced its planned crash. */
   isCrashing(id: NodeId): boolean;
-  /** Takes in a record of a node. */
+  /** Reads a record of a node. */
   observe(record: TraceRecord): Order | undefined;
   /**
-   * A node's process is dead.
-   * @param forNow It will be back: the run waits for it.
+   * Notes that a node's process has died.
+   * @param willRestart The node will be restarted, so the run keeps waiting for it.
    */
   died(id: NodeId, forNow: boolean): Order | undefined;
-  /** A node works again. @returns what it has missed. */
+  /**
+   * Notes that a node has restarted.
+   * @returns the command that the node has missed, if any.
+   */
   back(id: NodeId): Order | undefined;
 }

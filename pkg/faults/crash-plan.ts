@@ -11,10 +11,10 @@ export interface CrashDraw {
 }
 
 /**
- * Draws a plan. For every candidate it draws the number of sends until a crash, if each send is followed by a
- * crash with the given probability (geometric distribution). The candidates with the `budget` smallest
- * numbers crash, ties by id; the others never do. A node sends to one peer at a time, so a crash can happen
- * in the middle of a multicast.
+ * Draws the crashes of a run. For every candidate it draws the number of sends until a crash, if each send is followed
+ * by a crash with the given probability (geometric distribution). The candidates with the `budget` smallest numbers
+ * crash, with ties broken by id; the others never do. A node sends to one peer at a time, so a crash can happen in the
+ * middle of a multicast.
  *
  * @param candidates The nodes that may crash, without the liars.
  * @param budget The most nodes that may crash.

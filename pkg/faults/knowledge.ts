@@ -9,7 +9,7 @@ export class Knowledge<V> {
   readonly #latest = new Map<NodeId, Claim<V>>();
   /** The last step in which each correct node has sent anything. */
   readonly #steps = new Map<NodeId, number>();
-  /** Nodes that sent nothing in a completed step. Nobody waits for them until they send again. */
+  /** Nodes that sent nothing in a completed step. The liar does not wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
   /** @param correct The nodes that follow the protocol. Liars know each other. */
@@ -19,7 +19,7 @@ export class Knowledge<V> {
   }
 
   /**
-   * A node has sent a message.
+   * Notes a message that the liar has received.
    * @param step The step of the protocol to which the message belongs.
    */
   observe(from: NodeId, step: number, claim: Claim<V> | undefined): void {
@@ -31,7 +31,7 @@ export class Knowledge<V> {
     if (known === undefined || known.round <= claim.round) this.#latest.set(from, claim);
   }
 
-  /** The smallest and the largest of the latest values; undefined while nothing was heard. */
+  /** The smallest and the largest of the latest values; undefined until a value has been received. */
   get range(): { readonly min: V; readonly max: V } | undefined {
     const { compare } = this.#numbers;
     let range: { readonly min: V; readonly max: V } | undefined;
@@ -50,7 +50,6 @@ export class Knowledge<V> {
     return [...this.#latest.values()].map(({ value }) => value).toSorted(compare);
   }
 
-  /** The latest value of one correct node. */
   valueOf(id: NodeId): V | undefined {
     return this.#latest.get(id)?.value;
   }

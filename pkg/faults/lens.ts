@@ -18,10 +18,10 @@ export interface Numbers<V> {
   readonly toNumber: (value: V) => number;
 }
 
-/** The content of a message. */
+/** The value that a message claims for its sender. */
 export interface Claim<V> {
   /**
-   * The step of the protocol to which it belongs. A node that sends a message of a step has completed all
+   * The step of the protocol to which the claim belongs. A node that sends a message of a step has completed all
    * earlier ones. If a round has several phases, each is a step.
    */
   readonly round: number;
@@ -47,12 +47,13 @@ export interface Lens<M, V> {
   roundOf(body: M): number;
   /** The sender's claim about its own value; undefined when the message contains no valid one. */
   read(body: M): Claim<V> | undefined;
+  /** The same message with another value. */
   write(body: M, value: V): M;
   /** The same message for another round. */
   atRound(body: M, round: number): M;
-  /** The message with any other content, of any type. undefined: without that field. */
+  /** The same message with arbitrary, possibly invalid content in place of its value; undefined removes the field. */
   raw(body: M, content: unknown): M;
-  /** The message "I have decided this value" instead. */
+  /** The message that announces a decision for this value, to be sent instead of `body`. */
   halted?(body: M, value: V): M;
   /**
    * The same message in the name of another node. If messages name no origin, the transport identifies the
@@ -68,14 +69,16 @@ export interface Lens<M, V> {
   readied?(body: M): NodeId | undefined;
   /** The nodes whose values the sender reports to have; undefined for other messages. */
   reported?(body: M): readonly NodeId[] | undefined;
+  /** The same report with other nodes. */
   report?(body: M, nodes: readonly NodeId[]): M;
   /**
    * The values of others that a gradecast message reports, and its phase; undefined in the first phase and
    * for other messages.
    */
   quoted?(body: M): Quoted<V> | undefined;
+  /** The same gradecast message with other quoted values. */
   quote?(body: M, values: readonly (readonly [NodeId, V])[]): M;
 }
 
-/** Messages that not every protocol supports. */
+/** The optional parts of a lens that an adversary may require. */
 export type LensFeature = 'halted' | 'inNameOf' | 'isSown' | 'report' | 'quote';

@@ -1,12 +1,11 @@
 /**
- * A Byzantine node: a decorator that changes the messages of an honest process. The protocol inside does not
- * notice it, so every strategy works with every protocol whose messages a lens can read.
+ * A Byzantine node: a decorator that changes the messages of an honest process, its "honest half". The protocol inside
+ * does not notice, so every strategy works with every protocol whose messages a lens can read.
  *
- * In synchronous models the liar is rushing: it holds its own message of a round back until it has heard all
- * correct nodes of that round (or its honest half moves on), since the strongest adversary sends last. In
- * asynchronous models a node that waits for all others would be too late to count. So the liar sends at once,
- * with the latest values that it knows, unless the scheduler makes sure that no node can end its round
- * without it.
+ * In synchronous models the liar is rushing: it holds back its message of a round until it has received those of all
+ * correct nodes (or its honest half moves on), since the strongest adversary sends last. In asynchronous models a node
+ * that waits for all others would be too late to count. So the liar sends at once, with the latest values that it
+ * knows, unless the scheduler makes sure that no node can end its round without it.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
@@ -17,9 +16,9 @@ import { Knowledge } from './knowledge.ts';
 import type { Lens } from './lens.ts';
 
 /**
- * When a liar sends: at once; when it has heard all correct nodes of the round, or half of the round's time
- * is over; or when it has heard them all or its honest half is two rounds ahead. It does not wait again for a
- * node that stayed silent, until that node sends again.
+ * When a liar sends its messages of a round. With `at-once` it does not wait. Otherwise it waits for the messages of
+ * all correct nodes: with `in-round` at most for half of the round's time, with `last` at most until its honest half is
+ * two rounds ahead. It does not wait again for a node that stayed silent, until that node sends again.
  */
 export type Rush = 'at-once' | 'in-round' | 'last';
 
@@ -43,8 +42,8 @@ export interface LiarOptions<M, V> {
 type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
 
 /**
- * The timer after which a rushing liar sends at the latest: half of the time that its honest half waits. What
- * has not arrived by then will hardly arrive, and the liar's own messages are still in time.
+ * The timer that ends the wait of a rushing liar, after half of the time that its honest half waits. Messages that have
+ * not arrived by then are unlikely to arrive, and the liar's own messages are still in time.
  */
 const LATEST = 'liar-latest';
 
@@ -127,8 +126,8 @@ export class LyingProcess<M, V> implements Process<M> {
   }
 
   /**
-   * The time is over, or the honest half begins a round, so earlier rounds are over. In asynchronous models
-   * the last one is not over, as its messages may still be in transit.
+   * Releases the held rounds, because the timer has fired or the honest half has begun a new round. In asynchronous
+   * models the latest round stays held, as its messages may still be in flight.
    */
   #giveUp(effects: Effect<M>[]): void {
     const over = [...this.#held.keys()];

@@ -7,21 +7,24 @@ import type { Millis } from '../core/ids.ts';
 import { encode } from '../wire/codec.ts';
 import type { UserMessage } from './plan.ts';
 
-/** Messages, timers and facts of one step. */
+/** The most messages, timers and facts that one step may produce. */
 export const EFFECTS_MAX = 100_000;
 
-/** Timers of one node that may fire within a millisecond. */
+/** The most timers of one node that may fire within a millisecond. */
 const RINGS_MAX = 10_000;
 
-/** What a frame has besides the message. */
+/** The bytes that a frame adds to its message. */
 const FRAME_BYTES = 64;
 
-/** Notices timers that set themselves again at once: time would never go on. */
+/** Detects timers that set themselves again without a delay, which would keep time from advancing. */
 export class TimerRateLimit {
   #sinceMs = -Infinity;
   #rings = 0;
 
-  /** @throws {RangeError} that names the timer. */
+  /**
+   * Counts a timer that has fired.
+   * @throws {RangeError} that names the timer, if the limit is exceeded.
+   */
   rang(timer: string, now: Millis): void {
     if (now >= this.#sinceMs + 1) {
       this.#sinceMs = now;
@@ -37,11 +40,11 @@ export class TimerRateLimit {
 
 /**
  * @param bytesMax Absent: the transport has a limit of its own.
- * @throws {RangeError} when no link would carry the message.
+ * @throws {RangeError} if the message is too large for a link.
  */
 export function demandSendable(message: UserMessage, bytesMax: number | undefined): void {
   if (bytesMax === undefined) return;
-  // Most are far below the limit, and encoding takes longer than counting.
+  // Most messages are far below the limit, and an estimate is cheaper than encoding.
   if (bytesAtMost(message.body) + FRAME_BYTES <= bytesMax) return;
   const { start, end } = encode(message);
   const bytes = end - start + FRAME_BYTES;

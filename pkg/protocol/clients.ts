@@ -1,4 +1,4 @@
-/** What clients ask one node: each request comes to its process as a timer. */
+/** The simulated clients of one node. Each planned request reaches the node's process as a timer. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Effect } from '../core/process.ts';
 import type { PlannedRequest, ProtocolPlan } from './plan.ts';
@@ -10,7 +10,7 @@ const NAME = 'request#';
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
   readonly #timeoutMs: number;
-  /** What each client that waits for answers has asked last. */
+  /** The id of the latest request of each client that waits for answers. */
   readonly #asked = new Map<number, number>();
 
   constructor(
@@ -25,7 +25,10 @@ export class Clients {
     return timer.startsWith(NAME);
   }
 
-  /** @param restarted What a client asked while the node was down is lost. */
+  /**
+   * The timers to set at the start: one for the first request of each waiting client, and one for every other request.
+   * @param restarted The node was restarted, so the requests that were due while it was down are lost.
+   */
   begin(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(({ atMs }) => !restarted || atMs >= now);
     return due
@@ -35,7 +38,10 @@ export class Clients {
       .map((request) => timerOf(request, now, 0));
   }
 
-  /** The request of a timer, and the timer of what the same client asks if there is no answer. */
+  /**
+   * Issues the request of a timer that has fired.
+   * @returns the request, and the timer that issues the same client's next request if no answer comes in time.
+   */
   ask(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
     const request = this.#requests.find(({ id }) => `${NAME}${id}` === timer);
     if (request?.client === undefined) return [request, []];
@@ -43,7 +49,7 @@ export class Clients {
     return [request, this.#next(request, now, this.#timeoutMs)];
   }
 
-  /** The client of a request goes on at once. */
+  /** @returns the timer of the client's next request, which no longer has to wait for the timeout. */
   answered(id: unknown, now: Millis): readonly Timer[] {
     const request = this.#requests.find((each) => each.id === id);
     if (request?.client === undefined || this.#asked.get(request.client) !== id) return [];

@@ -1,9 +1,9 @@
-/** How long users' code may take, in ms of real time. Tests of code that hangs shorten it. */
+/** How long user code may take, in ms of real time. Mutable, so that tests of hanging code can shorten the limits. */
 export const patience = {
-  /** A step of a protocol, or a call of an averaging rule: they take less than a millisecond. */
+  /** For a step of a protocol, or a call of an averaging rule. Both normally take less than a millisecond. */
   stepMs: 3000,
-  /** An answer of a program in another language; its start may take a while. */
+  /** For an answer of an external program, which may be slow to start. */
   answerMs: 10_000,
-  /** Runnable processes per processor. From this load on, a slow answer is no proof of a hang. */
+  /** The load, in runnable processes per processor, above which a slow answer is no proof of a hang. */
   load: 2,
 };

@@ -1,9 +1,12 @@
-/** Sets of up to 30 small numbers as the bits of one integer, for searches that go through many sets. */
+/**
+ * Sets of small numbers as the bits of one integer, for searches that visit many sets. Members are below 30, so that
+ * every set and its complement are positive integers.
+ */
 
 /** Members are below this, so that every set and its complement are positive integers. */
 export const BITSET_MAX = 30;
 
-/** {0, ..., n - 1}. @param n At most `BITSET_MAX`. */
+/** The set {0, ..., n - 1}, for n up to 30. */
 export function firstBits(n: number): number {
   return (1 << n) - 1;
 }
@@ -15,7 +18,7 @@ export function bitCount(set: number): number {
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-/** The smallest member of a set that has any. */
+/** The smallest member of a non-empty set. */
 export function lowestBit(set: number): number {
   return 31 - Math.clz32(set & -set);
 }

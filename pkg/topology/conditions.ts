@@ -4,7 +4,8 @@
  * exponential, and graphs above `DECIDABLE_NODES_MAX` must not be passed.
  *
  * Sources: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (robustness); Vaidya, Tseng, Liang 2012 (the condition
- * of IABC). Each function explains why its condition is a search for closed groups.
+ * of IABC). Each function explains why its condition is a search for closed groups. Here a node
+ * "hears" its in-neighbours.
  */
 import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bits.ts';
 import { type Graph, inNeighbours } from './graph.ts';
@@ -38,7 +39,7 @@ export function iabcCut(graph: Graph, f: number, threshold: number): Cut | undef
   return cut(graph, threshold, { faulty: f, as: 'removed' });
 }
 
-/** The same for exactly these faulty nodes: two groups that they can keep apart. */
+/** Like `iabcCut`, for exactly these faulty nodes: two groups that they can keep apart. */
 export function cutBy(faulty: readonly number[], graph: Graph, threshold: number): Cut | undefined {
   const found = new SeparationSearch(graph, threshold).find({ removed: setOf(faulty) });
   if (found === undefined) return undefined;
@@ -70,7 +71,7 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Two groups for some choice of the faulty nodes. There are as many faulty nodes as leave two others. */
+/** Tries every set of `faulty` nodes until one has a cut. The sets are smaller if fewer than two nodes would remain. */
 function cut(
   graph: Graph,
   threshold: number,
@@ -111,7 +112,7 @@ class SeparationSearch {
   #exempt = 0;
 
   /**
-   * @param graph At most `BITSET_MAX` nodes.
+   * @param graph At most 30 nodes, the capacity of a bit set.
    * @param threshold How many nodes outside its group a member must hear to be influenced by them; at least
    *   1.
    */

@@ -2,14 +2,17 @@
 import type { Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
-/** The directed graph on n nodes with these edges. Neighbours are ascending. O(n + edges). */
+/**
+ * The directed graph on n nodes with these edges. Duplicates count once, and loops are ignored. Neighbours are
+ * ascending. O(n + edges).
+ */
 export function directed(n: number, edges: Iterable<Edge>): Graph {
   const neighbours = Array.from({ length: n }, (): number[] => []);
   for (const [from, to] of edges) if (from !== to) neighbours[from]?.push(to);
   return neighbours.map(sorted);
 }
 
-/** The same, with every edge in both directions. */
+/** Like `directedGraph`, with every edge in both directions. */
 export function undirected(n: number, edges: Iterable<Edge>): Graph {
   const neighbours = Array.from({ length: n }, (): number[] => []);
   for (const [from, to] of edges) {

@@ -1,4 +1,4 @@
-/** Directed graphs on the nodes 0..n-1, as lists of neighbours. */
+/** Directed graphs on the nodes 0..n-1, as adjacency lists: how to build them, and their degrees and distances. */
 
 /** `graph[i]` lists the nodes to which i sends, in the order given by the generator. */
 export type Graph = readonly (readonly number[])[];

@@ -1,9 +1,9 @@
 /**
- * Answers for graphs of any size whether they tolerate f Byzantine nodes, in the sense of `iabcCut` with the
- * threshold f + 1. Some graphs are not covered; for these only the search of `conditions.ts` gives an answer.
+ * Decides for graphs of any size whether they tolerate f Byzantine nodes, in the sense of `iabcCut` with the threshold
+ * f + 1. Some graphs are not covered; for these only the search of `conditions.ts` gives an answer.
  *
- * A group is closed when each of its nodes hears at most f nodes outside the group, not counting the faulty
- * nodes F. The graph tolerates f liars exactly if no choice of F leaves two disjoint, non-empty closed
+ * A group is closed when each of its nodes hears (has as in-neighbours) at most f nodes outside the group, not counting
+ * the faulty nodes F. The graph tolerates f liars exactly if no choice of F leaves two disjoint, non-empty closed
  * groups. Each function explains why its answer holds; the tests compare the answers with the search.
  */
 import type { Cut } from './conditions.ts';

@@ -10,7 +10,7 @@ export function sideOf(n: number, dimensions: number): number {
   return side;
 }
 
-/** A box with equal sides, filled line by line, so that the last layer may be incomplete. */
+/** A grid with equal sides in any number of dimensions, filled row by row; the last layer may be incomplete. */
 export function box(n: number, dimensions: number): Graph {
   return undirected(n, boxEdges(n, dimensions));
 }
@@ -39,7 +39,7 @@ export function cubicTorus(n: number): Graph {
   return undirected(n, edges());
 }
 
-/** Hexagons, drawn as a brick wall: rows of nodes, in which every second one has an edge to the next row. */
+/** Hexagons, laid out as a brick wall: rows of nodes, in which every second node has an edge to the next row. */
 export function honeycomb(n: number): Graph {
   const side = sideOf(n, 2);
   const edges = function* (): Generator<Edge, void> {

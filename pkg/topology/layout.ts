@@ -3,22 +3,25 @@ import { buildTopology } from './build.ts';
 import { sideOf } from './lattice.ts';
 import type { Edge, TopologyName, TopologySpec } from './spec.ts';
 
-/** From the top left. */
+/** Measured from the top left corner. */
 type Place = readonly [x: number, y: number];
 
 export interface Layout {
-  /** In the middle of a square with side 1. */
+  /** The position of each node, centred in the unit square. */
   readonly places: readonly Place[];
-  /** Each pair of neighbours once, whichever way they speak. */
+  /** Each pair of neighbours once, whatever the direction of their edges. */
   readonly edges: readonly Edge[];
   /** The distance of the two nearest nodes, at most 1. */
   readonly gap: number;
 }
 
-/** More nodes cannot be told apart. */
+/** A picture with more nodes would be unreadable. */
 const NODES_MAX = 200;
 
-/** O(n²). `topologyProblem` must have returned undefined. @returns undefined for too many nodes. */
+/**
+ * Lays out a topology in O(n²). `topologyProblem` must have returned undefined.
+ * @returns undefined for too many nodes.
+ */
 export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   if (n > NODES_MAX) return undefined;
   const shape: Shape =
@@ -37,7 +40,7 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   return { places, edges, gap: Math.min(1, ...gaps) };
 }
 
-/** The place of node i of n, at any scale. */
+/** The position of node i of n, at any scale. */
 type Shape = (i: number, n: number) => Place;
 
 const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
@@ -64,7 +67,7 @@ function snake(i: number, n: number): Place {
   return [y % 2 === 0 ? x : sideOf(n, 2) - 1 - x, y];
 }
 
-/** Like shelves seen from above. Each row is shifted, so that edges between layers pass between its nodes. */
+/** Draws the layers of a cube below each other. Each row is shifted, so that edges between layers miss its nodes. */
 function layers(i: number, n: number): Place {
   const side = sideOf(n, 3);
   const [within, layer] = inRows(i, side * side);
@@ -77,6 +80,7 @@ function circle(i: number, n: number): Place {
   return [Math.sin(angle), -Math.cos(angle)];
 }
 
+/** Scales and centres positions to fit the unit square. */
 function fitted(places: readonly Place[]): readonly Place[] {
   const [xs, ys] = [places.map(([x]) => x), places.map(([, y]) => y)];
   const [left, right] = [Math.min(...xs), Math.max(...xs)];

@@ -1,7 +1,7 @@
 /** Properties of any graph that are quick to compute: degrees and distances. */
 import { inNeighbours, type Graph } from './graph.ts';
 
-/** The lowest number of nodes that any node hears; 0 for the empty graph. */
+/** The smallest number of in-neighbours of any node; 0 for the empty graph. */
 export function leastInDegree(graph: Graph): number {
   return graph.length === 0 ? 0 : Math.min(...inNeighbours(graph).map(({ length }) => length));
 }

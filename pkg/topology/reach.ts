@@ -1,21 +1,22 @@
-/** Which nodes can be reached from others. */
+/** Reachability in directed graphs. */
 import { inNeighbours, type Graph } from './graph.ts';
 
 type Part = readonly [first: number, ...others: number[]];
 
 /**
- * The parts within which paths lead from each node to each other, and into which no edge leads. If edges go both ways,
- * every node is in one. O(n + edges).
- * @param among The nodes that count. The others have no edges.
+ * The strongly connected components that no edge enters. In an undirected graph these are all its connected components.
+ * O(n + edges).
+ * @param among The nodes to consider. The others must have no edges.
  */
 export function connectedComponents(graph: Graph, among: readonly number[]): readonly Part[] {
-  // A search that began below a part is swallowed by a later one, so in reverse order only those within parts are left.
+  // A search that began downstream of a source component is covered by a later one. So searching again in reverse order
+  // keeps only the roots that lie within source components.
   const firsts = searches(graph, among).map(([first]) => first);
   const sources = searches(graph, firsts.toReversed()).map(([first]) => first);
   return searches(inNeighbours(graph), sources.toReversed());
 }
 
-/** What is reached from each of these nodes, and from none before it. */
+/** Searches from each root in turn. A result holds the nodes that no earlier search has reached, its root first. */
 function searches(graph: Graph, firsts: readonly number[]): readonly Part[] {
   const parts: Part[] = [];
   const seen = new Uint8Array(graph.length);
@@ -36,9 +37,9 @@ function searches(graph: Graph, firsts: readonly number[]): readonly Part[] {
 }
 
 /**
- * Follows the edges from some nodes. O(n + edges).
+ * Finds the nodes that are reachable from a set of nodes. O(n + edges).
  * @param passes Whether an edge can be used.
- * @returns for each node 1 if it is among the first ones or can be reached from them.
+ * @returns for each node 1 if it is in `from` or can be reached from there, else 0.
  */
 export function reachableFrom(
   graph: Graph,

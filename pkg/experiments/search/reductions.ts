@@ -33,7 +33,7 @@ function* fewerFaults(config: AnyExperiment): Generator<object, void> {
   }
 }
 
-/** Turns off what links do to messages, one fault after the other; then shorter and even delays. */
+/** Turns off the link faults one at a time; then tries shorter and constant delays. */
 function* plainerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { network } = config;
   const { delayMs, loss, duplicate, reorder } = network;
@@ -53,7 +53,7 @@ function* plainerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
   }
 }
 
-/** Crashes after fewer sends. */
+/** Makes crashes happen after fewer sends. */
 function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { faults } = config;
   const { plan = [] } = faults;
@@ -68,7 +68,7 @@ function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void>
   }
 }
 
-/** Leaves out half of the nodes, a quarter, ... a single one, with f as it is and smaller. */
+/** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
 function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
   const ids = nodeIdsOf(config);
   const f = ownNumber(config, 'f') ?? 0;
@@ -87,7 +87,7 @@ function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
   for (let f = 0; f < now; f++) yield restrict(config, keep, f);
 }
 
-/** Leaves out all entries, half of them, a quarter, ... a single one. */
+/** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
 function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {
@@ -97,7 +97,7 @@ function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   }
 }
 
-/** Entries that concern one node less, or that last half as long. */
+/** Makes a schedule entry hit one node fewer, or last half as long. */
 function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (const [index, entry] of schedule.entries()) {
@@ -119,7 +119,7 @@ function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly Sch
 /** Other seeds give other message orders. */
 const OTHER_ORDERS = [1, 2, 3, 4, 5] as const;
 
-/** Every experiment of a reduction also in other orders of messages. */
+/** Extends a reduction so that each of its candidates is also tried with other seeds. */
 export function reseeded<C extends AnyExperiment>(
   reduce: (config: C) => Iterable<C>,
 ): (config: C) => Iterable<C> {
@@ -131,12 +131,15 @@ export function reseeded<C extends AnyExperiment>(
   };
 }
 
-/** A seed that is easy to remember. */
+/** Tries seeds that are easy to remember. */
 function* smallerSeed<C extends AnyExperiment>(config: C): Generator<C, void> {
   for (let seed = 1; seed < Math.min(10, config.seed ?? 10); seed++) yield { ...config, seed };
 }
 
-/** @param own What simplifies the sections of the kind. */
+/**
+ * All reductions of a kind, in the order in which they are tried.
+ * @param own The reductions of the kind's own sections.
+ */
 export function reductionsWith<K extends KindName>(
   own: readonly Reduction<K>[],
 ): readonly Reduction<K>[] {

@@ -1,4 +1,4 @@
-/** An experiment with some of its nodes only: the core of shrinking. */
+/** Removes and renames the nodes of an experiment, which is the core of shrinking. */
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord } from '../../wire/shape.ts';
 import { valueAt } from '../config/problem.ts';
@@ -8,9 +8,9 @@ import { regionsOf } from '../delays.ts';
 import type { AnyExperiment } from '../experiment.ts';
 
 /**
- * The same experiment with its nodes, their regions and its liars by id. Nodes that are left out later
- * then change nothing for the others: streams of chance go by id.
- * @param config With inputs that were drawn already.
+ * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so
+ * removing a node afterwards changes nothing for the others.
+ * @param config An experiment whose inputs have already been drawn.
  */
 export function named<C extends AnyExperiment>(config: C): C;
 export function named(config: AnyExperiment): object {
@@ -32,7 +32,7 @@ export function named(config: AnyExperiment): object {
   };
 }
 
-/** The nodes called n1, n2, ... by position. Other names mean other streams of chance. */
+/** Renames the nodes to n1, n2, ... by position. This changes their random streams. */
 export function renumbered<C extends AnyExperiment>(config: C): C;
 export function renumbered(config: AnyExperiment): object {
   const { nodes } = config;
@@ -57,7 +57,7 @@ export function renumbered(config: AnyExperiment): object {
   };
 }
 
-/** `named` undone where the ids are n1, n2, ...: the short form, for people. */
+/** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
 export function counted<C extends AnyExperiment>(config: C): C;
 export function counted(config: AnyExperiment): object {
   const places = nodePlaces(config);
@@ -78,9 +78,9 @@ export function nodeIdsOf(config: AnyExperiment): readonly NodeId[] {
 }
 
 /**
- * Leaves out all nodes but `keep`, with their inputs and faults.
- * @param config As `named` gives it.
- * @param f How many of them may fail, for kinds that say so.
+ * Removes all nodes except `keep`, together with their inputs and faults.
+ * @param config As `withExplicitNodes` returns it.
+ * @param f The new number of tolerated faults, for kinds that have one.
  */
 export function restrict<C extends AnyExperiment>(
   config: C,
@@ -109,7 +109,7 @@ export function restrict(config: AnyExperiment, keep: ReadonlySet<NodeId>, f?: n
   };
 }
 
-/** The network, with the region of each node under its new name; without those that get none. */
+/** The section `network` with each node's region under its new id. Nodes that get no new id are dropped. */
 function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const { network } = config;
   const { delayMs } = network;
@@ -121,7 +121,7 @@ function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undef
   return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
 }
 
-/** The section that is named like the kind, with another f, and inputs of the nodes that are kept. */
+/** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
 function ownSection(
   config: AnyExperiment,
   keep: ReadonlySet<NodeId>,

@@ -1,4 +1,4 @@
-/** A file of the user's with all that it imports, as one text that any node can run. */
+/** Bundles a user's file and all that it imports into one text that any node can run. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
@@ -6,34 +6,35 @@ import { dirname, relative, resolve } from 'node:path';
 import type * as esbuild from 'esbuild';
 import { LabError, errorText } from '../../core/errors.ts';
 
-/** The first line of a bundle: a run that is repeated from its folder takes it as it is. */
+/** The first line of every bundle. A run that is repeated from its folder recognizes it, and does not bundle again. */
 const BUNDLED = '// A protocol with all that it imports, bundled by Murmuration.\n';
 
 interface Built {
   readonly code: string;
-  /** All files that it was made of. */
+  /** The source files of the bundle. */
   readonly files: readonly string[];
 }
 
-/** Bundling takes some 10 ms, and a search plans thousands of runs. */
+/** Bundles by path. Bundling takes about 10 ms, and a search plans thousands of runs. */
 const known = new Map<string, Built & { readonly stamp: string }>();
 
-/** The name of a code in the trace: the run folder has it as a file. */
+/** The digest that stands for a bundle in the trace. The run folder holds the bundle itself. */
 export function digestOf(code: string): string {
   return `sha256:${createHash('sha256').update(code).digest('hex')}`;
 }
 
-/** The last line of a bundle. It changes with every comment. */
+/** The source map in the last line of a bundle. It changes even if only a comment does. */
 const MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
 
-/** Whether two bundles do the same. */
+/** Whether two bundles are equal except for their source maps. */
 export function isSameCode(a: string, b: string): boolean {
   return a.replace(MAP, '') === b.replace(MAP, '');
 }
 
 /**
+ * Bundles a file, or returns the cached bundle if no source file has changed.
  * @param field The field of the experiment that names the file.
- * @throws {LabError} `ERR_PROTOCOL` with places in the user's files.
+ * @throws {LabError} `ERR_PROTOCOL` with positions in the user's files.
  */
 export function bundle(file: string, field: string): string {
   const before = known.get(file);
@@ -49,7 +50,7 @@ export function bundle(file: string, field: string): string {
   return found.code;
 }
 
-/** Changes when any of the files does, or is gone. */
+/** A text that changes when any of the files is modified or deleted. */
 function stampOf(files: readonly string[]): string {
   const stamps = files.map((file) => {
     const { mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? { mtimeMs: 0, size: -1 };
@@ -59,13 +60,13 @@ function stampOf(files: readonly string[]): string {
 }
 
 function built(file: string): Built {
-  // Loaded only when it is needed.
+  // esbuild is loaded only when it is needed.
   const { buildSync }: typeof esbuild = createRequire(import.meta.url)('esbuild');
   const folder = dirname(resolve(file));
   try {
     const { outputFiles, metafile } = buildSync({
       entryPoints: [resolve(file)],
-      // The paths of modules in the code begin here: it must not depend on where the command was started.
+      // Module paths in the bundle are relative to this folder, so that they do not depend on the working directory.
       absWorkingDir: folder,
       bundle: true,
       write: false,
@@ -88,7 +89,10 @@ function built(file: string): Built {
   }
 }
 
-/** The errors of esbuild, one per line, each with its place. @param folder Where its paths begin. */
+/**
+ * Formats the errors of esbuild, one per line, each with its position; undefined for other errors.
+ * @param folder The folder to which esbuild's paths are relative.
+ */
 function buildErrors(error: unknown, folder: string): string | undefined {
   const errors: unknown =
     typeof error === 'object' && error !== null ? Reflect.get(error, 'errors') : undefined;

@@ -1,4 +1,4 @@
-/** Reads the records of failed user handlers and checks for them, in every kind of experiment that runs user code. */
+/** The check `no-errors` and the `threw` records that it reads, for every kind that runs user code. */
 import { duration } from '../../checkers/rounding.ts';
 import { conclude, type Outcome } from '../../checkers/finding.ts';
 import { count } from '../../checkers/wording.ts';
@@ -6,17 +6,17 @@ import type { NodeId } from '../../core/ids.ts';
 import { asRecord, asString } from '../../wire/shape.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** A node as its handlers left it. */
+/** What the check needs to know about a node that ran a user's handlers. */
 export interface HandlerNode {
   readonly id: NodeId;
   readonly threw: ThrownFact | undefined;
-  /** What the process of the handlers showed at the end. */
+  /** The final view of the node's process. */
   readonly view: Readonly<Record<string, unknown>>;
 }
 
 /**
- * `no-errors`: no handler threw, none ran for ever, and no promise rejection went unhandled.
- * @param cut Why the end of the run is not known, if it is not.
+ * `no-errors`: no handler threw, none ran forever, and no promise rejection went unhandled.
+ * @param incompleteReason Why the end of the run is unknown, if it is.
  */
 export function checkHandlers(nodes: readonly HandlerNode[], cut: string | undefined): Outcome {
   const told = ({ id, threw }: HandlerNode): string => {
@@ -34,7 +34,7 @@ export function checkHandlers(nodes: readonly HandlerNode[], cut: string | undef
   });
 }
 
-/** What a node tells at the end, as no later step did. */
+/** A rejection in a node's last step appears only in its final view, because no later step could report it. */
 function rejectedAt(id: NodeId, rejected: unknown): readonly string[] {
   if (rejected === undefined) return [];
   const { text, where, on } = asRecord(rejected, 'rejected');
@@ -50,11 +50,11 @@ function placeText(where: unknown): string {
 export interface ThrownFact {
   readonly at: number;
   readonly text: string;
-  /** In the user's files; null: not known. */
+  /** The position in the user's files; null if unknown. */
   readonly where: string | null;
-  /** The event that it was about. */
+  /** The event that the handler was processing. */
   readonly on: string;
-  /** It did not answer in time, possibly because the machine was overloaded. */
+  /** The program did not answer in time, possibly because the machine was overloaded. */
   readonly isStarved: boolean;
 }
 

@@ -3,21 +3,24 @@ import { distance } from 'fastest-levenshtein';
 import { LabError } from '../../core/errors.ts';
 import { Realm } from '../../protocol/realm.ts';
 
-/** What the lab looks for in a file. */
+/** What the lab expects a user's file to export. */
 export interface ExportShape {
-  /** Functions that it calls. */
+  /** The functions that the lab calls. */
   readonly handlers: readonly string[];
-  /** What else it reads. */
+  /** The other exports that the lab reads. */
   readonly others: readonly string[];
-  /** One of these must be there. */
+  /** At least one of these must be exported. */
   readonly needed: readonly string[];
-  /** How such a file looks. */
+  /** A minimal default export, for error messages. */
   readonly example: string;
-  /** What others of its kind have, and would do nothing here. */
+  /** Exports that belong to other sorts of user files, and would have no effect in this one. */
   readonly foreign?: readonly string[];
 }
 
-/** @throws {LabError} `ERR_PROTOCOL` when the file holds something else. */
+/**
+ * Evaluates a bundle and returns its exports.
+ * @throws {LabError} `ERR_PROTOCOL` if evaluation fails, or the exports do not fit the shape.
+ */
 export function exportsOf(
   code: string,
   file: string,
@@ -34,7 +37,7 @@ export function exportsOf(
   const names = Object.keys(parts);
   const known = [...handlers, ...others];
   for (const name of names) {
-    // Whatever a file has besides, its handlers can use.
+    // Unknown exports are allowed, because handlers may use them, unless they look like a misspelled known one.
     const near = known.includes(name) ? undefined : meant(name, known);
     if (near !== undefined && !names.includes(near)) {
       throw refuse(`${file}: ${name} is never called; did you mean ${near}?`);
@@ -60,7 +63,7 @@ function refuse(text: string): LabError {
   return new LabError('ERR_PROTOCOL', text);
 }
 
-/** The part that a name is close to: `onMessage` means `message`. */
+/** The known export that a name was probably meant to be: `message` for `onMessage`. */
 function meant(name: string, known: readonly string[]): string | undefined {
   const bare = name
     .replace(/^(?:on|handle)_?(?=[A-Z_])/, '')

@@ -6,7 +6,6 @@ import { idOf, idsOf, objectOf } from '../../checkers/fields.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** The faults that kill. */
 const KILLING: readonly unknown[] = ['crash', 'restart'];
 
 export class DeadNodes {
@@ -23,7 +22,7 @@ export class DeadNodes {
   }
 }
 
-/** Whether a record of the schedule tells of a fault that ends processes, or of its end. */
+/** Whether a `fault` record is about the start or the end of a fault that kills processes. */
 export function isKillRecord({ action }: TraceRecord): boolean {
   return KILLING.includes(objectOf(action)?.['kind']);
 }
@@ -45,13 +44,13 @@ export function killedBy(record: TraceRecord): readonly NodeId[] {
 }
 
 /**
- * When each death happened, by its record `gone`. Over TCP that is written up to half a second later: the node itself
- * has told of a planned crash, and the schedule of a kill.
+ * The true time of each death, by its `gone` record. Over TCP that record is written up to half a second late, but the
+ * node's own `crash` record or the schedule's `fault` record has the earlier time.
  */
 export function deathTimes(records: readonly TraceRecord[]): ReadonlyMap<TraceRecord, number> {
   const times = new Map<TraceRecord, number>();
   const killed = new Map<NodeId, number>();
-  /** A killed node may have done something more before the signal came. */
+  /** A killed node may have taken further steps before the signal arrived. */
   const lastSeen = new Map<NodeId, number>();
   for (const record of records) {
     const { kind, node, at } = record;

@@ -1,7 +1,7 @@
 /** Describes the output of a user's handlers for all views of a run. */
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** The line of a `log` or `threw` record; undefined for others. */
+/** Describes a `log` or `threw` record of user code; undefined for other records. */
 export function handlerText({ kind, node, text, where }: TraceRecord): string | undefined {
   const words = typeof text === 'string' ? `: ${text}` : '';
   if (kind === 'log') return words === '' ? undefined : `${node}${words}`;

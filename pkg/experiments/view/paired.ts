@@ -1,4 +1,4 @@
-/** The messages of a run: each send with its receipt. */
+/** Reconstructs the messages of a run from its trace, by pairing each send with its receipt. */
 import { countOf, heardOf } from '../../checkers/fields.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
@@ -9,19 +9,20 @@ export type PairedMessage = Omit<TracedMessage, 'id'>;
 /** Some or all messages of a run, in order of sending. */
 export interface PairedMessages {
   readonly shown: readonly PairedMessage[];
-  /** How many there were in all, and how many of them faults dropped. */
+  /** The number of messages in the whole run, and how many of them were dropped by faults. */
   readonly sent: number;
   readonly dropped: number;
 }
 
+/** The part of a run's messages that is wanted. */
 export interface Stretch {
-  /** The first message that is wanted was sent then. */
+  /** The range starts with the first message sent at or after this time. */
   readonly fromMs: number;
-  /** At most this many are read. Earlier ones are added if fewer follow. */
+  /** The most messages to read. If fewer follow `fromMs`, the range starts earlier. */
   readonly max: number;
 }
 
-/** From the records that `trace.level: full` adds. What is not wanted takes no memory. */
+/** Pairs the message records that `trace.level: full` adds. Messages outside the range take no memory. */
 export function pairedMessages(
   records: readonly TraceRecord[],
   { fromMs, max }: Stretch,
@@ -37,7 +38,7 @@ export function pairedMessages(
   const shown: PairedMessage[] = [];
   const reader = new MessageReader((message) => {
     const { sentMs, receivedMs, fate } = message;
-    // Clocks of nodes differ, so a receipt may seem to come before its sending.
+    // The clocks of nodes differ, so a message may seem to arrive before it was sent.
     const at = fate === 'received' ? Math.max(sentMs, receivedMs ?? sentMs) : null;
     shown.push({ ...message, receivedMs: at });
   });
@@ -53,16 +54,17 @@ export function pairedMessages(
   return { shown: shown.toSorted((a, b) => a.sentMs - b.sentMs), sent, dropped };
 }
 
-/** How many messages a record tells the sending of. */
+/** How many sent messages a record stands for. */
 function copiesIn({ kind, copies }: TraceRecord): number {
   if (kind === 'drop') return 1;
   return kind !== 'send' ? 0 : typeof copies === 'number' ? copies : 1;
 }
 
 /**
- * What is known without these records: a value that a node used had been sent when the round of its sender began.
- * @param told The kind of record that names in `heard` what was used: `round` has the values of the round before,
- *   `adjust` those of its own.
+ * Infers messages from a trace without message records: a value that a node used was sent when its sender began that
+ * round.
+ * @param recordKind The kind of record whose field `heard` lists the used values. A `round` record lists those of the
+ *   previous round, an `adjust` record those of its own.
  */
 export function heardMessages(
   records: readonly TraceRecord[],
@@ -70,7 +72,7 @@ export function heardMessages(
 ): readonly PairedMessage[] {
   /** By node: when each of its rounds began. */
   const begun = new Map<NodeId, number[]>();
-  /** When the first node began a round: some liars do not say when they do. */
+  /** By round: when the first node began it. This stands in for liars that do not record their rounds. */
   const first: number[] = [];
   for (const { kind, node, at } of records) {
     if (kind !== 'round') continue;

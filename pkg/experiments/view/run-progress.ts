@@ -1,8 +1,9 @@
-/** How far a run of any kind is, for every way of showing it. */
+/** The phases of a run of any kind, from the first node that joins to the end: as state, and as progress lines. */
 import type { TraceRecord } from '../../trace/record.ts';
 import type { RunEvent } from '../run-event.ts';
 import { DeadNodes } from './dead-nodes.ts';
 
+/** Tracks the phase of a run and its dead nodes. Subclasses read the records of their own kind. */
 export abstract class RunProgress {
   joined = 0;
   connected = 0;

@@ -3,7 +3,7 @@
 /** More curves would blur together. */
 export const CURVES_MAX = 200;
 
-/** At most `max` of them in their order, evenly spaced, the first and the last among them. */
+/** At most `max` evenly spaced items in their order, including the first and the last. */
 export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[] {
   if (items.length <= max) return items;
   return Array.from(
@@ -12,7 +12,7 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
   ).filter((item) => item !== undefined);
 }
 
-/** For captions: how many are not shown; empty when all are. */
+/** A sentence for a caption about how many items are shown, with a leading space; empty if all are. */
 export function leftOut(shown: number, all: number, nouns: string): string {
   return shown === all ? '' : ` ${shown} of the ${all} ${nouns} are shown.`;
 }

@@ -1,4 +1,4 @@
-/** A minimal progress view: lines for a pipe, two lines for a terminal. */
+/** A minimal progress view: one line per event for a pipe, or two redrawn lines for a terminal. */
 import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { DeadNodes } from './dead-nodes.ts';
@@ -11,10 +11,11 @@ const COLUMNS_UNKNOWN = 80;
 export interface StepLinesOptions {
   /** One line that says what is run. */
   readonly head: string;
-  /** The line that a record gives rise to, if any. */
+  /** The progress line for a record, if any. */
   readonly say: (record: TraceRecord) => string | undefined;
 }
 
+/** Serves as both the `RunLines` and the `RunPicture` of a kind. */
 export class StepLines {
   readonly #head: string;
   readonly #say: StepLinesOptions['say'];
@@ -30,14 +31,14 @@ export class StepLines {
     return `${this.#head}\n`;
   }
 
-  /** The lines that an event gives rise to. */
+  /** @returns the lines to print for the event. */
   observe(event: RunEvent): string[] {
     const lines = this.#linesOf(event);
     this.#latest = lines.at(-1) ?? this.#latest;
     return lines;
   }
 
-  /** The picture: what is run, and the latest line. */
+  /** The picture for a terminal: the heading and the latest line. */
   draw(columns: number | undefined): string {
     // The last column stays free: some terminals go on to the next line once it is written.
     const width = (columns || COLUMNS_UNKNOWN) - 1;

@@ -10,8 +10,8 @@ import type { Lens, LensFeature } from '../lens.ts';
 import type { SchedulerName } from './names.ts';
 
 /**
- * The two sides that an adversary tries to keep apart. Liars are on neither side, unless a liar asks for
- * sides of all nodes. Other nodes may be on neither side as well. Ordered by input, lowest first.
+ * The two sides that an adversary tries to keep apart, each ordered by input, lowest first. Liars are on neither side,
+ * unless their strategy requires sides of all nodes. Other nodes may be on neither side as well.
  */
 export interface Sides {
   readonly low: readonly NodeId[];
@@ -27,7 +27,7 @@ export interface AdversaryContext<M, V> {
   readonly correct: readonly NodeId[];
   /** The lying nodes, including this one. */
   readonly liars: readonly NodeId[];
-  /** The range of the correct nodes' inputs: the adversary knows more than it hears. */
+  /** The range of the correct nodes' inputs, which the adversary knows without having received them. */
   readonly inputs: { readonly min: V; readonly max: V } | undefined;
   /**
    * Sides that are fixed for the run. Absent: strategies that need sides derive them from the latest values.
@@ -39,31 +39,30 @@ export interface AdversaryContext<M, V> {
   readonly random: Random;
 }
 
-/** A message and its receiver. */
 export interface LieContext<M> {
   readonly to: NodeId;
   readonly body: M;
 }
 
 /**
- * One liar at work. It may have state. Its state and its messages are bounded by the messages of its honest
- * half.
+ * A strategy as one liar runs it. It may have state. Its state and its messages are bounded by the messages of its
+ * honest half.
  */
 export interface Tongue<M> {
   /** What `to` receives when the honest half would send `body`: any number of messages. */
   say(to: NodeId, body: M): readonly M[];
-  /** Additional messages after the liar has received this one. */
+  /** Additional messages that the liar sends when it receives this one. */
   hear?(from: NodeId, body: M): readonly LieContext<M>[];
 }
 
 interface Described {
-  /** What it does, in one line. */
+  /** What the adversary does, in one line. */
   readonly doc: string;
 }
 
 export interface LiarStrategy extends Described {
   readonly kind: 'liar';
-  /** It never sends wrong values: an omission fault. */
+  /** The liar never sends wrong values: an omission fault. */
   readonly truthful?: true;
   /** Whether all nodes receive the same value, or nothing. Absent: each may receive another value. */
   readonly symmetry?: 'symmetric' | 'benign';
@@ -81,10 +80,10 @@ export interface LiarStrategy extends Described {
   readonly begin: <M, V>(scene: AdversaryContext<M, V>) => Tongue<M>;
 }
 
-/** The input of a scheduler, fixed for a run. */
+/** What a scheduler knows. Fixed for a run. */
 export interface SchedulerScene {
   readonly sides: Sides;
-  /** The number of nodes for whose messages a correct node may not wait. */
+  /** The number of nodes that a correct node cannot wait for. */
   readonly f: number;
   /** The node that `slow-node` slows down. */
   readonly node: NodeId | undefined;
@@ -92,13 +91,13 @@ export interface SchedulerScene {
 
 export interface Scheduler extends Described {
   readonly kind: 'scheduler';
-  /** Makes sure that liars hear all correct nodes before they have to send. */
+  /** Makes sure that liars receive the messages of all correct nodes before they have to send. */
   readonly favoursLiars?: true;
   /** The messages that the protocol must support. */
   readonly needs?: LensFeature;
   /** Whether messages from one node to another are held back. */
   isSlow(scene: SchedulerScene, from: NodeId, to: NodeId): boolean;
-  /** How many times as long as usual a slow message is held back. Absent: once. */
+  /** The multiple of the usual hold time for which this slow message is held back. Default: 1. */
   holds?<M, V>(scene: SchedulerScene, lens: Lens<M, V>, to: NodeId, body: M): number;
 }
 

@@ -4,8 +4,8 @@ import { divisive, isHigh } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
 /**
- * Tries to make a reliable broadcast deliver two values: it sends each half another INIT and ECHO, and the
- * READY that follows from them by the protocol.
+ * Tries to make a reliable broadcast deliver two values: it sends the two halves different INIT and ECHO messages, and
+ * the READY that follows from them by the protocol.
  */
 export const broadcastSplit: LiarStrategy = {
   kind: 'liar',
@@ -38,13 +38,13 @@ export const witnessLies: LiarStrategy = {
 };
 
 /**
- * The only harm that a liar can do in a gradecast: half of the correct nodes see its value with grade 1, the
- * others with grade 0 and count it as 0. All liars do it together in round 0, and attain t / (n - 2t). Then
- * every correct node has detected them, and they have no further effect.
+ * The only harm that a liar can do in a gradecast: half of the correct nodes see its value with grade 1, the others
+ * with grade 0 and count it as 0. All liars do this together in round 0, and attain t / (n - 2t). Then every correct
+ * node has detected them, and they have no further effect.
  *
- * A liar casts its value to n - 2t correct nodes only. The liars add their messages for one of these, the
- * voter. It has then heard of the value from n - t nodes, and votes for it. With the votes of the liars, the
- * nodes that should see the value get t + 1 votes.
+ * A liar casts its value to only n - 2t correct nodes. The liars also quote the value to one of these, the voter, which
+ * then has it from n - t nodes and votes for it. With the votes of the liars, the nodes that should see the value get
+ * t + 1 votes.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */

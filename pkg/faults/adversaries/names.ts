@@ -28,7 +28,7 @@ export const LIAR_NAMES = [
 
 export type LiarName = (typeof LIAR_NAMES)[number];
 
-/** Those that also work with points, which are sent directly and without a clock. */
+/** The liars that also work in agreement on points, whose messages are sent directly and without a clock. */
 export const POINT_LIAR_NAMES = [
   'split-brain',
   'extreme',

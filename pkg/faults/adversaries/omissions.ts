@@ -35,8 +35,8 @@ export const omit: LiarStrategy = {
 };
 
 /**
- * Sends correct messages, but only to the nodes that began on its own side. So the other side hears only its
- * own faulty nodes, which are at the other end of the range, or none. It attains the proven factor of every
+ * Sends correct messages, but only to the nodes that began on its own side. So the other side receives values only from
+ * its own faulty nodes, which are at the other end of the range, or from none. It attains the proven factor of every
  * rule of sync-omission in every round, with the inputs of `test/docs/adversaries/worst-case.ts`.
  */
 export const ownSide: LiarStrategy = {

@@ -1,4 +1,4 @@
-/** The adversaries of a run, as every node gets them. */
+/** The adversaries of a run as data that every node receives, and the timing and link rules that follow from it. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Copies, LinkRule } from '../link-rules.ts';
 import type { Lens } from '../lens.ts';
@@ -42,8 +42,8 @@ export function schedulerOf(strategy: LiarName | undefined): SchedulerName | und
 }
 
 /**
- * The effect of the scheduler on one link; undefined: none.
- * @param f The most faulty nodes.
+ * The rule by which the scheduler delays the messages of one link; undefined if it leaves the link alone.
+ * @param f The number of faulty nodes that the run tolerates.
  */
 export function schedulerRule<M, V>(
   { scheduler, sides = { low: [], high: [] } }: AdversaryPlan,

@@ -17,7 +17,7 @@ export const duplicateStuffing: LiarStrategy = {
   }),
 };
 
-/** How many rounds ahead its messages are, and a round that no run reaches. */
+/** How many rounds ahead `future-flood` sends, and a round that no run reaches. */
 const AHEAD = 8;
 const NEVER = Number.MAX_SAFE_INTEGER;
 
@@ -82,7 +82,7 @@ const VALUES: readonly unknown[] = [
 export const malformed: LiarStrategy = {
   kind: 'liar',
   doc: 'sends odd numbers (NaN, Infinity, 1e308, "string", -0) and messages without some fields',
-  // Each node receives another of these values. Some are numbers, and some cost the link.
+  // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
   partial: true,
   begin: ({ lens, random }) => ({
     say: (_to, body) => [lens.raw(body, VALUES[random.integer(VALUES.length)])],

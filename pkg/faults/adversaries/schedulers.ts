@@ -15,8 +15,8 @@ export const slowSide: Scheduler = {
 };
 
 /**
- * The same with liars: their messages are in time, and they hear all nodes. Together they attain the factor
- * of async-byzantine.
+ * Like `slowSide`, for runs with liars: their messages are in time, and they receive those of all nodes. Scheduler and
+ * liars together attain the factor of async-byzantine.
  */
 export const withhold: Scheduler = {
   kind: 'scheduler',

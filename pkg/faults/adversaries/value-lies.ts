@@ -47,7 +47,7 @@ export function divisive<M, V>(scene: AdversaryContext<M, V>, to: NodeId): V | u
   return high ? range.max : range.min;
 }
 
-/** The side of a node: the given one, or that of its latest value; undefined while unknown. */
+/** Whether a node is on the high side: by the fixed sides, or else by its latest value; undefined while unknown. */
 export function isHigh<M, V>(
   { sides, knowledge, lens }: AdversaryContext<M, V>,
   to: NodeId,
@@ -62,10 +62,10 @@ export function isHigh<M, V>(
 }
 
 /**
- * The strongest lie in the asynchronous models. The scheduler `withhold` hides f correct values of each side
- * from the other, so no node can end its round without the liars. They can therefore hear all nodes before
- * they send. It attains the proven factor of every rule in every round, when m of the correct inputs are 0
- * and the others 1, with m = 1 for `select` and `midpoint` and m = 2f for `mean`.
+ * The strongest lie in the asynchronous models. The scheduler `withhold` hides f correct values of each side from the
+ * other, so no node can end its round without the liars. The liars can therefore wait for all nodes before they send.
+ * It attains the proven factor of every rule in every round, when m of the correct inputs are 0 and the others 1, with
+ * m = 1 for `select` and `midpoint` and m = 2f for `mean`.
  */
 export const withholdAndSplit: LiarStrategy = {
   kind: 'liar',
@@ -88,7 +88,7 @@ export const extreme: LiarStrategy = {
 /** Beyond this, differences of doubles overflow. Random values stay within three times this number. */
 const RANDOM_MAX = 1e307;
 
-/** Sends a random number, another one to each node. */
+/** Sends each node a different random number. */
 export const random: LiarStrategy = {
   kind: 'liar',
   doc: 'sends every node another random number, up to one spread outside the correct values',
@@ -169,7 +169,7 @@ export const equivocate: LiarStrategy = {
  * values from outside its side, and keeps its own. If the liars do not cut the graph, the sides are the
  * halves by input, and the attack fails.
  *
- * The liars use the range of the inputs, as they may not hear the nodes to which they send.
+ * The liars use the range of the inputs, as they may receive nothing from the nodes to which they send.
  *
  * Source: Vaidya, Tseng, Liang 2012, proof of necessity.
  */

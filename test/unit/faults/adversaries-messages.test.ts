@@ -1,11 +1,11 @@
-/** Liars that change which messages there are, or what they say beside the value. */
+/** Liars that add or omit messages, or change fields other than the value. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { float } from '../../../pkg/agreement/arithmetic.ts';
 import { ids } from '../../support/fakes.ts';
 import { init, liar, n, value, type Message } from '../../support/liars.ts';
 
-describe('liars that speak more or less than they should', () => {
+describe('liars that send more or fewer messages than they should', () => {
   const stage = { arithmetic: float, values: [0, 1] };
 
   it('own-side tells the truth to those that began on its side, faulty ones among them', () => {

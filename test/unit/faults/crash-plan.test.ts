@@ -13,7 +13,7 @@ function draw(seed: number, count: number, budget: number, probability: number):
   return drawCrashPlan({ candidates: nodes(count), budget, probability, random });
 }
 
-/** What every node draws, when the budget keeps none from crashing. */
+/** The draw of every node, with a budget that lets all of them crash. */
 const allDraws = (seed: number, count: number, probability: number): CrashDraw[] =>
   draw(seed, count, count, probability);
 

@@ -1,4 +1,4 @@
-/** When a liar speaks. */
+/** When a rushing liar sends its messages. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';

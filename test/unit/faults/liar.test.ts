@@ -22,7 +22,7 @@ import {
   type Message,
 } from '../../support/lying-node.ts';
 
-/** Strategies that replace the value of every message, or say nothing. */
+/** Strategies that replace the value of every message, or send nothing. */
 const ONE_FOR_ONE = [
   'split-brain',
   'extreme',
@@ -33,14 +33,14 @@ const ONE_FOR_ONE = [
   'silent',
 ] as const satisfies readonly LiarName[];
 
-/** What a random liar says when it knows one value. */
+/** The values that a random liar sends when it knows one value. */
 const claims = (seed: number): string[] => {
   const node = lyingNode(scripted([], toAll(0, 0.5)), { strategy: 'random', seed });
   node.step(hears('n1', 0, 1), NOW);
   return sends(node.step(START, NOW));
 };
 
-/** What a message is, but for its value, and whom it is for. */
+/** Identifies a send by everything but its value. */
 function address({ to, body }: Extract<Effect<Message>, { kind: 'send' }>): string {
   return `${to} ${body.kind} ${body.round}`;
 }

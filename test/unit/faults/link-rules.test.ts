@@ -19,7 +19,7 @@ const NONE: NetworkFaults = {
   reorder: 0,
 };
 
-/** What becomes of so many messages of one link. */
+/** The delivered copies of each of a number of messages on one link. */
 function verdicts(
   faults: Partial<NetworkFaults>,
   { count = MESSAGES, from = 'n1', to = 'n2', seed = 1 } = {},
@@ -164,7 +164,7 @@ describe('linkRules', () => {
   });
 });
 
-describe('judge', () => {
+describe('applyLinkRules', () => {
   it('asks the rules in their order, each about what the one before left', () => {
     const asked: unknown[] = [];
     const rule = (name: string, result: number[]) => ({

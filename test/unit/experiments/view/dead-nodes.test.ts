@@ -24,7 +24,7 @@ const fault = (at: number, kind: string, turn: string, ...nodes: readonly Json[]
 
 const END = record(2000, 'end', { orderly: true, cause: 'over', runMs: 2000 });
 
-describe('what is told of the end of a fault', () => {
+describe('the text for the end of a fault', () => {
   const deaths: Readonly<Record<string, TraceRecord>> = {
     'has told of its crash': record(100, 'crash', { afterSends: 3 }, n2),
     'was killed by the schedule': fault(100, 'crash', 'begin', 'n2'),
@@ -56,7 +56,7 @@ describe('a death in the report', () => {
   const gone = record(500, 'gone', { id: 'n2', planned: true, cause: 'its link is down' });
   const ids = [n1, n2];
 
-  /** When the row of the node says that it is dead, and when it marks the death. */
+  /** When the node's band of death begins, and when its crash is marked. */
   const drawn = (...before: readonly TraceRecord[]): readonly unknown[] => {
     const records = [...before, gone, END];
     const figure = messagesFigure(records, {

@@ -21,7 +21,7 @@ function linesOf(messages: readonly PairedMessage[]): string[] {
   });
 }
 
-describe('pairedMessages', () => {
+describe('pairMessages', () => {
   it('finds the receipt of each message by its content, the earliest first', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', body: body(1) }, 1)
@@ -46,7 +46,7 @@ describe('pairedMessages', () => {
   });
 });
 
-describe('a stretch of the messages', () => {
+describe('a range of the messages', () => {
   const { records } = new Trace()
     .add('n1', 'send', { to: 'n2', id: 1, body: body(1) }, 1)
     .add('n1', 'drop', { to: 'n3', body: body(1) }, 2)
@@ -68,7 +68,7 @@ describe('a stretch of the messages', () => {
   });
 });
 
-describe('heardMessages', () => {
+describe('inferMessages', () => {
   it('draws a value from the beginning of its round to its use', () => {
     const { records } = new Trace()
       .add('n1', 'round', { round: 0, value: 1, heard: [] }, 1)

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { cut, number, wrap } from '../../../../pkg/experiments/view/text.ts';
 
-describe('number', () => {
+describe('formatSignificant', () => {
   const cases: readonly [value: number, want: string][] = [
     [0, '0'],
     [-0, '0'],
@@ -73,7 +73,7 @@ describe('wrap', () => {
   });
 });
 
-describe('cut', () => {
+describe('truncate', () => {
   it('marks what it cuts off, and keeps to one line', () => {
     expect(cut('  just fits', 11)).to.equal('  just fits');
     expect(cut('  too long', 9)).to.equal('  too lo…');
