@@ -11,7 +11,7 @@ import type { RunHistory } from './run-history.ts';
 export const UNLIKELY = 1e-6;
 
 /** How soon a protocol makes something happen. */
-export interface ProtocolPace {
+interface ProtocolPace {
   /** The longest time until the event when no message is lost. */
   readonly firstMs: number;
   /** The longest time between two attempts. */

@@ -1,6 +1,10 @@
 /**
- * What a kind of experiment is made of. `registry.ts` lists them all; loading, planning, running, judging and
- * showing a run know its kind by this interface alone.
+ * The interface between the lab and a kind of experiment, such as agreement or gossip. The lab loads, plans, runs,
+ * judges and shows an experiment through `Kind` alone; only the code that runs on nodes is apart, in `NodeProgram`.
+ *
+ * A file is parsed into an `Experiment`, which becomes an `ExperimentConfig` once it is valid and has a name. A seed
+ * turns that into an `ExperimentPlan`. The run of the plan leaves a trace, from which the `Result` follows.
+ * `registry.ts` lists the kinds, and `clocks/kind.ts` is a complete example.
  */
 import type { Exploration, ExploreLimits } from '../sim/explore/explorer.ts';
 import type { Figure } from '../report/page.ts';
@@ -23,85 +27,116 @@ import type {
 } from './experiment.ts';
 
 export interface Kind<K extends KindName> {
-  /** Its place in lists and in the manual. */
-  readonly order: number;
-  /** The fields of its experiment file. */
-  readonly schema: KindTypes[K]['schema'];
-  /** What it is about, in one line. */
+  /** What the kind studies, in one line. */
   readonly doc: string;
-  /** The sections that tell what is meant where a file names no kind. */
-  readonly sections: readonly string[];
-  /** Stand-ins for the required fields, while other mistakes of a file are looked for. */
-  readonly standIn: Readonly<Record<string, object>>;
-  /** Section and field of the list of what each node starts with. */
-  readonly inputsAt?: readonly [section: string, field: string];
-  /** The rules that join several fields, in the order of the documentation. */
+  /** The kind's position in lists and in the manual. */
+  readonly order: number;
+
+  // Loading the experiment file
+
+  /** Parses the fields of the file, each by itself. */
+  readonly schema: KindTypes[K]['schema'];
+  /** The rules that relate several fields to each other, in the order of the documentation. */
   readonly rules: readonly ConfigRule<Experiment<K>>[];
-  /** Why no guarantee holds for a valid experiment that breaks the conditions of its model on request. */
+  /** The kind's own top-level sections. They identify the kind of a file that has no field `experiment`. */
+  readonly sections: readonly string[];
+  /**
+   * Valid values for the required fields, by section. They replace missing or broken fields, so that validation can go
+   * on and report the other mistakes of a file as well.
+   */
+  readonly standIn: Readonly<Record<string, object>>;
+  /**
+   * Why no guarantee holds for a valid experiment that deliberately breaks the conditions of its model; undefined if
+   * it meets them.
+   */
   readonly outsideModel?: (experiment: Experiment<K>) => string | undefined;
-  readonly checks: readonly Pick<Check<never>, 'name' | 'doc' | 'final'>[];
-  /** The same experiment with absolute paths, for kinds that name files. */
-  readonly atPlace?: (config: ExperimentConfig<K>, folder: string) => ExperimentConfig<K>;
-  /** Files that a run needs to be repeated, and the experiment as it names them in its folder. */
-  readonly filesOf?: (plan: ExperimentPlan<K>) =>
-    | {
-        readonly files: Readonly<Record<string, string>>;
-        readonly inFolder: (config: ExperimentConfig<K>) => ExperimentConfig<K>;
-      }
-    | undefined;
-  /** Draws what the nodes are handed. The same experiment and random numbers give the same plan. */
+
+  // Planning and running
+
+  /** Draws the plan that every node receives. The same experiment and random stream give the same plan. */
   readonly plan: (
     config: ExperimentConfig<K>,
     context: PlanContext,
   ) => Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>;
+  /** The input of each node in a plan; undefined if the nodes have no inputs. */
+  readonly inputsOf: (plan: ExperimentPlan<K>) => InputsById | undefined;
+  /** The field of the file that lists the inputs. The run folder's copy of the file has the drawn inputs there. */
+  readonly inputsAt?: readonly [section: string, field: string];
+  /** Creates the monitor that decides when a run is over. */
+  readonly monitor: (plan: ExperimentPlan<K>) => RunMonitor;
+
+  // Judging and showing
+
+  /** Describes the kind's checks, for help texts and reports. `report` runs them. */
+  readonly checks: readonly Pick<Check<never>, 'name' | 'doc' | 'final'>[];
+  /** Judges a trace, and returns the kind's part of the result: verdict, findings and measurements. */
+  readonly report: (
+    setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>,
+    records: Iterable<TraceRecord>,
+  ) => Report<Result<K>>;
+  readonly view: KindView<K>;
+
+  // Running many times
+
+  /** Supports the search for failing seeds, shrinking and sweeps. */
+  readonly search: KindSearch<K>;
   /**
-   * The plan with another text in place of the code of a user, if it has any: the trace holds a digest, and the run
-   * folder the code.
+   * Model-checks a plan by trying all orders of events; absent if the kind does not support that.
+   * @throws {LabError} `ERR_EXPLORE` if this experiment cannot be explored.
+   */
+  readonly explore?: (setup: RunSetup<ExperimentPlan<K>>, limits: ExploreLimits) => Exploration;
+
+  // Only for kinds whose experiments can name files of user code
+
+  /** The same experiment with its paths resolved against `folder`. */
+  readonly atPlace?: (config: ExperimentConfig<K>, folder: string) => ExperimentConfig<K>;
+  /** The user code that the run folder needs to repeat a run; undefined if the plan has none. */
+  readonly filesOf?: (plan: ExperimentPlan<K>) => UserCodeFiles<K> | undefined;
+  /**
+   * The same plan with `change` applied to each bundle of user code in it. The trace stores a digest in place of each
+   * bundle, and a stored run gets the bundles back from its folder.
    */
   readonly withCode?: (
     plan: ExperimentPlan<K>,
     change: (code: string) => string,
   ) => ExperimentPlan<K>;
-  /** What the nodes of a plan start with; undefined where they start with nothing. */
-  readonly inputsOf: (plan: ExperimentPlan<K>) => InputsById | undefined;
-  readonly monitor: (plan: ExperimentPlan<K>) => RunMonitor;
-  /** The verdict and the tables of a run, from its trace. */
-  readonly report: (
-    setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>,
-    records: Iterable<TraceRecord>,
-  ) => Report<Result<K>>;
-  readonly search: KindSearch<K>;
-  /**
-   * Explores all orders of events; absent for kinds that do not allow it.
-   * @throws {LabError} `ERR_EXPLORE` when this experiment does not.
-   */
-  readonly explore?: (setup: RunSetup<ExperimentPlan<K>>, limits: ExploreLimits) => Exploration;
-  readonly view: KindView<K>;
 }
 
-/** What people see of a run. */
+/** The copies of user code in a run folder. */
+interface UserCodeFiles<K extends KindName> {
+  /** The content of each file, by its name in the run folder. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The same experiment with its paths pointing to these copies. */
+  readonly inFolder: (config: ExperimentConfig<K>) => ExperimentConfig<K>;
+}
+
+/** How a run is shown: its progress while it goes on, and its result afterwards. */
 export interface KindView<K extends KindName> {
-  /** While it goes on, line by line. */
+  /** Creates the progress view that prints line after line, for pipes and logs. */
   readonly lines: (config: ExperimentConfig<K>, seed: number) => RunLines;
-  /** The same, redrawn in place on a terminal. */
+  /** Creates the progress view that is redrawn in place, for terminals. */
   readonly picture: (config: ExperimentConfig<K>, seed: number) => RunPicture;
-  /** The summary lines that give the outcome of the run. */
-  readonly outcome: (result: Result<K>, width: number) => readonly string[];
-  /** What came of the run, in one sentence that claims no more than the checks found. */
+  /** The outcome of the run in one sentence, which claims no more than the checks found. */
   readonly summary: (result: Result<K>) => string;
-  /** What can be seen of a run, the most telling first. The run may still go on. */
-  readonly figures: (plan: ExperimentPlan<K>, records: readonly TraceRecord[]) => readonly Figure[];
-  /** Further summary lines, shown before those about messages and time. */
+  /** The outcome in numbers, for `--details`, as lines of at most `width` columns. */
+  readonly outcome: (result: Result<K>, width: number) => readonly string[];
+  /** Further lines for `--details`, shown before the lines about messages and time. */
   readonly more?: (result: Result<K>, width: number) => readonly string[];
+  /** The figures of a run, the most informative first. The trace may still be incomplete. */
+  readonly figures: (plan: ExperimentPlan<K>, records: readonly TraceRecord[]) => readonly Figure[];
 }
 
+/** A progress view that only appends lines. */
 export interface RunLines {
+  /** The heading that says what is being run. */
   head(): string;
-  /** The lines that an event gives rise to. */
+  /** @returns the lines to print for the event. */
   observe(event: RunEvent): readonly string[];
 }
 
+/** A progress view that is redrawn as a whole. */
 export interface RunPicture {
   observe(event: RunEvent): unknown;
+  /** @param columns The width of the terminal, if it is known. */
   draw(columns: number | undefined): string;
 }

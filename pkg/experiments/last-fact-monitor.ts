@@ -3,7 +3,7 @@ import { millis, type NodeId } from '../core/ids.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import type { Conclusion, RunMonitor } from './run-monitor.ts';
 
-export interface LastFactOptions {
+interface LastFactOptions {
   readonly ids: readonly NodeId[];
   /** No facts are expected from these nodes. */
   readonly liars: readonly NodeId[];

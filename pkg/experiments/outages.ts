@@ -20,7 +20,7 @@ export interface Absence extends Span {
 }
 
 /** A period in which a fault affected a group of nodes. */
-export interface GroupFault extends Span {
+interface GroupFault extends Span {
   readonly group: ReadonlySet<NodeId>;
   /** The share of messages that the fault affects, and their delay in ms; each is 0 where it does not apply. */
   readonly share: number;

@@ -12,7 +12,7 @@ import { canLose, resolveSchedule } from './schedule.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from './experiment.ts';
 import type { RunPlan, Drawn } from './plan.ts';
 
-export interface PlanOptions {
+interface PlanOptions {
   /** Faults may be injected during the run (`EngineContext.control`). */
   readonly disturbed?: boolean;
 }

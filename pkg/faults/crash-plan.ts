@@ -2,13 +2,9 @@
  * Which nodes crash, and after which of their sends. This is fixed before the run. So the budget holds
  * without any coordination, and a replay crashes the same nodes at the same sends.
  */
+import type { CrashPoint } from '../core/crash-point.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
-
-export interface CrashDraw {
-  readonly node: NodeId;
-  readonly afterSends: number;
-}
 
 /**
  * Draws the crashes of a run. For every candidate it draws the number of sends until a crash, if each send is followed
@@ -24,7 +20,7 @@ export function drawCrashPlan(options: {
   readonly budget: number;
   readonly probability: number;
   readonly random: Random;
-}): CrashDraw[] {
+}): CrashPoint[] {
   const { candidates, budget, probability, random } = options;
   return candidates
     .map((node) => ({

@@ -32,7 +32,7 @@ export interface Claim<V> {
  * The values of others that a message reports: in the second phase of a gradecast the values heard, in the
  * third the values voted for.
  */
-export interface Quoted<V> {
+interface Quoted<V> {
   readonly phase: 'heard' | 'vote';
   readonly values: readonly (readonly [NodeId, V])[];
 }

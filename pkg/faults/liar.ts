@@ -22,7 +22,7 @@ import type { Lens } from './lens.ts';
  */
 export type Rush = 'at-once' | 'in-round' | 'last';
 
-export interface LiarOptions<M, V> {
+interface LiarOptions<M, V> {
   readonly self: NodeId;
   readonly strategy: LiarStrategy;
   readonly lens: Lens<M, V>;

@@ -3,9 +3,6 @@
  * every set and its complement are positive integers.
  */
 
-/** Members are below this, so that every set and its complement are positive integers. */
-export const BITSET_MAX = 30;
-
 /** The set {0, ..., n - 1}, for n up to 30. */
 export function firstBits(n: number): number {
   return (1 << n) - 1;

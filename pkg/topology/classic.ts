@@ -2,22 +2,22 @@
  * The graphs of the Gossip Glomers challenges. All are symmetric, with neighbours in the same order as in
  * Maelstrom. Source: Maelstrom, `workload/broadcast.clj`.
  */
-import type { Graph } from './graph.ts';
+import { indicesBelow, type Graph } from './graph.ts';
 
 /** Every node is a neighbour of every other. */
 export function total(n: number): Graph {
-  return nodes(n).map((i) => nodes(n).filter((j) => j !== i));
+  return indicesBelow(n).map((i) => indicesBelow(n).filter((j) => j !== i));
 }
 
 /** Node i is a neighbour of i - 1 and i + 1. */
 export function line(n: number): Graph {
-  return nodes(n).map((i) => [i - 1, i + 1].filter((j) => j >= 0 && j < n));
+  return indicesBelow(n).map((i) => [i - 1, i + 1].filter((j) => j >= 0 && j < n));
 }
 
 /** A square of side ceil(sqrt n), filled row by row. Neighbours: down, up, right, left, where they exist. */
 export function grid(n: number): Graph {
   const side = Math.ceil(Math.sqrt(n));
-  return nodes(n).map((i) => {
+  return indicesBelow(n).map((i) => {
     const column = i % side;
     const beside = [column + 1 < side ? i + 1 : -1, column > 0 ? i - 1 : -1];
     return [i + side, i - side, ...beside].filter((j) => j >= 0 && j < n);
@@ -29,13 +29,9 @@ export function grid(n: number): Graph {
  * children.
  */
 export function tree(n: number, branching: number): Graph {
-  return nodes(n).map((i) => {
+  return indicesBelow(n).map((i) => {
     const parent = i === 0 ? [] : [Math.floor((i - 1) / branching)];
     const children = Array.from({ length: branching }, (_, k) => branching * i + 1 + k);
     return [...parent, ...children.filter((j) => j < n)];
   });
-}
-
-function nodes(n: number): readonly number[] {
-  return Array.from({ length: n }, (_, i) => i);
 }

@@ -89,7 +89,7 @@ function cut(
 }
 
 /** Two groups that do not hear enough of each other, as bit sets. */
-export interface Separation {
+interface Separation {
   readonly left: number;
   readonly right: number;
 }

@@ -1,4 +1,5 @@
 /** Directed graphs on the nodes 0..n-1, as adjacency lists: how to build them, and their degrees and distances. */
+import type { Edge } from './spec.ts';
 
 /** `graph[i]` lists the nodes to which i sends, in the order given by the generator. */
 export type Graph = readonly (readonly number[])[];
@@ -10,4 +11,37 @@ export function inNeighbours(graph: Graph): Graph {
     for (const to of neighbours) into[to]?.push(from);
   }
   return into;
+}
+
+/**
+ * The directed graph on n nodes with these edges. Duplicates count once, and loops are ignored. Neighbours are
+ * ascending. O(n + edges).
+ */
+export function directed(n: number, edges: Iterable<Edge>): Graph {
+  const neighbours = Array.from({ length: n }, (): number[] => []);
+  for (const [from, to] of edges) if (from !== to) neighbours[from]?.push(to);
+  return neighbours.map(sorted);
+}
+
+/** Like `directedGraph`, with every edge in both directions. */
+export function undirected(n: number, edges: Iterable<Edge>): Graph {
+  const neighbours = Array.from({ length: n }, (): number[] => []);
+  for (const [from, to] of edges) {
+    if (from === to) continue;
+    neighbours[from]?.push(to);
+    neighbours[to]?.push(from);
+  }
+  return neighbours.map(sorted);
+}
+
+/** The numbers 0, ..., count - 1. */
+export function indicesBelow(count: number): readonly number[] {
+  return Array.from({ length: count }, (_, i) => i);
+}
+
+/** Each number once, ascending. */
+function sorted(numbers: readonly number[]): readonly number[] {
+  const all = numbers.toSorted((a, b) => a - b);
+  const doubles = all.some((number, i) => number === all[i - 1]);
+  return doubles ? all.filter((number, i) => number !== all[i - 1]) : all;
 }

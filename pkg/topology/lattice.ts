@@ -1,6 +1,5 @@
 /** Grids of several dimensions, and honeycombs. Edges go both ways, and neighbours are ascending. O(n). */
-import { undirected } from './edge-list.ts';
-import type { Graph } from './graph.ts';
+import { undirected, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
 /** The shortest side of a box with room for n nodes. */

@@ -2,8 +2,7 @@
  * Well-known graphs that are not random. Neighbours are ascending, and edges go both ways, except in `chord`.
  * `build.ts` checks the requirements on n and on the parameters.
  */
-import { undirected } from './edge-list.ts';
-import type { Graph } from './graph.ts';
+import { indicesBelow, undirected, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
 /** A cycle through all nodes in order. */
@@ -24,7 +23,7 @@ export function wheel(n: number): Graph {
 
 /** A grid with rows of `columns` nodes, closed in both directions. */
 export function torus(n: number, columns: number): Graph {
-  const edges = numbers(n).flatMap((i): readonly Edge[] => {
+  const edges = indicesBelow(n).flatMap((i): readonly Edge[] => {
     const column = i % columns;
     return [
       [i, i - column + ((column + 1) % columns)],
@@ -38,7 +37,9 @@ export function torus(n: number, columns: number): Graph {
 export function hypercube(n: number): Graph {
   return undirected(
     n,
-    numbers(n).flatMap((i) => numbers(Math.log2(n)).map((bit): Edge => [i, i ^ (1 << bit)])),
+    indicesBelow(n).flatMap((i) =>
+      indicesBelow(Math.log2(n)).map((bit): Edge => [i, i ^ (1 << bit)]),
+    ),
   );
 }
 
@@ -48,7 +49,7 @@ export function hypercube(n: number): Graph {
  */
 export function chord(n: number, offsets: readonly number[]): Graph {
   const away = new Set(offsets.map((offset) => offset % n));
-  return numbers(n).map((i) =>
+  return indicesBelow(n).map((i) =>
     [...away].map((offset) => (i + offset) % n).toSorted((a, b) => a - b),
   );
 }
@@ -61,14 +62,14 @@ export function chord(n: number, offsets: readonly number[]): Graph {
 export function core(n: number, size: number): Graph {
   return undirected(
     n,
-    numbers(size).flatMap((i) => numbers(n).map((j): Edge => [i, j])),
+    indicesBelow(size).flatMap((i) => indicesBelow(n).map((j): Edge => [i, j])),
   );
 }
 
 /** Each half of the nodes is a complete graph, and node i is connected to node i + n/2. */
 export function twoCliques(n: number): Graph {
   const half = n / 2;
-  const matching = numbers(half).map((i): Edge => [i, i + half]);
+  const matching = indicesBelow(half).map((i): Edge => [i, i + half]);
   return undirected(n, [...clique(0, half), ...clique(half, n), ...matching]);
 }
 
@@ -83,18 +84,14 @@ export function barbell(n: number, size: number): Graph {
 
 /** Connects each node of `from .. to - 1` to the next one, modulo n. */
 function path(from: number, to: number, n: number): readonly Edge[] {
-  return numbers(to - from).map((i) => [from + i, (from + i + 1) % n]);
+  return indicesBelow(to - from).map((i) => [from + i, (from + i + 1) % n]);
 }
 
 function spokes(n: number): readonly Edge[] {
-  return numbers(n).map((i) => [0, i]);
+  return indicesBelow(n).map((i) => [0, i]);
 }
 
 function clique(from: number, to: number): readonly Edge[] {
-  const members = numbers(to - from).map((i) => from + i);
+  const members = indicesBelow(to - from).map((i) => from + i);
   return members.flatMap((i) => members.map((j): Edge => [i, j]));
-}
-
-function numbers(count: number): readonly number[] {
-  return Array.from({ length: count }, (_, i) => i);
 }

@@ -9,6 +9,26 @@ import { nodeIdsOf, restrict, namedIn, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
+/**
+ * All reductions of a kind, in the order in which they are tried.
+ * @param own The reductions of the kind's own sections.
+ */
+export function reductionsWith<K extends KindName>(
+  own: readonly Reduction<K>[],
+): readonly Reduction<K>[] {
+  return [
+    reseeded(fewerNodes),
+    smallerF,
+    reseeded(fewerEntries),
+    reseeded(fewerFaults),
+    reseeded(plainerLinks),
+    ...own,
+    reseeded(earlierCrashes),
+    smallerEntries,
+    smallerSeed,
+  ];
+}
+
 /** Leaves out liars and crashes, one at a time. */
 function fewerFaults<C extends AnyExperiment>(config: C): Iterable<C>;
 function* fewerFaults(config: AnyExperiment): Generator<object, void> {
@@ -134,24 +154,4 @@ export function reseeded<C extends AnyExperiment>(
 /** Tries seeds that are easy to remember. */
 function* smallerSeed<C extends AnyExperiment>(config: C): Generator<C, void> {
   for (let seed = 1; seed < Math.min(10, config.seed ?? 10); seed++) yield { ...config, seed };
-}
-
-/**
- * All reductions of a kind, in the order in which they are tried.
- * @param own The reductions of the kind's own sections.
- */
-export function reductionsWith<K extends KindName>(
-  own: readonly Reduction<K>[],
-): readonly Reduction<K>[] {
-  return [
-    reseeded(fewerNodes),
-    smallerF,
-    reseeded(fewerEntries),
-    reseeded(fewerFaults),
-    reseeded(plainerLinks),
-    ...own,
-    reseeded(earlierCrashes),
-    smallerEntries,
-    smallerSeed,
-  ];
 }

@@ -18,19 +18,6 @@ interface Built {
 /** Bundles by path. Bundling takes about 10 ms, and a search plans thousands of runs. */
 const known = new Map<string, Built & { readonly stamp: string }>();
 
-/** The digest that stands for a bundle in the trace. The run folder holds the bundle itself. */
-export function digestOf(code: string): string {
-  return `sha256:${createHash('sha256').update(code).digest('hex')}`;
-}
-
-/** The source map in the last line of a bundle. It changes even if only a comment does. */
-const MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
-
-/** Whether two bundles are equal except for their source maps. */
-export function isSameCode(a: string, b: string): boolean {
-  return a.replace(MAP, '') === b.replace(MAP, '');
-}
-
 /**
  * Bundles a file, or returns the cached bundle if no source file has changed.
  * @param field The field of the experiment that names the file.
@@ -48,6 +35,19 @@ export function bundle(file: string, field: string): string {
   const found = text.startsWith(BUNDLED) ? { code: text, files: [file] } : built(file);
   known.set(file, { ...found, stamp: stampOf(found.files) });
   return found.code;
+}
+
+/** The digest that stands for a bundle in the trace. The run folder holds the bundle itself. */
+export function digestOf(code: string): string {
+  return `sha256:${createHash('sha256').update(code).digest('hex')}`;
+}
+
+/** The source map in the last line of a bundle. It changes even if only a comment does. */
+const MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
+
+/** Whether two bundles are equal except for their source maps. */
+export function isSameCode(a: string, b: string): boolean {
+  return a.replace(MAP, '') === b.replace(MAP, '');
 }
 
 /** A text that changes when any of the files is modified or deleted. */

@@ -7,7 +7,7 @@ import { asRecord, asString } from '../../wire/shape.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
 /** What the check needs to know about a node that ran a user's handlers. */
-export interface HandlerNode {
+interface HandlerNode {
   readonly id: NodeId;
   readonly threw: ThrownFact | undefined;
   /** The final view of the node's process. */

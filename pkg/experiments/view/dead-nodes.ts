@@ -28,7 +28,7 @@ export function isKillRecord({ action }: TraceRecord): boolean {
 }
 
 /** The nodes that are dead from this record on. */
-export function killedBy(record: TraceRecord): readonly NodeId[] {
+function killedBy(record: TraceRecord): readonly NodeId[] {
   switch (record.kind) {
     case 'crash':
       return [record.node];

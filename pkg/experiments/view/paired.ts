@@ -15,7 +15,7 @@ export interface PairedMessages {
 }
 
 /** The part of a run's messages that is wanted. */
-export interface Stretch {
+interface Stretch {
   /** The range starts with the first message sent at or after this time. */
   readonly fromMs: number;
   /** The most messages to read. If fewer follow `fromMs`, the range starts earlier. */

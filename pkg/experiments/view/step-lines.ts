@@ -8,7 +8,7 @@ import { cut } from './text.ts';
 
 const COLUMNS_UNKNOWN = 80;
 
-export interface StepLinesOptions {
+interface StepLinesOptions {
   /** One line that says what is run. */
   readonly head: string;
   /** The progress line for a record, if any. */

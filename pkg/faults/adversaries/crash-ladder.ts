@@ -10,7 +10,7 @@
  * of the nodes would attain only the factor of the first round: in the next one, the receivers already differ
  * from the rest.
  */
-import type { CrashDraw } from '../crash-plan.ts';
+import type { CrashPoint } from '../../core/crash-point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { CrashLadder } from './adversary.ts';
 
@@ -31,7 +31,7 @@ export function crashLadder(options: {
   readonly ids: readonly NodeId[];
   readonly ranked: readonly NodeId[];
   readonly rungs: readonly number[];
-}): CrashDraw[] {
+}): CrashPoint[] {
   const { ids, ranked, rungs } = options;
   const place = new Map(ids.map((id, index) => [id, index]));
   let begun = 0;

@@ -1,6 +1,6 @@
 /** The adversaries of a run as data that every node receives, and the timing and link rules that follow from it. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
-import type { Copies, LinkRule } from '../link-rules.ts';
+import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
 import type { Lens } from '../lens.ts';
 import type { Scheduler, Sides } from './adversary.ts';
 import type { LiarName, SchedulerName } from './names.ts';
@@ -48,7 +48,7 @@ export function schedulerOf(strategy: LiarName | undefined): SchedulerName | und
 export function schedulerRule<M, V>(
   { scheduler, sides = { low: [], high: [] } }: AdversaryPlan,
   { f, lens }: { readonly f: number; readonly lens: Lens<M, V> },
-  { from, to }: { readonly from: NodeId; readonly to: NodeId },
+  { from, to }: DirectedLink,
 ): LinkRule | undefined {
   if (scheduler === undefined) return undefined;
   const { strategy, holdMs, node } = scheduler;

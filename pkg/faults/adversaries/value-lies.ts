@@ -4,11 +4,7 @@ import type { Claim } from '../lens.ts';
 import type { LiarStrategy, AdversaryContext } from './adversary.ts';
 
 /** The value to send to `to` instead of `honest`; undefined: no message. */
-export type Tell = <M, V>(
-  scene: AdversaryContext<M, V>,
-  to: NodeId,
-  honest: Claim<V>,
-) => V | undefined;
+type Tell = <M, V>(scene: AdversaryContext<M, V>, to: NodeId, honest: Claim<V>) => V | undefined;
 
 /**
  * Liars that only replace values: for each message of the honest half they send one message or none.

@@ -3,18 +3,19 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { compareNodeIds, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { drawCrashPlan, type CrashDraw } from '../../../pkg/faults/crash-plan.ts';
+import type { CrashPoint } from '../../../pkg/core/crash-point.ts';
+import { drawCrashPlan } from '../../../pkg/faults/crash-plan.ts';
 
 const nodes = (count: number): NodeId[] =>
   Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`));
 
-function draw(seed: number, count: number, budget: number, probability: number): CrashDraw[] {
+function draw(seed: number, count: number, budget: number, probability: number): CrashPoint[] {
   const random = Random.fromSeed(seed);
   return drawCrashPlan({ candidates: nodes(count), budget, probability, random });
 }
 
 /** The draw of every node, with a budget that lets all of them crash. */
-const allDraws = (seed: number, count: number, probability: number): CrashDraw[] =>
+const allDraws = (seed: number, count: number, probability: number): CrashPoint[] =>
   draw(seed, count, count, probability);
 
 describe('drawCrashPlan', () => {
