@@ -12,17 +12,17 @@ export function failuresText(
   const all = [...nodes.values()];
   const idsOf = (some: typeof all): readonly NodeId[] => some.map(({ id }) => id);
   const dead = idsOf(all.filter((node) => node.dead));
-  const back = idsOf(all.filter((node) => !node.dead && node.restarts > 0));
-  const deeds = [
+  const restarted = idsOf(all.filter((node) => !node.dead && node.restarts > 0));
+  const clauses = [
     ...(dead.length === 0 ? [] : [`${names(dead)} crashed`]),
-    ...(back.length === 0
+    ...(restarted.length === 0
       ? []
-      : [`${names(back)} crashed and ${back.length === 1 ? 'was' : 'were'} restarted`]),
+      : [`${names(restarted)} crashed and ${restarted.length === 1 ? 'was' : 'were'} restarted`]),
     ...(liars.length === 0 ? [] : [`${names(liars)} lied`]),
   ];
-  const last = deeds.pop();
+  const last = clauses.pop();
   if (last === undefined) return 'No node failed';
-  return deeds.length === 0 ? last : `${deeds.join(', ')}, and ${last}`;
+  return clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`;
 }
 
 /**

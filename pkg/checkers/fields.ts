@@ -23,11 +23,11 @@ export function objectOf(field: Field): JsonObject | undefined {
 }
 
 export function idsOf(field: Field): readonly NodeId[] | undefined {
-  return allOf(field, idOf);
+  return listOf(field, idOf);
 }
 
 export function heardOf(field: Field): readonly HeardJson[] | undefined {
-  return allOf(field, (pair): HeardJson | undefined => {
+  return listOf(field, (pair): HeardJson | undefined => {
     if (!isList(pair) || pair.length !== 2) return undefined;
     const [sender, value] = pair;
     const from = idOf(sender);
@@ -37,7 +37,7 @@ export function heardOf(field: Field): readonly HeardJson[] | undefined {
 
 /** Fractions by checkpoint, as a `weights` record lists them. */
 export function weightsOf(field: Field): Weights | undefined {
-  const pairs = allOf(field, (pair): readonly [string, Rational] | undefined => {
+  const pairs = listOf(field, (pair): readonly [string, Rational] | undefined => {
     if (!isList(pair) || pair.length !== 2) return undefined;
     const [checkpoint, text] = pair;
     const weight = typeof text === 'string' ? fromText(text) : undefined;
@@ -52,17 +52,17 @@ export function tallyOf(field: Field): ReadonlyMap<string, number> | undefined {
 }
 
 /** By peer: [sent, dropped, received]. */
-export function peersOf(
+export function peerCountsOf(
   field: Field,
 ): ReadonlyMap<string, readonly [number, number, number]> | undefined {
   return mapOf(field, (triple) => {
-    const [sent, dropped, received] = allOf(triple, countOf) ?? [];
+    const [sent, dropped, received] = listOf(triple, countOf) ?? [];
     if (sent === undefined || dropped === undefined || received === undefined) return undefined;
     return [sent, dropped, received] as const;
   });
 }
 
-function allOf<T>(
+function listOf<T>(
   field: Field,
   read: (item: Json) => T | undefined,
 ): readonly NonNullable<T>[] | undefined {

@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from '../trace/record.ts';
-import { countOf, idOf, objectOf, peersOf, tallyOf } from './fields.ts';
+import { countOf, idOf, objectOf, peerCountsOf, tallyOf } from './fields.ts';
 
 /** The message counts of a node, from its `counts` record. */
 export interface CountsFact {
@@ -35,7 +35,7 @@ export class ProcessHistory {
   readonly misplaced: string[] = [];
   /** Set when records are missing: `seq` is not 0, 1, 2, ... */
   gap: string | undefined;
-  #records = 0;
+  #nextSeq = 0;
 
   constructor(id: NodeId) {
     this.id = id;
@@ -62,10 +62,10 @@ export class ProcessHistory {
 
   /** @returns false when the record cannot be read. */
   observe(record: TraceRecord): boolean {
-    if (record.seq !== this.#records) {
-      this.gap ??= `record ${this.#records} of ${this.id} is missing`;
+    if (record.seq !== this.#nextSeq) {
+      this.gap ??= `record ${this.#nextSeq} of ${this.id} is missing`;
     }
-    this.#records = record.seq + 1;
+    this.#nextSeq = record.seq + 1;
     if (this.crash !== undefined && record.kind !== 'counts') {
       this.misplaced.push(`${this.id} recorded "${record.kind}" after it had crashed`);
     }
@@ -106,7 +106,7 @@ function readCounts(node: ProcessHistory, record: TraceRecord): boolean {
   const duplicatedByFault = countOf(record['duplicatedByFault']);
   const bytes = countOf(record['bytes']);
   const byKind = tallyOf(record['byKind']);
-  const peers = peersOf(record['peers']);
+  const peers = peerCountsOf(record['peers']);
   if (sent === undefined || received === undefined || droppedByFault === undefined) return false;
   if (duplicatedByFault === undefined || bytes === undefined) return false;
   if (byKind === undefined || peers === undefined) return false;

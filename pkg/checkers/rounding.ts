@@ -6,7 +6,7 @@ import { digitsFor } from '../core/digits.ts';
 const DIGITS_MAX = 5;
 
 /** Enough digits to identify any double. */
-const DIGITS_ALL = 17;
+const DOUBLE_DIGITS = 17;
 
 /** Reads a value of the trace, which is a number or a fraction as text; undefined for anything else. */
 export function numberOf(json: unknown): number | undefined {
@@ -41,14 +41,14 @@ export function atMost(value: number, digits = 2): string {
  * further from any of them than `low` is from `high`. If `low` equals `high`, that value is rounded.
  * @param resolution The smallest difference that must remain visible, such as epsilon.
  */
-export function shortestBetween(low: number, high: number, apart = 0): string {
+export function shortestBetween(low: number, high: number, resolution = 0): string {
   const middle = low === high ? low : low / 2 + high / 2;
-  const most = low === high ? digitsFor(middle, apart, DIGITS_MAX) : DIGITS_ALL;
-  for (let digits = 1; digits < most; digits++) {
+  const digitsMax = low === high ? digitsFor(middle, resolution, DIGITS_MAX) : DOUBLE_DIGITS;
+  for (let digits = 1; digits < digitsMax; digits++) {
     const rounded = Number(middle.toPrecision(digits));
     if (rounded >= low && rounded <= high) return short(rounded, digits);
   }
-  return short(middle, most);
+  return short(middle, digitsMax);
 }
 
 /** A duration for people: `340 ms`, `23 s`. */

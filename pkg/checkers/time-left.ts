@@ -27,8 +27,8 @@ interface ProtocolPace {
 /** The time after which the event has almost certainly happened, if only message loss delays it. */
 export function neededMs({ firstMs, againMs, messages, loss, things }: ProtocolPace): number {
   if (loss === 0) return firstMs;
-  const failing = 1 - (1 - loss) ** messages;
-  return firstMs + againMs * Math.ceil(Math.log(UNLIKELY / things) / Math.log(failing));
+  const attemptFailure = 1 - (1 - loss) ** messages;
+  return firstMs + againMs * Math.ceil(Math.log(UNLIKELY / things) / Math.log(attemptFailure));
 }
 
 /**
@@ -40,11 +40,11 @@ export function neededMs({ firstMs, againMs, messages, loss, things }: ProtocolP
 export function cutShort(
   history: RunHistory<ProcessHistory>,
   due: number,
-  over = history.endsAt,
+  observedUntil = history.endsAt,
 ): string | undefined {
   if (history.cut !== undefined) return history.cut;
-  if (over >= due) return undefined;
+  if (observedUntil >= due) return undefined;
   return due === Infinity
     ? 'faults lasted until the end of the run'
-    : `the run ended after ${duration(over)}, but this can take up to ${duration(due)}`;
+    : `the run ended after ${duration(observedUntil)}, but this can take up to ${duration(due)}`;
 }

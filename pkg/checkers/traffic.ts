@@ -52,77 +52,77 @@ export interface Traffic {
   readonly silent: readonly NodeId[];
 }
 
-type NumberOf<T> = { [K in keyof T]: T[K] extends number ? K : never }[keyof T];
+type NumericKey<T> = { [K in keyof T]: T[K] extends number ? K : never }[keyof T];
 
 /** Several checks need the traffic, and a thousand nodes make a million pairs. Valid until the next record. */
-const known = new WeakMap<object, { readonly recorded: number; readonly traffic: Traffic }>();
+const cache = new WeakMap<object, { readonly recorded: number; readonly traffic: Traffic }>();
 
 export function trafficOf(history: RunHistory<ProcessHistory>): Traffic {
   const { recorded } = history;
-  const before = known.get(history);
+  const before = cache.get(history);
   if (before?.recorded === recorded) return before.traffic;
-  const traffic = reckon(history);
-  known.set(history, { recorded, traffic });
+  const traffic = computeTraffic(history);
+  cache.set(history, { recorded, traffic });
   return traffic;
 }
 
-function reckon(history: RunHistory<ProcessHistory>): Traffic {
+function computeTraffic(history: RunHistory<ProcessHistory>): Traffic {
   const nodes = [...history.nodes.values()];
   const pairs = pairsOf(nodes);
-  const reckoned = nodes.filter(({ uncounted }) => !uncounted);
+  const withCounts = nodes.filter(({ uncounted }) => !uncounted);
   const total = (read: (pair: PairTraffic) => number): number =>
     pairs.reduce((sum, pair) => sum + read(pair), 0);
-  const seen = (name: string): number =>
+  const sumOfViews = (name: string): number =>
     nodes.reduce((sum, { view }) => sum + (countOf(view[name]) ?? 0), 0);
   const uncounted = nodes.filter((node) => node.uncounted).map(({ id }) => id);
   return {
     pairs,
     uncounted,
-    silent: reckoned.filter(({ counts }) => counts.length === 0).map(({ id }) => id),
+    silent: withCounts.filter(({ counts }) => counts.length === 0).map(({ id }) => id),
     totals: {
       sent:
-        counted(reckoned, 'sent') +
+        sumOfCounts(withCounts, 'sent') +
         total(({ from, sent }) => (uncounted.includes(from) ? sent : 0)),
-      received: counted(nodes, 'received'),
-      bytes: counted(nodes, 'bytes'),
-      lostToCrash: total((pair) => (pair.withDead ? restOf(pair) : 0)),
-      droppedByFault: counted(reckoned, 'droppedByFault'),
-      lostToSevered: total((pair) => (pair.severed && !pair.withDead ? restOf(pair) : 0)),
-      duplicatedByFault: counted(reckoned, 'duplicatedByFault'),
-      late: seen('late'),
-      early: seen('early'),
-      duplicate: seen('duplicate'),
-      byKind: kindsOf(nodes),
+      received: sumOfCounts(nodes, 'received'),
+      bytes: sumOfCounts(nodes, 'bytes'),
+      lostToCrash: total((pair) => (pair.withDead ? missingCountOf(pair) : 0)),
+      droppedByFault: sumOfCounts(withCounts, 'droppedByFault'),
+      lostToSevered: total((pair) => (pair.severed && !pair.withDead ? missingCountOf(pair) : 0)),
+      duplicatedByFault: sumOfCounts(withCounts, 'duplicatedByFault'),
+      late: sumOfViews('late'),
+      early: sumOfViews('early'),
+      duplicate: sumOfViews('duplicate'),
+      byKind: sentByKind(nodes),
     },
   };
 }
 
 /** The pairs that exchanged messages, in node order. Does not visit the other pairs, which may be a million. */
 function pairsOf(nodes: readonly ProcessHistory[]): PairTraffic[] {
-  const places = new Map<string, number>(nodes.map(({ id }, place) => [id, place]));
+  const indices = new Map<string, number>(nodes.map(({ id }, index) => [id, index]));
   const receivers = nodes.map(() => new Set<number>());
-  for (const [place, { counts }] of nodes.entries()) {
+  for (const [index, { counts }] of nodes.entries()) {
     for (const [id, [sent, dropped, received]] of counts.at(-1)?.peers ?? []) {
-      const other = places.get(id);
+      const other = indices.get(id);
       if (other === undefined) continue;
-      if (sent > 0 || dropped > 0) receivers[place]?.add(other);
-      if (received > 0) receivers[other]?.add(place);
+      if (sent > 0 || dropped > 0) receivers[index]?.add(other);
+      if (received > 0) receivers[other]?.add(index);
     }
   }
-  return nodes.flatMap((from, place) =>
-    [...(receivers[place] ?? [])]
+  return nodes.flatMap((from, index) =>
+    [...(receivers[index] ?? [])]
       .toSorted((a, b) => a - b)
       .flatMap((other) => nodes[other] ?? [])
       .map((to) => pairOf(from, to)),
   );
 }
 
-function counted(nodes: readonly ProcessHistory[], name: NumberOf<CountsFact>): number {
+function sumOfCounts(nodes: readonly ProcessHistory[], name: NumericKey<CountsFact>): number {
   return nodes.reduce((sum, { counts }) => sum + (counts.at(-1)?.[name] ?? 0), 0);
 }
 
 /** The number of messages that were sent, but neither dropped nor received. */
-export function restOf({ sent, dropped, received }: PairTraffic): number {
+export function missingCountOf({ sent, dropped, received }: PairTraffic): number {
   return sent - dropped - received;
 }
 
@@ -136,7 +136,7 @@ function pairOf(from: ProcessHistory, to: ProcessHistory): PairTraffic {
   return { from: from.id, to: to.id, sent, dropped, received, withDead, severed };
 }
 
-function kindsOf(nodes: readonly ProcessHistory[]): Record<string, number> {
+function sentByKind(nodes: readonly ProcessHistory[]): Record<string, number> {
   const kinds = new Map<string, number>();
   for (const { counts } of nodes) {
     for (const [kind, number] of counts.at(-1)?.byKind ?? []) {

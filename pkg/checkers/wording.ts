@@ -14,7 +14,7 @@ const DIGITS = 6;
  * Formats an exact number: short decimals and fractions in full (0.5, 1/3), others with six digits.
  * @param resolution The smallest difference that must remain visible; it may add digits.
  */
-export function show(value: Rational, apart = 0): string {
+export function show(value: Rational, resolution = 0): string {
   const decimal = `${toNumber(value)}`;
   const read = fromText(decimal);
   if (read !== undefined && compare(read, value) === 0 && decimal.length <= EXACT_CHARS_MAX) {
@@ -23,7 +23,7 @@ export function show(value: Rational, apart = 0): string {
   const exact = toText(value);
   if (exact.length <= EXACT_CHARS_MAX) return exact;
   const number = toNumber(value);
-  return `${Number(number.toPrecision(digitsFor(number, apart, DIGITS)))}`;
+  return `${Number(number.toPrecision(digitsFor(number, resolution, DIGITS)))}`;
 }
 
 /** Formats a closed interval with enough digits to tell its ends apart. */
@@ -34,8 +34,8 @@ export function interval({
   readonly low: Rational;
   readonly high: Rational;
 }): string {
-  const apart = toNumber(sub(high, low));
-  return `[${show(low, apart)}, ${show(high, apart)}]`;
+  const width = toNumber(sub(high, low));
+  return `[${show(low, width)}, ${show(high, width)}]`;
 }
 
 /** A value as in the trace, with all digits: different values must look different. */

@@ -3,7 +3,7 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { DelayMs, RegionalMs } from './config/sections/network.ts';
 
 /** Exponential delays are unbounded, but only one in 500 million exceeds this multiple of the mean. */
-const MEANS = 20;
+const EXPONENTIAL_MEANS_MAX = 20;
 
 /** The shortest and the longest delay in ms; without an upper bound, the longest is Infinity. */
 export function delayBounds(delay: DelayMs): { readonly min: number; readonly max: number } {
@@ -25,7 +25,9 @@ export function delayBounds(delay: DelayMs): { readonly min: number; readonly ma
  */
 export function longestDelay(delay: DelayMs): { readonly delayMs?: Millis } {
   const ms =
-    typeof delay === 'object' && 'mean' in delay ? MEANS * delay.mean : delayBounds(delay).max;
+    typeof delay === 'object' && 'mean' in delay
+      ? EXPONENTIAL_MEANS_MAX * delay.mean
+      : delayBounds(delay).max;
   return ms === 0 ? {} : { delayMs: millis(ms) };
 }
 

@@ -15,12 +15,12 @@ export type KindName = keyof KindTypes;
  * One of the types of kind K. The mapped type lets the compiler see that `experiment` is K, even when K is a type
  * parameter.
  */
-type Of<K extends KindName, Part extends keyof KindTypes[KindName]> = {
+type TypeOfKind<K extends KindName, Part extends keyof KindTypes[KindName]> = {
   [Name in K]: KindTypes[Name][Part] & { readonly experiment: Name };
 }[K];
 
 /** A file as the schema parses it, with all defaults except those that depend on the file's name. */
-export type Experiment<K extends KindName = KindName> = Of<K, 'experiment'>;
+export type Experiment<K extends KindName = KindName> = TypeOfKind<K, 'experiment'>;
 
 /** A valid experiment with all defaults applied. `seed` is absent if it is yet to be drawn. */
 export type ExperimentConfig<K extends KindName = KindName> = Experiment<K> & {
@@ -34,10 +34,10 @@ export type AnyExperiment = Pick<
 >;
 
 /** What every node receives before the run, and what the checks judge the run against. */
-export type ExperimentPlan<K extends KindName = KindName> = Of<K, 'plan'>;
+export type ExperimentPlan<K extends KindName = KindName> = TypeOfKind<K, 'plan'>;
 
 /** The content of `result.json`. */
-export type Result<K extends KindName = KindName> = Of<K, 'result'>;
+export type Result<K extends KindName = KindName> = TypeOfKind<K, 'result'>;
 
 /** The input of each node, by node id. */
 export type InputsById = Readonly<Record<string, ValueJson | PointJson | Json>>;

@@ -9,19 +9,19 @@ export type * from './registry.ts';
 /** One experiment, with the fields of the file. The kind of a literal follows from its `experiment`. */
 export type ExperimentInput<K extends KindName = KindName> = {
   readonly experiment: K;
-} & { [Name in K]: Written<z.input<KindTypes[Name]['schema']>> }[K];
+} & { [Name in K]: InputFields<z.input<KindTypes[Name]['schema']>> }[K];
 
-type Written<Fields extends { readonly nodes: unknown }> = DeepReadonly<
+type InputFields<Fields extends { readonly nodes: unknown }> = DeepReadonly<
   Omit<Fields, 'experiment' | 'nodes' | 'sweep'>
 > &
-  Nodes<DeepReadonly<Counted<Fields['nodes']>>>;
+  NodesField<DeepReadonly<WithOptionalCount<Fields['nodes']>>>;
 
 /** The section `nodes` is optional if none of its fields is required. */
-type Nodes<Section> = object extends Section
+type NodesField<Section> = object extends Section
   ? { readonly nodes?: Section | undefined }
   : { readonly nodes: Section };
 
 /** `count` is optional, because a list of inputs implies it. */
-type Counted<Section> = Section extends { count: number }
+type WithOptionalCount<Section> = Section extends { count: number }
   ? Omit<Section, 'count'> & { count?: number | undefined }
   : Section;

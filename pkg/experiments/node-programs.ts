@@ -3,11 +3,11 @@ import type { NodeProgram } from './node-program.ts';
 import type { RunSetup } from './plan.ts';
 import type { ExperimentPlan, KindName } from './experiment.ts';
 
-type Make<K extends KindName> = (
+type ProgramFactory<K extends KindName> = (
   setup: RunSetup<ExperimentPlan<K>>,
 ) => NodeProgram | Promise<NodeProgram>;
 
-const PROGRAMS: { readonly [K in KindName]: () => Promise<Make<K>> } = {
+const PROGRAMS: { readonly [K in KindName]: () => Promise<ProgramFactory<K>> } = {
   agreement: async () => (await import('./agreement/node-program.ts')).loadAgreement,
   gossip: async () => (await import('./gossip/node-program.ts')).gossipProgram,
   broadcast: async () => (await import('./broadcast/node-program.ts')).broadcastProgram,

@@ -25,10 +25,10 @@ export function deliveryStatus(): NodeStatus {
  * @param extraFields Further fields that are read from that fact.
  */
 export function roundStatus(
-  more: Readonly<Record<string, (last: Fact | undefined) => Json>> = {},
+  extraFields: Readonly<Record<string, (last: Fact | undefined) => Json>> = {},
 ): NodeStatus {
   let last: Fact | undefined;
-  const others = Object.entries(more).map(([name, figure]) => [name, () => figure(last)]);
+  const others = Object.entries(extraFields).map(([name, read]) => [name, () => read(last)]);
   return {
     observe: (fact) => {
       if (fact.kind === 'round') last = fact;

@@ -33,19 +33,28 @@ export class Outages {
   readonly absences: readonly Absence[];
   readonly #deaths: readonly Absence[];
   /** Groups that were cut off from the other nodes, in at least one direction. */
-  readonly #cuts: readonly GroupFault[];
+  readonly #partitions: readonly GroupFault[];
   /** Cut edges, losses and delays. */
-  readonly #links: readonly GroupFault[];
+  readonly #linkFaults: readonly GroupFault[];
   /** Nodes that were slow, or whose messages were lost or late. */
-  readonly #impaired: readonly Absence[];
+  readonly #impairments: readonly Absence[];
 
   constructor(history: AnyHistory) {
-    this.#deaths = deaths(history);
-    const paused = entries(history, ['pause']).flatMap(perNode);
+    this.#deaths = deathsOf(history);
+    const paused = faultPeriodsOf(history, ['pause']).flatMap(absencesOf);
     this.absences = [...this.#deaths, ...paused].toSorted((a, b) => a.from - b.from);
-    this.#impaired = entries(history, ['burn', 'cut', 'loss', 'delay', 'reorder']).flatMap(perNode);
-    this.#cuts = [...entries(history, ['partition']), ...outages(history)];
-    this.#links = entries(history, ['cut', 'loss', 'delay']);
+    this.#impairments = faultPeriodsOf(history, [
+      'burn',
+      'cut',
+      'loss',
+      'delay',
+      'reorder',
+    ]).flatMap(absencesOf);
+    this.#partitions = [
+      ...faultPeriodsOf(history, ['partition']),
+      ...unreachablePeriodsOf(history),
+    ];
+    this.#linkFaults = faultPeriodsOf(history, ['cut', 'loss', 'delay']);
   }
 
   /**
@@ -53,44 +62,46 @@ export class Outages {
    * start, because no check waits for its end.
    */
   get reunitedAt(): number {
-    const lasting = [...this.absences, ...this.#cuts];
+    const lasting = [...this.absences, ...this.#partitions];
     return Math.max(0, ...lasting.map(({ from, to }) => (to === Infinity ? from : to)));
   }
 
   /** Since when no node has been slow or hard to reach; Infinity if some node was until the end. */
   get unimpairedSince(): number {
-    return Math.max(0, ...this.#impaired.map(({ to }) => to));
+    return Math.max(0, ...this.#impairments.map(({ to }) => to));
   }
 
   /** Whether a node was dead or paused. */
   absent(id: NodeId, span: Span): boolean {
-    return this.absences.some((absence) => absence.id === id && overlap(absence, span));
+    return this.absences.some((absence) => absence.id === id && overlaps(absence, span));
   }
 
   died(id: NodeId, span: Span): boolean {
-    return this.#deaths.some((death) => death.id === id && overlap(death, span));
+    return this.#deaths.some((death) => death.id === id && overlaps(death, span));
   }
 
   /** Whether a node was slow or hard to reach. */
   impaired(id: NodeId, span: Span): boolean {
-    return this.#impaired.some((trouble) => trouble.id === id && overlap(trouble, span));
+    return this.#impairments.some((fault) => fault.id === id && overlaps(fault, span));
   }
 
   /** Whether any nodes were cut off from the others. */
   parted(span: Span): boolean {
-    return this.#cuts.some((cut) => overlap(cut, span));
+    return this.#partitions.some((cut) => overlaps(cut, span));
   }
 
   /** Whether any nodes lost at least `SEVERE_LOSS_SHARE` of their messages, or had a delay of at least `lateMs`. */
   deafened(span: Span, lateMs: number): boolean {
-    return this.#links.some(
-      (trouble) => overlap(trouble, span) && (trouble.share >= DEAF_SHARE || trouble.ms >= lateMs),
+    return this.#linkFaults.some(
+      (fault) => overlaps(fault, span) && (fault.share >= DEAF_SHARE || fault.ms >= lateMs),
     );
   }
 
   /** Whether two nodes were on different sides of a partition. */
   apart(a: NodeId, b: NodeId, span: Span): boolean {
-    return this.#cuts.some((cut) => cut.group.has(a) !== cut.group.has(b) && overlap(cut, span));
+    return this.#partitions.some(
+      (cut) => cut.group.has(a) !== cut.group.has(b) && overlaps(cut, span),
+    );
   }
 }
 
@@ -98,8 +109,8 @@ export class Outages {
 export const DEAF_SHARE = 0.5;
 
 /** Why the nodes' final views of each other cannot be judged; undefined if two or more survive. */
-export function tooFewSurvivors({ nodes }: AnyHistory, troubles: Outages): string | undefined {
-  const living = [...nodes.keys()].filter((id) => !troubles.absent(id, END));
+export function tooFewSurvivors({ nodes }: AnyHistory, periods: Outages): string | undefined {
+  const living = [...nodes.keys()].filter((id) => !periods.absent(id, END));
   if (living.length > 1) return undefined;
   const who = living.length === 0 ? 'No node' : `Only ${living[0]}`;
   return `${who} survived, so there are no two nodes to compare.`;
@@ -108,15 +119,15 @@ export function tooFewSurvivors({ nodes }: AnyHistory, troubles: Outages): strin
 /** The span that overlaps only what lasted until the end of the run. */
 export const END: Span = { from: Number.MAX_VALUE, to: Infinity };
 
-function overlap(a: Span, b: Span): boolean {
+function overlaps(a: Span, b: Span): boolean {
   return a.from <= b.to && a.to >= b.from;
 }
 
-function perNode({ group, from, to }: GroupFault): Absence[] {
+function absencesOf({ group, from, to }: GroupFault): Absence[] {
   return [...group].map((id) => ({ id, from, to }));
 }
 
-function deaths({ deaths: all, nodes }: AnyHistory): Absence[] {
+function deathsOf({ deaths: all, nodes }: AnyHistory): Absence[] {
   const dead = all.filter(({ back }) => !back);
   const crashed = [...nodes.values()].flatMap(({ id, crash }) =>
     crash === undefined || dead.some((death) => death.id === id)
@@ -136,10 +147,10 @@ function deaths({ deaths: all, nodes }: AnyHistory): Absence[] {
  * If the master could not reach a node, its host was offline for all others too. A scheduled `burn` does not
  * count: a node must detect its own overload.
  */
-function outages(history: AnyHistory): GroupFault[] {
-  const busy = entries(history, ['burn']);
+function unreachablePeriodsOf(history: AnyHistory): GroupFault[] {
+  const busy = faultPeriodsOf(history, ['burn']);
   return history.outages
-    .filter((outage) => !busy.some((burn) => burn.group.has(outage.id) && overlap(burn, outage)))
+    .filter((outage) => !busy.some((burn) => burn.group.has(outage.id) && overlaps(burn, outage)))
     .map(({ id, from, to }) => ({ group: new Set([id]), from, to, share: 0, ms: 0 }));
 }
 
@@ -147,7 +158,7 @@ function outages(history: AnyHistory): GroupFault[] {
  * The scheduled faults of these kinds, each from its start until it healed. Of two identical faults the first is
  * assumed to heal first; together they cover the same time either way.
  */
-function entries({ turns }: AnyHistory, kinds: readonly string[]): GroupFault[] {
+function faultPeriodsOf({ turns }: AnyHistory, kinds: readonly string[]): GroupFault[] {
   const healed = new Set<ScheduledTurn>();
   return turns.flatMap((begin, index) => {
     const { kind, turn, nodes, at, share = kind === 'cut' ? 1 : 0, ms = 0 } = begin;
@@ -159,9 +170,9 @@ function entries({ turns }: AnyHistory, kinds: readonly string[]): GroupFault[] 
 }
 
 function heals(later: ScheduledTurn, { kind, nodes }: ScheduledTurn): boolean {
-  return later.turn === 'heal' && later.kind === kind && same(later.nodes, nodes);
+  return later.turn === 'heal' && later.kind === kind && haveSameNodes(later.nodes, nodes);
 }
 
-function same(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+function haveSameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((id, index) => id === b[index]);
 }

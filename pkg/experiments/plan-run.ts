@@ -8,7 +8,7 @@ import type { DelayMs } from './config/sections/network.ts';
 import { regionsOf } from './delays.ts';
 import { isCrowd, nodePlaces, type NodePlace } from './config/roster.ts';
 import { kindOf } from './kinds.ts';
-import { canLose, resolveSchedule } from './schedule.ts';
+import { canLoseMessages, resolveSchedule } from './schedule.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from './experiment.ts';
 import type { RunPlan, Drawn } from './plan.ts';
 
@@ -28,7 +28,7 @@ export function planRun<K extends KindName>(
   const nodes = crowd ? [] : nodePlaces(config);
   const random = Random.fromSeed(seed);
   const schedule = crowd ? [] : resolveSchedule(config, random);
-  const context = { nodes, schedule, random, canLose: disturbed || canLose(schedule) };
+  const context = { nodes, schedule, random, canLose: disturbed || canLoseMessages(schedule) };
   const setup = {
     ...kindOf<K>(config).plan(config, context),
     network: networkFaults(config, nodes),

@@ -50,7 +50,7 @@ export interface RunMonitor {
    * Notes that a node's process has died.
    * @param willRestart The node will be restarted, so the run keeps waiting for it.
    */
-  died(id: NodeId, forNow: boolean): Order | undefined;
+  died(id: NodeId, willRestart: boolean): Order | undefined;
   /**
    * Notes that a node has restarted.
    * @returns the command that the node has missed, if any.

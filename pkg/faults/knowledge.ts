@@ -45,33 +45,33 @@ export class Knowledge<V> {
   }
 
   /** The latest values, smallest first. */
-  get ascending(): readonly V[] {
+  get sortedValues(): readonly V[] {
     const { compare } = this.#numbers;
     return [...this.#latest.values()].map(({ value }) => value).toSorted(compare);
   }
 
-  valueOf(id: NodeId): V | undefined {
+  latestValueOf(id: NodeId): V | undefined {
     return this.#latest.get(id)?.value;
   }
 
   /** Whether all correct nodes that are not missing have sent a message of this step or a later one. */
   isComplete(step: number): boolean {
     for (const id of this.#correct) {
-      if (!this.#missing.has(id) && this.#lacks(id, step)) return false;
+      if (!this.#missing.has(id) && this.#isBehind(id, step)) return false;
     }
     return true;
   }
 
   /** Ends a step: nodes that sent nothing in it are missing, like crashed ones, and have no value. */
-  miss(step: number): void {
+  markMissing(step: number): void {
     for (const id of this.#correct) {
-      if (!this.#lacks(id, step)) continue;
+      if (!this.#isBehind(id, step)) continue;
       this.#missing.add(id);
       this.#latest.delete(id);
     }
   }
 
-  #lacks(id: NodeId, step: number): boolean {
+  #isBehind(id: NodeId, step: number): boolean {
     return (this.#steps.get(id) ?? -1) < step;
   }
 }

@@ -32,7 +32,7 @@ export interface Claim<V> {
  * The values of others that a message reports: in the second phase of a gradecast the values heard, in the
  * third the values voted for.
  */
-interface Quoted<V> {
+interface Quotes<V> {
   readonly phase: 'heard' | 'vote';
   readonly values: readonly (readonly [NodeId, V])[];
 }
@@ -75,7 +75,7 @@ export interface Lens<M, V> {
    * The values of others that a gradecast message reports, and its phase; undefined in the first phase and
    * for other messages.
    */
-  quoted?(body: M): Quoted<V> | undefined;
+  quoted?(body: M): Quotes<V> | undefined;
   /** The same gradecast message with other quoted values. */
   quote?(body: M, values: readonly (readonly [NodeId, V])[]): M;
 }

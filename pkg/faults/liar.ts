@@ -45,7 +45,7 @@ type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
  * The timer that ends the wait of a rushing liar, after half of the time that its honest half waits. Messages that have
  * not arrived by then are unlikely to arrive, and the liar's own messages are still in time.
  */
-const LATEST = 'liar-latest';
+const DEADLINE_TIMER = 'liar-latest';
 
 /** The last round in which `silent-after` sends, by default. */
 export const LAST_ROUND = 1;
@@ -56,7 +56,7 @@ export class LyingProcess<M, V> implements Process<M> {
   readonly #lens: Lens<M, V>;
   readonly #rush: Rush;
   readonly #knowledge: Knowledge<V>;
-  readonly #tongue: Tongue<M>;
+  readonly #behaviour: Tongue<M>;
   /** Sends of the honest half, by round, that wait until the correct nodes have sent. */
   readonly #held = new Map<number, Send<M>[]>();
 
@@ -68,7 +68,7 @@ export class LyingProcess<M, V> implements Process<M> {
     this.#rush = rush;
     const knowledge = new Knowledge(correct, lens.numbers);
     this.#knowledge = knowledge;
-    const scene: AdversaryContext<M, V> = {
+    const context: AdversaryContext<M, V> = {
       self,
       lens,
       knowledge,
@@ -79,7 +79,7 @@ export class LyingProcess<M, V> implements Process<M> {
       lastRound,
       random,
     };
-    this.#tongue = strategy.begin(scene);
+    this.#behaviour = strategy.begin(context);
   }
 
   view(): JsonObject {
@@ -88,15 +88,15 @@ export class LyingProcess<M, V> implements Process<M> {
 
   step(event: Event<M>, now: Millis): readonly Effect<M>[] {
     const effects: Effect<M>[] = [];
-    if (event.kind === 'timer' && event.timer === LATEST) {
-      this.#giveUp(effects);
+    if (event.kind === 'timer' && event.timer === DEADLINE_TIMER) {
+      this.#stopWaiting(effects);
       return effects;
     }
-    if (event.kind === 'message') this.#hear(event.from, event.body, effects);
+    if (event.kind === 'message') this.#receive(event.from, event.body, effects);
     for (const effect of this.#honest.step(event, now)) {
       if (effect.kind === 'setTimer' && this.#rush === 'in-round') {
         const afterMs = millis(effect.afterMs / 2);
-        effects.push(effect, { kind: 'setTimer', timer: LATEST, afterMs });
+        effects.push(effect, { kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
       } else if (effect.kind !== 'send') effects.push(effect);
       else if (this.#rush === 'at-once') this.#lie(effect, effects);
       else this.#hold(effect, effects);
@@ -107,10 +107,10 @@ export class LyingProcess<M, V> implements Process<M> {
     return effects;
   }
 
-  #hear(from: NodeId, body: M, effects: Effect<M>[]): void {
+  #receive(from: NodeId, body: M, effects: Effect<M>[]): void {
     this.#knowledge.observe(from, this.#lens.roundOf(body), this.#lens.read(body));
-    for (const saying of this.#tongue.hear?.(from, body) ?? []) {
-      effects.push({ kind: 'send', ...saying });
+    for (const message of this.#behaviour.receive?.(from, body) ?? []) {
+      effects.push({ kind: 'send', ...message });
     }
   }
 
@@ -121,7 +121,7 @@ export class LyingProcess<M, V> implements Process<M> {
       held.push(send);
       return;
     }
-    this.#giveUp(effects);
+    this.#stopWaiting(effects);
     this.#held.set(round, [send]);
   }
 
@@ -129,11 +129,11 @@ export class LyingProcess<M, V> implements Process<M> {
    * Releases the held rounds, because the timer has fired or the honest half has begun a new round. In asynchronous
    * models the latest round stays held, as its messages may still be in flight.
    */
-  #giveUp(effects: Effect<M>[]): void {
+  #stopWaiting(effects: Effect<M>[]): void {
     const over = [...this.#held.keys()];
     if (this.#rush === 'last') over.pop();
     for (const round of over) {
-      this.#knowledge.miss(round);
+      this.#knowledge.markMissing(round);
       this.#release(round, effects);
     }
   }
@@ -145,6 +145,6 @@ export class LyingProcess<M, V> implements Process<M> {
   }
 
   #lie({ to, body }: Send<M>, effects: Effect<M>[]): void {
-    for (const said of this.#tongue.say(to, body)) effects.push({ kind: 'send', to, body: said });
+    for (const lie of this.#behaviour.say(to, body)) effects.push({ kind: 'send', to, body: lie });
   }
 }

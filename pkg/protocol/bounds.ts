@@ -11,29 +11,29 @@ import type { UserMessage } from './plan.ts';
 export const EFFECTS_MAX = 100_000;
 
 /** The most timers of one node that may fire within a millisecond. */
-const RINGS_MAX = 10_000;
+const FIRINGS_MAX = 10_000;
 
 /** The bytes that a frame adds to its message. */
-const FRAME_BYTES = 64;
+const FRAME_OVERHEAD_BYTES = 64;
 
 /** Detects timers that set themselves again without a delay, which would keep time from advancing. */
 export class TimerRateLimit {
   #sinceMs = -Infinity;
-  #rings = 0;
+  #firings = 0;
 
   /**
    * Counts a timer that has fired.
    * @throws {RangeError} that names the timer, if the limit is exceeded.
    */
-  rang(timer: string, now: Millis): void {
+  countFiring(timer: string, now: Millis): void {
     if (now >= this.#sinceMs + 1) {
       this.#sinceMs = now;
-      this.#rings = 0;
+      this.#firings = 0;
     }
-    this.#rings += 1;
-    if (this.#rings <= RINGS_MAX) return;
+    this.#firings += 1;
+    if (this.#firings <= FIRINGS_MAX) return;
     throw new RangeError(
-      `${RINGS_MAX} timers have rung within a millisecond, the last one is ${JSON.stringify(timer)}: one that sets itself again needs a delay`,
+      `${FIRINGS_MAX} timers have rung within a millisecond, the last one is ${JSON.stringify(timer)}: one that sets itself again needs a delay`,
     );
   }
 }
@@ -42,12 +42,12 @@ export class TimerRateLimit {
  * @param bytesMax Absent: the transport has a limit of its own.
  * @throws {RangeError} if the message is too large for a link.
  */
-export function demandSendable(message: UserMessage, bytesMax: number | undefined): void {
+export function assertSendable(message: UserMessage, bytesMax: number | undefined): void {
   if (bytesMax === undefined) return;
   // Most messages are far below the limit, and an estimate is cheaper than encoding.
-  if (bytesAtMost(message.body) + FRAME_BYTES <= bytesMax) return;
+  if (bytesAtMost(message.body) + FRAME_OVERHEAD_BYTES <= bytesMax) return;
   const { start, end } = encode(message);
-  const bytes = end - start + FRAME_BYTES;
+  const bytes = end - start + FRAME_OVERHEAD_BYTES;
   if (bytes <= bytesMax) return;
   throw new RangeError(
     `a message has ${bytes} bytes; links carry ${bytesMax} at most (network.frameBytesMax)`,

@@ -5,13 +5,13 @@ import type { PlannedRequest, ProtocolPlan } from './plan.ts';
 
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
-const NAME = 'request#';
+const TIMER_PREFIX = 'request#';
 
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
   readonly #timeoutMs: number;
   /** The id of the latest request of each client that waits for answers. */
-  readonly #asked = new Map<number, number>();
+  readonly #latestRequests = new Map<number, number>();
 
   constructor(
     self: NodeId,
@@ -21,15 +21,15 @@ export class Clients {
     this.#timeoutMs = timeoutMs;
   }
 
-  static isRequest(timer: string): boolean {
-    return timer.startsWith(NAME);
+  static isRequestTimer(timer: string): boolean {
+    return timer.startsWith(TIMER_PREFIX);
   }
 
   /**
    * The timers to set at the start: one for the first request of each waiting client, and one for every other request.
    * @param restarted The node was restarted, so the requests that were due while it was down are lost.
    */
-  begin(now: Millis, restarted: boolean): readonly Timer[] {
+  initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(({ atMs }) => !restarted || atMs >= now);
     return due
       .filter(
@@ -42,30 +42,34 @@ export class Clients {
    * Issues the request of a timer that has fired.
    * @returns the request, and the timer that issues the same client's next request if no answer comes in time.
    */
-  ask(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
-    const request = this.#requests.find(({ id }) => `${NAME}${id}` === timer);
+  issue(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
+    const request = this.#requests.find(({ id }) => `${TIMER_PREFIX}${id}` === timer);
     if (request?.client === undefined) return [request, []];
-    this.#asked.set(request.client, request.id);
-    return [request, this.#next(request, now, this.#timeoutMs)];
+    this.#latestRequests.set(request.client, request.id);
+    return [request, this.#nextTimer(request, now, this.#timeoutMs)];
   }
 
   /** @returns the timer of the client's next request, which no longer has to wait for the timeout. */
-  answered(id: unknown, now: Millis): readonly Timer[] {
+  onAnswer(id: unknown, now: Millis): readonly Timer[] {
     const request = this.#requests.find((each) => each.id === id);
-    if (request?.client === undefined || this.#asked.get(request.client) !== id) return [];
-    return this.#next(request, now, 0);
+    if (request?.client === undefined || this.#latestRequests.get(request.client) !== id) return [];
+    return this.#nextTimer(request, now, 0);
   }
 
   fingerprint(): readonly number[] {
-    return [...this.#asked.values()].toSorted((a, b) => a - b);
+    return [...this.#latestRequests.values()].toSorted((a, b) => a - b);
   }
 
-  #next({ id, client }: PlannedRequest, now: Millis, waitMs: number): readonly Timer[] {
+  #nextTimer({ id, client }: PlannedRequest, now: Millis, waitMs: number): readonly Timer[] {
     const next = this.#requests.find((each) => each.client === client && each.id > id);
     return next === undefined ? [] : [timerOf(next, now, waitMs)];
   }
 }
 
 function timerOf({ id, atMs }: PlannedRequest, now: Millis, waitMs: number): Timer {
-  return { kind: 'setTimer', timer: `${NAME}${id}`, afterMs: millis(Math.max(waitMs, atMs - now)) };
+  return {
+    kind: 'setTimer',
+    timer: `${TIMER_PREFIX}${id}`,
+    afterMs: millis(Math.max(waitMs, atMs - now)),
+  };
 }

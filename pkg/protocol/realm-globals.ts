@@ -5,7 +5,7 @@
  * `source`, removes or refuses whatever is not deterministic, and freezes the global object. It returns a function
  * that tracks a promise: the object that it returns shows how the promise has settled.
  */
-export const BOOT = `(source) => {
+export const INSTALL_GLOBALS_SOURCE = `(source) => {
   const RealDate = Date;
   const refuse = (name, advice) => function () {
     throw new Error(name + ' is not available in a protocol: ' + advice);

@@ -36,7 +36,7 @@ export interface Cut {
  *   holds.
  */
 export function iabcCut(graph: Graph, f: number, threshold: number): Cut | undefined {
-  return cut(graph, threshold, { faulty: f, as: 'removed' });
+  return findCut(graph, threshold, { faulty: f, as: 'removed' });
 }
 
 /** Like `iabcCut`, for exactly these faulty nodes: two groups that they can keep apart. */
@@ -57,7 +57,7 @@ export function cutBy(faulty: readonly number[], graph: Graph, threshold: number
  * @returns undefined when the graph is (r, s)-robust.
  */
 export function robustnessCut(graph: Graph, r: number, s: number): Cut | undefined {
-  return cut(graph, r, { faulty: s - 1, as: 'exempt' });
+  return findCut(graph, r, { faulty: s - 1, as: 'exempt' });
 }
 
 /**
@@ -72,7 +72,7 @@ export function robustness(graph: Graph): number {
 }
 
 /** Tries every set of `faulty` nodes until one has a cut. The sets are smaller if fewer than two nodes would remain. */
-function cut(
+function findCut(
   graph: Graph,
   threshold: number,
   { faulty, as }: { readonly faulty: number; readonly as: 'removed' | 'exempt' },
@@ -105,7 +105,7 @@ interface Separation {
  * if some branch makes the sets disjoint before either has lost all members.
  */
 class SeparationSearch {
-  readonly #heardBy: readonly number[];
+  readonly #inNeighbours: readonly number[];
   readonly #all: number;
   readonly #threshold: number;
   #universe = 0;
@@ -117,7 +117,7 @@ class SeparationSearch {
    *   1.
    */
   constructor(graph: Graph, threshold: number) {
-    this.#heardBy = inNeighbours(graph).map(setOf);
+    this.#inNeighbours = inNeighbours(graph).map(setOf);
     this.#all = firstBits(graph.length);
     this.#threshold = threshold;
   }
@@ -164,13 +164,13 @@ class SeparationSearch {
     let set = within;
     for (;;) {
       const outside = this.#universe & ~set;
-      let drawn = 0;
+      let influenced = 0;
       for (let rest = set & ~this.#exempt; rest !== 0; rest &= rest - 1) {
-        const heard = this.#heardBy[lowestBit(rest)] ?? 0;
-        if (bitCount(heard & outside) >= this.#threshold) drawn |= rest & -rest;
+        const heard = this.#inNeighbours[lowestBit(rest)] ?? 0;
+        if (bitCount(heard & outside) >= this.#threshold) influenced |= rest & -rest;
       }
-      if (drawn === 0) return set;
-      set &= ~drawn;
+      if (influenced === 0) return set;
+      set &= ~influenced;
     }
   }
 
@@ -181,7 +181,7 @@ class SeparationSearch {
   #leastSize(set: number): number {
     let least = Infinity;
     for (let rest = set & ~this.#exempt; rest !== 0; rest &= rest - 1) {
-      const heard = bitCount((this.#heardBy[lowestBit(rest)] ?? 0) & this.#universe);
+      const heard = bitCount((this.#inNeighbours[lowestBit(rest)] ?? 0) & this.#universe);
       least = Math.min(least, heard - this.#threshold + 2);
     }
     return Math.max(1, least);

@@ -17,21 +17,21 @@ export function inNeighbours(graph: Graph): Graph {
  * The directed graph on n nodes with these edges. Duplicates count once, and loops are ignored. Neighbours are
  * ascending. O(n + edges).
  */
-export function directed(n: number, edges: Iterable<Edge>): Graph {
+export function directedGraph(n: number, edges: Iterable<Edge>): Graph {
   const neighbours = Array.from({ length: n }, (): number[] => []);
   for (const [from, to] of edges) if (from !== to) neighbours[from]?.push(to);
-  return neighbours.map(sorted);
+  return neighbours.map(sortedUnique);
 }
 
 /** Like `directedGraph`, with every edge in both directions. */
-export function undirected(n: number, edges: Iterable<Edge>): Graph {
+export function undirectedGraph(n: number, edges: Iterable<Edge>): Graph {
   const neighbours = Array.from({ length: n }, (): number[] => []);
   for (const [from, to] of edges) {
     if (from === to) continue;
     neighbours[from]?.push(to);
     neighbours[to]?.push(from);
   }
-  return neighbours.map(sorted);
+  return neighbours.map(sortedUnique);
 }
 
 /** The numbers 0, ..., count - 1. */
@@ -40,8 +40,8 @@ export function indicesBelow(count: number): readonly number[] {
 }
 
 /** Each number once, ascending. */
-function sorted(numbers: readonly number[]): readonly number[] {
+function sortedUnique(numbers: readonly number[]): readonly number[] {
   const all = numbers.toSorted((a, b) => a - b);
-  const doubles = all.some((number, i) => number === all[i - 1]);
-  return doubles ? all.filter((number, i) => number !== all[i - 1]) : all;
+  const hasDuplicates = all.some((number, i) => number === all[i - 1]);
+  return hasDuplicates ? all.filter((number, i) => number !== all[i - 1]) : all;
 }

@@ -16,20 +16,20 @@ export function cutAtAnySize(graph: Graph, f: number): Cut | 'none' | undefined 
   if (f === 0) return cutWithoutFaults(graph) ?? 'none';
   const n = graph.length;
   if (n <= 3 * f) return undefined;
-  const heardBy = inNeighbours(graph);
-  const degrees = heardBy.map(({ length }) => length);
+  const senders = inNeighbours(graph);
+  const degrees = senders.map(({ length }) => length);
   const least = Math.min(...degrees);
-  if (least <= 2 * f) return cutAround(degrees.indexOf(least), heardBy, f);
-  return isDense(least, n, f) || hubs(graph, heardBy) > 2 * f ? 'none' : undefined;
+  if (least <= 2 * f) return cutAround(degrees.indexOf(least), senders, f);
+  return isDense(least, n, f) || hubCount(graph, senders) > 2 * f ? 'none' : undefined;
 }
 
 /**
  * A node that hears at most 2f others is a closed group by itself if f of them are faulty, or all if there
  * are fewer. All remaining nodes are a closed group too, as they hear only one node outside.
  */
-function cutAround(node: number, heardBy: Graph, f: number): Cut {
-  const heard = heardBy[node] ?? [];
-  const others = heardBy.map((_, i) => i).filter((i) => i !== node);
+function cutAround(node: number, senders: Graph, f: number): Cut {
+  const heard = senders[node] ?? [];
+  const others = senders.map((_, i) => i).filter((i) => i !== node);
   const faulty = [...heard, ...others.filter((i) => !heard.includes(i))].slice(0, f);
   return {
     left: [node],
@@ -54,10 +54,10 @@ function isDense(least: number, n: number, f: number): boolean {
  *
  * This is the core network of Vaidya, Tseng, Liang 2012, with any additional edges.
  */
-function hubs(graph: Graph, heardBy: Graph): number {
+function hubCount(graph: Graph, senders: Graph): number {
   const others = graph.length - 1;
   return graph.filter(
-    (neighbours, i) => neighbours.length === others && heardBy[i]?.length === others,
+    (neighbours, i) => neighbours.length === others && senders[i]?.length === others,
   ).length;
 }
 

@@ -1,5 +1,5 @@
 /** Grids of several dimensions, and honeycombs. Edges go both ways, and neighbours are ascending. O(n). */
-import { undirected, type Graph } from './graph.ts';
+import { undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
 /** The shortest side of a box with room for n nodes. */
@@ -11,7 +11,7 @@ export function sideOf(n: number, dimensions: number): number {
 
 /** A grid with equal sides in any number of dimensions, filled row by row; the last layer may be incomplete. */
 export function box(n: number, dimensions: number): Graph {
-  return undirected(n, boxEdges(n, dimensions));
+  return undirectedGraph(n, boxEdges(n, dimensions));
 }
 
 function* boxEdges(n: number, dimensions: number): Generator<Edge, void> {
@@ -35,7 +35,7 @@ export function cubicTorus(n: number): Graph {
       }
     }
   };
-  return undirected(n, edges());
+  return undirectedGraph(n, edges());
 }
 
 /** Hexagons, laid out as a brick wall: rows of nodes, in which every second node has an edge to the next row. */
@@ -48,5 +48,5 @@ export function honeycomb(n: number): Graph {
       if ((row + column) % 2 === 0 && i + side < n) yield [i, i + side];
     }
   };
-  return undirected(n, edges());
+  return undirectedGraph(n, edges());
 }

@@ -4,11 +4,11 @@ import { sideOf } from './lattice.ts';
 import type { Edge, TopologyName, TopologySpec } from './spec.ts';
 
 /** Measured from the top left corner. */
-type Place = readonly [x: number, y: number];
+type Position = readonly [x: number, y: number];
 
 export interface Layout {
   /** The position of each node, centred in the unit square. */
-  readonly places: readonly Place[];
+  readonly places: readonly Position[];
   /** Each pair of neighbours once, whatever the direction of their edges. */
   readonly edges: readonly Edge[];
   /** The distance of the two nearest nodes, at most 1. */
@@ -27,11 +27,11 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   const shape: Shape =
     spec.kind === 'torus' ? (i) => inRows(i, spec.columns) : (SHAPES[spec.kind] ?? circle);
   const graph = buildTopology(spec, n);
-  const places = fitted(graph.map((_, i) => shape(i, n)));
-  const heard = graph.map((neighbours) => new Set(neighbours));
+  const places = fitToUnitSquare(graph.map((_, i) => shape(i, n)));
+  const neighbourSets = graph.map((neighbours) => new Set(neighbours));
   const edges = graph.flatMap((neighbours, from) =>
     neighbours
-      .filter((to) => from < to || heard[to]?.has(from) !== true)
+      .filter((to) => from < to || neighbourSets[to]?.has(from) !== true)
       .map((to): Edge => [from, to]),
   );
   const gaps = places.map(([x, y], i) =>
@@ -41,7 +41,7 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
 }
 
 /** The position of node i of n, at any scale. */
-type Shape = (i: number, n: number) => Place;
+type Shape = (i: number, n: number) => Position;
 
 const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
   line: snake,
@@ -54,34 +54,34 @@ const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
   'torus-3d': layers,
 };
 
-function inRows(i: number, columns: number): Place {
+function inRows(i: number, columns: number): Position {
   return [i % columns, Math.floor(i / columns)];
 }
 
-function square(i: number, n: number): Place {
+function square(i: number, n: number): Position {
   return inRows(i, sideOf(n, 2));
 }
 
-function snake(i: number, n: number): Place {
+function snake(i: number, n: number): Position {
   const [x, y] = square(i, n);
   return [y % 2 === 0 ? x : sideOf(n, 2) - 1 - x, y];
 }
 
 /** Draws the layers of a cube below each other. Each row is shifted, so that edges between layers miss its nodes. */
-function layers(i: number, n: number): Place {
+function layers(i: number, n: number): Position {
   const side = sideOf(n, 3);
   const [within, layer] = inRows(i, side * side);
   const [column, row] = inRows(within, side);
   return [1.5 * (column * side - row), layer * (side + 3) + row];
 }
 
-function circle(i: number, n: number): Place {
+function circle(i: number, n: number): Position {
   const angle = (2 * Math.PI * i) / n;
   return [Math.sin(angle), -Math.cos(angle)];
 }
 
 /** Scales and centres positions to fit the unit square. */
-function fitted(places: readonly Place[]): readonly Place[] {
+function fitToUnitSquare(places: readonly Position[]): readonly Position[] {
   const [xs, ys] = [places.map(([x]) => x), places.map(([, y]) => y)];
   const [left, right] = [Math.min(...xs), Math.max(...xs)];
   const [top, bottom] = [Math.min(...ys), Math.max(...ys)];

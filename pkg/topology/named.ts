@@ -2,23 +2,23 @@
  * Well-known graphs that are not random. Neighbours are ascending, and edges go both ways, except in `chord`.
  * `build.ts` checks the requirements on n and on the parameters.
  */
-import { indicesBelow, undirected, type Graph } from './graph.ts';
+import { indicesBelow, undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
 /** A cycle through all nodes in order. */
 export function ring(n: number): Graph {
-  return undirected(n, path(0, n, n));
+  return undirectedGraph(n, path(0, n, n));
 }
 
 /** Node 0 is connected to all others. */
 export function star(n: number): Graph {
-  return undirected(n, spokes(n));
+  return undirectedGraph(n, spokes(n));
 }
 
 /** A star whose outer nodes form a ring. */
 export function wheel(n: number): Graph {
   const rim = path(1, n, n).map(([from, to]): Edge => [from, to === 0 ? 1 : to]);
-  return undirected(n, [...spokes(n), ...rim]);
+  return undirectedGraph(n, [...spokes(n), ...rim]);
 }
 
 /** A grid with rows of `columns` nodes, closed in both directions. */
@@ -30,12 +30,12 @@ export function torus(n: number, columns: number): Graph {
       [i, (i + columns) % n],
     ];
   });
-  return undirected(n, edges);
+  return undirectedGraph(n, edges);
 }
 
 /** Nodes are connected when their numbers differ in one bit. */
 export function hypercube(n: number): Graph {
-  return undirected(
+  return undirectedGraph(
     n,
     indicesBelow(n).flatMap((i) =>
       indicesBelow(Math.log2(n)).map((bit): Edge => [i, i ^ (1 << bit)]),
@@ -60,7 +60,7 @@ export function chord(n: number, offsets: readonly number[]): Graph {
  * with the fewest edges known.
  */
 export function core(n: number, size: number): Graph {
-  return undirected(
+  return undirectedGraph(
     n,
     indicesBelow(size).flatMap((i) => indicesBelow(n).map((j): Edge => [i, j])),
   );
@@ -70,12 +70,12 @@ export function core(n: number, size: number): Graph {
 export function twoCliques(n: number): Graph {
   const half = n / 2;
   const matching = indicesBelow(half).map((i): Edge => [i, i + half]);
-  return undirected(n, [...clique(0, half), ...clique(half, n), ...matching]);
+  return undirectedGraph(n, [...clique(0, half), ...clique(half, n), ...matching]);
 }
 
 /** The first and the last `size` nodes are complete graphs, connected by a line of the nodes between them. */
 export function barbell(n: number, size: number): Graph {
-  return undirected(n, [
+  return undirectedGraph(n, [
     ...clique(0, size),
     ...path(size - 1, n - size, n),
     ...clique(n - size, n),

@@ -24,18 +24,18 @@ export function propagationRounds(graph: Graph, f: number): number {
   const enough = Math.max(1, n - f - 1);
   if (leastInDegree(graph) === n - 1) return 1;
   if (n > DECIDABLE_NODES_MAX) return enough;
-  const heardBy = inNeighbours(graph).map(setOf);
+  const senders = inNeighbours(graph).map(setOf);
   let most = 1;
   for (let liars = 0; liars <= Math.min(f, n - 2); liars++) {
     for (const faulty of subsets(n, liars)) {
-      most = Math.max(most, slowestSplit(heardBy, firstBits(n) & ~faulty, f));
+      most = Math.max(most, slowestSplit(senders, firstBits(n) & ~faulty, f));
     }
   }
   return most;
 }
 
 /** The most rounds that any split of the honest nodes needs. */
-function slowestSplit(heardBy: readonly number[], honest: number, f: number): number {
+function slowestSplit(senders: readonly number[], honest: number, f: number): number {
   const first = honest & -honest;
   let most = 1;
   // All subsets of the others, each together with the first node: this gives every split once.
@@ -43,22 +43,22 @@ function slowestSplit(heardBy: readonly number[], honest: number, f: number): nu
   for (let part = others; part !== 0;) {
     part = (part - 1) & others;
     const one = part | first;
-    const there = roundsFrom(one, heardBy, honest, f);
-    const back = there === 1 ? 1 : roundsFrom(honest & ~one, heardBy, honest, f);
+    const there = roundsFrom(one, senders, honest, f);
+    const back = there === 1 ? 1 : roundsFrom(honest & ~one, senders, honest, f);
     most = Math.max(most, Math.min(there, back));
   }
   return most;
 }
 
 /** Rounds until all honest nodes are reached from `start`; Infinity if that never happens. */
-function roundsFrom(start: number, heardBy: readonly number[], honest: number, f: number): number {
+function roundsFrom(start: number, senders: readonly number[], honest: number, f: number): number {
   let reached = start;
   for (let rounds = 0; ; rounds++) {
     const rest = honest & ~reached;
     if (rest === 0) return rounds;
     let fresh = 0;
     for (let left = rest; left !== 0; left &= left - 1) {
-      if (bitCount((heardBy[lowestBit(left)] ?? 0) & reached) > f) fresh |= left & -left;
+      if (bitCount((senders[lowestBit(left)] ?? 0) & reached) > f) fresh |= left & -left;
     }
     if (fresh === 0) return Infinity;
     reached |= fresh;

@@ -1,29 +1,29 @@
 /** Reachability in directed graphs. */
 import { inNeighbours, type Graph } from './graph.ts';
 
-type Part = readonly [first: number, ...others: number[]];
+type Component = readonly [first: number, ...others: number[]];
 
 /**
  * The strongly connected components that no edge enters. In an undirected graph these are all its connected components.
  * O(n + edges).
  * @param among The nodes to consider. The others must have no edges.
  */
-export function connectedComponents(graph: Graph, among: readonly number[]): readonly Part[] {
+export function connectedComponents(graph: Graph, among: readonly number[]): readonly Component[] {
   // A search that began downstream of a source component is covered by a later one. So searching again in reverse order
   // keeps only the roots that lie within source components.
-  const firsts = searches(graph, among).map(([first]) => first);
-  const sources = searches(graph, firsts.toReversed()).map(([first]) => first);
-  return searches(inNeighbours(graph), sources.toReversed());
+  const roots = searchFromEach(graph, among).map(([first]) => first);
+  const sources = searchFromEach(graph, roots.toReversed()).map(([first]) => first);
+  return searchFromEach(inNeighbours(graph), sources.toReversed());
 }
 
 /** Searches from each root in turn. A result holds the nodes that no earlier search has reached, its root first. */
-function searches(graph: Graph, firsts: readonly number[]): readonly Part[] {
-  const parts: Part[] = [];
+function searchFromEach(graph: Graph, roots: readonly number[]): readonly Component[] {
+  const parts: Component[] = [];
   const seen = new Uint8Array(graph.length);
-  for (const first of firsts) {
-    if (seen[first] === 1) continue;
-    const part: [number, ...number[]] = [first];
-    seen[first] = 1;
+  for (const root of roots) {
+    if (seen[root] === 1) continue;
+    const part: [number, ...number[]] = [root];
+    seen[root] = 1;
     for (const node of part) {
       for (const next of graph[node] ?? []) {
         if (seen[next] === 1) continue;

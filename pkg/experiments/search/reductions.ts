@@ -5,7 +5,7 @@
 import { liarIds, ownNumber } from '../config/roster.ts';
 import { delayBounds } from '../delays.ts';
 import type { AnyExperiment, KindName } from '../experiment.ts';
-import { nodeIdsOf, restrict, namedIn, withNodes } from './subset.ts';
+import { nodeIdsOf, restrict, nodesOfEntry, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
@@ -21,7 +21,7 @@ export function reductionsWith<K extends KindName>(
     smallerF,
     reseeded(fewerEntries),
     reseeded(fewerFaults),
-    reseeded(plainerLinks),
+    reseeded(simplerLinks),
     ...own,
     reseeded(earlierCrashes),
     smallerEntries,
@@ -54,7 +54,7 @@ function* fewerFaults(config: AnyExperiment): Generator<object, void> {
 }
 
 /** Turns off the link faults one at a time; then tries shorter and constant delays. */
-function* plainerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* simplerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { network } = config;
   const { delayMs, loss, duplicate, reorder } = network;
   if (loss > 0) yield { ...config, network: { ...network, loss: 0 } };
@@ -103,8 +103,8 @@ function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
 /** A smaller f among the same nodes. */
 function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
   const keep = new Set(nodeIdsOf(config));
-  const now = ownNumber(config, 'f') ?? 0;
-  for (let f = 0; f < now; f++) yield restrict(config, keep, f);
+  const current = ownNumber(config, 'f') ?? 0;
+  for (let f = 0; f < current; f++) yield restrict(config, keep, f);
 }
 
 /** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
@@ -121,7 +121,7 @@ function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
 function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (const [index, entry] of schedule.entries()) {
-    const ids = namedIn(entry);
+    const ids = nodesOfEntry(entry);
     for (const [place] of ids.entries()) {
       if (ids.length === 1) break;
       yield withSchedule(config, schedule.with(index, withNodes(entry, ids.toSpliced(place, 1))));
@@ -137,7 +137,7 @@ function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly Sch
 }
 
 /** Other seeds give other message orders. */
-const OTHER_ORDERS = [1, 2, 3, 4, 5] as const;
+const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
 /** Extends a reduction so that each of its candidates is also tried with other seeds. */
 export function reseeded<C extends AnyExperiment>(
@@ -146,7 +146,7 @@ export function reseeded<C extends AnyExperiment>(
   return function* (config) {
     for (const candidate of reduce(config)) {
       yield candidate;
-      for (const seed of OTHER_ORDERS) yield { ...candidate, seed };
+      for (const seed of OTHER_SEEDS) yield { ...candidate, seed };
     }
   };
 }

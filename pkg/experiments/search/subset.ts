@@ -48,7 +48,7 @@ export function renumbered(config: AnyExperiment): object {
     network: networkOf(config, rename),
     faults: {
       ...config.faults,
-      schedule: schedule.map((entry) => withNodes(entry, namedIn(entry).map(rename))),
+      schedule: schedule.map((entry) => withNodes(entry, nodesOfEntry(entry).map(rename))),
       ...(plan === undefined
         ? {}
         : { plan: plan.map((point) => ({ ...point, node: rename(point.node) })) }),
@@ -101,7 +101,7 @@ export function restrict(config: AnyExperiment, keep: ReadonlySet<NodeId>, f?: n
       ...others,
       plan: plan.filter(({ node }) => keep.has(node)),
       schedule: schedule.flatMap((entry) => {
-        const concerned = namedIn(entry).filter((id) => keep.has(id));
+        const concerned = nodesOfEntry(entry).filter((id) => keep.has(id));
         return concerned.length === 0 ? [] : [withNodes(entry, concerned)];
       }),
       ...(liars === undefined || left.length === 0 ? {} : { liars: { ...liars, nodes: left } }),
@@ -141,7 +141,7 @@ function ownSection(
 }
 
 /** The nodes of an entry of a resolved schedule, which names them all. */
-export function namedIn({ nodes }: ScheduleEntry): readonly NodeId[] {
+export function nodesOfEntry({ nodes }: ScheduleEntry): readonly NodeId[] {
   return typeof nodes === 'object' ? nodes : [];
 }
 

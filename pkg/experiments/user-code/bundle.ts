@@ -7,16 +7,16 @@ import type * as esbuild from 'esbuild';
 import { LabError, errorText } from '../../core/errors.ts';
 
 /** The first line of every bundle. A run that is repeated from its folder recognizes it, and does not bundle again. */
-const BUNDLED = '// A protocol with all that it imports, bundled by Murmuration.\n';
+const BUNDLE_MARKER = '// A protocol with all that it imports, bundled by Murmuration.\n';
 
-interface Built {
+interface Bundle {
   readonly code: string;
   /** The source files of the bundle. */
   readonly files: readonly string[];
 }
 
 /** Bundles by path. Bundling takes about 10 ms, and a search plans thousands of runs. */
-const known = new Map<string, Built & { readonly stamp: string }>();
+const cache = new Map<string, Bundle & { readonly stamp: string }>();
 
 /**
  * Bundles a file, or returns the cached bundle if no source file has changed.
@@ -24,7 +24,7 @@ const known = new Map<string, Built & { readonly stamp: string }>();
  * @throws {LabError} `ERR_PROTOCOL` with positions in the user's files.
  */
 export function bundle(file: string, field: string): string {
-  const before = known.get(file);
+  const before = cache.get(file);
   if (before !== undefined && stampOf(before.files) === before.stamp) return before.code;
   let text: string;
   try {
@@ -32,8 +32,8 @@ export function bundle(file: string, field: string): string {
   } catch (error) {
     throw new LabError('ERR_PROTOCOL', `${field}: cannot read ${file}: ${errorText(error)}`);
   }
-  const found = text.startsWith(BUNDLED) ? { code: text, files: [file] } : built(file);
-  known.set(file, { ...found, stamp: stampOf(found.files) });
+  const found = text.startsWith(BUNDLE_MARKER) ? { code: text, files: [file] } : build(file);
+  cache.set(file, { ...found, stamp: stampOf(found.files) });
   return found.code;
 }
 
@@ -43,11 +43,11 @@ export function digestOf(code: string): string {
 }
 
 /** The source map in the last line of a bundle. It changes even if only a comment does. */
-const MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
+const SOURCE_MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
 
 /** Whether two bundles are equal except for their source maps. */
 export function isSameCode(a: string, b: string): boolean {
-  return a.replace(MAP, '') === b.replace(MAP, '');
+  return a.replace(SOURCE_MAP, '') === b.replace(SOURCE_MAP, '');
 }
 
 /** A text that changes when any of the files is modified or deleted. */
@@ -59,7 +59,7 @@ function stampOf(files: readonly string[]): string {
   return stamps.join();
 }
 
-function built(file: string): Built {
+function build(file: string): Bundle {
   // esbuild is loaded only when it is needed.
   const { buildSync }: typeof esbuild = createRequire(import.meta.url)('esbuild');
   const folder = dirname(resolve(file));
@@ -81,11 +81,11 @@ function built(file: string): Built {
       metafile: true,
     });
     return {
-      code: `${BUNDLED}${outputFiles[0]?.text ?? ''}`,
+      code: `${BUNDLE_MARKER}${outputFiles[0]?.text ?? ''}`,
       files: Object.keys(metafile.inputs).map((input) => resolve(folder, input)),
     };
   } catch (error) {
-    throw new LabError('ERR_PROTOCOL', buildErrors(error, folder) ?? errorText(error));
+    throw new LabError('ERR_PROTOCOL', formatBuildErrors(error, folder) ?? errorText(error));
   }
 }
 
@@ -93,7 +93,7 @@ function built(file: string): Built {
  * Formats the errors of esbuild, one per line, each with its position; undefined for other errors.
  * @param folder The folder to which esbuild's paths are relative.
  */
-function buildErrors(error: unknown, folder: string): string | undefined {
+function formatBuildErrors(error: unknown, folder: string): string | undefined {
   const errors: unknown =
     typeof error === 'object' && error !== null ? Reflect.get(error, 'errors') : undefined;
   if (!Array.isArray(errors)) return undefined;

@@ -18,24 +18,30 @@ interface HandlerNode {
  * `no-errors`: no handler threw, none ran forever, and no promise rejection went unhandled.
  * @param incompleteReason Why the end of the run is unknown, if it is.
  */
-export function checkHandlers(nodes: readonly HandlerNode[], cut: string | undefined): Outcome {
-  const told = ({ id, threw }: HandlerNode): string => {
+export function checkHandlers(
+  nodes: readonly HandlerNode[],
+  incompleteReason: string | undefined,
+): Outcome {
+  const describe = ({ id, threw }: HandlerNode): string => {
     const { text, where, on, at } = threw ?? { text: '', where: null, on: '', at: 0 };
     return `Your code threw an error on ${id}${placeText(where)}, on ${on} after ${duration(at)}: ${text}`;
   };
   const starved = nodes.filter(({ threw }) => threw?.isStarved === true);
   return conclude({
     violations: nodes.flatMap((node) => {
-      if (node.threw === undefined) return rejectedAt(node.id, node.view['rejected']);
-      return node.threw.isStarved ? [] : [told(node)];
+      if (node.threw === undefined) return finalRejectionOf(node.id, node.view['rejected']);
+      return node.threw.isStarved ? [] : [describe(node)];
     }),
-    doubts: [...starved.map(told), ...(cut === undefined ? [] : [cut])],
+    doubts: [
+      ...starved.map(describe),
+      ...(incompleteReason === undefined ? [] : [incompleteReason]),
+    ],
     confirmed: `Your code ran without an error on all ${count(nodes.length, 'node')}.`,
   });
 }
 
 /** A rejection in a node's last step appears only in its final view, because no later step could report it. */
-function rejectedAt(id: NodeId, rejected: unknown): readonly string[] {
+function finalRejectionOf(id: NodeId, rejected: unknown): readonly string[] {
   if (rejected === undefined) return [];
   const { text, where, on } = asRecord(rejected, 'rejected');
   const [what, event] = [asString(text, 'rejected.text'), asString(on, 'rejected.on')];
@@ -62,13 +68,13 @@ export interface ThrownFact {
 export function thrownFact({ at, text, where, on, starved }: TraceRecord): ThrownFact {
   return {
     at,
-    text: word(text),
+    text: textOrEmpty(text),
     where: typeof where === 'string' ? where : null,
-    on: word(on),
+    on: textOrEmpty(on),
     isStarved: starved === true,
   };
 }
 
-function word(value: unknown): string {
+function textOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }

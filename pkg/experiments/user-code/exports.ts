@@ -24,47 +24,50 @@ export interface ExportShape {
 export function exportsOf(
   code: string,
   file: string,
-  { handlers, others, needed, example, foreign = [] }: ExportShape,
+  shape: ExportShape,
 ): Readonly<Record<string, unknown>> {
+  const { handlers, others, example } = shape;
   const realm = Realm.of(code);
   let parts: Readonly<Record<string, unknown>>;
   try {
     parts = realm.evaluate();
   } catch (error) {
     const { text, where } = realm.describe(error);
-    throw refuse(`${where ?? file}: ${text}`);
+    throw protocolError(`${where ?? file}: ${text}`);
   }
   const names = Object.keys(parts);
   const known = [...handlers, ...others];
   for (const name of names) {
     // Unknown exports are allowed, because handlers may use them, unless they look like a misspelled known one.
-    const near = known.includes(name) ? undefined : meant(name, known);
-    if (near !== undefined && !names.includes(near)) {
-      throw refuse(`${file}: ${name} is never called; did you mean ${near}?`);
+    const intended = known.includes(name) ? undefined : intendedName(name, known);
+    if (intended !== undefined && !names.includes(intended)) {
+      throw protocolError(`${file}: ${name} is never called; did you mean ${intended}?`);
     }
   }
-  if (!needed.some((name) => names.includes(name))) {
+  if (!shape.needed.some((name) => names.includes(name))) {
     const found = names.length === 0 ? 'nothing' : names.join(', ');
-    throw refuse(`${file}: expected export default ${example}, found ${found}`);
+    throw protocolError(`${file}: expected export default ${example}, found ${found}`);
   }
-  const idle = names.find((name) => foreign.includes(name));
-  if (idle !== undefined) {
-    throw refuse(`${file}: ${idle} would do nothing here; the lab calls ${known.join(', ')}`);
+  const ignored = names.find((name) => shape.foreign?.includes(name));
+  if (ignored !== undefined) {
+    throw protocolError(
+      `${file}: ${ignored} would do nothing here; the lab calls ${known.join(', ')}`,
+    );
   }
   for (const name of handlers) {
     if (parts[name] !== undefined && typeof parts[name] !== 'function') {
-      throw refuse(`${file}: ${name} is no function`);
+      throw protocolError(`${file}: ${name} is no function`);
     }
   }
   return parts;
 }
 
-function refuse(text: string): LabError {
+function protocolError(text: string): LabError {
   return new LabError('ERR_PROTOCOL', text);
 }
 
 /** The known export that a name was probably meant to be: `message` for `onMessage`. */
-function meant(name: string, known: readonly string[]): string | undefined {
+function intendedName(name: string, known: readonly string[]): string | undefined {
   const bare = name
     .replace(/^(?:on|handle)_?(?=[A-Z_])/, '')
     .replace(/^_/, '')

@@ -6,7 +6,7 @@ import { idOf, idsOf, objectOf } from '../../checkers/fields.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-const KILLING: readonly unknown[] = ['crash', 'restart'];
+const KILLING_FAULTS: readonly unknown[] = ['crash', 'restart'];
 
 export class DeadNodes {
   readonly #dead = new Set<NodeId>();
@@ -24,7 +24,7 @@ export class DeadNodes {
 
 /** Whether a `fault` record is about the start or the end of a fault that kills processes. */
 export function isKillRecord({ action }: TraceRecord): boolean {
-  return KILLING.includes(objectOf(action)?.['kind']);
+  return KILLING_FAULTS.includes(objectOf(action)?.['kind']);
 }
 
 /** The nodes that are dead from this record on. */

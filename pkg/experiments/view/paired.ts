@@ -15,7 +15,7 @@ export interface PairedMessages {
 }
 
 /** The part of a run's messages that is wanted. */
-interface Stretch {
+interface MessageRange {
   /** The range starts with the first message sent at or after this time. */
   readonly fromMs: number;
   /** The most messages to read. If fewer follow `fromMs`, the range starts earlier. */
@@ -23,9 +23,9 @@ interface Stretch {
 }
 
 /** Pairs the message records that `trace.level: full` adds. Messages outside the range take no memory. */
-export function pairedMessages(
+export function pairMessages(
   records: readonly TraceRecord[],
-  { fromMs, max }: Stretch,
+  { fromMs, max }: MessageRange,
 ): PairedMessages {
   let [sent, dropped, start] = [0, 0, Infinity];
   for (const record of records) {
@@ -42,11 +42,11 @@ export function pairedMessages(
     const at = fate === 'received' ? Math.max(sentMs, receivedMs ?? sentMs) : null;
     shown.push({ ...message, receivedMs: at });
   });
-  let place = 0;
+  let position = 0;
   for (const record of records) {
     const copies = copiesIn(record);
-    place += copies;
-    const isWanted = copies === 0 || (place > begin && place <= begin + max);
+    position += copies;
+    const isWanted = copies === 0 || (position > begin && position <= begin + max);
     if (isWanted && record.kind !== 'receive') reader.observe(record);
   }
   for (const record of records) if (reader.awaits(record)) reader.observe(record);
@@ -68,26 +68,26 @@ function copiesIn({ kind, copies }: TraceRecord): number {
  */
 export function heardMessages(
   records: readonly TraceRecord[],
-  told: 'round' | 'adjust' = 'round',
+  recordKind: 'round' | 'adjust' = 'round',
 ): readonly PairedMessage[] {
   /** By node: when each of its rounds began. */
-  const begun = new Map<NodeId, number[]>();
+  const roundStarts = new Map<NodeId, number[]>();
   /** By round: when the first node began it. This stands in for liars that do not record their rounds. */
-  const first: number[] = [];
+  const earliestStarts: number[] = [];
   for (const { kind, node, at } of records) {
     if (kind !== 'round') continue;
-    const times = begun.get(node) ?? [];
-    begun.set(node, times);
+    const times = roundStarts.get(node) ?? [];
+    roundStarts.set(node, times);
     const round = times.push(at) - 1;
-    first[round] = Math.min(at, first[round] ?? at);
+    earliestStarts[round] = Math.min(at, earliestStarts[round] ?? at);
   }
   const messages: PairedMessage[] = [];
   for (const record of records) {
     const number = countOf(record['round']);
-    if (record.kind !== told || number === undefined) continue;
-    const round = told === 'round' ? number - 1 : number;
+    if (record.kind !== recordKind || number === undefined) continue;
+    const round = recordKind === 'round' ? number - 1 : number;
     for (const [from, value] of heardOf(record['heard']) ?? []) {
-      const times = begun.get(from) ?? first;
+      const times = roundStarts.get(from) ?? earliestStarts;
       // A node stops sending once it decides: its last value counts for later rounds.
       const sentMs = times[Math.min(round, times.length - 1)];
       if (from === record.node || sentMs === undefined) continue;

@@ -6,9 +6,9 @@ import { faultText } from './fault-text.ts';
 import { phaseLines } from './phase-lines.ts';
 import { cut } from './text.ts';
 
-const COLUMNS_UNKNOWN = 80;
+const DEFAULT_COLUMNS = 80;
 
-interface StepLinesOptions {
+interface LineProgressOptions {
   /** One line that says what is run. */
   readonly head: string;
   /** The progress line for a record, if any. */
@@ -18,13 +18,13 @@ interface StepLinesOptions {
 /** Serves as both the `RunLines` and the `RunPicture` of a kind. */
 export class StepLines {
   readonly #head: string;
-  readonly #say: StepLinesOptions['say'];
+  readonly #describe: LineProgressOptions['say'];
   readonly #dead = new DeadNodes();
   #latest = 'starting';
 
-  constructor({ head, say }: StepLinesOptions) {
+  constructor({ head, say }: LineProgressOptions) {
     this.#head = head;
-    this.#say = say;
+    this.#describe = say;
   }
 
   head(): string {
@@ -41,7 +41,7 @@ export class StepLines {
   /** The picture for a terminal: the heading and the latest line. */
   draw(columns: number | undefined): string {
     // The last column stays free: some terminals go on to the next line once it is written.
-    const width = (columns || COLUMNS_UNKNOWN) - 1;
+    const width = (columns || DEFAULT_COLUMNS) - 1;
     return [this.#head, `  ${this.#latest}`].map((line) => cut(line, width)).join('\n');
   }
 
@@ -50,7 +50,7 @@ export class StepLines {
     const { record } = event;
     this.#dead.observe(record);
     if (record.kind === 'crash') return [`${record.node} crashed`];
-    const line = record.kind === 'fault' ? faultText(record, this.#dead) : this.#say(record);
+    const line = record.kind === 'fault' ? faultText(record, this.#dead) : this.#describe(record);
     return line === undefined ? [] : [line];
   }
 }

@@ -39,7 +39,7 @@ export interface AdversaryContext<M, V> {
   readonly random: Random;
 }
 
-export interface LieContext<M> {
+export interface AddressedMessage<M> {
   readonly to: NodeId;
   readonly body: M;
 }
@@ -52,15 +52,15 @@ export interface Tongue<M> {
   /** What `to` receives when the honest half would send `body`: any number of messages. */
   say(to: NodeId, body: M): readonly M[];
   /** Additional messages that the liar sends when it receives this one. */
-  hear?(from: NodeId, body: M): readonly LieContext<M>[];
+  receive?(from: NodeId, body: M): readonly AddressedMessage<M>[];
 }
 
-interface Described {
+interface Documented {
   /** What the adversary does, in one line. */
   readonly doc: string;
 }
 
-export interface LiarStrategy extends Described {
+export interface LiarStrategy extends Documented {
   readonly kind: 'liar';
   /** The liar never sends wrong values: an omission fault. */
   readonly truthful?: true;
@@ -77,11 +77,11 @@ export interface LiarStrategy extends Described {
   readonly sides?: 'cut' | 'everyone';
   /** The scheduler that belongs to this strategy. */
   readonly scheduler?: SchedulerName;
-  readonly begin: <M, V>(scene: AdversaryContext<M, V>) => Tongue<M>;
+  readonly begin: <M, V>(context: AdversaryContext<M, V>) => Tongue<M>;
 }
 
 /** What a scheduler knows. Fixed for a run. */
-export interface SchedulerScene {
+export interface SchedulerContext {
   readonly sides: Sides;
   /** The number of nodes that a correct node cannot wait for. */
   readonly f: number;
@@ -89,19 +89,19 @@ export interface SchedulerScene {
   readonly node: NodeId | undefined;
 }
 
-export interface Scheduler extends Described {
+export interface Scheduler extends Documented {
   readonly kind: 'scheduler';
   /** Makes sure that liars receive the messages of all correct nodes before they have to send. */
   readonly favoursLiars?: true;
   /** The messages that the protocol must support. */
   readonly needs?: LensFeature;
   /** Whether messages from one node to another are held back. */
-  isSlow(scene: SchedulerScene, from: NodeId, to: NodeId): boolean;
+  isSlow(context: SchedulerContext, from: NodeId, to: NodeId): boolean;
   /** The multiple of the usual hold time for which this slow message is held back. Default: 1. */
-  holds?<M, V>(scene: SchedulerScene, lens: Lens<M, V>, to: NodeId, body: M): number;
+  holdFactor?<M, V>(context: SchedulerContext, lens: Lens<M, V>, to: NodeId, body: M): number;
 }
 
-export interface CrashLadder extends Described {
+export interface CrashLadder extends Documented {
   readonly kind: 'crashes';
 }
 

@@ -1,6 +1,6 @@
 /** Liars that attack reliable broadcast, witnesses and gradecast. */
-import type { LiarStrategy, AdversaryContext } from './adversary.ts';
-import { divisive, isHigh } from './value-lies.ts';
+import type { LiarStrategy, AdversaryContext, Tongue } from './adversary.ts';
+import { splittingValue, isHigh } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
 /**
@@ -11,10 +11,10 @@ export const broadcastSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'broadcasts and echoes different values to the two halves of the nodes',
   needs: 'isSown',
-  begin: (scene) => ({
+  begin: (context) => ({
     say(to, body) {
-      const { lens } = scene;
-      const claim = divisive(scene, to);
+      const { lens } = context;
+      const claim = splittingValue(context, to);
       if (claim === undefined || lens.isSown?.(body) !== true) return [body];
       return [lens.write(body, claim)];
     },
@@ -52,20 +52,20 @@ export const gradeSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
   needs: 'quote',
-  begin: (scene) => new GradeSplit(scene),
+  begin: (context) => new GradeSplit(context),
 };
 
-class GradeSplit<M, V> {
-  readonly #scene: AdversaryContext<M, V>;
+class GradeSplit<M, V> implements Tongue<M> {
+  readonly #context: AdversaryContext<M, V>;
   /** The value that is cast, once it is known. */
   #value: V | undefined;
 
-  constructor(scene: AdversaryContext<M, V>) {
-    this.#scene = scene;
+  constructor(context: AdversaryContext<M, V>) {
+    this.#context = context;
   }
 
   say(to: NodeId, body: M): readonly M[] {
-    const { lens, correct, liars, knowledge } = this.#scene;
+    const { lens, correct, liars, knowledge } = this.#context;
     const quoted = lens.quoted?.(body);
     if (quoted === undefined) {
       this.#value ??= knowledge.range?.max;
@@ -75,10 +75,11 @@ class GradeSplit<M, V> {
     }
     const value = this.#value;
     if (value === undefined) return [body];
-    const isTold = quoted.phase === 'heard' ? to === correct[0] : isHigh(this.#scene, to) === true;
+    const getsLie =
+      quoted.phase === 'heard' ? to === correct[0] : isHigh(this.#context, to) === true;
     const honest = quoted.values.filter(([id]) => !liars.includes(id));
-    const told = isTold ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
-    return [lens.quote?.(body, told) ?? body];
+    const quotes = getsLie ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
+    return [lens.quote?.(body, quotes) ?? body];
   }
 }
 
@@ -96,10 +97,10 @@ export const quoteSplit: LiarStrategy = {
     'tells the two halves of the nodes different values for all liars, in every step of the ' +
     'algorithm',
   needs: 'quote',
-  begin: (scene) => ({
+  begin: (context) => ({
     say(to, body) {
-      const { lens, liars } = scene;
-      const claim = divisive(scene, to);
+      const { lens, liars } = context;
+      const claim = splittingValue(context, to);
       if (claim === undefined) return [body];
       const quoted = lens.quoted?.(body);
       if (quoted === undefined) return [lens.write(body, claim)];

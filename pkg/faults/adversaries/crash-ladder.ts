@@ -33,17 +33,17 @@ export function crashLadder(options: {
   readonly rungs: readonly number[];
 }): CrashPoint[] {
   const { ids, ranked, rungs } = options;
-  const place = new Map(ids.map((id, index) => [id, index]));
-  let begun = 0;
+  const sendOrder = new Map(ids.map((id, index) => [id, index]));
+  let taken = 0;
   return rungs.flatMap((count, round) => {
-    const crashing = ranked.slice(begun, begun + count);
-    begun += count;
+    const crashing = ranked.slice(taken, taken + count);
+    taken += count;
     // If no node crashes in the next round, one live node receives the value.
-    const heirs = ranked.slice(begun, begun + Math.max(1, rungs[round + 1] ?? 0));
-    const last = Math.max(...heirs.map((id) => place.get(id) ?? 0));
+    const receivers = ranked.slice(taken, taken + Math.max(1, rungs[round + 1] ?? 0));
+    const last = Math.max(...receivers.map((id) => sendOrder.get(id) ?? 0));
     return crashing.map((node) => {
-      const before = (place.get(node) ?? 0) < last ? last : last + 1;
-      return { node, afterSends: round * (ids.length - 1) + before };
+      const sendsInRound = (sendOrder.get(node) ?? 0) < last ? last : last + 1;
+      return { node, afterSends: round * (ids.length - 1) + sendsInRound };
     });
   });
 }

@@ -1,5 +1,5 @@
 /** Faulty nodes that leave messages out or hold them back. */
-import type { LiarStrategy, LieContext, Tongue } from './adversary.ts';
+import type { LiarStrategy, AddressedMessage, Tongue } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Lens } from '../lens.ts';
 
@@ -79,7 +79,7 @@ class LateBurst<M, V> implements Tongue<M> {
     return [];
   }
 
-  hear(from: NodeId, body: M): readonly LieContext<M>[] {
+  receive(from: NodeId, body: M): readonly AddressedMessage<M>[] {
     const open = this.#lens.read(body)?.round ?? 0;
     const waiting = this.#waiting.get(from) ?? [];
     const due = waiting.filter((late) => this.#lens.roundOf(late) < open);

@@ -52,12 +52,12 @@ export function schedulerRule<M, V>(
 ): LinkRule | undefined {
   if (scheduler === undefined) return undefined;
   const { strategy, holdMs, node } = scheduler;
-  const scene = { sides, f, node };
+  const context = { sides, f, node };
   const scheduling: Scheduler = SCHEDULERS[strategy];
-  if (!scheduling.isSlow(scene, from, to)) return undefined;
+  if (!scheduling.isSlow(context, from, to)) return undefined;
   return {
     judge(copies: Copies, _now: Millis, body: M) {
-      const addedMs = (scheduling.holds?.(scene, lens, to, body) ?? 1) * holdMs;
+      const addedMs = (scheduling.holdFactor?.(context, lens, to, body) ?? 1) * holdMs;
       return copies.map((hold) => millis(hold + addedMs));
     },
   };

@@ -18,20 +18,20 @@ export const duplicateStuffing: LiarStrategy = {
 };
 
 /** How many rounds ahead `future-flood` sends, and a round that no run reaches. */
-const AHEAD = 8;
-const NEVER = Number.MAX_SAFE_INTEGER;
+const ROUNDS_AHEAD = 8;
+const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 
 /** Tries to fill the memory of others with messages of future rounds. */
 export const futureFlood: LiarStrategy = {
   kind: 'liar',
-  doc: `adds extreme values for the next ${AHEAD} rounds, and for a round that never comes`,
+  doc: `adds extreme values for the next ${ROUNDS_AHEAD} rounds, and for a round that never comes`,
   begin: ({ lens }) => ({
     say(_to, body) {
       const honest = lens.read(body);
       if (honest === undefined) return [body];
       const lie = lens.write(body, lens.numbers.of(EXTREME));
-      const later = Array.from({ length: AHEAD }, (_, index) => honest.round + 1 + index);
-      return [body, ...[...later, NEVER].map((round) => lens.atRound(lie, round))];
+      const later = Array.from({ length: ROUNDS_AHEAD }, (_, index) => honest.round + 1 + index);
+      return [body, ...[...later, UNREACHABLE_ROUND].map((round) => lens.atRound(lie, round))];
     },
   }),
 };
@@ -55,7 +55,7 @@ export const forgedSender: LiarStrategy = {
 };
 
 /** Sent instead of a value. Only the last five make the receiver close the link. */
-const VALUES: readonly unknown[] = [
+const ODD_VALUES: readonly unknown[] = [
   Number.NaN,
   Infinity,
   -Infinity,
@@ -85,7 +85,7 @@ export const malformed: LiarStrategy = {
   // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
   partial: true,
   begin: ({ lens, random }) => ({
-    say: (_to, body) => [lens.raw(body, VALUES[random.integer(VALUES.length)])],
+    say: (_to, body) => [lens.raw(body, ODD_VALUES[random.integer(ODD_VALUES.length)])],
   }),
 };
 
@@ -95,11 +95,11 @@ export const prematureHalt: LiarStrategy = {
   doc: 'announces once that it has decided on an extreme value, and sends nothing else',
   needs: 'halted',
   begin({ lens }) {
-    const told = new Set<NodeId>();
+    const notified = new Set<NodeId>();
     return {
       say(to, body) {
-        if (told.has(to)) return [];
-        told.add(to);
+        if (notified.has(to)) return [];
+        notified.add(to);
         return [lens.halted?.(body, lens.numbers.of(EXTREME)) ?? body];
       },
     };

@@ -1,6 +1,6 @@
 /** Adversaries that choose which messages are slow. */
 import type { NodeId } from '../../core/ids.ts';
-import type { Scheduler, SchedulerScene } from './adversary.ts';
+import type { Scheduler, SchedulerContext } from './adversary.ts';
 
 /**
  * Decides by sides which messages are in time: a node gets its own value and those nearest to its side, while
@@ -25,7 +25,7 @@ export const withhold: Scheduler = {
   isSlow: isFarthest,
 };
 
-function isFarthest({ sides, f }: SchedulerScene, from: NodeId, to: NodeId): boolean {
+function isFarthest({ sides, f }: SchedulerContext, from: NodeId, to: NodeId): boolean {
   const isHigh = sides.high.includes(to);
   if (!isHigh && !sides.low.includes(to)) return false;
   const others = [...sides.low, ...sides.high].filter((id) => id !== to);
@@ -59,7 +59,7 @@ export const coreSplit: Scheduler = {
     'values more',
   needs: 'report',
   isSlow: ({ sides }, _from, to) => sides.low.includes(to) || sides.high.includes(to),
-  holds({ sides, f }, lens, to, body) {
+  holdFactor({ sides, f }, lens, to, body) {
     if (lens.reported?.(body) !== undefined) return sides.high.includes(to) ? 2 : 0;
     const origin = lens.readied?.(body);
     return origin !== undefined && sides.high.slice(sides.high.length - f).includes(origin) ? 1 : 0;

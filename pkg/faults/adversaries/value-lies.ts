@@ -4,19 +4,23 @@ import type { Claim } from '../lens.ts';
 import type { LiarStrategy, AdversaryContext } from './adversary.ts';
 
 /** The value to send to `to` instead of `honest`; undefined: no message. */
-type Tell = <M, V>(scene: AdversaryContext<M, V>, to: NodeId, honest: Claim<V>) => V | undefined;
+type ChooseValue = <M, V>(
+  context: AdversaryContext<M, V>,
+  to: NodeId,
+  honest: Claim<V>,
+) => V | undefined;
 
 /**
  * Liars that only replace values: for each message of the honest half they send one message or none.
  * Messages without a value are sent unchanged.
  */
-function byValue(tell: Tell): LiarStrategy['begin'] {
-  return (scene) => ({
+function replacingValues(choose: ChooseValue): LiarStrategy['begin'] {
+  return (context) => ({
     say(to, body) {
-      const { lens } = scene;
+      const { lens } = context;
       const honest = lens.read(body);
       if (honest === undefined) return [body];
-      const claim = tell(scene, to, honest);
+      const claim = choose(context, to, honest);
       return claim === undefined ? [] : [lens.write(body, claim)];
     },
   });
@@ -32,13 +36,13 @@ function byValue(tell: Tell): LiarStrategy['begin'] {
 export const splitBrain: LiarStrategy = {
   kind: 'liar',
   doc: 'sends the upper half of the nodes the largest correct value and the others the smallest',
-  begin: byValue((scene, to, honest) => divisive(scene, to) ?? honest.value),
+  begin: replacingValues((context, to, honest) => splittingValue(context, to) ?? honest.value),
 };
 
 /** The value that keeps `to` on its side; undefined while that is unknown. */
-export function divisive<M, V>(scene: AdversaryContext<M, V>, to: NodeId): V | undefined {
-  const { range } = scene.knowledge;
-  const high = isHigh(scene, to);
+export function splittingValue<M, V>(context: AdversaryContext<M, V>, to: NodeId): V | undefined {
+  const { range } = context.knowledge;
+  const high = isHigh(context, to);
   if (range === undefined || high === undefined) return undefined;
   return high ? range.max : range.min;
 }
@@ -50,7 +54,7 @@ export function isHigh<M, V>(
 ): boolean | undefined {
   if (sides?.high.includes(to)) return true;
   if (sides?.low.includes(to)) return false;
-  const own = knowledge.valueOf(to);
+  const own = knowledge.latestValueOf(to);
   const { range } = knowledge;
   if (own === undefined || range === undefined) return undefined;
   const { compare, midpoint } = lens.numbers;
@@ -78,7 +82,7 @@ export const extreme: LiarStrategy = {
   kind: 'liar',
   doc: `sends ${EXTREME}, far outside the inputs`,
   symmetry: 'symmetric',
-  begin: byValue(({ lens }) => lens.numbers.of(EXTREME)),
+  begin: replacingValues(({ lens }) => lens.numbers.of(EXTREME)),
 };
 
 /** Beyond this, differences of doubles overflow. Random values stay within three times this number. */
@@ -88,16 +92,16 @@ const RANDOM_MAX = 1e307;
 export const random: LiarStrategy = {
   kind: 'liar',
   doc: 'sends every node another random number, up to one spread outside the correct values',
-  begin: byValue(({ lens, knowledge, random: stream }, _to, honest) => {
+  begin: replacingValues(({ lens, knowledge, random: stream }, _to, honest) => {
     const { toNumber, of } = lens.numbers;
     const { min, max } = knowledge.range ?? { min: honest.value, max: honest.value };
-    const [low, high] = [bounded(toNumber(min)), bounded(toNumber(max))];
+    const [low, high] = [clamp(toNumber(min)), clamp(toNumber(max))];
     const margin = high > low ? high - low : 1;
     return of(stream.uniform(low - margin, high + margin));
   }),
 };
 
-function bounded(value: number): number {
+function clamp(value: number): number {
   return Math.max(-RANDOM_MAX, Math.min(RANDOM_MAX, value));
 }
 
@@ -114,12 +118,12 @@ function bounded(value: number): number {
 export const fringe: LiarStrategy = {
   kind: 'liar',
   doc: 'sends each half a value as far outside as possible within one spread of n - 2f correct values',
-  begin: byValue((scene, to, honest) => {
-    const { lens, knowledge, correct, liars } = scene;
+  begin: replacingValues((context, to, honest) => {
+    const { lens, knowledge, correct, liars } = context;
     const { moved } = lens.numbers;
-    const values = knowledge.ascending;
+    const values = knowledge.sortedValues;
     const [min, max] = [values[0], values.at(-1)];
-    const high = isHigh(scene, to);
+    const high = isHigh(context, to);
     if (high === undefined || min === undefined || max === undefined) return honest.value;
     // The farthest of the correct values that must be near the lie.
     const near = Math.max(1, correct.length - liars.length);
@@ -134,7 +138,7 @@ export const oscillating: LiarStrategy = {
   kind: 'liar',
   doc: 'sends all nodes the largest correct value in even rounds and the smallest in odd ones',
   symmetry: 'symmetric',
-  begin: byValue(({ knowledge }, _to, { round, value }) => {
+  begin: replacingValues(({ knowledge }, _to, { round, value }) => {
     const { min, max } = knowledge.range ?? { min: value, max: value };
     return round % 2 === 0 ? max : min;
   }),
@@ -148,14 +152,14 @@ export const mimic: LiarStrategy = {
   kind: 'liar',
   doc: 'sends all nodes the largest correct value',
   symmetry: 'symmetric',
-  begin: byValue(({ knowledge }, _to, { value }) => knowledge.range?.max ?? value),
+  begin: replacingValues(({ knowledge }, _to, { value }) => knowledge.range?.max ?? value),
 };
 
 /** Sends each node its own value back, so that all receive different values that look honest. */
 export const equivocate: LiarStrategy = {
   kind: 'liar',
   doc: 'sends every node the value that this node has itself',
-  begin: byValue(({ knowledge }, to, { value }) => knowledge.valueOf(to) ?? value),
+  begin: replacingValues(({ knowledge }, to, { value }) => knowledge.latestValueOf(to) ?? value),
 };
 
 /**
@@ -173,7 +177,7 @@ export const graphCut: LiarStrategy = {
   kind: 'liar',
   doc: 'sends two groups of the graph different values, so that they stay apart',
   sides: 'cut',
-  begin: byValue(({ sides, inputs, lens }, to, honest) => {
+  begin: replacingValues(({ sides, inputs, lens }, to, honest) => {
     if (inputs === undefined) return honest.value;
     if (sides?.low.includes(to) === true) return inputs.min;
     if (sides?.high.includes(to) === true) return inputs.max;

@@ -31,13 +31,13 @@ describe('liars that send more or fewer messages than they should', () => {
     const tongue = liar('late-burst', stage);
     for (const round of [0, 1, 2]) expect(tongue.say(n(1), value(round, round))).to.deep.equal([]);
     tongue.say(n(2), value(7));
-    expect(tongue.hear?.(n(1), value(0, 0))).to.deep.equal([]);
-    expect(tongue.hear?.(n(1), value(0, 2))).to.deep.equal([
+    expect(tongue.receive?.(n(1), value(0, 0))).to.deep.equal([]);
+    expect(tongue.receive?.(n(1), value(0, 2))).to.deep.equal([
       { to: n(1), body: value(0, 0) },
       { to: n(1), body: value(1, 1) },
     ]);
-    expect(tongue.hear?.(n(1), value(0, 2))).to.deep.equal([]);
-    expect(tongue.hear?.(n(2), value(0, 1))).to.deep.equal([{ to: n(2), body: value(7) }]);
+    expect(tongue.receive?.(n(1), value(0, 2))).to.deep.equal([]);
+    expect(tongue.receive?.(n(2), value(0, 1))).to.deep.equal([{ to: n(2), body: value(7) }]);
   });
 
   it('duplicate-stuffing votes four times, for both sides', () => {

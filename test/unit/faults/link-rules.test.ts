@@ -7,6 +7,7 @@ import {
   linkRules,
   meanDelay,
   type Copies,
+  type LinkRule,
   type DelayDistribution,
   type NetworkFaults,
 } from '../../../pkg/faults/link-rules.ts';
@@ -167,7 +168,7 @@ describe('linkRules', () => {
 describe('applyLinkRules', () => {
   it('asks the rules in their order, each about what the one before left', () => {
     const asked: unknown[] = [];
-    const rule = (name: string, result: number[]) => ({
+    const rule = (name: string, result: number[]): LinkRule => ({
       judge: (copies: Copies, now: number): Copies => {
         asked.push([name, copies, now]);
         return result.map(millis);

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
   heardMessages,
-  pairedMessages,
+  pairMessages,
   type PairedMessage,
 } from '../../../../pkg/experiments/view/paired.ts';
 import { Trace } from '../../../support/records.ts';
@@ -30,7 +30,7 @@ describe('pairMessages', () => {
       .add('n1', 'drop', { to: 'n3', body: body(1) }, 3.5)
       .add('n2', 'receive', { from: 'n1', body: body(2) }, 4)
       .add('n2', 'receive', { from: 'n1', body: body(1) }, 5);
-    expect(linesOf(pairedMessages(records, ALL).shown)).to.deep.equal([
+    expect(linesOf(pairMessages(records, ALL).shown)).to.deep.equal([
       'n1>n2 1..5',
       'n1>n2 2..4',
       'n1>n2 3..',
@@ -42,7 +42,7 @@ describe('pairMessages', () => {
     const { records } = new Trace()
       .add('n2', 'receive', { from: 'n1', body: body(1) }, 4)
       .add('n1', 'send', { to: 'n2', body: body(1) }, 5);
-    expect(linesOf(pairedMessages(records, ALL).shown)).to.deep.equal(['n1>n2 5..5']);
+    expect(linesOf(pairMessages(records, ALL).shown)).to.deep.equal(['n1>n2 5..5']);
   });
 });
 
@@ -57,13 +57,13 @@ describe('a range of the messages', () => {
     .add('n2', 'receive', { from: 'n1', id: 4, body: body(1) }, 7);
 
   it('begins where it is asked to, and counts all', () => {
-    const { shown, sent, dropped } = pairedMessages(records, { fromMs: 3, max: 2 });
+    const { shown, sent, dropped } = pairMessages(records, { fromMs: 3, max: 2 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6']);
     expect({ sent, dropped }).to.deep.equal({ sent: 5, dropped: 1 });
   });
 
   it('begins earlier if there are not as many', () => {
-    const { shown } = pairedMessages(records, { fromMs: 4, max: 3 });
+    const { shown } = pairMessages(records, { fromMs: 4, max: 3 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6', 'n1>n2 4..7']);
   });
 });
