@@ -1,4 +1,4 @@
-/** Which nodes failed, and how many a run tolerates, as the checks of all kinds say it. */
+/** Sentences that all kinds share about which nodes failed, and how many failures a run tolerates. */
 import type { NodeId } from '../core/ids.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
@@ -12,22 +12,22 @@ export function failuresText(
   const all = [...nodes.values()];
   const idsOf = (some: typeof all): readonly NodeId[] => some.map(({ id }) => id);
   const dead = idsOf(all.filter((node) => node.dead));
-  const back = idsOf(all.filter((node) => !node.dead && node.restarts > 0));
-  const deeds = [
+  const restarted = idsOf(all.filter((node) => !node.dead && node.restarts > 0));
+  const clauses = [
     ...(dead.length === 0 ? [] : [`${names(dead)} crashed`]),
-    ...(back.length === 0
+    ...(restarted.length === 0
       ? []
-      : [`${names(back)} crashed and ${back.length === 1 ? 'was' : 'were'} restarted`]),
+      : [`${names(restarted)} crashed and ${restarted.length === 1 ? 'was' : 'were'} restarted`]),
     ...(liars.length === 0 ? [] : [`${names(liars)} lied`]),
   ];
-  const last = deeds.pop();
+  const last = clauses.pop();
   if (last === undefined) return 'No node failed';
-  return deeds.length === 0 ? last : `${deeds.join(', ')}, and ${last}`;
+  return clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`;
 }
 
 /**
  * `2 faulty nodes are tolerated`
- * @param isProven Whether theory says so: otherwise it is only what the algorithm is set to.
+ * @param isProven Whether theory guarantees the number. If not, f is only a setting of the algorithm.
  */
 export function toleratedText(f: number, isProven = true): string {
   if (!isProven) return `the algorithm is set to tolerate ${count(f, 'faulty node')}`;

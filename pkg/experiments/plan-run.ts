@@ -1,15 +1,18 @@
-/** Plans a run: draws inputs, crashes and the nodes of the schedule from the seed. */
+/**
+ * The planner: draws the inputs, the crashes and the targets of scheduled faults of a run from the seed. It looks up
+ * the kind in the registry, so it is apart from `plan.ts`, which the kinds import.
+ */
 import { Random } from '../core/random.ts';
 import type { LinkDelays, NetworkFaults } from '../faults/link-rules.ts';
 import type { DelayMs } from './config/sections/network.ts';
 import { regionsOf } from './delays.ts';
 import { isCrowd, nodePlaces, type NodePlace } from './config/roster.ts';
 import { kindOf } from './kinds.ts';
-import { canLose, resolveSchedule } from './schedule.ts';
+import { canLoseMessages, resolveSchedule } from './schedule.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from './experiment.ts';
 import type { RunPlan, Drawn } from './plan.ts';
 
-export interface PlanOptions {
+interface PlanOptions {
   /** Faults may be injected during the run (`EngineContext.control`). */
   readonly disturbed?: boolean;
 }
@@ -20,12 +23,12 @@ export function planRun<K extends KindName>(
   seed: number,
   { disturbed = false }: PlanOptions = {},
 ): RunPlan<ExperimentPlan<K>> {
-  // The nodes of a crowd have no names here: the simulation draws what happens to which of them.
+  // The nodes of a crowd have no ids here: the simulation itself draws which of them the faults hit.
   const crowd = isCrowd(config);
   const nodes = crowd ? [] : nodePlaces(config);
   const random = Random.fromSeed(seed);
   const schedule = crowd ? [] : resolveSchedule(config, random);
-  const context = { nodes, schedule, random, canLose: disturbed || canLose(schedule) };
+  const context = { nodes, schedule, random, canLose: disturbed || canLoseMessages(schedule) };
   const setup = {
     ...kindOf<K>(config).plan(config, context),
     network: networkFaults(config, nodes),
@@ -37,7 +40,7 @@ export function planRun<K extends KindName>(
   return { config, setup, nodes, schedule };
 }
 
-/** What the plan drew, in the order of the configuration's nodes. */
+/** The random choices of a plan, with inputs in the order of the configuration's nodes. */
 export function drawnBy({ setup, nodes, schedule }: RunPlan): Drawn {
   const { plan, seed } = setup;
   const inputs = kindOf(plan).inputsOf(plan);

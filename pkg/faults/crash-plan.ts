@@ -2,19 +2,15 @@
  * Which nodes crash, and after which of their sends. This is fixed before the run. So the budget holds
  * without any coordination, and a replay crashes the same nodes at the same sends.
  */
+import type { CrashPoint } from '../core/crash-point.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 
-export interface CrashDraw {
-  readonly node: NodeId;
-  readonly afterSends: number;
-}
-
 /**
- * Draws a plan. For every candidate it draws the number of sends until a crash, if each send is followed by a
- * crash with the given probability (geometric distribution). The candidates with the `budget` smallest
- * numbers crash, ties by id; the others never do. A node sends to one peer at a time, so a crash can happen
- * in the middle of a multicast.
+ * Draws the crashes of a run. For every candidate it draws the number of sends until a crash, if each send is followed
+ * by a crash with the given probability (geometric distribution). The candidates with the `budget` smallest numbers
+ * crash, with ties broken by id; the others never do. A node sends to one peer at a time, so a crash can happen in the
+ * middle of a multicast.
  *
  * @param candidates The nodes that may crash, without the liars.
  * @param budget The most nodes that may crash.
@@ -24,7 +20,7 @@ export function drawCrashPlan(options: {
   readonly budget: number;
   readonly probability: number;
   readonly random: Random;
-}): CrashDraw[] {
+}): CrashPoint[] {
   const { candidates, budget, probability, random } = options;
   return candidates
     .map((node) => ({

@@ -9,7 +9,7 @@ export class Knowledge<V> {
   readonly #latest = new Map<NodeId, Claim<V>>();
   /** The last step in which each correct node has sent anything. */
   readonly #steps = new Map<NodeId, number>();
-  /** Nodes that sent nothing in a completed step. Nobody waits for them until they send again. */
+  /** Nodes that sent nothing in a completed step. The liar does not wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
   /** @param correct The nodes that follow the protocol. Liars know each other. */
@@ -19,7 +19,7 @@ export class Knowledge<V> {
   }
 
   /**
-   * A node has sent a message.
+   * Notes a message that the liar has received.
    * @param step The step of the protocol to which the message belongs.
    */
   observe(from: NodeId, step: number, claim: Claim<V> | undefined): void {
@@ -31,7 +31,7 @@ export class Knowledge<V> {
     if (known === undefined || known.round <= claim.round) this.#latest.set(from, claim);
   }
 
-  /** The smallest and the largest of the latest values; undefined while nothing was heard. */
+  /** The smallest and the largest of the latest values; undefined until a value has been received. */
   get range(): { readonly min: V; readonly max: V } | undefined {
     const { compare } = this.#numbers;
     let range: { readonly min: V; readonly max: V } | undefined;
@@ -45,34 +45,33 @@ export class Knowledge<V> {
   }
 
   /** The latest values, smallest first. */
-  get ascending(): readonly V[] {
+  get sortedValues(): readonly V[] {
     const { compare } = this.#numbers;
     return [...this.#latest.values()].map(({ value }) => value).toSorted(compare);
   }
 
-  /** The latest value of one correct node. */
-  valueOf(id: NodeId): V | undefined {
+  latestValueOf(id: NodeId): V | undefined {
     return this.#latest.get(id)?.value;
   }
 
   /** Whether all correct nodes that are not missing have sent a message of this step or a later one. */
   isComplete(step: number): boolean {
     for (const id of this.#correct) {
-      if (!this.#missing.has(id) && this.#lacks(id, step)) return false;
+      if (!this.#missing.has(id) && this.#isBehind(id, step)) return false;
     }
     return true;
   }
 
   /** Ends a step: nodes that sent nothing in it are missing, like crashed ones, and have no value. */
-  miss(step: number): void {
+  markMissing(step: number): void {
     for (const id of this.#correct) {
-      if (!this.#lacks(id, step)) continue;
+      if (!this.#isBehind(id, step)) continue;
       this.#missing.add(id);
       this.#latest.delete(id);
     }
   }
 
-  #lacks(id: NodeId, step: number): boolean {
+  #isBehind(id: NodeId, step: number): boolean {
     return (this.#steps.get(id) ?? -1) < step;
   }
 }

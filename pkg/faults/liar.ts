@@ -1,12 +1,11 @@
 /**
- * A Byzantine node: a decorator that changes the messages of an honest process. The protocol inside does not
- * notice it, so every strategy works with every protocol whose messages a lens can read.
+ * A Byzantine node: a decorator that changes the messages of an honest process, its "honest half". The protocol inside
+ * does not notice, so every strategy works with every protocol whose messages a lens can read.
  *
- * In synchronous models the liar is rushing: it holds its own message of a round back until it has heard all
- * correct nodes of that round (or its honest half moves on), since the strongest adversary sends last. In
- * asynchronous models a node that waits for all others would be too late to count. So the liar sends at once,
- * with the latest values that it knows, unless the scheduler makes sure that no node can end its round
- * without it.
+ * In synchronous models the liar is rushing: it holds back its message of a round until it has received those of all
+ * correct nodes (or its honest half moves on), since the strongest adversary sends last. In asynchronous models a node
+ * that waits for all others would be too late to count. So the liar sends at once, with the latest values that it
+ * knows, unless the scheduler makes sure that no node can end its round without it.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
@@ -17,13 +16,13 @@ import { Knowledge } from './knowledge.ts';
 import type { Lens } from './lens.ts';
 
 /**
- * When a liar sends: at once; when it has heard all correct nodes of the round, or half of the round's time
- * is over; or when it has heard them all or its honest half is two rounds ahead. It does not wait again for a
- * node that stayed silent, until that node sends again.
+ * When a liar sends its messages of a round. With `at-once` it does not wait. Otherwise it waits for the messages of
+ * all correct nodes: with `in-round` at most for half of the round's time, with `last` at most until its honest half is
+ * two rounds ahead. It does not wait again for a node that stayed silent, until that node sends again.
  */
 export type Rush = 'at-once' | 'in-round' | 'last';
 
-export interface LiarOptions<M, V> {
+interface LiarOptions<M, V> {
   readonly self: NodeId;
   readonly strategy: LiarStrategy;
   readonly lens: Lens<M, V>;
@@ -43,10 +42,10 @@ export interface LiarOptions<M, V> {
 type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
 
 /**
- * The timer after which a rushing liar sends at the latest: half of the time that its honest half waits. What
- * has not arrived by then will hardly arrive, and the liar's own messages are still in time.
+ * The timer that ends the wait of a rushing liar, after half of the time that its honest half waits. Messages that have
+ * not arrived by then are unlikely to arrive, and the liar's own messages are still in time.
  */
-const LATEST = 'liar-latest';
+const DEADLINE_TIMER = 'liar-latest';
 
 /** The last round in which `silent-after` sends, by default. */
 export const LAST_ROUND = 1;
@@ -57,7 +56,7 @@ export class LyingProcess<M, V> implements Process<M> {
   readonly #lens: Lens<M, V>;
   readonly #rush: Rush;
   readonly #knowledge: Knowledge<V>;
-  readonly #tongue: Tongue<M>;
+  readonly #behaviour: Tongue<M>;
   /** Sends of the honest half, by round, that wait until the correct nodes have sent. */
   readonly #held = new Map<number, Send<M>[]>();
 
@@ -69,7 +68,7 @@ export class LyingProcess<M, V> implements Process<M> {
     this.#rush = rush;
     const knowledge = new Knowledge(correct, lens.numbers);
     this.#knowledge = knowledge;
-    const scene: AdversaryContext<M, V> = {
+    const context: AdversaryContext<M, V> = {
       self,
       lens,
       knowledge,
@@ -80,7 +79,7 @@ export class LyingProcess<M, V> implements Process<M> {
       lastRound,
       random,
     };
-    this.#tongue = strategy.begin(scene);
+    this.#behaviour = strategy.begin(context);
   }
 
   view(): JsonObject {
@@ -89,15 +88,15 @@ export class LyingProcess<M, V> implements Process<M> {
 
   step(event: Event<M>, now: Millis): readonly Effect<M>[] {
     const effects: Effect<M>[] = [];
-    if (event.kind === 'timer' && event.timer === LATEST) {
-      this.#giveUp(effects);
+    if (event.kind === 'timer' && event.timer === DEADLINE_TIMER) {
+      this.#stopWaiting(effects);
       return effects;
     }
-    if (event.kind === 'message') this.#hear(event.from, event.body, effects);
+    if (event.kind === 'message') this.#receive(event.from, event.body, effects);
     for (const effect of this.#honest.step(event, now)) {
       if (effect.kind === 'setTimer' && this.#rush === 'in-round') {
         const afterMs = millis(effect.afterMs / 2);
-        effects.push(effect, { kind: 'setTimer', timer: LATEST, afterMs });
+        effects.push(effect, { kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
       } else if (effect.kind !== 'send') effects.push(effect);
       else if (this.#rush === 'at-once') this.#lie(effect, effects);
       else this.#hold(effect, effects);
@@ -108,10 +107,10 @@ export class LyingProcess<M, V> implements Process<M> {
     return effects;
   }
 
-  #hear(from: NodeId, body: M, effects: Effect<M>[]): void {
+  #receive(from: NodeId, body: M, effects: Effect<M>[]): void {
     this.#knowledge.observe(from, this.#lens.roundOf(body), this.#lens.read(body));
-    for (const saying of this.#tongue.hear?.(from, body) ?? []) {
-      effects.push({ kind: 'send', ...saying });
+    for (const message of this.#behaviour.receive?.(from, body) ?? []) {
+      effects.push({ kind: 'send', ...message });
     }
   }
 
@@ -122,19 +121,19 @@ export class LyingProcess<M, V> implements Process<M> {
       held.push(send);
       return;
     }
-    this.#giveUp(effects);
+    this.#stopWaiting(effects);
     this.#held.set(round, [send]);
   }
 
   /**
-   * The time is over, or the honest half begins a round, so earlier rounds are over. In asynchronous models
-   * the last one is not over, as its messages may still be in transit.
+   * Releases the held rounds, because the timer has fired or the honest half has begun a new round. In asynchronous
+   * models the latest round stays held, as its messages may still be in flight.
    */
-  #giveUp(effects: Effect<M>[]): void {
+  #stopWaiting(effects: Effect<M>[]): void {
     const over = [...this.#held.keys()];
     if (this.#rush === 'last') over.pop();
     for (const round of over) {
-      this.#knowledge.miss(round);
+      this.#knowledge.markMissing(round);
       this.#release(round, effects);
     }
   }
@@ -146,6 +145,6 @@ export class LyingProcess<M, V> implements Process<M> {
   }
 
   #lie({ to, body }: Send<M>, effects: Effect<M>[]): void {
-    for (const said of this.#tongue.say(to, body)) effects.push({ kind: 'send', to, body: said });
+    for (const lie of this.#behaviour.say(to, body)) effects.push({ kind: 'send', to, body: lie });
   }
 }

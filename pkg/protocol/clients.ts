@@ -1,17 +1,17 @@
-/** What clients ask one node: each request comes to its process as a timer. */
+/** The simulated clients of one node. Each planned request reaches the node's process as a timer. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Effect } from '../core/process.ts';
 import type { PlannedRequest, ProtocolPlan } from './plan.ts';
 
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
-const NAME = 'request#';
+const TIMER_PREFIX = 'request#';
 
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
   readonly #timeoutMs: number;
-  /** What each client that waits for answers has asked last. */
-  readonly #asked = new Map<number, number>();
+  /** The id of the latest request of each client that waits for answers. */
+  readonly #latestRequests = new Map<number, number>();
 
   constructor(
     self: NodeId,
@@ -21,12 +21,15 @@ export class Clients {
     this.#timeoutMs = timeoutMs;
   }
 
-  static isRequest(timer: string): boolean {
-    return timer.startsWith(NAME);
+  static isRequestTimer(timer: string): boolean {
+    return timer.startsWith(TIMER_PREFIX);
   }
 
-  /** @param restarted What a client asked while the node was down is lost. */
-  begin(now: Millis, restarted: boolean): readonly Timer[] {
+  /**
+   * The timers to set at the start: one for the first request of each waiting client, and one for every other request.
+   * @param restarted The node was restarted, so the requests that were due while it was down are lost.
+   */
+  initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(({ atMs }) => !restarted || atMs >= now);
     return due
       .filter(
@@ -35,31 +38,38 @@ export class Clients {
       .map((request) => timerOf(request, now, 0));
   }
 
-  /** The request of a timer, and the timer of what the same client asks if there is no answer. */
-  ask(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
-    const request = this.#requests.find(({ id }) => `${NAME}${id}` === timer);
+  /**
+   * Issues the request of a timer that has fired.
+   * @returns the request, and the timer that issues the same client's next request if no answer comes in time.
+   */
+  issue(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
+    const request = this.#requests.find(({ id }) => `${TIMER_PREFIX}${id}` === timer);
     if (request?.client === undefined) return [request, []];
-    this.#asked.set(request.client, request.id);
-    return [request, this.#next(request, now, this.#timeoutMs)];
+    this.#latestRequests.set(request.client, request.id);
+    return [request, this.#nextTimer(request, now, this.#timeoutMs)];
   }
 
-  /** The client of a request goes on at once. */
-  answered(id: unknown, now: Millis): readonly Timer[] {
+  /** @returns the timer of the client's next request, which no longer has to wait for the timeout. */
+  onAnswer(id: unknown, now: Millis): readonly Timer[] {
     const request = this.#requests.find((each) => each.id === id);
-    if (request?.client === undefined || this.#asked.get(request.client) !== id) return [];
-    return this.#next(request, now, 0);
+    if (request?.client === undefined || this.#latestRequests.get(request.client) !== id) return [];
+    return this.#nextTimer(request, now, 0);
   }
 
   fingerprint(): readonly number[] {
-    return [...this.#asked.values()].toSorted((a, b) => a - b);
+    return [...this.#latestRequests.values()].toSorted((a, b) => a - b);
   }
 
-  #next({ id, client }: PlannedRequest, now: Millis, waitMs: number): readonly Timer[] {
+  #nextTimer({ id, client }: PlannedRequest, now: Millis, waitMs: number): readonly Timer[] {
     const next = this.#requests.find((each) => each.client === client && each.id > id);
     return next === undefined ? [] : [timerOf(next, now, waitMs)];
   }
 }
 
 function timerOf({ id, atMs }: PlannedRequest, now: Millis, waitMs: number): Timer {
-  return { kind: 'setTimer', timer: `${NAME}${id}`, afterMs: millis(Math.max(waitMs, atMs - now)) };
+  return {
+    kind: 'setTimer',
+    timer: `${TIMER_PREFIX}${id}`,
+    afterMs: millis(Math.max(waitMs, atMs - now)),
+  };
 }

@@ -4,7 +4,8 @@
  * exponential, and graphs above `DECIDABLE_NODES_MAX` must not be passed.
  *
  * Sources: LeBlanc, Zhang, Koutsoukos, Sundaram 2013 (robustness); Vaidya, Tseng, Liang 2012 (the condition
- * of IABC). Each function explains why its condition is a search for closed groups.
+ * of IABC). Each function explains why its condition is a search for closed groups. Here a node
+ * "hears" its in-neighbours.
  */
 import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bits.ts';
 import { type Graph, inNeighbours } from './graph.ts';
@@ -35,10 +36,10 @@ export interface Cut {
  *   holds.
  */
 export function iabcCut(graph: Graph, f: number, threshold: number): Cut | undefined {
-  return cut(graph, threshold, { faulty: f, as: 'removed' });
+  return findCut(graph, threshold, { faulty: f, as: 'removed' });
 }
 
-/** The same for exactly these faulty nodes: two groups that they can keep apart. */
+/** Like `iabcCut`, for exactly these faulty nodes: two groups that they can keep apart. */
 export function cutBy(faulty: readonly number[], graph: Graph, threshold: number): Cut | undefined {
   const found = new SeparationSearch(graph, threshold).find({ removed: setOf(faulty) });
   if (found === undefined) return undefined;
@@ -56,7 +57,7 @@ export function cutBy(faulty: readonly number[], graph: Graph, threshold: number
  * @returns undefined when the graph is (r, s)-robust.
  */
 export function robustnessCut(graph: Graph, r: number, s: number): Cut | undefined {
-  return cut(graph, r, { faulty: s - 1, as: 'exempt' });
+  return findCut(graph, r, { faulty: s - 1, as: 'exempt' });
 }
 
 /**
@@ -70,8 +71,8 @@ export function robustness(graph: Graph): number {
   return r;
 }
 
-/** Two groups for some choice of the faulty nodes. There are as many faulty nodes as leave two others. */
-function cut(
+/** Tries every set of `faulty` nodes until one has a cut. The sets are smaller if fewer than two nodes would remain. */
+function findCut(
   graph: Graph,
   threshold: number,
   { faulty, as }: { readonly faulty: number; readonly as: 'removed' | 'exempt' },
@@ -88,7 +89,7 @@ function cut(
 }
 
 /** Two groups that do not hear enough of each other, as bit sets. */
-export interface Separation {
+interface Separation {
   readonly left: number;
   readonly right: number;
 }
@@ -104,19 +105,19 @@ export interface Separation {
  * if some branch makes the sets disjoint before either has lost all members.
  */
 class SeparationSearch {
-  readonly #heardBy: readonly number[];
+  readonly #inNeighbours: readonly number[];
   readonly #all: number;
   readonly #threshold: number;
   #universe = 0;
   #exempt = 0;
 
   /**
-   * @param graph At most `BITSET_MAX` nodes.
+   * @param graph At most 30 nodes, the capacity of a bit set.
    * @param threshold How many nodes outside its group a member must hear to be influenced by them; at least
    *   1.
    */
   constructor(graph: Graph, threshold: number) {
-    this.#heardBy = inNeighbours(graph).map(setOf);
+    this.#inNeighbours = inNeighbours(graph).map(setOf);
     this.#all = firstBits(graph.length);
     this.#threshold = threshold;
   }
@@ -163,13 +164,13 @@ class SeparationSearch {
     let set = within;
     for (;;) {
       const outside = this.#universe & ~set;
-      let drawn = 0;
+      let influenced = 0;
       for (let rest = set & ~this.#exempt; rest !== 0; rest &= rest - 1) {
-        const heard = this.#heardBy[lowestBit(rest)] ?? 0;
-        if (bitCount(heard & outside) >= this.#threshold) drawn |= rest & -rest;
+        const heard = this.#inNeighbours[lowestBit(rest)] ?? 0;
+        if (bitCount(heard & outside) >= this.#threshold) influenced |= rest & -rest;
       }
-      if (drawn === 0) return set;
-      set &= ~drawn;
+      if (influenced === 0) return set;
+      set &= ~influenced;
     }
   }
 
@@ -180,7 +181,7 @@ class SeparationSearch {
   #leastSize(set: number): number {
     let least = Infinity;
     for (let rest = set & ~this.#exempt; rest !== 0; rest &= rest - 1) {
-      const heard = bitCount((this.#heardBy[lowestBit(rest)] ?? 0) & this.#universe);
+      const heard = bitCount((this.#inNeighbours[lowestBit(rest)] ?? 0) & this.#universe);
       least = Math.min(least, heard - this.#threshold + 2);
     }
     return Math.max(1, least);

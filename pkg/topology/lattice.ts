@@ -1,6 +1,5 @@
 /** Grids of several dimensions, and honeycombs. Edges go both ways, and neighbours are ascending. O(n). */
-import { undirected } from './edge-list.ts';
-import type { Graph } from './graph.ts';
+import { undirectedGraph, type Graph } from './graph.ts';
 import type { Edge } from './spec.ts';
 
 /** The shortest side of a box with room for n nodes. */
@@ -10,9 +9,9 @@ export function sideOf(n: number, dimensions: number): number {
   return side;
 }
 
-/** A box with equal sides, filled line by line, so that the last layer may be incomplete. */
+/** A grid with equal sides in any number of dimensions, filled row by row; the last layer may be incomplete. */
 export function box(n: number, dimensions: number): Graph {
-  return undirected(n, boxEdges(n, dimensions));
+  return undirectedGraph(n, boxEdges(n, dimensions));
 }
 
 function* boxEdges(n: number, dimensions: number): Generator<Edge, void> {
@@ -36,10 +35,10 @@ export function cubicTorus(n: number): Graph {
       }
     }
   };
-  return undirected(n, edges());
+  return undirectedGraph(n, edges());
 }
 
-/** Hexagons, drawn as a brick wall: rows of nodes, in which every second one has an edge to the next row. */
+/** Hexagons, laid out as a brick wall: rows of nodes, in which every second node has an edge to the next row. */
 export function honeycomb(n: number): Graph {
   const side = sideOf(n, 2);
   const edges = function* (): Generator<Edge, void> {
@@ -49,5 +48,5 @@ export function honeycomb(n: number): Graph {
       if ((row + column) % 2 === 0 && i + side < n) yield [i, i + side];
     }
   };
-  return undirected(n, edges());
+  return undirectedGraph(n, edges());
 }

@@ -3,32 +3,35 @@ import { buildTopology } from './build.ts';
 import { sideOf } from './lattice.ts';
 import type { Edge, TopologyName, TopologySpec } from './spec.ts';
 
-/** From the top left. */
-type Place = readonly [x: number, y: number];
+/** Measured from the top left corner. */
+type Position = readonly [x: number, y: number];
 
 export interface Layout {
-  /** In the middle of a square with side 1. */
-  readonly places: readonly Place[];
-  /** Each pair of neighbours once, whichever way they speak. */
+  /** The position of each node, centred in the unit square. */
+  readonly places: readonly Position[];
+  /** Each pair of neighbours once, whatever the direction of their edges. */
   readonly edges: readonly Edge[];
   /** The distance of the two nearest nodes, at most 1. */
   readonly gap: number;
 }
 
-/** More nodes cannot be told apart. */
+/** A picture with more nodes would be unreadable. */
 const NODES_MAX = 200;
 
-/** O(n²). `topologyProblem` must have returned undefined. @returns undefined for too many nodes. */
+/**
+ * Lays out a topology in O(n²). `topologyProblem` must have returned undefined.
+ * @returns undefined for too many nodes.
+ */
 export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   if (n > NODES_MAX) return undefined;
   const shape: Shape =
     spec.kind === 'torus' ? (i) => inRows(i, spec.columns) : (SHAPES[spec.kind] ?? circle);
   const graph = buildTopology(spec, n);
-  const places = fitted(graph.map((_, i) => shape(i, n)));
-  const heard = graph.map((neighbours) => new Set(neighbours));
+  const places = fitToUnitSquare(graph.map((_, i) => shape(i, n)));
+  const neighbourSets = graph.map((neighbours) => new Set(neighbours));
   const edges = graph.flatMap((neighbours, from) =>
     neighbours
-      .filter((to) => from < to || heard[to]?.has(from) !== true)
+      .filter((to) => from < to || neighbourSets[to]?.has(from) !== true)
       .map((to): Edge => [from, to]),
   );
   const gaps = places.map(([x, y], i) =>
@@ -37,8 +40,8 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   return { places, edges, gap: Math.min(1, ...gaps) };
 }
 
-/** The place of node i of n, at any scale. */
-type Shape = (i: number, n: number) => Place;
+/** The position of node i of n, at any scale. */
+type Shape = (i: number, n: number) => Position;
 
 const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
   line: snake,
@@ -51,33 +54,34 @@ const SHAPES: Readonly<Partial<Record<TopologyName, Shape>>> = {
   'torus-3d': layers,
 };
 
-function inRows(i: number, columns: number): Place {
+function inRows(i: number, columns: number): Position {
   return [i % columns, Math.floor(i / columns)];
 }
 
-function square(i: number, n: number): Place {
+function square(i: number, n: number): Position {
   return inRows(i, sideOf(n, 2));
 }
 
-function snake(i: number, n: number): Place {
+function snake(i: number, n: number): Position {
   const [x, y] = square(i, n);
   return [y % 2 === 0 ? x : sideOf(n, 2) - 1 - x, y];
 }
 
-/** Like shelves seen from above. Each row is shifted, so that edges between layers pass between its nodes. */
-function layers(i: number, n: number): Place {
+/** Draws the layers of a cube below each other. Each row is shifted, so that edges between layers miss its nodes. */
+function layers(i: number, n: number): Position {
   const side = sideOf(n, 3);
   const [within, layer] = inRows(i, side * side);
   const [column, row] = inRows(within, side);
   return [1.5 * (column * side - row), layer * (side + 3) + row];
 }
 
-function circle(i: number, n: number): Place {
+function circle(i: number, n: number): Position {
   const angle = (2 * Math.PI * i) / n;
   return [Math.sin(angle), -Math.cos(angle)];
 }
 
-function fitted(places: readonly Place[]): readonly Place[] {
+/** Scales and centres positions to fit the unit square. */
+function fitToUnitSquare(places: readonly Position[]): readonly Position[] {
   const [xs, ys] = [places.map(([x]) => x), places.map(([, y]) => y)];
   const [left, right] = [Math.min(...xs), Math.max(...xs)];
   const [top, bottom] = [Math.min(...ys), Math.max(...ys)];

@@ -5,9 +5,29 @@
 import { liarIds, ownNumber } from '../config/roster.ts';
 import { delayBounds } from '../delays.ts';
 import type { AnyExperiment, KindName } from '../experiment.ts';
-import { nodeIdsOf, restrict, namedIn, withNodes } from './subset.ts';
+import { nodeIdsOf, restrict, nodesOfEntry, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
+
+/**
+ * All reductions of a kind, in the order in which they are tried.
+ * @param own The reductions of the kind's own sections.
+ */
+export function reductionsWith<K extends KindName>(
+  own: readonly Reduction<K>[],
+): readonly Reduction<K>[] {
+  return [
+    reseeded(fewerNodes),
+    smallerF,
+    reseeded(fewerEntries),
+    reseeded(fewerFaults),
+    reseeded(simplerLinks),
+    ...own,
+    reseeded(earlierCrashes),
+    smallerEntries,
+    smallerSeed,
+  ];
+}
 
 /** Leaves out liars and crashes, one at a time. */
 function fewerFaults<C extends AnyExperiment>(config: C): Iterable<C>;
@@ -33,8 +53,8 @@ function* fewerFaults(config: AnyExperiment): Generator<object, void> {
   }
 }
 
-/** Turns off what links do to messages, one fault after the other; then shorter and even delays. */
-function* plainerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
+/** Turns off the link faults one at a time; then tries shorter and constant delays. */
+function* simplerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { network } = config;
   const { delayMs, loss, duplicate, reorder } = network;
   if (loss > 0) yield { ...config, network: { ...network, loss: 0 } };
@@ -53,7 +73,7 @@ function* plainerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
   }
 }
 
-/** Crashes after fewer sends. */
+/** Makes crashes happen after fewer sends. */
 function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { faults } = config;
   const { plan = [] } = faults;
@@ -68,7 +88,7 @@ function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void>
   }
 }
 
-/** Leaves out half of the nodes, a quarter, ... a single one, with f as it is and smaller. */
+/** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
 function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
   const ids = nodeIdsOf(config);
   const f = ownNumber(config, 'f') ?? 0;
@@ -83,11 +103,11 @@ function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
 /** A smaller f among the same nodes. */
 function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
   const keep = new Set(nodeIdsOf(config));
-  const now = ownNumber(config, 'f') ?? 0;
-  for (let f = 0; f < now; f++) yield restrict(config, keep, f);
+  const current = ownNumber(config, 'f') ?? 0;
+  for (let f = 0; f < current; f++) yield restrict(config, keep, f);
 }
 
-/** Leaves out all entries, half of them, a quarter, ... a single one. */
+/** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
 function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {
@@ -97,11 +117,11 @@ function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   }
 }
 
-/** Entries that concern one node less, or that last half as long. */
+/** Makes a schedule entry hit one node fewer, or last half as long. */
 function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (const [index, entry] of schedule.entries()) {
-    const ids = namedIn(entry);
+    const ids = nodesOfEntry(entry);
     for (const [place] of ids.entries()) {
       if (ids.length === 1) break;
       yield withSchedule(config, schedule.with(index, withNodes(entry, ids.toSpliced(place, 1))));
@@ -117,38 +137,21 @@ function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly Sch
 }
 
 /** Other seeds give other message orders. */
-const OTHER_ORDERS = [1, 2, 3, 4, 5] as const;
+const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
-/** Every experiment of a reduction also in other orders of messages. */
+/** Extends a reduction so that each of its candidates is also tried with other seeds. */
 export function reseeded<C extends AnyExperiment>(
   reduce: (config: C) => Iterable<C>,
 ): (config: C) => Iterable<C> {
   return function* (config) {
     for (const candidate of reduce(config)) {
       yield candidate;
-      for (const seed of OTHER_ORDERS) yield { ...candidate, seed };
+      for (const seed of OTHER_SEEDS) yield { ...candidate, seed };
     }
   };
 }
 
-/** A seed that is easy to remember. */
+/** Tries seeds that are easy to remember. */
 function* smallerSeed<C extends AnyExperiment>(config: C): Generator<C, void> {
   for (let seed = 1; seed < Math.min(10, config.seed ?? 10); seed++) yield { ...config, seed };
-}
-
-/** @param own What simplifies the sections of the kind. */
-export function reductionsWith<K extends KindName>(
-  own: readonly Reduction<K>[],
-): readonly Reduction<K>[] {
-  return [
-    reseeded(fewerNodes),
-    smallerF,
-    reseeded(fewerEntries),
-    reseeded(fewerFaults),
-    reseeded(plainerLinks),
-    ...own,
-    reseeded(earlierCrashes),
-    smallerEntries,
-    smallerSeed,
-  ];
 }

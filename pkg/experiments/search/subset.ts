@@ -1,4 +1,4 @@
-/** An experiment with some of its nodes only: the core of shrinking. */
+/** Removes and renames the nodes of an experiment, which is the core of shrinking. */
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord } from '../../wire/shape.ts';
 import { valueAt } from '../config/problem.ts';
@@ -8,9 +8,9 @@ import { regionsOf } from '../delays.ts';
 import type { AnyExperiment } from '../experiment.ts';
 
 /**
- * The same experiment with its nodes, their regions and its liars by id. Nodes that are left out later
- * then change nothing for the others: streams of chance go by id.
- * @param config With inputs that were drawn already.
+ * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so
+ * removing a node afterwards changes nothing for the others.
+ * @param config An experiment whose inputs have already been drawn.
  */
 export function named<C extends AnyExperiment>(config: C): C;
 export function named(config: AnyExperiment): object {
@@ -32,7 +32,7 @@ export function named(config: AnyExperiment): object {
   };
 }
 
-/** The nodes called n1, n2, ... by position. Other names mean other streams of chance. */
+/** Renames the nodes to n1, n2, ... by position. This changes their random streams. */
 export function renumbered<C extends AnyExperiment>(config: C): C;
 export function renumbered(config: AnyExperiment): object {
   const { nodes } = config;
@@ -48,7 +48,7 @@ export function renumbered(config: AnyExperiment): object {
     network: networkOf(config, rename),
     faults: {
       ...config.faults,
-      schedule: schedule.map((entry) => withNodes(entry, namedIn(entry).map(rename))),
+      schedule: schedule.map((entry) => withNodes(entry, nodesOfEntry(entry).map(rename))),
       ...(plan === undefined
         ? {}
         : { plan: plan.map((point) => ({ ...point, node: rename(point.node) })) }),
@@ -57,7 +57,7 @@ export function renumbered(config: AnyExperiment): object {
   };
 }
 
-/** `named` undone where the ids are n1, n2, ...: the short form, for people. */
+/** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
 export function counted<C extends AnyExperiment>(config: C): C;
 export function counted(config: AnyExperiment): object {
   const places = nodePlaces(config);
@@ -78,9 +78,9 @@ export function nodeIdsOf(config: AnyExperiment): readonly NodeId[] {
 }
 
 /**
- * Leaves out all nodes but `keep`, with their inputs and faults.
- * @param config As `named` gives it.
- * @param f How many of them may fail, for kinds that say so.
+ * Removes all nodes except `keep`, together with their inputs and faults.
+ * @param config As `withExplicitNodes` returns it.
+ * @param f The new number of tolerated faults, for kinds that have one.
  */
 export function restrict<C extends AnyExperiment>(
   config: C,
@@ -101,7 +101,7 @@ export function restrict(config: AnyExperiment, keep: ReadonlySet<NodeId>, f?: n
       ...others,
       plan: plan.filter(({ node }) => keep.has(node)),
       schedule: schedule.flatMap((entry) => {
-        const concerned = namedIn(entry).filter((id) => keep.has(id));
+        const concerned = nodesOfEntry(entry).filter((id) => keep.has(id));
         return concerned.length === 0 ? [] : [withNodes(entry, concerned)];
       }),
       ...(liars === undefined || left.length === 0 ? {} : { liars: { ...liars, nodes: left } }),
@@ -109,7 +109,7 @@ export function restrict(config: AnyExperiment, keep: ReadonlySet<NodeId>, f?: n
   };
 }
 
-/** The network, with the region of each node under its new name; without those that get none. */
+/** The section `network` with each node's region under its new id. Nodes that get no new id are dropped. */
 function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const { network } = config;
   const { delayMs } = network;
@@ -121,7 +121,7 @@ function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undef
   return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
 }
 
-/** The section that is named like the kind, with another f, and inputs of the nodes that are kept. */
+/** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
 function ownSection(
   config: AnyExperiment,
   keep: ReadonlySet<NodeId>,
@@ -141,7 +141,7 @@ function ownSection(
 }
 
 /** The nodes of an entry of a resolved schedule, which names them all. */
-export function namedIn({ nodes }: ScheduleEntry): readonly NodeId[] {
+export function nodesOfEntry({ nodes }: ScheduleEntry): readonly NodeId[] {
   return typeof nodes === 'object' ? nodes : [];
 }
 

@@ -1,4 +1,4 @@
-/** A file of the user's with all that it imports, as one text that any node can run. */
+/** Bundles a user's file and all that it imports into one text that any node can run. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
@@ -6,37 +6,25 @@ import { dirname, relative, resolve } from 'node:path';
 import type * as esbuild from 'esbuild';
 import { LabError, errorText } from '../../core/errors.ts';
 
-/** The first line of a bundle: a run that is repeated from its folder takes it as it is. */
-const BUNDLED = '// A protocol with all that it imports, bundled by Murmuration.\n';
+/** The first line of every bundle. A run that is repeated from its folder recognizes it, and does not bundle again. */
+const BUNDLE_MARKER = '// A protocol with all that it imports, bundled by Murmuration.\n';
 
-interface Built {
+interface Bundle {
   readonly code: string;
-  /** All files that it was made of. */
+  /** The source files of the bundle. */
   readonly files: readonly string[];
 }
 
-/** Bundling takes some 10 ms, and a search plans thousands of runs. */
-const known = new Map<string, Built & { readonly stamp: string }>();
-
-/** The name of a code in the trace: the run folder has it as a file. */
-export function digestOf(code: string): string {
-  return `sha256:${createHash('sha256').update(code).digest('hex')}`;
-}
-
-/** The last line of a bundle. It changes with every comment. */
-const MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
-
-/** Whether two bundles do the same. */
-export function isSameCode(a: string, b: string): boolean {
-  return a.replace(MAP, '') === b.replace(MAP, '');
-}
+/** Bundles by path. Bundling takes about 10 ms, and a search plans thousands of runs. */
+const cache = new Map<string, Bundle & { readonly stamp: string }>();
 
 /**
+ * Bundles a file, or returns the cached bundle if no source file has changed.
  * @param field The field of the experiment that names the file.
- * @throws {LabError} `ERR_PROTOCOL` with places in the user's files.
+ * @throws {LabError} `ERR_PROTOCOL` with positions in the user's files.
  */
 export function bundle(file: string, field: string): string {
-  const before = known.get(file);
+  const before = cache.get(file);
   if (before !== undefined && stampOf(before.files) === before.stamp) return before.code;
   let text: string;
   try {
@@ -44,12 +32,25 @@ export function bundle(file: string, field: string): string {
   } catch (error) {
     throw new LabError('ERR_PROTOCOL', `${field}: cannot read ${file}: ${errorText(error)}`);
   }
-  const found = text.startsWith(BUNDLED) ? { code: text, files: [file] } : built(file);
-  known.set(file, { ...found, stamp: stampOf(found.files) });
+  const found = text.startsWith(BUNDLE_MARKER) ? { code: text, files: [file] } : build(file);
+  cache.set(file, { ...found, stamp: stampOf(found.files) });
   return found.code;
 }
 
-/** Changes when any of the files does, or is gone. */
+/** The digest that stands for a bundle in the trace. The run folder holds the bundle itself. */
+export function digestOf(code: string): string {
+  return `sha256:${createHash('sha256').update(code).digest('hex')}`;
+}
+
+/** The source map in the last line of a bundle. It changes even if only a comment does. */
+const SOURCE_MAP = /\n\/\/# sourceMappingURL=.*\s*$/;
+
+/** Whether two bundles are equal except for their source maps. */
+export function isSameCode(a: string, b: string): boolean {
+  return a.replace(SOURCE_MAP, '') === b.replace(SOURCE_MAP, '');
+}
+
+/** A text that changes when any of the files is modified or deleted. */
 function stampOf(files: readonly string[]): string {
   const stamps = files.map((file) => {
     const { mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? { mtimeMs: 0, size: -1 };
@@ -58,14 +59,14 @@ function stampOf(files: readonly string[]): string {
   return stamps.join();
 }
 
-function built(file: string): Built {
-  // Loaded only when it is needed.
+function build(file: string): Bundle {
+  // esbuild is loaded only when it is needed.
   const { buildSync }: typeof esbuild = createRequire(import.meta.url)('esbuild');
   const folder = dirname(resolve(file));
   try {
     const { outputFiles, metafile } = buildSync({
       entryPoints: [resolve(file)],
-      // The paths of modules in the code begin here: it must not depend on where the command was started.
+      // Module paths in the bundle are relative to this folder, so that they do not depend on the working directory.
       absWorkingDir: folder,
       bundle: true,
       write: false,
@@ -80,16 +81,19 @@ function built(file: string): Built {
       metafile: true,
     });
     return {
-      code: `${BUNDLED}${outputFiles[0]?.text ?? ''}`,
+      code: `${BUNDLE_MARKER}${outputFiles[0]?.text ?? ''}`,
       files: Object.keys(metafile.inputs).map((input) => resolve(folder, input)),
     };
   } catch (error) {
-    throw new LabError('ERR_PROTOCOL', buildErrors(error, folder) ?? errorText(error));
+    throw new LabError('ERR_PROTOCOL', formatBuildErrors(error, folder) ?? errorText(error));
   }
 }
 
-/** The errors of esbuild, one per line, each with its place. @param folder Where its paths begin. */
-function buildErrors(error: unknown, folder: string): string | undefined {
+/**
+ * Formats the errors of esbuild, one per line, each with its position; undefined for other errors.
+ * @param folder The folder to which esbuild's paths are relative.
+ */
+function formatBuildErrors(error: unknown, folder: string): string | undefined {
   const errors: unknown =
     typeof error === 'object' && error !== null ? Reflect.get(error, 'errors') : undefined;
   if (!Array.isArray(errors)) return undefined;

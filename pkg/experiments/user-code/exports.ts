@@ -3,65 +3,71 @@ import { distance } from 'fastest-levenshtein';
 import { LabError } from '../../core/errors.ts';
 import { Realm } from '../../protocol/realm.ts';
 
-/** What the lab looks for in a file. */
+/** What the lab expects a user's file to export. */
 export interface ExportShape {
-  /** Functions that it calls. */
+  /** The functions that the lab calls. */
   readonly handlers: readonly string[];
-  /** What else it reads. */
+  /** The other exports that the lab reads. */
   readonly others: readonly string[];
-  /** One of these must be there. */
+  /** At least one of these must be exported. */
   readonly needed: readonly string[];
-  /** How such a file looks. */
+  /** A minimal default export, for error messages. */
   readonly example: string;
-  /** What others of its kind have, and would do nothing here. */
+  /** Exports that belong to other sorts of user files, and would have no effect in this one. */
   readonly foreign?: readonly string[];
 }
 
-/** @throws {LabError} `ERR_PROTOCOL` when the file holds something else. */
+/**
+ * Evaluates a bundle and returns its exports.
+ * @throws {LabError} `ERR_PROTOCOL` if evaluation fails, or the exports do not fit the shape.
+ */
 export function exportsOf(
   code: string,
   file: string,
-  { handlers, others, needed, example, foreign = [] }: ExportShape,
+  shape: ExportShape,
 ): Readonly<Record<string, unknown>> {
+  const { handlers, others, example } = shape;
   const realm = Realm.of(code);
   let parts: Readonly<Record<string, unknown>>;
   try {
     parts = realm.evaluate();
   } catch (error) {
     const { text, where } = realm.describe(error);
-    throw refuse(`${where ?? file}: ${text}`);
+    throw protocolError(`${where ?? file}: ${text}`);
   }
   const names = Object.keys(parts);
   const known = [...handlers, ...others];
   for (const name of names) {
-    // Whatever a file has besides, its handlers can use.
-    const near = known.includes(name) ? undefined : meant(name, known);
-    if (near !== undefined && !names.includes(near)) {
-      throw refuse(`${file}: ${name} is never called; did you mean ${near}?`);
+    // Unknown exports are allowed, because handlers may use them, unless they look like a misspelled known one.
+    const intended = known.includes(name) ? undefined : intendedName(name, known);
+    if (intended !== undefined && !names.includes(intended)) {
+      throw protocolError(`${file}: ${name} is never called; did you mean ${intended}?`);
     }
   }
-  if (!needed.some((name) => names.includes(name))) {
+  if (!shape.needed.some((name) => names.includes(name))) {
     const found = names.length === 0 ? 'nothing' : names.join(', ');
-    throw refuse(`${file}: expected export default ${example}, found ${found}`);
+    throw protocolError(`${file}: expected export default ${example}, found ${found}`);
   }
-  const idle = names.find((name) => foreign.includes(name));
-  if (idle !== undefined) {
-    throw refuse(`${file}: ${idle} would do nothing here; the lab calls ${known.join(', ')}`);
+  const ignored = names.find((name) => shape.foreign?.includes(name));
+  if (ignored !== undefined) {
+    throw protocolError(
+      `${file}: ${ignored} would do nothing here; the lab calls ${known.join(', ')}`,
+    );
   }
   for (const name of handlers) {
     if (parts[name] !== undefined && typeof parts[name] !== 'function') {
-      throw refuse(`${file}: ${name} is no function`);
+      throw protocolError(`${file}: ${name} is no function`);
     }
   }
   return parts;
 }
 
-function refuse(text: string): LabError {
+function protocolError(text: string): LabError {
   return new LabError('ERR_PROTOCOL', text);
 }
 
-/** The part that a name is close to: `onMessage` means `message`. */
-function meant(name: string, known: readonly string[]): string | undefined {
+/** The known export that a name was probably meant to be: `message` for `onMessage`. */
+function intendedName(name: string, known: readonly string[]): string | undefined {
   const bare = name
     .replace(/^(?:on|handle)_?(?=[A-Z_])/, '')
     .replace(/^_/, '')

@@ -1,4 +1,4 @@
-/** The messages of a run: each send with its receipt. */
+/** Reconstructs the messages of a run from its trace, by pairing each send with its receipt. */
 import { countOf, heardOf } from '../../checkers/fields.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
@@ -9,22 +9,23 @@ export type PairedMessage = Omit<TracedMessage, 'id'>;
 /** Some or all messages of a run, in order of sending. */
 export interface PairedMessages {
   readonly shown: readonly PairedMessage[];
-  /** How many there were in all, and how many of them faults dropped. */
+  /** The number of messages in the whole run, and how many of them were dropped by faults. */
   readonly sent: number;
   readonly dropped: number;
 }
 
-export interface Stretch {
-  /** The first message that is wanted was sent then. */
+/** The part of a run's messages that is wanted. */
+interface MessageRange {
+  /** The range starts with the first message sent at or after this time. */
   readonly fromMs: number;
-  /** At most this many are read. Earlier ones are added if fewer follow. */
+  /** The most messages to read. If fewer follow `fromMs`, the range starts earlier. */
   readonly max: number;
 }
 
-/** From the records that `trace.level: full` adds. What is not wanted takes no memory. */
-export function pairedMessages(
+/** Pairs the message records that `trace.level: full` adds. Messages outside the range take no memory. */
+export function pairMessages(
   records: readonly TraceRecord[],
-  { fromMs, max }: Stretch,
+  { fromMs, max }: MessageRange,
 ): PairedMessages {
   let [sent, dropped, start] = [0, 0, Infinity];
   for (const record of records) {
@@ -37,15 +38,15 @@ export function pairedMessages(
   const shown: PairedMessage[] = [];
   const reader = new MessageReader((message) => {
     const { sentMs, receivedMs, fate } = message;
-    // Clocks of nodes differ, so a receipt may seem to come before its sending.
+    // The clocks of nodes differ, so a message may seem to arrive before it was sent.
     const at = fate === 'received' ? Math.max(sentMs, receivedMs ?? sentMs) : null;
     shown.push({ ...message, receivedMs: at });
   });
-  let place = 0;
+  let position = 0;
   for (const record of records) {
     const copies = copiesIn(record);
-    place += copies;
-    const isWanted = copies === 0 || (place > begin && place <= begin + max);
+    position += copies;
+    const isWanted = copies === 0 || (position > begin && position <= begin + max);
     if (isWanted && record.kind !== 'receive') reader.observe(record);
   }
   for (const record of records) if (reader.awaits(record)) reader.observe(record);
@@ -53,39 +54,40 @@ export function pairedMessages(
   return { shown: shown.toSorted((a, b) => a.sentMs - b.sentMs), sent, dropped };
 }
 
-/** How many messages a record tells the sending of. */
+/** How many sent messages a record stands for. */
 function copiesIn({ kind, copies }: TraceRecord): number {
   if (kind === 'drop') return 1;
   return kind !== 'send' ? 0 : typeof copies === 'number' ? copies : 1;
 }
 
 /**
- * What is known without these records: a value that a node used had been sent when the round of its sender began.
- * @param told The kind of record that names in `heard` what was used: `round` has the values of the round before,
- *   `adjust` those of its own.
+ * Infers messages from a trace without message records: a value that a node used was sent when its sender began that
+ * round.
+ * @param recordKind The kind of record whose field `heard` lists the used values. A `round` record lists those of the
+ *   previous round, an `adjust` record those of its own.
  */
 export function heardMessages(
   records: readonly TraceRecord[],
-  told: 'round' | 'adjust' = 'round',
+  recordKind: 'round' | 'adjust' = 'round',
 ): readonly PairedMessage[] {
   /** By node: when each of its rounds began. */
-  const begun = new Map<NodeId, number[]>();
-  /** When the first node began a round: some liars do not say when they do. */
-  const first: number[] = [];
+  const roundStarts = new Map<NodeId, number[]>();
+  /** By round: when the first node began it. This stands in for liars that do not record their rounds. */
+  const earliestStarts: number[] = [];
   for (const { kind, node, at } of records) {
     if (kind !== 'round') continue;
-    const times = begun.get(node) ?? [];
-    begun.set(node, times);
+    const times = roundStarts.get(node) ?? [];
+    roundStarts.set(node, times);
     const round = times.push(at) - 1;
-    first[round] = Math.min(at, first[round] ?? at);
+    earliestStarts[round] = Math.min(at, earliestStarts[round] ?? at);
   }
   const messages: PairedMessage[] = [];
   for (const record of records) {
     const number = countOf(record['round']);
-    if (record.kind !== told || number === undefined) continue;
-    const round = told === 'round' ? number - 1 : number;
+    if (record.kind !== recordKind || number === undefined) continue;
+    const round = recordKind === 'round' ? number - 1 : number;
     for (const [from, value] of heardOf(record['heard']) ?? []) {
-      const times = begun.get(from) ?? first;
+      const times = roundStarts.get(from) ?? earliestStarts;
       // A node stops sending once it decides: its last value counts for later rounds.
       const sentMs = times[Math.min(round, times.length - 1)];
       if (from === record.node || sentMs === undefined) continue;

@@ -1,4 +1,4 @@
-/** A minimal progress view: lines for a pipe, two lines for a terminal. */
+/** A minimal progress view: one line per event for a pipe, or two redrawn lines for a terminal. */
 import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { DeadNodes } from './dead-nodes.ts';
@@ -6,41 +6,42 @@ import { faultText } from './fault-text.ts';
 import { phaseLines } from './phase-lines.ts';
 import { cut } from './text.ts';
 
-const COLUMNS_UNKNOWN = 80;
+const DEFAULT_COLUMNS = 80;
 
-export interface StepLinesOptions {
+interface LineProgressOptions {
   /** One line that says what is run. */
   readonly head: string;
-  /** The line that a record gives rise to, if any. */
+  /** The progress line for a record, if any. */
   readonly say: (record: TraceRecord) => string | undefined;
 }
 
+/** Serves as both the `RunLines` and the `RunPicture` of a kind. */
 export class StepLines {
   readonly #head: string;
-  readonly #say: StepLinesOptions['say'];
+  readonly #describe: LineProgressOptions['say'];
   readonly #dead = new DeadNodes();
   #latest = 'starting';
 
-  constructor({ head, say }: StepLinesOptions) {
+  constructor({ head, say }: LineProgressOptions) {
     this.#head = head;
-    this.#say = say;
+    this.#describe = say;
   }
 
   head(): string {
     return `${this.#head}\n`;
   }
 
-  /** The lines that an event gives rise to. */
+  /** @returns the lines to print for the event. */
   observe(event: RunEvent): string[] {
     const lines = this.#linesOf(event);
     this.#latest = lines.at(-1) ?? this.#latest;
     return lines;
   }
 
-  /** The picture: what is run, and the latest line. */
+  /** The picture for a terminal: the heading and the latest line. */
   draw(columns: number | undefined): string {
     // The last column stays free: some terminals go on to the next line once it is written.
-    const width = (columns || COLUMNS_UNKNOWN) - 1;
+    const width = (columns || DEFAULT_COLUMNS) - 1;
     return [this.#head, `  ${this.#latest}`].map((line) => cut(line, width)).join('\n');
   }
 
@@ -49,7 +50,7 @@ export class StepLines {
     const { record } = event;
     this.#dead.observe(record);
     if (record.kind === 'crash') return [`${record.node} crashed`];
-    const line = record.kind === 'fault' ? faultText(record, this.#dead) : this.#say(record);
+    const line = record.kind === 'fault' ? faultText(record, this.#dead) : this.#describe(record);
     return line === undefined ? [] : [line];
   }
 }

@@ -1,20 +1,20 @@
 /** Liars that attack reliable broadcast, witnesses and gradecast. */
-import type { LiarStrategy, AdversaryContext } from './adversary.ts';
-import { divisive, isHigh } from './value-lies.ts';
+import type { LiarStrategy, AdversaryContext, Tongue } from './adversary.ts';
+import { splittingValue, isHigh } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
 /**
- * Tries to make a reliable broadcast deliver two values: it sends each half another INIT and ECHO, and the
- * READY that follows from them by the protocol.
+ * Tries to make a reliable broadcast deliver two values: it sends the two halves different INIT and ECHO messages, and
+ * the READY that follows from them by the protocol.
  */
 export const broadcastSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'broadcasts and echoes different values to the two halves of the nodes',
   needs: 'isSown',
-  begin: (scene) => ({
+  begin: (context) => ({
     say(to, body) {
-      const { lens } = scene;
-      const claim = divisive(scene, to);
+      const { lens } = context;
+      const claim = splittingValue(context, to);
       if (claim === undefined || lens.isSown?.(body) !== true) return [body];
       return [lens.write(body, claim)];
     },
@@ -38,13 +38,13 @@ export const witnessLies: LiarStrategy = {
 };
 
 /**
- * The only harm that a liar can do in a gradecast: half of the correct nodes see its value with grade 1, the
- * others with grade 0 and count it as 0. All liars do it together in round 0, and attain t / (n - 2t). Then
- * every correct node has detected them, and they have no further effect.
+ * The only harm that a liar can do in a gradecast: half of the correct nodes see its value with grade 1, the others
+ * with grade 0 and count it as 0. All liars do this together in round 0, and attain t / (n - 2t). Then every correct
+ * node has detected them, and they have no further effect.
  *
- * A liar casts its value to n - 2t correct nodes only. The liars add their messages for one of these, the
- * voter. It has then heard of the value from n - t nodes, and votes for it. With the votes of the liars, the
- * nodes that should see the value get t + 1 votes.
+ * A liar casts its value to only n - 2t correct nodes. The liars also quote the value to one of these, the voter, which
+ * then has it from n - t nodes and votes for it. With the votes of the liars, the nodes that should see the value get
+ * t + 1 votes.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
@@ -52,20 +52,20 @@ export const gradeSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
   needs: 'quote',
-  begin: (scene) => new GradeSplit(scene),
+  begin: (context) => new GradeSplit(context),
 };
 
-class GradeSplit<M, V> {
-  readonly #scene: AdversaryContext<M, V>;
+class GradeSplit<M, V> implements Tongue<M> {
+  readonly #context: AdversaryContext<M, V>;
   /** The value that is cast, once it is known. */
   #value: V | undefined;
 
-  constructor(scene: AdversaryContext<M, V>) {
-    this.#scene = scene;
+  constructor(context: AdversaryContext<M, V>) {
+    this.#context = context;
   }
 
   say(to: NodeId, body: M): readonly M[] {
-    const { lens, correct, liars, knowledge } = this.#scene;
+    const { lens, correct, liars, knowledge } = this.#context;
     const quoted = lens.quoted?.(body);
     if (quoted === undefined) {
       this.#value ??= knowledge.range?.max;
@@ -75,10 +75,11 @@ class GradeSplit<M, V> {
     }
     const value = this.#value;
     if (value === undefined) return [body];
-    const isTold = quoted.phase === 'heard' ? to === correct[0] : isHigh(this.#scene, to) === true;
+    const getsLie =
+      quoted.phase === 'heard' ? to === correct[0] : isHigh(this.#context, to) === true;
     const honest = quoted.values.filter(([id]) => !liars.includes(id));
-    const told = isTold ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
-    return [lens.quote?.(body, told) ?? body];
+    const quotes = getsLie ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
+    return [lens.quote?.(body, quotes) ?? body];
   }
 }
 
@@ -96,10 +97,10 @@ export const quoteSplit: LiarStrategy = {
     'tells the two halves of the nodes different values for all liars, in every step of the ' +
     'algorithm',
   needs: 'quote',
-  begin: (scene) => ({
+  begin: (context) => ({
     say(to, body) {
-      const { lens, liars } = scene;
-      const claim = divisive(scene, to);
+      const { lens, liars } = context;
+      const claim = splittingValue(context, to);
       if (claim === undefined) return [body];
       const quoted = lens.quoted?.(body);
       if (quoted === undefined) return [lens.write(body, claim)];

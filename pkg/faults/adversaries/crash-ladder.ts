@@ -10,7 +10,7 @@
  * of the nodes would attain only the factor of the first round: in the next one, the receivers already differ
  * from the rest.
  */
-import type { CrashDraw } from '../crash-plan.ts';
+import type { CrashPoint } from '../../core/crash-point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { CrashLadder } from './adversary.ts';
 
@@ -31,19 +31,19 @@ export function crashLadder(options: {
   readonly ids: readonly NodeId[];
   readonly ranked: readonly NodeId[];
   readonly rungs: readonly number[];
-}): CrashDraw[] {
+}): CrashPoint[] {
   const { ids, ranked, rungs } = options;
-  const place = new Map(ids.map((id, index) => [id, index]));
-  let begun = 0;
+  const sendOrder = new Map(ids.map((id, index) => [id, index]));
+  let taken = 0;
   return rungs.flatMap((count, round) => {
-    const crashing = ranked.slice(begun, begun + count);
-    begun += count;
+    const crashing = ranked.slice(taken, taken + count);
+    taken += count;
     // If no node crashes in the next round, one live node receives the value.
-    const heirs = ranked.slice(begun, begun + Math.max(1, rungs[round + 1] ?? 0));
-    const last = Math.max(...heirs.map((id) => place.get(id) ?? 0));
+    const receivers = ranked.slice(taken, taken + Math.max(1, rungs[round + 1] ?? 0));
+    const last = Math.max(...receivers.map((id) => sendOrder.get(id) ?? 0));
     return crashing.map((node) => {
-      const before = (place.get(node) ?? 0) < last ? last : last + 1;
-      return { node, afterSends: round * (ids.length - 1) + before };
+      const sendsInRound = (sendOrder.get(node) ?? 0) < last ? last : last + 1;
+      return { node, afterSends: round * (ids.length - 1) + sendsInRound };
     });
   });
 }

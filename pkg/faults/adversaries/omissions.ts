@@ -1,5 +1,5 @@
 /** Faulty nodes that leave messages out or hold them back. */
-import type { LiarStrategy, LieContext, Tongue } from './adversary.ts';
+import type { LiarStrategy, AddressedMessage, Tongue } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Lens } from '../lens.ts';
 
@@ -35,8 +35,8 @@ export const omit: LiarStrategy = {
 };
 
 /**
- * Sends correct messages, but only to the nodes that began on its own side. So the other side hears only its
- * own faulty nodes, which are at the other end of the range, or none. It attains the proven factor of every
+ * Sends correct messages, but only to the nodes that began on its own side. So the other side receives values only from
+ * its own faulty nodes, which are at the other end of the range, or from none. It attains the proven factor of every
  * rule of sync-omission in every round, with the inputs of `test/docs/adversaries/worst-case.ts`.
  */
 export const ownSide: LiarStrategy = {
@@ -79,7 +79,7 @@ class LateBurst<M, V> implements Tongue<M> {
     return [];
   }
 
-  hear(from: NodeId, body: M): readonly LieContext<M>[] {
+  receive(from: NodeId, body: M): readonly AddressedMessage<M>[] {
     const open = this.#lens.read(body)?.round ?? 0;
     const waiting = this.#waiting.get(from) ?? [];
     const due = waiting.filter((late) => this.#lens.roundOf(late) < open);

@@ -1,6 +1,6 @@
-/** The adversaries of a run, as every node gets them. */
+/** The adversaries of a run as data that every node receives, and the timing and link rules that follow from it. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
-import type { Copies, LinkRule } from '../link-rules.ts';
+import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
 import type { Lens } from '../lens.ts';
 import type { Scheduler, Sides } from './adversary.ts';
 import type { LiarName, SchedulerName } from './names.ts';
@@ -42,22 +42,22 @@ export function schedulerOf(strategy: LiarName | undefined): SchedulerName | und
 }
 
 /**
- * The effect of the scheduler on one link; undefined: none.
- * @param f The most faulty nodes.
+ * The rule by which the scheduler delays the messages of one link; undefined if it leaves the link alone.
+ * @param f The number of faulty nodes that the run tolerates.
  */
 export function schedulerRule<M, V>(
   { scheduler, sides = { low: [], high: [] } }: AdversaryPlan,
   { f, lens }: { readonly f: number; readonly lens: Lens<M, V> },
-  { from, to }: { readonly from: NodeId; readonly to: NodeId },
+  { from, to }: DirectedLink,
 ): LinkRule | undefined {
   if (scheduler === undefined) return undefined;
   const { strategy, holdMs, node } = scheduler;
-  const scene = { sides, f, node };
+  const context = { sides, f, node };
   const scheduling: Scheduler = SCHEDULERS[strategy];
-  if (!scheduling.isSlow(scene, from, to)) return undefined;
+  if (!scheduling.isSlow(context, from, to)) return undefined;
   return {
     judge(copies: Copies, _now: Millis, body: M) {
-      const addedMs = (scheduling.holds?.(scene, lens, to, body) ?? 1) * holdMs;
+      const addedMs = (scheduling.holdFactor?.(context, lens, to, body) ?? 1) * holdMs;
       return copies.map((hold) => millis(hold + addedMs));
     },
   };

@@ -1,11 +1,11 @@
-/** Liars that change which messages there are, or what they say beside the value. */
+/** Liars that add or omit messages, or change fields other than the value. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { float } from '../../../pkg/agreement/arithmetic.ts';
 import { ids } from '../../support/fakes.ts';
 import { init, liar, n, value, type Message } from '../../support/liars.ts';
 
-describe('liars that speak more or less than they should', () => {
+describe('liars that send more or fewer messages than they should', () => {
   const stage = { arithmetic: float, values: [0, 1] };
 
   it('own-side tells the truth to those that began on its side, faulty ones among them', () => {
@@ -31,13 +31,13 @@ describe('liars that speak more or less than they should', () => {
     const tongue = liar('late-burst', stage);
     for (const round of [0, 1, 2]) expect(tongue.say(n(1), value(round, round))).to.deep.equal([]);
     tongue.say(n(2), value(7));
-    expect(tongue.hear?.(n(1), value(0, 0))).to.deep.equal([]);
-    expect(tongue.hear?.(n(1), value(0, 2))).to.deep.equal([
+    expect(tongue.receive?.(n(1), value(0, 0))).to.deep.equal([]);
+    expect(tongue.receive?.(n(1), value(0, 2))).to.deep.equal([
       { to: n(1), body: value(0, 0) },
       { to: n(1), body: value(1, 1) },
     ]);
-    expect(tongue.hear?.(n(1), value(0, 2))).to.deep.equal([]);
-    expect(tongue.hear?.(n(2), value(0, 1))).to.deep.equal([{ to: n(2), body: value(7) }]);
+    expect(tongue.receive?.(n(1), value(0, 2))).to.deep.equal([]);
+    expect(tongue.receive?.(n(2), value(0, 1))).to.deep.equal([{ to: n(2), body: value(7) }]);
   });
 
   it('duplicate-stuffing votes four times, for both sides', () => {

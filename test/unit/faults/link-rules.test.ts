@@ -7,6 +7,7 @@ import {
   linkRules,
   meanDelay,
   type Copies,
+  type LinkRule,
   type DelayDistribution,
   type NetworkFaults,
 } from '../../../pkg/faults/link-rules.ts';
@@ -19,7 +20,7 @@ const NONE: NetworkFaults = {
   reorder: 0,
 };
 
-/** What becomes of so many messages of one link. */
+/** The delivered copies of each of a number of messages on one link. */
 function verdicts(
   faults: Partial<NetworkFaults>,
   { count = MESSAGES, from = 'n1', to = 'n2', seed = 1 } = {},
@@ -164,10 +165,10 @@ describe('linkRules', () => {
   });
 });
 
-describe('judge', () => {
+describe('applyLinkRules', () => {
   it('asks the rules in their order, each about what the one before left', () => {
     const asked: unknown[] = [];
-    const rule = (name: string, result: number[]) => ({
+    const rule = (name: string, result: number[]): LinkRule => ({
       judge: (copies: Copies, now: number): Copies => {
         asked.push([name, copies, now]);
         return result.map(millis);

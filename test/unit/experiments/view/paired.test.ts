@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
   heardMessages,
-  pairedMessages,
+  pairMessages,
   type PairedMessage,
 } from '../../../../pkg/experiments/view/paired.ts';
 import { Trace } from '../../../support/records.ts';
@@ -21,7 +21,7 @@ function linesOf(messages: readonly PairedMessage[]): string[] {
   });
 }
 
-describe('pairedMessages', () => {
+describe('pairMessages', () => {
   it('finds the receipt of each message by its content, the earliest first', () => {
     const { records } = new Trace()
       .add('n1', 'send', { to: 'n2', body: body(1) }, 1)
@@ -30,7 +30,7 @@ describe('pairedMessages', () => {
       .add('n1', 'drop', { to: 'n3', body: body(1) }, 3.5)
       .add('n2', 'receive', { from: 'n1', body: body(2) }, 4)
       .add('n2', 'receive', { from: 'n1', body: body(1) }, 5);
-    expect(linesOf(pairedMessages(records, ALL).shown)).to.deep.equal([
+    expect(linesOf(pairMessages(records, ALL).shown)).to.deep.equal([
       'n1>n2 1..5',
       'n1>n2 2..4',
       'n1>n2 3..',
@@ -42,11 +42,11 @@ describe('pairedMessages', () => {
     const { records } = new Trace()
       .add('n2', 'receive', { from: 'n1', body: body(1) }, 4)
       .add('n1', 'send', { to: 'n2', body: body(1) }, 5);
-    expect(linesOf(pairedMessages(records, ALL).shown)).to.deep.equal(['n1>n2 5..5']);
+    expect(linesOf(pairMessages(records, ALL).shown)).to.deep.equal(['n1>n2 5..5']);
   });
 });
 
-describe('a stretch of the messages', () => {
+describe('a range of the messages', () => {
   const { records } = new Trace()
     .add('n1', 'send', { to: 'n2', id: 1, body: body(1) }, 1)
     .add('n1', 'drop', { to: 'n3', body: body(1) }, 2)
@@ -57,18 +57,18 @@ describe('a stretch of the messages', () => {
     .add('n2', 'receive', { from: 'n1', id: 4, body: body(1) }, 7);
 
   it('begins where it is asked to, and counts all', () => {
-    const { shown, sent, dropped } = pairedMessages(records, { fromMs: 3, max: 2 });
+    const { shown, sent, dropped } = pairMessages(records, { fromMs: 3, max: 2 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6']);
     expect({ sent, dropped }).to.deep.equal({ sent: 5, dropped: 1 });
   });
 
   it('begins earlier if there are not as many', () => {
-    const { shown } = pairedMessages(records, { fromMs: 4, max: 3 });
+    const { shown } = pairMessages(records, { fromMs: 4, max: 3 });
     expect(linesOf(shown)).to.have.members(['n1>n2 3..', 'n1>n2 3..6', 'n1>n2 4..7']);
   });
 });
 
-describe('heardMessages', () => {
+describe('inferMessages', () => {
   it('draws a value from the beginning of its round to its use', () => {
     const { records } = new Trace()
       .add('n1', 'round', { round: 0, value: 1, heard: [] }, 1)
