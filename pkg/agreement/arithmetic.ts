@@ -77,7 +77,7 @@ export function fromExact<V>({ name, parse }: Arithmetic<V>, value: Rational): V
  * The same for a value that is known to be within the range of doubles.
  * @throws {RangeError} when it is not.
  */
-export function nearest<V>(arithmetic: Arithmetic<V>, value: Rational): V {
+export function nearestValue<V>(arithmetic: Arithmetic<V>, value: Rational): V {
   const found = fromExact(arithmetic, value);
   if (found !== undefined) return found;
   throw new RangeError(`${exact.toText(value)} is beyond the largest double`);

@@ -5,14 +5,14 @@
  */
 import { compareNodeIds, type Millis } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import type { Heard } from './inbox.ts';
+import type { ReceivedValue } from './inbox.ts';
 import { quorumOf } from './rules.ts';
 import { ValueEngine } from './value-engine.ts';
 
 const RESEND_TIMER = 'resend';
 
 export class AsyncEngine<V> extends ValueEngine<V> {
-  protected override gather(own: V): readonly Heard<V>[] | undefined {
+  protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
     const others = quorumOf(this.setting) - 1;
     if (this.inbox.size < others) return undefined;
     return [[this.self, own], ...this.inbox.take(others)];
@@ -34,13 +34,13 @@ export class AsyncEngine<V> extends ValueEngine<V> {
   }
 
   /** A round uses the first n - f - 1 values from peers, in any order, and ignores later values. */
-  protected override expectations(): Json {
+  protected override inboxFingerprint(): Json {
     const others = quorumOf(this.setting) - 1;
     return this.inbox
       .pending(others)
       .map(([round, heard]) => [
         round,
-        this.listed(heard.toSorted(([a], [b]) => compareNodeIds(a, b))),
+        this.valuesToJson(heard.toSorted(([a], [b]) => compareNodeIds(a, b))),
       ]);
   }
 

@@ -6,12 +6,12 @@
  * 1/5, logarithms give 4 instead of 3. For 6^20 + 1 and 1/6 they give 20 instead of 21, so the run would end too
  * early.
  */
-import { knowsRule } from './algorithms/algorithm.ts';
+import { supportsRule } from './algorithms/algorithm.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
 import type { AgreementSetting } from './plan.ts';
 import { ONE, ZERO, compare } from './rational.ts';
 import type { Rational } from './rational.ts';
-import { resilience } from './resilience.ts';
+import { checkResilience } from './resilience.ts';
 
 /**
  * The contraction factor of one round: the largest possible spread(after) / spread(before), over all inputs and
@@ -24,9 +24,9 @@ import { resilience } from './resilience.ts';
  *   For a user-defined rule it is the factor that the rule claims.
  */
 export function provenFactor(setting: AgreementSetting): Rational | undefined {
-  if (!resilience(setting, 'rounds').holds) return undefined;
+  if (!checkResilience(setting, 'rounds').holds) return undefined;
   const algorithm = ALGORITHMS[setting.model];
-  if (!knowsRule(algorithm, setting.rule)) return undefined;
+  if (!supportsRule(algorithm, setting.rule)) return undefined;
   if (setting.rule === 'own') return setting.claimed;
   if (setting.f === 0 && algorithm.differsWithoutFaults === undefined) return ZERO;
   const factor = algorithm.factor(setting);

@@ -7,6 +7,6 @@ import type { AgreementPlan } from './plan.ts';
  * The nodes whose values do not count, and of which nothing is required. There are none if faulty nodes only
  * omit messages: their values are as valid as any others, and must converge too.
  */
-export function deceiversOf({ model, liars }: AgreementPlan): readonly NodeId[] {
+export function byzantineNodesOf({ model, liars }: AgreementPlan): readonly NodeId[] {
   return ALGORITHMS[model].tolerates === 'lies' ? liars : [];
 }

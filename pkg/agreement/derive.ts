@@ -5,8 +5,8 @@
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Arithmetic } from './arithmetic.ts';
-import { meanOfAcceptable, spreadBound } from './fca.ts';
-import type { Heard } from './inbox.ts';
+import { meanOfAcceptable, fcaSpreadBound } from './fca.ts';
+import type { ReceivedValue } from './inbox.ts';
 import type { OwnRule } from './own-rule.ts';
 import { settingOfPlan, type AgreementPlan } from './plan.ts';
 import { nextValue } from './rules.ts';
@@ -17,7 +17,7 @@ interface RoundInput<V> {
   /** The round that ends. */
   readonly round: number;
   /** In any order; at least one value. */
-  readonly heard: readonly Heard<V>[];
+  readonly heard: readonly ReceivedValue<V>[];
 }
 
 /**
@@ -25,7 +25,7 @@ interface RoundInput<V> {
  * @param ownRule The function behind `rule: own`.
  * @throws {InvariantError} when `heard` is empty.
  */
-export function derive<V>(
+export function deriveNextValue<V>(
   arithmetic: Arithmetic<V>,
   plan: AgreementPlan,
   { self, round, heard }: RoundInput<V>,
@@ -39,7 +39,7 @@ export function derive<V>(
   const setting = settingOfPlan(plan);
   if (plan.model === 'sync-fca') {
     const near = setting.n - setting.f;
-    return meanOfAcceptable(arithmetic, own, values, { near, bound: spreadBound(plan, round) });
+    return meanOfAcceptable(arithmetic, own, values, { near, bound: fcaSpreadBound(plan, round) });
   }
   const estimating = plan.stop === 'local' && round === 0;
   return nextValue(arithmetic, setting, values, estimating, ownRule);

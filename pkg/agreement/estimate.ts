@@ -5,7 +5,7 @@
 import { invariant } from '../core/errors.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { settingOfPlan, type AgreementPlan } from './plan.ts';
-import { roundsGoal, roundsToReach } from './rounds.ts';
+import { targetSpread, roundsToReach } from './rounds.ts';
 import { spread } from './spread.ts';
 
 /**
@@ -13,14 +13,14 @@ import { spread } from './spread.ts';
  * raise H without limit, so it is capped at `maxRounds - 1`. The configuration requires that `maxRounds` is
  * enough for the inputs (`experiments/agreement/rules/numbers.ts`), so all nodes are within epsilon by then.
  */
-export function estimatedRounds<V>(
+export function estimateRounds<V>(
   { toExact, parse }: Pick<Arithmetic<V>, 'toExact' | 'parse'>,
   plan: AgreementPlan,
   heard: readonly V[],
 ): number {
   const epsilon = parse(plan.epsilon);
   invariant(epsilon !== undefined, 'epsilon is a number of this arithmetic');
-  const goal = roundsGoal(plan.arithmetic, toExact(epsilon));
+  const goal = targetSpread(plan.arithmetic, toExact(epsilon));
   const limit = plan.maxRounds - 1;
   return roundsToReach(settingOfPlan(plan), spread(heard.map(toExact)), goal, limit) ?? limit;
 }

@@ -44,7 +44,10 @@ import { exactReader } from './spread.ts';
 type FcaParameters = Pick<AgreementPlan, 'delta' | 'arithmetic' | 'ids' | 'f'>;
 
 /** d_r: the largest distance between honest values of `round`. 0 when the plan has no d_0. */
-export function spreadBound({ delta, arithmetic, ids, f }: FcaParameters, round: number): Rational {
+export function fcaSpreadBound(
+  { delta, arithmetic, ids, f }: FcaParameters,
+  round: number,
+): Rational {
   const start = exactReader(arithmetic)(delta) ?? ZERO;
   const power = BigInt(round);
   return mul(start, fraction((2n * BigInt(f)) ** power, BigInt(ids.length) ** power));
@@ -54,12 +57,12 @@ export function spreadBound({ delta, arithmetic, ids, f }: FcaParameters, round:
 export function fcaInputMargin(plan: FcaParameters): Rational {
   const kept = plan.ids.length - 2 * plan.f;
   // Outside the model nothing is proven, so strict validity is required.
-  return kept <= 0 ? ZERO : mul(spreadBound(plan, 0), fraction(BigInt(plan.f), BigInt(kept)));
+  return kept <= 0 ? ZERO : mul(fcaSpreadBound(plan, 0), fraction(BigInt(plan.f), BigInt(kept)));
 }
 
 /** How far the honest values of the next round may lie outside the range of those of `round`: t d_r / n. */
 export function fcaRoundMargin(plan: FcaParameters, round: number): Rational {
-  return mul(spreadBound(plan, round + 1), HALF);
+  return mul(fcaSpreadBound(plan, round + 1), HALF);
 }
 
 /**

@@ -11,12 +11,12 @@
  * Source: Vaidya, Tseng, Liang 2012, lemma 5 and theorem 3, for IABC. The same holds for W-MSR, whose lists are
  * longer. The bound is usually far from tight: it proves that a run ends, and limits its length.
  */
-import { heardBy } from './neighbours.ts';
+import { sendersOf } from './neighbours.ts';
 import type { AgreementPlan } from './plan.ts';
 import { ONE, compare, fraction, sub, type Rational } from './rational.ts';
 
 /** In any `rounds` consecutive rounds, the range shrinks to at most `factor` times its size. */
-export interface GraphPace {
+export interface GraphRate {
   readonly rounds: number;
   readonly factor: Rational;
 }
@@ -24,10 +24,10 @@ export interface GraphPace {
 type GraphPlan = Pick<AgreementPlan, 'ids' | 'speaksTo' | 'rule' | 'f' | 'propagation'>;
 
 /** The proven rate for a run; undefined when its graph does not tolerate f liars. */
-export function graphPace(plan: GraphPlan): GraphPace | undefined {
+export function provenGraphRate(plan: GraphPlan): GraphRate | undefined {
   const { ids, rule, f, propagation } = plan;
   if (propagation === undefined) return undefined;
-  const degree = Math.max(...ids.map((id) => heardBy(id, plan).length));
+  const degree = Math.max(...ids.map((id) => sendersOf(id, plan).length));
   // The number of values in the longest mean: W-MSR may drop nothing, IABC drops 2f.
   const longest = degree + 1 - (rule === 'iabc' ? 2 * f : 0);
   const weight = fraction(1n, 2n * BigInt(longest) ** BigInt(propagation));
@@ -41,14 +41,14 @@ export function graphPace(plan: GraphPlan): GraphPace | undefined {
  *
  * Exact powers of factors near 1 are long numbers, so this uses bisection, which needs few of them.
  */
-export function roundsAtPace(
-  { rounds, factor }: GraphPace,
+export function roundsAtRate(
+  { rounds, factor }: GraphRate,
   spread: Rational,
   epsilon: Rational,
   maxRounds: number,
 ): number | undefined {
   const reaches = (blocks: number): boolean => {
-    const { n, d } = ratioAtPace({ rounds, factor }, blocks * rounds);
+    const { n, d } = ratioAtRate({ rounds, factor }, blocks * rounds);
     return compare({ n: spread.n * n, d: spread.d * d }, epsilon) <= 0;
   };
   let [below, enough] = [-1, Math.floor(maxRounds / rounds)];
@@ -62,7 +62,7 @@ export function roundsAtPace(
 }
 
 /** The largest possible spread(after `after` rounds) / spread(before the first). In lowest terms. */
-export function ratioAtPace({ rounds, factor }: GraphPace, after: number): Rational {
+export function ratioAtRate({ rounds, factor }: GraphRate, after: number): Rational {
   const blocks = BigInt(Math.floor(after / rounds));
   return { n: factor.n ** blocks, d: factor.d ** blocks };
 }

@@ -8,7 +8,7 @@
 import type { NodeId } from '../core/ids.ts';
 
 /** A value with its sender. */
-export type Heard<V> = readonly [from: NodeId, value: V];
+export type ReceivedValue<V> = readonly [from: NodeId, value: V];
 
 /** Counts the messages that were not a first, valid value for the current round, by reason. */
 interface InboxCounters {
@@ -77,8 +77,8 @@ export class Inbox<V> {
   }
 
   /** The first `count` values of the current round, in order of arrival. */
-  take(count: number): Heard<V>[] {
-    const taken: Heard<V>[] = [];
+  take(count: number): ReceivedValue<V>[] {
+    const taken: ReceivedValue<V>[] = [];
     for (const entry of this.#valuesByRound.get(this.#round) ?? []) {
       if (taken.length === count) break;
       taken.push(entry);
@@ -87,7 +87,9 @@ export class Inbox<V> {
   }
 
   /** The rounds with values, the current one first, each with its first `count` values. */
-  pending(count: number): readonly (readonly [round: number, heard: readonly Heard<V>[]])[] {
+  pending(
+    count: number,
+  ): readonly (readonly [round: number, heard: readonly ReceivedValue<V>[]])[] {
     return [...this.#valuesByRound]
       .toSorted(([a], [b]) => a - b)
       .map(([round, values]) => [round, [...values].slice(0, count)]);

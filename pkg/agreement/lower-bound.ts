@@ -10,7 +10,7 @@
 import { invariant } from '../core/errors.ts';
 import type { Algorithm } from './algorithms/algorithm.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
-import { mixOf } from './algorithms/synchronous.ts';
+import { faultMixOf } from './algorithms/synchronous.ts';
 import { largestProduct } from './multiset.ts';
 import type { Model, AgreementSetting } from './plan.ts';
 import { ONE, ZERO, compare, fraction, mul, type Rational } from './rational.ts';
@@ -41,11 +41,11 @@ const NOT_COVERED: readonly Model[] = [
  *
  * @param rounds At least 0; 0 rounds give 1. O(R) multiplications.
  */
-export function leastRatio(setting: AgreementSetting, rounds: number): Rational {
+export function lowerBoundRatio(setting: AgreementSetting, rounds: number): Rational {
   const { model, n } = setting;
   if (rounds === 0) return ONE;
   const { tolerates }: Algorithm = ALGORITHMS[model];
-  const f = model === 'sync-mixed' ? mixOf(setting).asymmetric : setting.f;
+  const f = model === 'sync-mixed' ? faultMixOf(setting).asymmetric : setting.f;
   if (NOT_COVERED.includes(model) || rounds > f || n <= f + 1) return ZERO;
   if (tolerates === 'lies')
     return fraction(largestProduct(f, rounds), BigInt(n + f) ** BigInt(rounds));
@@ -66,6 +66,6 @@ export function lowerBoundRounds(
 ): number {
   invariant(epsilon.n > 0n, 'epsilon must be above 0');
   let rounds = 0;
-  while (compare(mul(spread, leastRatio(setting, rounds)), epsilon) > 0) rounds += 1;
+  while (compare(mul(spread, lowerBoundRatio(setting, rounds)), epsilon) > 0) rounds += 1;
   return rounds;
 }

@@ -4,12 +4,12 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
-import { spokenToBy } from './neighbours.ts';
+import { receiversOf } from './neighbours.ts';
 import { settingOfPlan, type AgreementPlan, type Model } from './plan.ts';
 
 /** The most messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
-  return broadcastsPerRound(plan) * spokenToBy(id, plan).length;
+  return broadcastsPerRound(plan) * receiversOf(id, plan).length;
 }
 
 /** The most messages that all nodes together send in a round. O(n + edges). */

@@ -121,7 +121,7 @@ export function fromText(text: string): Rational | undefined {
 }
 
 /** Converts a number as people type it, such as " 1/2" or "+0.5", to the form that `fromText` accepts. */
-export function tidied(text: string): string {
+export function normalizeNumberText(text: string): string {
   return text
     .trim()
     .replace(/^\+(?=\d)/, '')

@@ -7,12 +7,12 @@ import type { Resilience } from './algorithms/algorithm.ts';
  * Whether n nodes tolerate f faults. Without faults the condition always holds.
  * @param stop `local` needs more nodes in the crash models.
  */
-export function resilience(setting: AgreementSetting, stop: StopKind): Resilience {
+export function checkResilience(setting: AgreementSetting, stop: StopKind): Resilience {
   const { model, n, f } = setting;
   const special = ALGORITHMS[model].condition?.(setting);
   if (special !== undefined) return special;
   const factor = ALGORITHMS[model].nodesPerFault(stop);
-  const most = largestTolerable(model, n, stop);
+  const most = maxTolerableFaults(model, n, stop);
   const holds = f <= most;
   const rule = `n > ${factor === 1 ? '' : factor}f`;
   const scope = stop === 'local' ? `${model} with stop: local` : model;
@@ -25,6 +25,6 @@ export function resilience(setting: AgreementSetting, stop: StopKind): Resilienc
 }
 
 /** The largest f for which n nodes keep the guarantees of the model. At least 0 for n >= 1. */
-export function largestTolerable(model: Model, n: number, stop: StopKind): number {
+export function maxTolerableFaults(model: Model, n: number, stop: StopKind): number {
   return Math.floor((n - 1) / ALGORITHMS[model].nodesPerFault(stop));
 }

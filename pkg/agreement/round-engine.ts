@@ -22,11 +22,11 @@ import type { Millis, NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import type { Effect, Event, Explorable } from '../core/process.ts';
 import type { Arithmetic } from './arithmetic.ts';
-import { derive } from './derive.ts';
-import { estimatedRounds } from './estimate.ts';
-import type { Heard } from './inbox.ts';
+import { deriveNextValue } from './derive.ts';
+import { estimateRounds } from './estimate.ts';
+import type { ReceivedValue } from './inbox.ts';
 import type { Memory } from './memory.ts';
-import { heardBy, spokenToBy } from './neighbours.ts';
+import { sendersOf, receiversOf } from './neighbours.ts';
 import type { OwnRule } from './own-rule.ts';
 import { settingOfPlan, type AgreementPlan, type AgreementSetting } from './plan.ts';
 
@@ -70,8 +70,8 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     this.#ownRule = ownRule;
     this.plan = plan;
     this.arithmetic = arithmetic;
-    this.peers = spokenToBy(self, plan);
-    this.senders = heardBy(self, plan);
+    this.peers = receiversOf(self, plan);
+    this.senders = sendersOf(self, plan);
     this.setting = settingOfPlan(plan);
     this.#lastRound = plan.rounds;
   }
@@ -81,9 +81,9 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   /** Handles a message. Also called after the decision, as slower nodes may still need this node's replies. */
   protected abstract receive(from: NodeId, message: M, now: Millis): void;
   /** The values from which the next value is computed; undefined while the round is incomplete. */
-  protected abstract gather(own: V, now: Millis): readonly Heard<V>[] | undefined;
+  protected abstract gather(own: V, now: Millis): readonly ReceivedValue<V>[] | undefined;
   /** The fields of the engine that affect its future behaviour, for `fingerprint`. */
-  protected abstract prospects(): Json;
+  protected abstract engineFingerprint(): Json;
   /** For `view`: the numbers of irregular messages, by reason. */
   protected abstract counters(): JsonObject;
 
@@ -126,7 +126,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       // A node that has decided still repeats its messages, but ignores new values.
       lastRound: over ? null : (this.#lastRound ?? null),
       oracleRound: over ? null : (this.#oracleRound ?? null),
-      prospects: this.prospects(),
+      prospects: this.engineFingerprint(),
     };
   }
 
@@ -217,13 +217,13 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       const { self, plan, round } = this;
       if (plan.stop === 'local' && round === 0)
         this.#estimateLastRound(heard.map(([, value]) => value));
-      const next = derive(this.arithmetic, plan, { self, round, heard }, this.#ownRule);
+      const next = deriveNextValue(this.arithmetic, plan, { self, round, heard }, this.#ownRule);
       this.#beginRound(next, heard, now);
       this.#decideAtOracleRound();
     }
   }
 
-  #beginRound(value: V, heard: readonly Heard<V>[], now: Millis): void {
+  #beginRound(value: V, heard: readonly ReceivedValue<V>[], now: Millis): void {
     this.history.push(value);
     this.onRoundStart();
     const { toJson } = this.arithmetic;
@@ -271,7 +271,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   }
 
   #estimateLastRound(values: readonly V[]): void {
-    const rounds = estimatedRounds(this.arithmetic, this.plan, values);
+    const rounds = estimateRounds(this.arithmetic, this.plan, values);
     this.#lastRound = 1 + rounds;
     this.addEffect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
   }

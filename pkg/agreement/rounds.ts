@@ -5,7 +5,7 @@ import { provenFactor } from './contraction.ts';
 import type { AgreementSetting } from './plan.ts';
 import { ONE, ZERO, compare, fraction, mul } from './rational.ts';
 import type { Rational } from './rational.ts';
-import { resilience } from './resilience.ts';
+import { checkResilience } from './resilience.ts';
 
 /**
  * The largest possible spread(after `rounds` rounds) / spread(before the first).
@@ -18,7 +18,7 @@ import { resilience } from './resilience.ts';
  *   sync-crash.
  */
 export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rational | undefined {
-  if (!resilience(setting, 'rounds').holds) return undefined;
+  if (!checkResilience(setting, 'rounds').holds) return undefined;
   if (rounds === 0) return ONE;
   const ratios = runRatiosOf(setting);
   if (ratios !== undefined) {
@@ -50,7 +50,7 @@ export function roundsToReach(
   maxRounds: number,
 ): number | undefined {
   if (compare(spread, epsilon) <= 0) return 0;
-  if (!resilience(setting, 'rounds').holds) return undefined;
+  if (!checkResilience(setting, 'rounds').holds) return undefined;
   const ratios = runRatiosOf(setting);
   if (ratios !== undefined) {
     let rounds = 0;
@@ -74,7 +74,7 @@ export function roundsToReach(
  * at most n M 2^-51 per round (`experiments/agreement/checks/contraction.ts`). As every relevant factor is at
  * most 1 - 1/n, all rounds together widen it by at most n times as much.
  */
-export function roundsGoal(arithmetic: ArithmeticName, epsilon: Rational): Rational {
+export function targetSpread(arithmetic: ArithmeticName, epsilon: Rational): Rational {
   return arithmetic === 'float' ? mul(epsilon, fraction(999_999n, 1_000_000n)) : epsilon;
 }
 

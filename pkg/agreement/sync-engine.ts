@@ -18,7 +18,7 @@
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
-import type { Heard } from './inbox.ts';
+import type { ReceivedValue } from './inbox.ts';
 import { ValueEngine } from './value-engine.ts';
 
 const DEADLINE_TIMER = 'deadline';
@@ -36,13 +36,13 @@ export class SyncEngine<V> extends ValueEngine<V> {
     this.addEffect({ kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
   }
 
-  protected override gather(own: V): readonly Heard<V>[] | undefined {
+  protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
     const complete = this.senders.every((peer) => this.inbox.has(peer) || this.#silent.has(peer));
     if (!complete && !this.#deadlinePassed) return undefined;
-    const heard: Heard<V>[] = [[this.self, own], ...this.inbox.take(this.senders.length)];
+    const heard: ReceivedValue<V>[] = [[this.self, own], ...this.inbox.take(this.senders.length)];
     if (ALGORITHMS[this.plan.model].missing !== 'own') return heard;
     const missing = this.senders.length + 1 - heard.length;
-    return [...heard, ...Array.from({ length: missing }, (): Heard<V> => [this.self, own])];
+    return [...heard, ...Array.from({ length: missing }, (): ReceivedValue<V> => [this.self, own])];
   }
 
   protected override onTimer(timer: string, _now: Millis): void {
@@ -58,11 +58,11 @@ export class SyncEngine<V> extends ValueEngine<V> {
     this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
   }
 
-  protected override expectations(): Json {
+  protected override inboxFingerprint(): Json {
     return {
       inbox: this.inbox
         .pending(this.senders.length)
-        .map(([round, heard]) => [round, this.listed(heard)]),
+        .map(([round, heard]) => [round, this.valuesToJson(heard)]),
       silent: [...this.#silent],
       startedAt: this.#startedAt ?? null,
       over: this.#deadlinePassed,

@@ -1,5 +1,5 @@
 /** Relaxed validity: the proven distance by which FCA and Delphi may leave the range of the honest values. */
-import { Grid, validityRelaxation } from './delphi/grid.ts';
+import { DelphiGrid, validityRelaxation } from './delphi/grid.ts';
 import { fcaInputMargin, fcaRoundMargin } from './fca.ts';
 import type { AgreementPlan } from './plan.ts';
 import { ZERO, type Rational } from './rational.ts';
@@ -18,7 +18,7 @@ interface ValidityMargin {
 /** @returns undefined for algorithms with strict validity, whose values never leave the honest range. */
 export function validityMargin(plan: AgreementPlan): ValidityMargin | undefined {
   if (plan.model === 'async-delphi' && plan.delphi !== undefined) {
-    return { ofInputs: validityRelaxation(new Grid(plan.delphi), honestSpread(plan)) };
+    return { ofInputs: validityRelaxation(new DelphiGrid(plan.delphi), honestSpread(plan)) };
   }
   if (plan.model !== 'sync-fca') return undefined;
   return { ofInputs: fcaInputMargin(plan), ofRound: (round) => fcaRoundMargin(plan, round) };

@@ -8,7 +8,7 @@
  */
 import type { Millis, NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
-import { Inbox, type Heard } from './inbox.ts';
+import { Inbox, type ReceivedValue } from './inbox.ts';
 import { RoundEngine, type EngineOptions } from './round-engine.ts';
 import type { ValueMessage } from './value-message.ts';
 
@@ -27,7 +27,7 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   /** Called once the value of the current round has been sent. */
   protected abstract startTimer(now: Millis): void;
   /** The parts of the inbox and of the timing model that affect future behaviour. */
-  protected abstract expectations(): Json;
+  protected abstract inboxFingerprint(): Json;
 
   protected override onRoundStart(): void {
     this.inbox.open(this.round);
@@ -69,18 +69,18 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
     return { ...this.inbox.counters };
   }
 
-  protected override prospects(): Json {
+  protected override engineFingerprint(): Json {
     const { toJson } = this.arithmetic;
     return {
       halted: this.hasDecided
         ? []
         : [...this.#halted].map(([id, { round, value }]) => [id, round, toJson(value)]),
-      expectations: this.acceptsValues ? this.expectations() : null,
+      expectations: this.acceptsValues ? this.inboxFingerprint() : null,
     };
   }
 
   /** Received values as plain data, for a fingerprint. */
-  protected listed(heard: readonly Heard<V>[]): Json {
+  protected valuesToJson(heard: readonly ReceivedValue<V>[]): Json {
     return heard.map(([from, value]) => [from, this.arithmetic.toJson(value)]);
   }
 

@@ -13,21 +13,21 @@ import type { Rational } from './rational.ts';
 import { nextValue } from './rules.ts';
 
 /** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
-export interface RoundCounts {
+export interface BitCounts {
   readonly zeros: number;
   readonly ones: number;
 }
 
 /** The values that one node may hold at the end of a round. */
-interface NodeView extends RoundCounts {
+interface NodeView extends BitCounts {
   /** The node's own input, which is included in the counts. */
   readonly own: number;
 }
 
 /** One choice of inputs for the surviving correct nodes, with every view that one of these nodes may get. */
-interface Scenario extends RoundCounts {
+interface Scenario extends BitCounts {
   /** The inputs of the nodes that crash in the round. */
-  readonly dying?: RoundCounts;
+  readonly dying?: BitCounts;
   readonly views: readonly NodeView[];
 }
 
@@ -35,7 +35,7 @@ interface Scenario extends RoundCounts {
 export type NextValue = (received: readonly number[], own: number) => Rational;
 
 /** A node's view at the end of a round, and the next value that follows from it. */
-export interface RoundStep {
+export interface NodeOutcome {
   readonly held: NodeView;
   readonly value: Rational;
 }
@@ -43,9 +43,9 @@ export interface RoundStep {
 /** The two nodes whose values differ most after a round. */
 interface Divergence {
   /** The inputs of all correct nodes. */
-  readonly inputs: RoundCounts;
-  readonly low: RoundStep;
-  readonly high: RoundStep;
+  readonly inputs: BitCounts;
+  readonly low: NodeOutcome;
+  readonly high: NodeOutcome;
 }
 
 export interface WorstRound {
@@ -58,7 +58,7 @@ export interface WorstRound {
 }
 
 /** The built-in rule of a setting, as a `NextValue`. */
-export function shipped(setting: AgreementSetting, estimating = false): NextValue {
+export function builtInNextValue(setting: AgreementSetting, estimating = false): NextValue {
   return (received) => {
     const values = received.map((value) => (value === 0 ? ZERO : ONE));
     return nextValue(rational, setting, values, estimating);
@@ -123,12 +123,12 @@ function memoize(next: NextValue): (held: NodeView) => Rational {
 function extremePairs(
   { zeros, ones, views }: Scenario,
   next: (held: NodeView) => Rational,
-): readonly (readonly [low: RoundStep, high: RoundStep])[] {
+): readonly (readonly [low: NodeOutcome, high: NodeOutcome])[] {
   const [ofZeros, ofOnes] = [0, 1].map((own) =>
     extremes(
       views
         .filter((held) => held.own === own)
-        .map((held): RoundStep => ({ held, value: next(held) })),
+        .map((held): NodeOutcome => ({ held, value: next(held) })),
     ),
   );
   const pairs = [
@@ -143,7 +143,7 @@ function extremePairs(
   );
 }
 
-function extremes(steps: readonly RoundStep[]): Partial<Record<'low' | 'high', RoundStep>> {
+function extremes(steps: readonly NodeOutcome[]): Partial<Record<'low' | 'high', NodeOutcome>> {
   let [low] = steps;
   let high = low;
   for (const step of steps) {
@@ -230,41 +230,41 @@ function mixedScenarios(n: number, { asymmetric, symmetric, benign }: FaultMix):
   );
 }
 
-const NONE: RoundCounts = { zeros: 0, ones: 0 };
+const NONE: BitCounts = { zeros: 0, ones: 0 };
 
 const copies = (value: number, count: number): number[] =>
   Array.from({ length: count }, () => value);
-const hasBothValues = ({ zeros, ones }: RoundCounts): boolean => zeros > 0 && ones > 0;
+const hasBothValues = ({ zeros, ones }: BitCounts): boolean => zeros > 0 && ones > 0;
 
 /** Every way to give `count` nodes an input. */
-function splits(count: number): RoundCounts[] {
+function splits(count: number): BitCounts[] {
   return Array.from({ length: count + 1 }, (_, ones) => ({ zeros: count - ones, ones }));
 }
 
 /** Every sub-multiset of these values. */
-function subsets({ zeros, ones }: RoundCounts): RoundCounts[] {
+function subsets({ zeros, ones }: BitCounts): BitCounts[] {
   return Array.from({ length: zeros + 1 }, (_, z) =>
     Array.from({ length: ones + 1 }, (__, o) => ({ zeros: z, ones: o })),
   ).flat();
 }
 
 /** Every sub-multiset of `size` values that contains `own`. */
-function subsetsWithOwn(from: RoundCounts, own: number, size: number): RoundCounts[] {
+function subsetsWithOwn(from: BitCounts, own: number, size: number): BitCounts[] {
   return splits(size).filter(
     ({ zeros, ones }) =>
       zeros <= from.zeros && ones <= from.ones && (own === 0 ? zeros > 0 : ones > 0),
   );
 }
 
-function distinctInputs({ zeros, ones }: RoundCounts): number[] {
+function distinctInputs({ zeros, ones }: BitCounts): number[] {
   return [...(zeros > 0 ? [0] : []), ...(ones > 0 ? [1] : [])];
 }
 
-function viewOf(own: number, ...parts: readonly RoundCounts[]): NodeView {
+function viewOf(own: number, ...parts: readonly BitCounts[]): NodeView {
   return { own, ...sum(...parts) };
 }
 
-function sum(...parts: readonly RoundCounts[]): RoundCounts {
+function sum(...parts: readonly BitCounts[]): BitCounts {
   return {
     zeros: parts.reduce((total, { zeros }) => total + zeros, 0),
     ones: parts.reduce((total, { ones }) => total + ones, 0),

@@ -4,9 +4,9 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { Finding, Verdict } from '../checkers/finding.ts';
 import { ConfigError, LabError } from '../core/errors.ts';
 import { configOf } from '../experiments/config/load.ts';
-import { demandPlan } from '../lab/run.ts';
+import { assertPlannable } from '../lab/run.ts';
 import { experimentOf } from '../lab/search/job.ts';
-import { searchSeedRange, unseen } from '../lab/search/search.ts';
+import { searchSeedRange, unmetConditions } from '../lab/search/search.ts';
 import { simRunner } from '../lab/search/trial.ts';
 import { packageFile } from '../runtime/files.ts';
 import { DEFINITION_FILE, type Challenge } from './definition.ts';
@@ -72,7 +72,7 @@ export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<WorldResul
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
-      demandPlan(worldConfig({ challenge, program: process.execPath, seed: 1 }, world, false));
+      assertPlannable(worldConfig({ challenge, program: process.execPath, seed: 1 }, world, false));
     } catch (error) {
       if (!(error instanceof LabError || error instanceof ConfigError)) throw error;
       const issue = { path: `worlds.${world}`, message: error.message };
@@ -87,7 +87,7 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
   for (const twice of [true, false]) {
     const config = worldConfig(attempt, world, twice);
     try {
-      demandPlan(config);
+      assertPlannable(config);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return { world, verdict: 'fail', check: 'no-errors', reason: error.message };
@@ -106,7 +106,7 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
     if (suspect !== undefined)
       return { world, ...(await confirmFailure(config, suspect, program)) };
     // A missing answer is fine: a client may submit a request that needs none.
-    const [missing] = twice ? [] : unseen(found).filter((name) => name !== 'an answer');
+    const [missing] = twice ? [] : unmetConditions(found).filter((name) => name !== 'an answer');
     if (missing !== undefined)
       return { world, verdict: 'unknown', reason: `No run has seen ${missing}.` };
   }

@@ -46,13 +46,13 @@ export class ProcessHistory {
   }
 
   /** The node was killed without warning, by the schedule or from outside, so its last facts and counts are lost. */
-  get cutShort(): boolean {
+  get diedAbruptly(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }
 
   /** How much the node sent is unknown, because its counts, or those from before a restart, were lost in a crash. */
   get uncounted(): boolean {
-    return this.restarts > 0 || this.cutShort || (this.dead && this.counts.length === 0);
+    return this.restarts > 0 || this.diedAbruptly || (this.dead && this.counts.length === 0);
   }
 
   /** Killed from outside the experiment. */

@@ -16,7 +16,7 @@ export function numberOf(json: unknown): number | undefined {
 }
 
 /** Rounds to at most `digits` significant digits: `0.4432`, `1.4e-4`. */
-export function short(value: number, digits = 4): string {
+export function formatShort(value: number, digits = 4): string {
   const rounded = Number(value.toPrecision(digits));
   const size = Math.abs(rounded);
   const plain = String(rounded);
@@ -28,12 +28,12 @@ export function short(value: number, digits = 4): string {
 }
 
 /** Rounds up to `digits` significant digits, so that the result is still an upper bound. */
-export function atMost(value: number, digits = 2): string {
+export function formatRoundedUp(value: number, digits = 2): string {
   const rounded = Number(value.toPrecision(digits));
   // Tolerates floating-point error: 2.00021 - 2 is slightly above 0.00021.
-  if (!(rounded < value * (1 - 1e-9))) return short(rounded, digits);
+  if (!(rounded < value * (1 - 1e-9))) return formatShort(rounded, digits);
   const unit = 10 ** (Math.floor(Math.log10(value)) - digits + 1);
-  return short(rounded + unit, digits);
+  return formatShort(rounded + unit, digits);
 }
 
 /**
@@ -46,17 +46,17 @@ export function shortestBetween(low: number, high: number, resolution = 0): stri
   const digitsMax = low === high ? digitsFor(middle, resolution, DIGITS_MAX) : DOUBLE_DIGITS;
   for (let digits = 1; digits < digitsMax; digits++) {
     const rounded = Number(middle.toPrecision(digits));
-    if (rounded >= low && rounded <= high) return short(rounded, digits);
+    if (rounded >= low && rounded <= high) return formatShort(rounded, digits);
   }
-  return short(middle, digitsMax);
+  return formatShort(middle, digitsMax);
 }
 
 /** A duration for people: `340 ms`, `23 s`. */
 export function duration(ms: number): string {
-  return ms < 1000 ? `${short(ms, 3)} ms` : `${short(ms / 1000, 3)} s`;
+  return ms < 1000 ? `${formatShort(ms, 3)} ms` : `${formatShort(ms / 1000, 3)} s`;
 }
 
 /** Like `duration`, but rounded up, for sentences such as "within 1.8 s". */
-export function within(ms: number): string {
-  return ms < 1000 ? `${atMost(ms, 3)} ms` : `${atMost(ms / 1000, 3)} s`;
+export function durationRoundedUp(ms: number): string {
+  return ms < 1000 ? `${formatRoundedUp(ms, 3)} ms` : `${formatRoundedUp(ms / 1000, 3)} s`;
 }

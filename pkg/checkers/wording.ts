@@ -14,7 +14,7 @@ const DIGITS = 6;
  * Formats an exact number: short decimals and fractions in full (0.5, 1/3), others with six digits.
  * @param resolution The smallest difference that must remain visible; it may add digits.
  */
-export function show(value: Rational, resolution = 0): string {
+export function formatExact(value: Rational, resolution = 0): string {
   const decimal = `${toNumber(value)}`;
   const read = fromText(decimal);
   if (read !== undefined && compare(read, value) === 0 && decimal.length <= EXACT_CHARS_MAX) {
@@ -35,7 +35,7 @@ export function interval({
   readonly high: Rational;
 }): string {
   const width = toNumber(sub(high, low));
-  return `[${show(low, width)}, ${show(high, width)}]`;
+  return `[${formatExact(low, width)}, ${formatExact(high, width)}]`;
 }
 
 /** A value as in the trace, with all digits: different values must look different. */
@@ -45,11 +45,11 @@ export function quote(value: Json | undefined): string {
 
 /** "1 node", "3 nodes". */
 export function count(number: number, noun: string, nouns = `${noun}s`): string {
-  return `${whole(number)} ${number === 1 ? noun : nouns}`;
+  return `${formatInteger(number)} ${number === 1 ? noun : nouns}`;
 }
 
 /** `9999`, `10,000` */
-export function whole(number: number): string {
+export function formatInteger(number: number): string {
   return number < 10_000 ? `${number}` : number.toLocaleString('en');
 }
 

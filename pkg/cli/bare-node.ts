@@ -11,8 +11,8 @@ import { isCallable } from '../wire/values/callable.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { deserialize, serialize } from '../wire/values/serialize.ts';
 import { withSecretOption } from './by-hand.ts';
-import { withExitCode, interruption } from './command.ts';
-import { isAnswered, parser } from './parser.ts';
+import { withExitCode, listenForInterrupt } from './command.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
@@ -39,7 +39,7 @@ export function isBareNodeCommand(argv: readonly string[]): boolean {
 export function runBareNode(argv: readonly string[]): Promise<number> {
   const script = commandText('node');
   return withExitCode(script, async () => {
-    const args = await withSecretOption(parser(argv, script))
+    const args = await withSecretOption(createParser(argv, script))
       .option('ip', {
         type: 'string',
         requiresArg: true,
@@ -59,11 +59,11 @@ export function runBareNode(argv: readonly string[]): Promise<number> {
       })
       .usage('$0 --ip 127.0.0.1 --port 7001\n\nOne node with services, for programs to use.')
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const text = args.config === undefined ? undefined : normalizeConfig(args.config);
     const config = nodeConfigOf({ ...args, config: text });
     const secret = readSecret(args.secretFile, SECRET_FOLDER);
-    const interrupt = interruption();
+    const interrupt = listenForInterrupt();
     const distribution = createDistribution({
       ...config,
       secret,

@@ -4,8 +4,8 @@ import { dirname, extname, join } from 'node:path';
 import {
   challengeFolder,
   loadChallenge,
-  seriesFolders,
-  startOf,
+  builtInChallengeFolders,
+  starterFileOf,
   type Challenge,
 } from '../challenge/definition.ts';
 import {
@@ -30,7 +30,7 @@ import { withExitCode } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { publishReport } from './report.ts';
 import { UsageError } from './usage-error.ts';
 import { labelledLine, VERDICT_MARKS, verdictText } from './view/ending.ts';
@@ -47,7 +47,7 @@ export function main(argv: readonly string[]): Promise<number> {
     const typed = argv.map((arg, i) =>
       arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
     );
-    const args = await parser(typed, script, 2)
+    const args = await createParser(typed, script, 2)
       .option('start', {
         type: 'string',
         requiresArg: true,
@@ -72,7 +72,7 @@ export function main(argv: readonly string[]): Promise<number> {
         '$0 [NAME] [FILE]\n\nLists the challenges, shows the task of one, or checks your program. NAME may be a folder.',
       )
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const [name, program] = args._.map(String);
     const hints = demandWholeNumber('--hint', args.hint);
     const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
@@ -108,7 +108,7 @@ export function loadChallengeByName(name: string): Promise<Challenge> {
       `${name} belongs to Gossip Glomers: ${commandText('maelstrom')} challenge ${name}`,
     );
   }
-  const names = [...seriesFolders().keys()];
+  const names = [...builtInChallengeFolders().keys()];
   throw new UsageError(
     `there is no challenge ${name}; choose ${names.join(', ')}, or a folder with a challenge.mjs${suggest(name, names)}`,
   );
@@ -119,7 +119,7 @@ function print(...lines: readonly string[]): void {
 }
 
 async function listChallenges(script: string): Promise<number> {
-  const series = await Promise.all([...seriesFolders().values()].map(loadChallenge));
+  const series = await Promise.all([...builtInChallengeFolders().values()].map(loadChallenge));
   print(
     `Agreement, lies and failures. Begin with: ${script} hello --start hello.mjs`,
     ...series.map(({ name, title, minutes }) => `  ${name.padEnd(9)}${title} (${minutes} minutes)`),
@@ -157,7 +157,7 @@ function writeStarterFile(challenge: Challenge, file: string): void {
       `${file} exists already; choose another name, or check it without --start`,
     );
   const isPython = extname(file) === '.py';
-  const code = readFileSync(startOf(challenge, isPython ? '.py' : '.mjs'), 'utf8');
+  const code = readFileSync(starterFileOf(challenge, isPython ? '.py' : '.mjs'), 'utf8');
   const task = wrap(`Your task: ${challenge.task}`, WIDTH).map(
     (line) => `${isPython ? '#' : '//'} ${line}\n`,
   );

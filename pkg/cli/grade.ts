@@ -9,10 +9,10 @@ import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
 import { loadChallengeByName, demandWholeNumber } from './challenge.ts';
-import { withExitCode, interruption } from './command.ts';
+import { withExitCode, listenForInterrupt } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { labelledLine } from './view/ending.ts';
 
@@ -24,7 +24,7 @@ const IGNORED = new Set(['murmuration.py', '__pycache__']);
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('grade');
   return withExitCode(script, async () => {
-    const args = await parser(argv, script, Infinity)
+    const args = await createParser(argv, script, Infinity)
       .option('seed', {
         type: 'number',
         requiresArg: true,
@@ -45,7 +45,7 @@ export function main(argv: readonly string[]): Promise<number> {
         '$0 NAME submissions/*\n\nGives each submission a point for each world of the challenge that it passes.',
       )
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const [name, ...paths] = args._.map(String);
     const programs = paths.filter((path) => !IGNORED.has(basename(path)));
     if (name === undefined || programs.length === 0) {
@@ -68,7 +68,7 @@ export function main(argv: readonly string[]): Promise<number> {
 
     const width = Math.max(...programs.map(({ length }) => length));
     const grades: Grade[] = [];
-    const { signal, dispose } = interruption();
+    const { signal, dispose } = listenForInterrupt();
     try {
       // One at a time, so that no submission slows down another.
       for (const program of programs) {

@@ -8,7 +8,7 @@ import { EXIT } from './exit-codes.ts';
 import { protocolFiles, PYTHON_MODULE, type NewFile } from './init-protocol.ts';
 import { commandText } from './invocation.ts';
 import { shellWord } from '../lab/launch/shell.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 
 /** The file name used in the examples of the documentation. */
@@ -17,7 +17,7 @@ const DEFAULT_FILE = 'config.yaml';
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('init');
   return withExitCode(script, async () => {
-    const args = await parser(argv, script, 1)
+    const args = await createParser(argv, script, 1)
       .usage(`$0 [FILE]\n\nWrites an experiment file to start from (default: ${DEFAULT_FILE}).`)
       .option('protocol', {
         type: 'string',
@@ -25,7 +25,7 @@ export function main(argv: readonly string[]): Promise<number> {
           'Write a protocol of your own to start from, such as mine.mjs, mine.ts or mine.py, and its experiment',
       })
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const [given] = args._;
     if (args.protocol !== undefined) {
       if (given !== undefined) {

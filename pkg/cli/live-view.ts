@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { errorText } from '../core/errors.ts';
-import { resolve } from '../experiments/config/resolved.ts';
+import { resolveDraws } from '../experiments/config/resolved.ts';
 import { pageOf } from '../experiments/page.ts';
 import type { RunPlan } from '../experiments/plan.ts';
 import { buildResult } from '../experiments/result.ts';
@@ -16,9 +16,9 @@ import { packageFile } from '../runtime/files.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { openInBrowser } from './open.ts';
 import { sendError, sendPage, servePages, type PageServer } from './page-server.ts';
-import { carryOut, parseOrder } from '../lab/fault-order.ts';
+import { applyFaultRequest, parseFaultRequest } from '../lab/fault-order.ts';
 import type { ExperimentConfig, Result } from '../experiments/experiment.ts';
-import { drawnBy, planRun } from '../experiments/plan-run.ts';
+import { drawsOf, planRun } from '../experiments/plan-run.ts';
 
 /** The minimum time between two snapshots. Records from different nodes arrive up to 200 ms late. */
 const REFRESH_MS = 250;
@@ -61,7 +61,7 @@ export class LiveView {
     this.#server = server;
     this.url = `${server.origin}/${secret}/`;
     this.#plan = planRun(config, seed, { disturbed: true });
-    this.#resolved = resolve(config, drawnBy(this.#plan));
+    this.#resolved = resolveDraws(config, drawsOf(this.#plan));
   }
 
   static async open(config: ExperimentConfig, seed: number): Promise<LiveView> {
@@ -203,9 +203,9 @@ export class LiveView {
       return;
     }
     try {
-      const fault = parseOrder(await readJsonBody(request), this.#plan.setup.plan.ids);
+      const fault = parseFaultRequest(await readJsonBody(request), this.#plan.setup.plan.ids);
       if (this.#faults === undefined) throw new RangeError('the run is over');
-      carryOut(fault, this.#faults);
+      applyFaultRequest(fault, this.#faults);
       response.writeHead(204).end();
     } catch (error) {
       sendError(response, 400, errorText(error));

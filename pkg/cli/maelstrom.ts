@@ -1,7 +1,7 @@
 /** `maelstrom`: runs nodes of the Gossip Glomers challenges, in any language, and judges them. */
 import { withExitCode } from './command.ts';
 import { suggest } from '../experiments/config/suggest.ts';
-import { parser } from './parser.ts';
+import { createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
@@ -43,7 +43,7 @@ export function main(argv: readonly string[]): Promise<number> {
       return name === undefined ? EXIT.usage : EXIT.pass;
     }
     if (name === '--version') {
-      await parser(argv, all).parseAsync();
+      await createParser(argv, all).parseAsync();
       return EXIT.pass;
     }
     const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;

@@ -1,10 +1,10 @@
 /** `master`: runs only the master of an experiment whose nodes are started by hand. */
 import { readSecret } from '../lab/launch/secret.ts';
 import { tcpEngine } from '../lab/tcp-engine.ts';
-import { demandPlan } from '../lab/run.ts';
+import { assertPlannable } from '../lab/run.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { withExitCode } from './command.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { runAndReport } from './run-and-report.ts';
 import {
   loadSingleExperiment,
@@ -19,7 +19,7 @@ export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('master');
   return withExitCode(script, async () => {
     const args = await withSecretOption(
-      withOutputOptions(withExperimentOptions(parser(argv, script))),
+      withOutputOptions(withExperimentOptions(createParser(argv, script))),
     )
       .usage(
         '$0 --config config.yaml\n\nWaits for the nodes of an experiment, runs it with them, ' +
@@ -27,11 +27,11 @@ export function main(argv: readonly string[]): Promise<number> {
           `${commandText('node')} --config config.yaml --id n1`,
       )
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const config = loadSingleExperiment(args);
     demandTcp(config, args.config);
     demandFixedPort(config, args.config);
-    demandPlan(config);
+    assertPlannable(config);
     const secret = readSecret(args.secretFile, args.config);
     const folder = RunFolder.create(args.out, config.name, { source: args.config });
     const engine = tcpEngine({ start: { by: 'hand' }, secret });

@@ -3,11 +3,11 @@ import { isNodeId } from '../core/ids.ts';
 import { nodePlaces } from '../experiments/config/roster.ts';
 import { readSecret } from '../lab/launch/secret.ts';
 import { streamLog } from '../runtime/log.ts';
-import { takePart } from '../lab/node/by-hand.ts';
+import { joinRun } from '../lab/node/by-hand.ts';
 import { runBareNode, isBareNodeCommand } from './bare-node.ts';
 import { demandFixedPort, demandTcp, withSecretOption } from './by-hand.ts';
-import { withExitCode, interruption } from './command.ts';
-import { isAnswered, parser } from './parser.ts';
+import { withExitCode, listenForInterrupt } from './command.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
@@ -20,7 +20,7 @@ export function main(argv: readonly string[]): Promise<number> {
 function runExperimentNode(argv: readonly string[]): Promise<number> {
   const script = commandText('node');
   return withExitCode(script, async () => {
-    const args = await withSecretOption(withExperimentOptions(parser(argv, script)))
+    const args = await withSecretOption(withExperimentOptions(createParser(argv, script)))
       .option('id', {
         type: 'string',
         demandOption: 'say which node this is: --id n1',
@@ -33,7 +33,7 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
           'Or one node with services and nothing else, for programs: $0 --ip 127.0.0.1 --port 7001',
       )
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const config = loadSingleExperiment(args);
     demandTcp(config, args.config);
     demandFixedPort(config, args.config);
@@ -45,11 +45,11 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
     }
     const secret = readSecret(args.secretFile, args.config);
     const { frameBytesMax, queueBytesMax } = config.network;
-    const interrupt = interruption();
+    const interrupt = listenForInterrupt();
     process.stdout.write(
       `${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`,
     );
-    const end = await takePart({
+    const end = await joinRun({
       ...place,
       master: config.master,
       security: config.security.mode,

@@ -2,7 +2,7 @@
 import yargs, { type Argv } from 'yargs';
 import { suggest } from '../experiments/config/suggest.ts';
 import { UsageError } from './usage-error.ts';
-import { version } from '../runtime/version.ts';
+import { packageVersion } from '../runtime/version.ts';
 import { knownWidth } from './view/terminal.ts';
 
 type Arguments = Readonly<Record<string, unknown>>;
@@ -17,7 +17,7 @@ const REPEATABLE = new Set(['_', 'set', 'merge', 'node', 'n']);
  * Creates a parser that throws a `UsageError` instead of exiting the process.
  * @param positionalsMax The number of positional arguments allowed.
  */
-export function parser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
+export function createParser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
   // Reported only if nothing else is wrong, as the missing option may just be mistyped.
   let missing: string | undefined;
   const instance: Argv = yargs([...argv]);
@@ -41,7 +41,7 @@ export function parser(argv: readonly string[], script: string, positionalsMax =
         if (missing !== undefined && !isInformational(args)) throw new UsageError(missing);
         return true;
       })
-      .version(version())
+      .version(packageVersion())
       .help()
       .alias('help', 'h')
       .wrap(Math.min(100, knownWidth(process.stdout.columns) ?? 100))
@@ -83,13 +83,13 @@ function optionsOf(instance: Argv): KnownOptions {
 }
 
 /** Whether the parser has already printed the help or the version, so that the command has nothing left to do. */
-export function isAnswered(args: Arguments): boolean {
+export function isHelpOrVersion(args: Arguments): boolean {
   return args['help'] === true || args['version'] === true;
 }
 
 /** Whether the command only prints information, and so needs no experiment. */
 function isInformational(args: Arguments): boolean {
-  return isAnswered(args) || args['list'] !== undefined;
+  return isHelpOrVersion(args) || args['list'] !== undefined;
 }
 
 /** yargs would turn a repeated option into an array, even where one value is expected. */

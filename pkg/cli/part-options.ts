@@ -1,6 +1,6 @@
 /** The options that split sweeps and searches across machines (`--shard`, `--merge`) and cores (`--jobs`). */
 import type { Argv } from 'yargs';
-import { WHOLE, parseShard, type Shard } from '../lab/shard.ts';
+import { UNSHARDED, parseShard, type Shard } from '../lab/shard.ts';
 import { UsageError } from './usage-error.ts';
 
 export interface ShardArguments {
@@ -46,7 +46,7 @@ export function shardFrom(
       'all parts need the same seed; add for example --seed 1 to each command, and to --merge',
     );
   }
-  if (text === undefined) return WHOLE;
+  if (text === undefined) return UNSHARDED;
   const refuse = (message: string): UsageError => new UsageError(`--shard ${text}: ${message}`);
   const shard = parseShard(text);
   if (shard === undefined) throw refuse('say which part of how many, from 1/8 to 8/8');

@@ -7,22 +7,22 @@ import { brotliDecompressSync, gzipSync } from 'node:zlib';
 import { ConfigError, errorText } from '../core/errors.ts';
 import { loadConfig } from '../experiments/config/load.ts';
 import { codeNamedIn } from '../experiments/config/named-code.ts';
-import { readSource } from '../experiments/config/source.ts';
+import { readTextFile } from '../experiments/config/source.ts';
 import { parseYaml } from '../experiments/config/yaml-source.ts';
 import { kindOf } from '../experiments/kinds.ts';
 import { summaryOf } from '../experiments/result.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { play } from '../lab/play/play.ts';
-import { playSceneOf, type Opened } from '../lab/play/scene.ts';
+import { playSceneOf, type PlayLaunch } from '../lab/play/scene.ts';
 import { StoredRun } from '../lab/report/stored-run.ts';
 import { packageFile } from '../runtime/files.ts';
 import { consentPage } from './consent-page.ts';
-import { withExitCode, interruption } from './command.ts';
+import { withExitCode, listenForInterrupt } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { sendError, sendPage, servePages } from './page-server.ts';
 import { openInBrowser } from './open.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import type { ExperimentConfig, KindName } from '../experiments/experiment.ts';
 import { planRun } from '../experiments/plan-run.ts';
@@ -34,7 +34,7 @@ const DEFAULT_SEED = 1;
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('play');
   return withExitCode(script, async () => {
-    const args = await parser(argv, script, 1)
+    const args = await createParser(argv, script, 1)
       .usage(
         '$0 [RUN or FILE]\n\nOpens the playground in the browser: watch an experiment, let more nodes fail, and ' +
           'look at each step. RUN is a run folder, FILE an experiment, such as the shrunk.yaml of a search.',
@@ -51,7 +51,7 @@ export function main(argv: readonly string[]): Promise<number> {
         describe: 'Open it in the browser',
       })
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     const { port } = args;
     if (!Number.isInteger(port) || port < 0 || port > 65_535) {
       throw new UsageError('--port takes a number from 0 to 65535');
@@ -73,7 +73,7 @@ export function main(argv: readonly string[]): Promise<number> {
       else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
     }, port);
     const url = `${server.origin}/`;
-    const { signal, dispose } = interruption();
+    const { signal, dispose } = listenForInterrupt();
     process.stdout.write(`${url}\nPress Ctrl-C to stop the playground.\n`);
     const failure = args.open ? await openInBrowser(url) : undefined;
     if (failure !== undefined) {
@@ -117,7 +117,7 @@ interface ExperimentSource {
 
 function readExperiment(path: string): ExperimentSource {
   const file = experimentFileIn(path);
-  const text = readSource(file);
+  const text = readTextFile(file);
   const source = parseYaml(text);
   return { file, text, code: 'value' in source ? codeNamedIn(source.value) : [] };
 }
@@ -135,7 +135,7 @@ function withData(page: string, data: object): string {
 }
 
 /** The data that the page needs to show a file or a run folder. */
-async function pageDataOf({ file, text }: ExperimentSource): Promise<Opened> {
+async function pageDataOf({ file, text }: ExperimentSource): Promise<PlayLaunch> {
   const overTcp = outcomeOverTcp(file);
   const data = {
     text,
@@ -182,6 +182,6 @@ function hasUserCode<K extends KindName>(config: ExperimentConfig<K>, seed: numb
   const kind = kindOf<K>(config);
   return (
     config.experiment === 'protocol' ||
-    kind.filesOf?.(planRun<K>(config, seed).setup.plan) !== undefined
+    kind.userCodeFilesOf?.(planRun<K>(config, seed).setup.plan) !== undefined
   );
 }

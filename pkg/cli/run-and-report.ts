@@ -1,9 +1,9 @@
 /** What `run` and `master` share: run the experiment, show its progress, and report the result. */
 import type { Engine } from '../lab/engine.ts';
-import { masterLog } from '../lab/master-log.ts';
+import { openMasterLog } from '../lab/master-log.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
 import type { RunFolder } from '../lab/run-folder.ts';
-import { interruption } from './command.ts';
+import { listenForInterrupt } from './command.ts';
 import type { OutputArguments } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import type { Page } from '../report/page.ts';
@@ -12,7 +12,7 @@ import { publishReport } from './report.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
 import { LiveView } from './live-view.ts';
 import { createProgressView } from './view/view.ts';
-import { repeatCommandText, summary, verdictLine } from './view/summary.ts';
+import { repeatCommandText, runSummary, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
 interface RunAndReportOptions extends OutputArguments {
@@ -33,12 +33,12 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
   const { config, folder, engine, json, quiet, open, details, ui = false, launch } = options;
   const seed = config.seed ?? drawSeed();
   const out = json ? process.stderr : process.stdout;
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   const live = ui ? await LiveView.open(config, seed) : undefined;
   // This must precede the progress view, whose redraws would erase the URL.
   await live?.announce({ out, open, signal: interrupt.signal });
   const view = createProgressView({ config, seed, out, quiet });
-  const log = masterLog(folder);
+  const log = openMasterLog(folder);
   const path = displayPath(folder.path);
   try {
     const { result, unwritten, journalLost, page } = await runExperiment({
@@ -58,7 +58,7 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
     if (quiet && !json) out.write(verdictLine(result));
     if (!quiet) {
       const screen = { colour: hasColour(out), columns: terminalWidth(out) };
-      out.write(summary(result, path, { ...screen, launch, details }));
+      out.write(runSummary(result, path, { ...screen, launch, details }));
     }
     if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
     if (journalLost !== undefined) {

@@ -2,13 +2,13 @@
 import { errorText } from '../core/errors.ts';
 import { launchFor } from '../lab/launch/other-hosts.ts';
 import { engineFor } from '../lab/engine-for.ts';
-import { demandPlan, drawSeed } from '../lab/run.ts';
+import { assertPlannable, drawSeed } from '../lab/run.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
 import { demandTcp } from './by-hand.ts';
 import { withExitCode } from './command.ts';
 import { catalogueText, withListOption } from './list.ts';
-import { isAnswered, parser } from './parser.ts';
+import { isHelpOrVersion, createParser } from './parser.ts';
 import { UsageError } from './usage-error.ts';
 import { runAndReport } from './run-and-report.ts';
 import { loadExperiment, withExperimentOptions, withOutputOptions } from './experiment-options.ts';
@@ -31,7 +31,7 @@ export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('run');
   return withExitCode(script, async () => {
     const args = await withListOption(
-      withShardOptions(withOutputOptions(withExperimentOptions(parser(argv, script)))),
+      withShardOptions(withOutputOptions(withExperimentOptions(createParser(argv, script)))),
     )
       .option('ui', {
         type: 'boolean',
@@ -55,7 +55,7 @@ export function main(argv: readonly string[]): Promise<number> {
       )
       .epilogue(EXAMPLES)
       .parseAsync();
-    if (isAnswered(args)) return EXIT.pass;
+    if (isHelpOrVersion(args)) return EXIT.pass;
     if (args.list !== undefined) {
       process.stdout.write(catalogueText(args.list, args.json));
       return EXIT.pass;
@@ -82,7 +82,7 @@ export function main(argv: readonly string[]): Promise<number> {
     if (args.ui && config.engine === 'sim') {
       throw new UsageError('--ui follows runs over TCP: add --engine tcp');
     }
-    demandPlan(config);
+    assertPlannable(config);
     const folder = RunFolder.create(args.out, config.name, { source: args.config });
     const engine = await engineFor(config, folder.logs, prefix);
     return runAndReport({ ...args, config, folder, engine });

@@ -19,7 +19,7 @@ export function decimalsFor(distance: number): number {
 }
 
 /** The smallest of the distances that are positive and finite; 0 if there is none. */
-export function apartOf(...distances: readonly number[]): number {
+export function smallestDistance(...distances: readonly number[]): number {
   const known = distances.filter(isDistance);
   return known.length === 0 ? 0 : Math.min(...known);
 }

@@ -5,6 +5,6 @@
  * @param perDoubling All steps below twice this number are recorded, then this many per doubling of the step
  *   number.
  */
-export function isWritten(step: number, perDoubling: number): boolean {
+export function isSampledStep(step: number, perDoubling: number): boolean {
   return step % 2 ** Math.max(0, Math.floor(Math.log2(step / perDoubling))) === 0;
 }

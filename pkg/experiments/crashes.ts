@@ -9,7 +9,7 @@ import type { PlanContext } from './plan.ts';
  * @param faults The section `faults` of the file: either exact crashes, or a probability.
  * @param faulty Nodes that fail in other ways, such as liars. They do not crash, but count against f.
  */
-export function plannedCrashes(
+export function listedOrDrawnCrashes(
   {
     plan,
     crash,

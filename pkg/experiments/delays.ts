@@ -23,7 +23,7 @@ export function delayBounds(delay: DelayMs): { readonly min: number; readonly ma
  * The field `delayMs` of a plan: the longest delay, from which checks compute their deadlines. The field is absent if
  * messages are not delayed.
  */
-export function longestDelay(delay: DelayMs): { readonly delayMs?: Millis } {
+export function longestDelayField(delay: DelayMs): { readonly delayMs?: Millis } {
   const ms =
     typeof delay === 'object' && 'mean' in delay
       ? EXPONENTIAL_MEANS_MAX * delay.mean

@@ -12,7 +12,7 @@ import type { TraceRecord } from '../trace/record.ts';
 import type { Check } from '../checkers/check.ts';
 import type { ConfigRule } from './config/rules/rule.ts';
 import type { PlanContext, RunSetup } from './plan.ts';
-import type { Report } from './result-head.ts';
+import type { KindReport } from './result-head.ts';
 import type { RunEvent } from './run-event.ts';
 import type { RunMonitor } from './run-monitor.ts';
 import type { KindSearch } from './search/kind-search.ts';
@@ -48,7 +48,7 @@ export interface Kind<K extends KindName> {
    * Valid values for the required fields, by section. They replace missing or broken fields, so that validation can go
    * on and report the other mistakes of a file as well.
    */
-  readonly standIn: Readonly<Record<string, object>>;
+  readonly placeholders: Readonly<Record<string, object>>;
   /**
    * Why no guarantee holds for a valid experiment that deliberately breaks the conditions of its model; undefined if
    * it meets them.
@@ -65,7 +65,7 @@ export interface Kind<K extends KindName> {
   /** The input of each node in a plan; undefined if the nodes have no inputs. */
   readonly inputsOf: (plan: ExperimentPlan<K>) => InputsById | undefined;
   /** The field of the file that lists the inputs. The run folder's copy of the file has the drawn inputs there. */
-  readonly inputsAt?: readonly [section: string, field: string];
+  readonly inputsField?: readonly [section: string, field: string];
   /** Creates the monitor that decides when a run is over. */
   readonly monitor: (plan: ExperimentPlan<K>) => RunMonitor;
 
@@ -77,7 +77,7 @@ export interface Kind<K extends KindName> {
   readonly report: (
     setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>,
     records: Iterable<TraceRecord>,
-  ) => Report<Result<K>>;
+  ) => KindReport<Result<K>>;
   readonly view: KindView<K>;
 
   // Running many times
@@ -93,14 +93,14 @@ export interface Kind<K extends KindName> {
   // Only for kinds whose experiments can name files of user code
 
   /** The same experiment with its paths resolved against `folder`. */
-  readonly atPlace?: (config: ExperimentConfig<K>, folder: string) => ExperimentConfig<K>;
+  readonly withAbsolutePaths?: (config: ExperimentConfig<K>, folder: string) => ExperimentConfig<K>;
   /** The user code that the run folder needs to repeat a run; undefined if the plan has none. */
-  readonly filesOf?: (plan: ExperimentPlan<K>) => UserCodeFiles<K> | undefined;
+  readonly userCodeFilesOf?: (plan: ExperimentPlan<K>) => UserCodeFiles<K> | undefined;
   /**
    * The same plan with `change` applied to each bundle of user code in it. The trace stores a digest in place of each
    * bundle, and a stored run gets the bundles back from its folder.
    */
-  readonly withCode?: (
+  readonly mapUserCode?: (
     plan: ExperimentPlan<K>,
     change: (code: string) => string,
   ) => ExperimentPlan<K>;
@@ -111,7 +111,7 @@ interface UserCodeFiles<K extends KindName> {
   /** The content of each file, by its name in the run folder. */
   readonly files: Readonly<Record<string, string>>;
   /** The same experiment with its paths pointing to these copies. */
-  readonly inFolder: (config: ExperimentConfig<K>) => ExperimentConfig<K>;
+  readonly withLocalPaths: (config: ExperimentConfig<K>) => ExperimentConfig<K>;
 }
 
 /** How a run is shown: its progress while it goes on, and its result afterwards. */
@@ -123,9 +123,9 @@ export interface KindView<K extends KindName> {
   /** The outcome of the run in one sentence, which claims no more than the checks found. */
   readonly summary: (result: Result<K>) => string;
   /** The outcome in numbers, for `--details`, as lines of at most `width` columns. */
-  readonly outcome: (result: Result<K>, width: number) => readonly string[];
+  readonly outcomeLines: (result: Result<K>, width: number) => readonly string[];
   /** Further lines for `--details`, shown before the lines about messages and time. */
-  readonly more?: (result: Result<K>, width: number) => readonly string[];
+  readonly extraLines?: (result: Result<K>, width: number) => readonly string[];
   /** The figures of a run, the most informative first. The trace may still be incomplete. */
   readonly figures: (plan: ExperimentPlan<K>, records: readonly TraceRecord[]) => readonly Figure[];
 }

@@ -30,12 +30,12 @@ export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): s
 /** All metrics by which the runs of an experiment are compared, in the order of the output files. */
 export function metricsOf<K extends KindName>(experiment: Experiment<K>): readonly Metric[] {
   const own = ownMetricsOf(experiment).map((name): Metric => ({ name, mayLack: true }));
-  return [...kindOf<K>(experiment).search.figures, ...own, { name: 'runMs' }];
+  return [...kindOf<K>(experiment).search.metrics, ...own, { name: 'runMs' }];
 }
 
 /** The names of the metrics that this experiment adds to those of its kind. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
-  return kindOf<K>(experiment).search.ownFigures?.(experiment) ?? [];
+  return kindOf<K>(experiment).search.ownMetrics?.(experiment) ?? [];
 }
 
 /** Creates the monitor that decides when a run of this plan is over. */

@@ -55,10 +55,10 @@ export class LastFactMonitor implements RunMonitor {
   }
 
   /** A death is permanent: kinds that use this monitor have no schedule of faults, and so no restarts. */
-  died(id: NodeId): undefined {
+  nodeDied(id: NodeId): undefined {
     this.#faulty.add(id);
     this.#unfinished.delete(id);
   }
 
-  back(): undefined {}
+  nodeRestarted(): undefined {}
 }

@@ -6,7 +6,7 @@ import type { Fact } from '../core/process.ts';
 export interface NodeStatus {
   observe(fact: Fact): void;
   /** The current values, by the name that a caller passes to `status.get`. */
-  readonly figures: Readonly<Record<string, () => Json>>;
+  readonly fields: Readonly<Record<string, () => Json>>;
 }
 
 /** Reports `delivered`: how many rumors or values the node has delivered. */
@@ -16,7 +16,7 @@ export function deliveryStatus(): NodeStatus {
     observe: ({ kind }) => {
       if (kind === 'deliver') delivered += 1;
     },
-    figures: { delivered: () => delivered },
+    fields: { delivered: () => delivered },
   };
 }
 
@@ -33,7 +33,7 @@ export function roundStatus(
     observe: (fact) => {
       if (fact.kind === 'round') last = fact;
     },
-    figures: {
+    fields: {
       round: () => last?.['round'] ?? null,
       value: () => last?.['value'] ?? null,
       ...Object.fromEntries(others),

@@ -61,7 +61,7 @@ export class Outages {
    * The last time at which a death, pause or partition began or healed. A fault that never healed counts with its
    * start, because no check waits for its end.
    */
-  get reunitedAt(): number {
+  get lastDisruptionAt(): number {
     const lasting = [...this.absences, ...this.#partitions];
     return Math.max(0, ...lasting.map(({ from, to }) => (to === Infinity ? from : to)));
   }
@@ -72,33 +72,33 @@ export class Outages {
   }
 
   /** Whether a node was dead or paused. */
-  absent(id: NodeId, span: Span): boolean {
+  wasAbsent(id: NodeId, span: Span): boolean {
     return this.absences.some((absence) => absence.id === id && overlaps(absence, span));
   }
 
-  died(id: NodeId, span: Span): boolean {
+  wasDead(id: NodeId, span: Span): boolean {
     return this.#deaths.some((death) => death.id === id && overlaps(death, span));
   }
 
   /** Whether a node was slow or hard to reach. */
-  impaired(id: NodeId, span: Span): boolean {
+  wasImpaired(id: NodeId, span: Span): boolean {
     return this.#impairments.some((fault) => fault.id === id && overlaps(fault, span));
   }
 
   /** Whether any nodes were cut off from the others. */
-  parted(span: Span): boolean {
+  wasPartitioned(span: Span): boolean {
     return this.#partitions.some((cut) => overlaps(cut, span));
   }
 
   /** Whether any nodes lost at least `SEVERE_LOSS_SHARE` of their messages, or had a delay of at least `lateMs`. */
-  deafened(span: Span, lateMs: number): boolean {
+  hadSevereLinkFault(span: Span, lateMs: number): boolean {
     return this.#linkFaults.some(
-      (fault) => overlaps(fault, span) && (fault.share >= DEAF_SHARE || fault.ms >= lateMs),
+      (fault) => overlaps(fault, span) && (fault.share >= SEVERE_LOSS_SHARE || fault.ms >= lateMs),
     );
   }
 
   /** Whether two nodes were on different sides of a partition. */
-  apart(a: NodeId, b: NodeId, span: Span): boolean {
+  wereSeparated(a: NodeId, b: NodeId, span: Span): boolean {
     return this.#partitions.some(
       (cut) => cut.group.has(a) !== cut.group.has(b) && overlaps(cut, span),
     );
@@ -106,18 +106,18 @@ export class Outages {
 }
 
 /** A node that loses this share of its messages is indistinguishable from a dead one. */
-export const DEAF_SHARE = 0.5;
+export const SEVERE_LOSS_SHARE = 0.5;
 
 /** Why the nodes' final views of each other cannot be judged; undefined if two or more survive. */
 export function tooFewSurvivors({ nodes }: AnyHistory, periods: Outages): string | undefined {
-  const living = [...nodes.keys()].filter((id) => !periods.absent(id, END));
+  const living = [...nodes.keys()].filter((id) => !periods.wasAbsent(id, END_OF_RUN));
   if (living.length > 1) return undefined;
   const who = living.length === 0 ? 'No node' : `Only ${living[0]}`;
   return `${who} survived, so there are no two nodes to compare.`;
 }
 
 /** The span that overlaps only what lasted until the end of the run. */
-export const END: Span = { from: Number.MAX_VALUE, to: Infinity };
+export const END_OF_RUN: Span = { from: Number.MAX_VALUE, to: Infinity };
 
 function overlaps(a: Span, b: Span): boolean {
   return a.from <= b.to && a.to >= b.from;

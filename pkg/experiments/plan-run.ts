@@ -10,7 +10,7 @@ import { isCrowd, nodePlaces, type NodePlace } from './config/roster.ts';
 import { kindOf } from './kinds.ts';
 import { canLoseMessages, resolveSchedule } from './schedule.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from './experiment.ts';
-import type { RunPlan, Drawn } from './plan.ts';
+import type { RunPlan, RunDraws } from './plan.ts';
 
 interface PlanOptions {
   /** Faults may be injected during the run (`EngineContext.control`). */
@@ -41,7 +41,7 @@ export function planRun<K extends KindName>(
 }
 
 /** The random choices of a plan, with inputs in the order of the configuration's nodes. */
-export function drawnBy({ setup, nodes, schedule }: RunPlan): Drawn {
+export function drawsOf({ setup, nodes, schedule }: RunPlan): RunDraws {
   const { plan, seed } = setup;
   const inputs = kindOf(plan).inputsOf(plan);
   return {

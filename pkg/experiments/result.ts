@@ -5,7 +5,7 @@
 import type { TraceRecord } from '../trace/record.ts';
 import { kindOf } from './kinds.ts';
 import type { RunPlan, RunSetup } from './plan.ts';
-import type { Report, RunEnding, Versions } from './result-head.ts';
+import type { KindReport, RunEnding, Versions } from './result-head.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName, Result } from './experiment.ts';
 
 export interface ResultParts {
@@ -47,6 +47,6 @@ export function summaryOf<K extends KindName>(result: Result<K>): string {
 export function reportOf<K extends KindName>(
   setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'adversary'>,
   records: Iterable<TraceRecord>,
-): Report<Result<K>> {
+): KindReport<Result<K>> {
   return kindOf<K>(setup.plan).report(setup, records);
 }

@@ -8,7 +8,7 @@ import type { Fact } from '../core/process.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
 /** A command for the processes of all nodes, with the fact that records it in the trace. */
-export interface Order {
+export interface MonitorCommand {
   readonly fact: Fact;
   readonly command: string;
   readonly args: Json;
@@ -45,15 +45,15 @@ export interface RunMonitor {
   /** Whether a node has announced its planned crash. */
   isCrashing(id: NodeId): boolean;
   /** Reads a record of a node. */
-  observe(record: TraceRecord): Order | undefined;
+  observe(record: TraceRecord): MonitorCommand | undefined;
   /**
    * Notes that a node's process has died.
    * @param willRestart The node will be restarted, so the run keeps waiting for it.
    */
-  died(id: NodeId, willRestart: boolean): Order | undefined;
+  nodeDied(id: NodeId, willRestart: boolean): MonitorCommand | undefined;
   /**
    * Notes that a node has restarted.
    * @returns the command that the node has missed, if any.
    */
-  back(id: NodeId): Order | undefined;
+  nodeRestarted(id: NodeId): MonitorCommand | undefined;
 }

@@ -11,7 +11,7 @@ export interface Numbers<V> {
   /** Requires a <= b. */
   readonly midpoint: (a: V, b: V) => V;
   /** The value shifted by the distance from `from` to `to`; undefined beyond the largest number. */
-  readonly moved: (value: V, from: V, to: V) => V | undefined;
+  readonly shift: (value: V, from: V, to: V) => V | undefined;
   /** The value nearest to a double. */
   readonly of: (value: number) => V;
   /** The double nearest to a value. */
@@ -64,9 +64,9 @@ export interface Lens<M, V> {
    * True for the first two phases of a reliable broadcast (INIT, ECHO), in which different values can be
    * sent.
    */
-  isSown?(body: M): boolean;
+  isInitOrEcho?(body: M): boolean;
   /** The origin of the broadcast, for a message of the last phase of a reliable broadcast (READY). */
-  readied?(body: M): NodeId | undefined;
+  readyOriginOf?(body: M): NodeId | undefined;
   /** The nodes whose values the sender reports to have; undefined for other messages. */
   reported?(body: M): readonly NodeId[] | undefined;
   /** The same report with other nodes. */
@@ -81,4 +81,4 @@ export interface Lens<M, V> {
 }
 
 /** The optional parts of a lens that an adversary may require. */
-export type LensFeature = 'halted' | 'inNameOf' | 'isSown' | 'report' | 'quote';
+export type LensFeature = 'halted' | 'inNameOf' | 'isInitOrEcho' | 'report' | 'quote';

@@ -11,7 +11,12 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Effect, Event, Process } from '../core/process.ts';
 import type { Random } from '../core/random.ts';
-import type { LiarStrategy, AdversaryContext, Sides, Tongue } from './adversaries/adversary.ts';
+import type {
+  LiarStrategy,
+  AdversaryContext,
+  Sides,
+  LiarBehaviour,
+} from './adversaries/adversary.ts';
 import { Knowledge } from './knowledge.ts';
 import type { Lens } from './lens.ts';
 
@@ -48,7 +53,7 @@ type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
 const DEADLINE_TIMER = 'liar-latest';
 
 /** The last round in which `silent-after` sends, by default. */
-export const LAST_ROUND = 1;
+export const DEFAULT_LAST_ROUND = 1;
 
 /** Wraps an honest process so that it lies. */
 export class LyingProcess<M, V> implements Process<M> {
@@ -56,13 +61,13 @@ export class LyingProcess<M, V> implements Process<M> {
   readonly #lens: Lens<M, V>;
   readonly #rush: Rush;
   readonly #knowledge: Knowledge<V>;
-  readonly #behaviour: Tongue<M>;
+  readonly #behaviour: LiarBehaviour<M>;
   /** Sends of the honest half, by round, that wait until the correct nodes have sent. */
   readonly #held = new Map<number, Send<M>[]>();
 
   constructor(honest: Process<M>, options: LiarOptions<M, V>) {
     const { self, strategy, lens, correct, liars, rush, random, inputs, sides } = options;
-    const { lastRound = LAST_ROUND } = options;
+    const { lastRound = DEFAULT_LAST_ROUND } = options;
     this.#honest = honest;
     this.#lens = lens;
     this.#rush = rush;
@@ -79,7 +84,7 @@ export class LyingProcess<M, V> implements Process<M> {
       lastRound,
       random,
     };
-    this.#behaviour = strategy.begin(context);
+    this.#behaviour = strategy.create(context);
   }
 
   view(): JsonObject {
@@ -145,6 +150,6 @@ export class LyingProcess<M, V> implements Process<M> {
   }
 
   #lie({ to, body }: Send<M>, effects: Effect<M>[]): void {
-    for (const lie of this.#behaviour.say(to, body)) effects.push({ kind: 'send', to, body: lie });
+    for (const lie of this.#behaviour.send(to, body)) effects.push({ kind: 'send', to, body: lie });
   }
 }

@@ -16,7 +16,7 @@ const peersArgs = object({ ids: list(asNodeId, PEERS_MAX) });
  * The payload of a command `publish`.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
-export function publishedPayload(args: Json): Json {
+export function parsePublishCommand(args: Json): Json {
   return publishArgs(args, 'publish').payload;
 }
 
@@ -35,6 +35,6 @@ export function parseRenameCommand(args: Json): PeerRename {
  * The nodes of a command `peers`.
  * @throws {LabError} `ERR_BAD_SHAPE`.
  */
-export function namedPeers(args: Json): readonly NodeId[] {
+export function parsePeersCommand(args: Json): readonly NodeId[] {
   return peersArgs(args, 'peers').ids;
 }

@@ -28,7 +28,7 @@ export class EdgeCuts {
     return this.#active.some((cut) => this.#covers(cut, from, to));
   }
 
-  isCutForGood(from: number, to: number): boolean {
+  isCutPermanently(from: number, to: number): boolean {
     return this.#active.some((cut) => cut.untilMs === undefined && this.#covers(cut, from, to));
   }
 

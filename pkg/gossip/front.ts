@@ -7,14 +7,14 @@ interface FrontierOptions {
   /** The nodes to which `node` could push the rumor, or that could pull it from `node`; undefined: all. */
   readonly audienceOf: (node: number) => readonly number[] | undefined;
   /** Whether a node still spreads the rumor. */
-  readonly tells: (node: number) => boolean;
+  readonly isSpreading: (node: number) => boolean;
   /** Whether a node is alive and lacks the rumor. */
-  readonly lacks: (node: number) => boolean;
+  readonly isUninformed: (node: number) => boolean;
   /** Whether any live node lacks the rumor. */
-  readonly isLacked: () => boolean;
+  readonly hasUninformed: () => boolean;
 }
 
-export class Front {
+export class RumorFrontier {
   readonly #options: FrontierOptions;
   /** The informed nodes that may still have an uninformed node in their audience. */
   readonly #nodes: number[] = [];
@@ -30,7 +30,7 @@ export class Front {
 
   /** A node that has no audience left never regains one, so this takes O(edges) in the whole run. */
   get isOver(): boolean {
-    if (!this.#options.isLacked()) return true;
+    if (!this.#options.hasUninformed()) return true;
     for (let last = this.#nodes.at(-1); last !== undefined; last = this.#nodes.at(-1)) {
       if (this.#hasAudience(last)) return false;
       this.#nodes.pop();
@@ -39,7 +39,7 @@ export class Front {
   }
 
   #hasAudience(node: number): boolean {
-    if (!this.#options.tells(node)) return false;
-    return this.#options.audienceOf(node)?.some(this.#options.lacks) ?? true;
+    if (!this.#options.isSpreading(node)) return false;
+    return this.#options.audienceOf(node)?.some(this.#options.isUninformed) ?? true;
   }
 }

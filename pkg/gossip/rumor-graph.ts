@@ -20,7 +20,7 @@ interface RumorGraphOptions {
 
 export class RumorGraph {
   /** The expected growth per round; undefined where theory cannot know which nodes spread the rumor. */
-  readonly hearers: GraphGrowth | undefined;
+  readonly growth: GraphGrowth | undefined;
   /** Whether nodes request the rumor, and informed nodes reply. */
   readonly pulls: boolean;
   readonly isDead: (node: number) => boolean;
@@ -44,7 +44,7 @@ export class RumorGraph {
     if ((this.pulls && mayLoseInterest) || (graph === undefined && cuts.hasCuts)) return;
     if (typeof mode !== 'string' || mode === 'reliable') return;
     const fanOut = mode === 'spec' ? fanOutOf(plan.fanOut, nodes) : 1;
-    this.hearers = new GraphGrowth({ graph, nodes, mode, fanOut, loss });
+    this.growth = new GraphGrowth({ graph, nodes, mode, fanOut, loss });
   }
 
   readonly isCut = (from: number, to: number): boolean => this.#cuts.isCut(from, to);
@@ -54,13 +54,15 @@ export class RumorGraph {
     if (this.#graph === undefined) return undefined;
     const pushTargets = this.#pushes ? (this.#graph[node] ?? []) : [];
     const pullers = (this.#pullers[node] ?? []).filter(
-      (other) => !this.#cuts.isCutForGood(other, node),
+      (other) => !this.#cuts.isCutPermanently(other, node),
     );
-    return [...pushTargets, ...pullers].filter((other) => !this.#cuts.isCutForGood(node, other));
+    return [...pushTargets, ...pullers].filter(
+      (other) => !this.#cuts.isCutPermanently(node, other),
+    );
   };
 
   /** How many of the `living` nodes cannot be reached from any informed node. */
-  cutOff(informed: readonly number[], living: number): number {
+  countUnreachable(informed: readonly number[], living: number): number {
     const sources = informed.filter((node) => !this.isDead(node));
     if (sources.length === 0) return living;
     if (this.#graph === undefined || sources.length === living) return 0;

@@ -23,7 +23,7 @@ type FaultRequest =
   { readonly action: ScheduledAction; readonly nodes: readonly NodeId[] } | 'heal';
 
 /** @throws {RangeError | ShapeError} when the body is not a valid request. */
-export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultRequest {
+export function parseFaultRequest(body: unknown, ids: readonly NodeId[]): FaultRequest {
   const { fault, nodes } = asRecord(body, 'order');
   if (fault === 'heal') return 'heal';
   const action = typeof fault === 'string' && Object.hasOwn(ACTIONS, fault) && ACTIONS[fault];
@@ -35,7 +35,7 @@ export function parseOrder(body: unknown, ids: readonly NodeId[]): FaultRequest 
   return { action, nodes: named };
 }
 
-export function carryOut(request: FaultRequest, faults: FaultControl): void {
+export function applyFaultRequest(request: FaultRequest, faults: FaultControl): void {
   if (request === 'heal') faults.heal();
   else faults.inject(request.action, request.nodes);
 }

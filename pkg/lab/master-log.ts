@@ -10,7 +10,7 @@ interface MasterLog {
   readonly end: () => Promise<void>;
 }
 
-export function masterLog({ logs }: RunFolder): MasterLog {
+export function openMasterLog({ logs }: RunFolder): MasterLog {
   const stream = createWriteStream(join(logs, 'master.log'));
   // Failing to write the log does not end the run.
   stream.on('error', () => undefined);

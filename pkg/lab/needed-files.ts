@@ -9,8 +9,8 @@ export function copyUserFiles<K extends KindName>(
   { setup }: RunPlan<ExperimentPlan<K>>,
   write: (name: string, text: string) => void,
 ): ExperimentConfig<K> {
-  const needed = kindOf<K>(config).filesOf?.(setup.plan);
+  const needed = kindOf<K>(config).userCodeFilesOf?.(setup.plan);
   if (needed === undefined) return config;
   for (const [name, text] of Object.entries(needed.files)) write(name, text);
-  return needed.inFolder(config);
+  return needed.withLocalPaths(config);
 }

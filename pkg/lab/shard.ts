@@ -9,7 +9,7 @@ export interface Shard {
 }
 
 /** An undivided sweep or search is part 1 of 1. */
-export const WHOLE: Shard = { part: 1, of: 1 };
+export const UNSHARDED: Shard = { part: 1, of: 1 };
 
 /**
  * @param text Such as `3/8`.
@@ -32,7 +32,7 @@ export function shardField(shard: Shard): { readonly shard?: string } {
 
 export const shardSchema = z
   .string()
-  .default(shardText(WHOLE))
+  .default(shardText(UNSHARDED))
   .transform((text, context) => {
     const shard = parseShard(text);
     if (shard !== undefined) return shard;

@@ -6,10 +6,16 @@
  */
 
 /** Like `Json` of `core/json.ts`, but an integer may be a `bigint`. */
-export type Json =
-  null | boolean | number | bigint | string | readonly Json[] | { readonly [key: string]: Json };
+export type BigJson =
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | readonly BigJson[]
+  | { readonly [key: string]: BigJson };
 
-export type JsonObject = { readonly [key: string]: Json };
+export type BigJsonObject = { readonly [key: string]: BigJson };
 
 /** An integer. It is a `bigint` exactly when it is not safe as a `number`. */
 export type Integer = number | bigint;
@@ -62,7 +68,7 @@ const MARKED_STRINGS =
  * @throws {SyntaxError} when the text is not JSON.
  */
 export function parseJson(text: string): ReturnType<typeof JSON.parse> {
-  const value: Json = JSON.parse(text);
+  const value: BigJson = JSON.parse(text);
   return hasLongNumber(text) ? parseMarked(text, value, isUnsafeInteger) : value;
 }
 
@@ -72,7 +78,7 @@ export function parseJson(text: string): ReturnType<typeof JSON.parse> {
  * @throws {SyntaxError} when the text is not JSON.
  */
 export function parseWithDoubles(text: string): ReturnType<typeof JSON.parse> {
-  const value: Json = JSON.parse(text);
+  const value: BigJson = JSON.parse(text);
   const suspicious = WHOLE_DOUBLE.test(text) || hasLongNumber(text);
   return suspicious
     ? parseMarked(text, value, (token) => isUnsafeInteger(token) || isWholeDouble(token))
@@ -97,7 +103,7 @@ export function jsonText(value: unknown, indent?: number): string {
 }
 
 /** JSON with sorted keys: two values are equal exactly when their canonical texts are. */
-export function canonicalJson(value: Json): string {
+export function canonicalJson(value: BigJson): string {
   if (typeof value !== 'object' || value === null || value instanceof Double)
     return jsonText(value);
   if (isJsonList(value)) return `[${value.map(canonicalJson).join(',')}]`;
@@ -105,7 +111,7 @@ export function canonicalJson(value: Json): string {
   return `{${entries.map(([key, item]) => `${jsonText(key)}:${canonicalJson(item)}`).join(',')}}`;
 }
 
-export function isJsonList(value: Json): value is readonly Json[] {
+export function isJsonList(value: BigJson): value is readonly BigJson[] {
   return Array.isArray(value);
 }
 
@@ -153,7 +159,7 @@ function isDigit(code: number): boolean {
  * Parses the text again, with the numbers protected for which `needsMark` holds.
  * @param value The result of `JSON.parse`, which is returned if nothing needs a mark.
  */
-function parseMarked(text: string, value: Json, needsMark: (token: string) => boolean): Json {
+function parseMarked(text: string, value: BigJson, needsMark: (token: string) => boolean): BigJson {
   const marked = text.replaceAll(STRINGS_AND_NUMBERS, (token, inner?: string, key?: string) => {
     if (inner === undefined) return needsMark(token) ? `"${ESCAPED_MARK}${token}"` : token;
     const isMarked = key === undefined && inner.startsWith(ESCAPED_MARK);
@@ -174,7 +180,7 @@ function isWholeDouble(token: string): boolean {
 
 const FRACTION = /[.eE]/;
 
-function unmarkingReviver(_key: string, value: Json): unknown {
+function unmarkingReviver(_key: string, value: BigJson): unknown {
   if (typeof value !== 'string' || !value.startsWith(MARK)) return value;
   const text = value.slice(MARK.length);
   if (text.startsWith(MARK)) return text;

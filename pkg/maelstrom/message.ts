@@ -2,7 +2,7 @@
  * The messages between nodes, clients and services: one JSON object per line. Source: Maelstrom,
  * `doc/protocol.md`.
  */
-import type { Json } from './json.ts';
+import type { BigJson } from './json.ts';
 
 /** The payload: `type` determines the other keys. */
 export interface Body {
@@ -11,15 +11,15 @@ export interface Body {
   readonly msg_id?: number;
   /** The `msg_id` of the request to which this is the reply. */
   readonly in_reply_to?: number;
-  readonly [key: string]: Json | undefined;
+  readonly [key: string]: BigJson | undefined;
 }
 
 /** An unchecked body: nodes may send each other anything. */
 export interface AnyBody {
-  readonly type?: Json;
-  readonly msg_id?: Json;
-  readonly in_reply_to?: Json;
-  readonly [key: string]: Json | undefined;
+  readonly type?: BigJson;
+  readonly msg_id?: BigJson;
+  readonly in_reply_to?: BigJson;
+  readonly [key: string]: BigJson | undefined;
 }
 
 /** A body with its addresses. Names of clients begin with `c`. */
@@ -37,7 +37,7 @@ export function isBody(body: AnyBody): body is Body {
   return typeof type === 'string' && isOptionalInteger(id) && isOptionalInteger(inReplyTo);
 }
 
-function isOptionalInteger(value: Json | undefined): boolean {
+function isOptionalInteger(value: BigJson | undefined): boolean {
   return value === undefined || Number.isSafeInteger(value);
 }
 

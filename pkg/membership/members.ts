@@ -5,13 +5,13 @@
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { murmur3, type Random } from '../core/random.ts';
-import type { Standing } from './message.ts';
+import type { MemberStatus } from './message.ts';
 import { isLiving } from './record.ts';
 
 /** At this size no new members are accepted. */
 export const MEMBERS_MAX = 16_384;
 
-export interface Member extends Standing {
+export interface Member extends MemberStatus {
   /** When the member entered this state, by this node's clock, corrected by the age that peers reported. */
   readonly since: number;
 }

@@ -3,7 +3,12 @@ import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import type { MembershipEffects } from './effects.ts';
 import type { Member, MemberTable } from './members.ts';
-import { SYNC_UPDATES_MAX, type Purpose, type Standing, type Update } from './message.ts';
+import {
+  SYNC_UPDATES_MAX,
+  type MessageHeader,
+  type MemberStatus,
+  type MemberUpdate,
+} from './message.ts';
 import { transmitLimit, type NewsQueue } from './news-queue.ts';
 import type { MembershipSettings } from './settings.ts';
 import type { Suspicion } from './suspicion.ts';
@@ -29,7 +34,7 @@ export class MessageComposer {
    * (Lifeguard's buddy system). Then come corrections for the receiver, then news.
    * @param corrections The members about which the receiver has outdated claims.
    */
-  send(to: NodeId, header: Purpose, corrections: readonly NodeId[] = []): void {
+  send(to: NodeId, header: MessageHeader, corrections: readonly NodeId[] = []): void {
     const { members, news, settings } = this.#parts;
     const state = members.get(to)?.state;
     const first = state === undefined || state === 'alive' ? [] : [to];
@@ -66,9 +71,9 @@ export class MessageComposer {
     );
   }
 
-  #sendWithUpdates(to: NodeId, header: Purpose, about: readonly NodeId[]): void {
+  #sendWithUpdates(to: NodeId, header: MessageHeader, about: readonly NodeId[]): void {
     const { effects, members } = this.#parts;
-    const updates: Update[] = [];
+    const updates: MemberUpdate[] = [];
     for (const id of new Set(about)) {
       const member = members.get(id);
       if (member !== undefined && id !== members.self) updates.push(this.#updateOf(id, member));
@@ -76,7 +81,7 @@ export class MessageComposer {
     effects.send(to, { ...header, me: statusOf(members.own), updates });
   }
 
-  #updateOf(id: NodeId, member: Member): Update {
+  #updateOf(id: NodeId, member: Member): MemberUpdate {
     const { effects, suspicions } = this.#parts;
     const gone = member.state === 'dead' || member.state === 'left';
     const by = member.state === 'suspect' ? (suspicions.get(id)?.accusers ?? []) : [];
@@ -85,6 +90,6 @@ export class MessageComposer {
   }
 }
 
-function statusOf({ state, incarnation, info }: Member): Standing {
+function statusOf({ state, incarnation, info }: Member): MemberStatus {
   return { state, incarnation, info };
 }

@@ -49,12 +49,13 @@ export function isLiving({ state }: MemberClaim): boolean {
  * The death of an unknown member is recorded: if it were forgotten, older news could bring the member back to
  * life.
  */
-export function hear(
+export function applyClaim(
   known: MemberClaim | undefined,
   received: MemberClaim,
 ): { known: MemberClaim; reaction: ClaimReaction } {
   if (known === undefined) return { known: received, reaction: 'pass on' };
-  const effective = isLiving(known) && received.state === 'dead' ? suspected(received) : received;
+  const effective =
+    isLiving(known) && received.state === 'dead' ? suspectClaim(received) : received;
   if (compareClaims(effective, known) > 0) return { known: effective, reaction: 'pass on' };
   return { known, reaction: contradicts(known, received) ? 'correct' : 'nothing' };
 }
@@ -65,7 +66,7 @@ export function hear(
  * evidence counts, so a restarted process with a lower incarnation rises above the earlier process. A node that
  * has left does not react.
  */
-export function hearOfSelf(
+export function applyClaimAboutSelf(
   own: MemberClaim,
   received: MemberClaim,
 ): { known: MemberClaim; reaction: ClaimReaction } {
@@ -79,12 +80,12 @@ export function hearOfSelf(
 }
 
 /** The claim that accuses a member in its known incarnation. */
-export function suspected({ incarnation }: MemberClaim): MemberClaim {
+export function suspectClaim({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'suspect', incarnation };
 }
 
 /** The claim that declares a suspect dead, once it has failed to refute. */
-export function buried({ incarnation }: MemberClaim): MemberClaim {
+export function deadClaim({ incarnation }: MemberClaim): MemberClaim {
   return { state: 'dead', incarnation };
 }
 

@@ -8,9 +8,16 @@ import type { MembershipEffects } from './effects.ts';
 import type { ProbeOrder } from './probe-order.ts';
 import type { LocalHealth } from './local-health.ts';
 import type { MemberTable } from './members.ts';
-import type { Standing, Update } from './message.ts';
+import type { MemberStatus, MemberUpdate } from './message.ts';
 import type { NewsQueue } from './news-queue.ts';
-import { buried, hear, hearOfSelf, isLiving, suspected, type ClaimReaction } from './record.ts';
+import {
+  deadClaim,
+  applyClaim,
+  applyClaimAboutSelf,
+  isLiving,
+  suspectClaim,
+  type ClaimReaction,
+} from './record.ts';
 import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
 import { Suspicion, type SuspicionTimes } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
@@ -80,7 +87,7 @@ export class MembershipView {
    * Processes a claim.
    * @returns whether its sender has to be corrected.
    */
-  applyUpdate(update: Update): boolean {
+  applyUpdate(update: MemberUpdate): boolean {
     const { members, effects, settings } = this.#parts;
     if (update.id === members.self) return this.#applyUpdateAboutSelf(update) === 'correct';
     const known = members.get(update.id);
@@ -88,7 +95,7 @@ export class MembershipView {
       // Do not store a claim that is too old to be remembered, or a member for which there is no room.
       if (update.ageMs >= settings.tombstoneMs || members.isFull) return false;
     }
-    const { known: next, reaction } = hear(known, update);
+    const { known: next, reaction } = applyClaim(known, update);
     if (reaction === 'pass on') {
       const { state, incarnation } = next;
       const newer = known === undefined || incarnation > known.incarnation;
@@ -104,7 +111,13 @@ export class MembershipView {
     const { members } = this.#parts;
     const known = members.get(id);
     if (known === undefined || !isLiving(known)) return;
-    this.applyUpdate({ id, ...suspected(known), info: known.info, ageMs: 0, by: [members.self] });
+    this.applyUpdate({
+      id,
+      ...suspectClaim(known),
+      info: known.info,
+      ageMs: 0,
+      by: [members.self],
+    });
   }
 
   /**
@@ -121,7 +134,7 @@ export class MembershipView {
       effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
       return;
     }
-    this.#setStatus(id, { ...buried(known), info: known.info }, effects.now);
+    this.#setStatus(id, { ...deadClaim(known), info: known.info }, effects.now);
   }
 
   /** Removes a member without a tombstone, because its id turned out to be a second name of another member. */
@@ -157,10 +170,10 @@ export class MembershipView {
     return random.shuffle([...members.contacts]).slice(0, INTRODUCTIONS_MAX);
   }
 
-  #applyUpdateAboutSelf(update: Update): ClaimReaction {
+  #applyUpdateAboutSelf(update: MemberUpdate): ClaimReaction {
     const { members, health, composer, effects } = this.#parts;
     const { own } = members;
-    const { known, reaction } = hearOfSelf(own, update);
+    const { known, reaction } = applyClaimAboutSelf(own, update);
     if (known.incarnation === own.incarnation) return reaction;
     members.put(members.self, { ...own, ...known });
     this.refutations += 1;
@@ -174,7 +187,7 @@ export class MembershipView {
   }
 
   /** Counts the accusers of a suspect, and schedules a probe by this node as a second opinion. */
-  #countAccusers({ id, state, by }: Update): void {
+  #countAccusers({ id, state, by }: MemberUpdate): void {
     const { members, suspicions, effects, news, probeOrder } = this.#parts;
     const suspicion = suspicions.get(id);
     if (suspicion === undefined) return;
@@ -190,7 +203,7 @@ export class MembershipView {
     if (members.contacts.has(id)) probeOrder.probeNext(id);
   }
 
-  #setStatus(id: NodeId, next: Standing, since: number): void {
+  #setStatus(id: NodeId, next: MemberStatus, since: number): void {
     const { members, suspicions, effects, news } = this.#parts;
     const before = members.get(id)?.state;
     members.put(id, { ...next, since });

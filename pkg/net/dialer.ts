@@ -4,7 +4,7 @@ import { MASTER, compareNodeIds } from '../core/ids.ts';
 import type { NodeId } from '../core/ids.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
-import { Dialer, readRefusal } from './handshake.ts';
+import { DialerHandshake, parseRefusal } from './handshake.ts';
 import type { AuthenticatedPeer, ProcessIdentity } from './handshake.ts';
 import type { Address, Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
@@ -13,7 +13,7 @@ import type { MeshLimits } from './limits.ts';
  * Whether `a` is the one that should dial `b`. Nodes dial the master; of two nodes, the one with the smaller id
  * dials. If both dial, the connection of the preferred dialer is kept.
  */
-export function dials(a: NodeId, b: NodeId): boolean {
+export function isPreferredDialer(a: NodeId, b: NodeId): boolean {
   if (a === MASTER || b === MASTER) return b === MASTER && a !== MASTER;
   return compareNodeIds(a, b) < 0;
 }
@@ -84,7 +84,7 @@ export class PeerDialer {
   /** Connects for the first time. */
   dial(): void {
     const { self, session, to, address, sockets, limits } = this.#options;
-    const handshake = new Dialer(self, to, session);
+    const handshake = new DialerHandshake(self, to, session);
     const socket = sockets.connect(address);
     const connection = new Connection(
       socket,
@@ -131,7 +131,7 @@ export class PeerDialer {
    * gives up unless the refusal is transient.
    */
   handleRefusal(connection: Connection, payload: Uint8Array): void {
-    const { code, why } = readRefusal(payload);
+    const { code, why } = parseRefusal(payload);
     const text = `${this.#options.to} refuses this process (${code})`;
     const error = new LabError(code, why === undefined ? text : `${text}: ${why}`);
     if (!this.#isTransient(code)) this.#giveUp(error);
@@ -146,7 +146,7 @@ export class PeerDialer {
 
   #onHandshakeFrame(
     connection: Connection,
-    handshake: Dialer,
+    handshake: DialerHandshake,
     type: number,
     payload: Uint8Array,
   ): void {

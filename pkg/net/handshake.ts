@@ -82,16 +82,16 @@ export class WrongPeerError extends LabError {
 }
 
 /** 128 random bits as text: a nonce or a session. */
-export function freshText(): string {
+export function randomToken(): string {
   return randomBytes(NONCE_BYTES).toString('base64url');
 }
 
 /** The connecting side. One object per connection. */
-export class Dialer {
+export class DialerHandshake {
   readonly #self: ProcessIdentity;
   readonly #to: NodeId;
   readonly #session: string;
-  readonly #nonce = freshText();
+  readonly #nonce = randomToken();
 
   constructor(self: ProcessIdentity, to: NodeId, session: string) {
     this.#self = self;
@@ -148,7 +148,7 @@ export class Dialer {
 export class AcceptorHandshake {
   readonly #self: ProcessIdentity;
   readonly #isOwnSession: (session: string) => boolean;
-  readonly #nonce = freshText();
+  readonly #nonce = randomToken();
   #dialer: Party | undefined;
   #announced: LinkPosition = { session: '', received: 0, acked: 0 };
 
@@ -238,7 +238,7 @@ export function encodeRefusal(error: LabError): Uint8Array {
 }
 
 /** Parses a `refuse` frame. */
-export function readRefusal(payload: Uint8Array): { code: string; why: string | undefined } {
+export function parseRefusal(payload: Uint8Array): { code: string; why: string | undefined } {
   const { code, why } = fromJson(payload, refuseFrame);
   return {
     code: ERROR_CODE.test(code) ? code : 'ERR_REFUSED',

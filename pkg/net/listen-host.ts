@@ -6,7 +6,7 @@
 import { isIp, isLoopback } from '../core/ip.ts';
 
 /** All addresses of this machine, in whichever IP versions it supports. */
-export const ANYWHERE = '::';
+export const ANY_ADDRESS = '::';
 
 /** Debian resolves the machine's own name to this address, and no other name. */
 const DEBIAN_HOSTNAME_IP = '127.0.1.1';
@@ -21,7 +21,7 @@ const LOCAL_NAME = /^(?:(?:ip6-)?localhost\d?|ip6-loopback)(?:\.|$)|\.localhost\
 export function listenHost(name: string, addresses: readonly string[], hostname: string): string {
   if (isIp(name) || LOCAL_NAME.test(name)) return name;
   const isOwnName = addresses.includes(DEBIAN_HOSTNAME_IP) || isSameHost(name, hostname);
-  return isOwnName && addresses.some(isLoopback) ? ANYWHERE : name;
+  return isOwnName && addresses.some(isLoopback) ? ANY_ADDRESS : name;
 }
 
 /** Whether two names are the same, or one of them the other without its domain. */

@@ -6,9 +6,9 @@ import type { NodeId } from '../core/ids.ts';
 import { isIp, isLoopback } from '../core/ip.ts';
 import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
-import { AcceptorHandshake, readRefusal, encodeRefusal } from './handshake.ts';
+import { AcceptorHandshake, parseRefusal, encodeRefusal } from './handshake.ts';
 import type { AuthenticatedPeer, ProcessIdentity, LinkPosition } from './handshake.ts';
-import { ANYWHERE, listenHost } from './listen-host.ts';
+import { ANY_ADDRESS, listenHost } from './listen-host.ts';
 import type { Address, Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
 
@@ -32,7 +32,7 @@ export async function openServer({
   return new Promise((resolve, reject) => {
     server.once('error', (error) => reject(listenError(error, ip, port)));
     // Without a host, Node listens on all addresses, and falls back to IPv4 if the machine has no IPv6.
-    const where = host === ANYWHERE ? {} : { host };
+    const where = host === ANY_ADDRESS ? {} : { host };
     server.listen({ ...where, port, backlog: BACKLOG }, () => {
       server.removeAllListeners('error');
       const address = server.address();
@@ -177,7 +177,7 @@ export class Listener {
         return;
       case FRAME.refuse:
         connection.close(
-          new LabError(readRefusal(payload).code, 'the caller refuses this process'),
+          new LabError(parseRefusal(payload).code, 'the caller refuses this process'),
         );
         return;
       default:

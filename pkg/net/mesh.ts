@@ -13,7 +13,7 @@ import type { Transport } from '../host/transport.ts';
 import { Sessions } from './sessions.ts';
 import { Channel, type ChannelCounts } from './channel.ts';
 import type { Connection } from './connection.ts';
-import { PeerDialer, dials } from './dialer.ts';
+import { PeerDialer, isPreferredDialer } from './dialer.ts';
 import { FRAME } from './frames.ts';
 import {
   WrongPeerError,
@@ -254,7 +254,7 @@ export class Mesh {
     this.#demandAdmissible(id);
     const link = this.#sessions.linkToResume(peer);
     const dialer = this.#dialers.get(id);
-    if (dialer?.isDialing === true && dials(this.#self.id, id)) {
+    if (dialer?.isDialing === true && isPreferredDialer(this.#self.id, id)) {
       throw new LabError('ERR_WRONG_DIALER', `${id} dialled while this process is dialling it`);
     }
     const position = this.#sessions.positionOf(id, session);

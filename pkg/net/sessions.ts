@@ -4,7 +4,7 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import { ExplainedRefusal, freshText } from './handshake.ts';
+import { ExplainedRefusal, randomToken } from './handshake.ts';
 import type { AuthenticatedPeer, LinkPosition } from './handshake.ts';
 import { Link } from './link.ts';
 import type { MeshOptions } from './mesh-options.ts';
@@ -14,7 +14,7 @@ export class Sessions {
   readonly #table: LinkTable;
   readonly #successors: MeshOptions['successors'];
   readonly #onReplaced: (id: NodeId) => void;
-  readonly #defaultSession = freshText();
+  readonly #defaultSession = randomToken();
   /** Replaces `#defaultSession` towards peers that were removed: links to them start over. */
   readonly #renewedSessions = new Map<NodeId, string>();
   /** Removed peers that another process will replace. */
@@ -44,7 +44,7 @@ export class Sessions {
   /** Allows a removed peer to come back. It then sees this process as a new one. */
   readmit(id: NodeId): void {
     this.#awaitingSuccessor.delete(id);
-    if (this.#table.removed.delete(id)) this.#renewedSessions.set(id, freshText());
+    if (this.#table.removed.delete(id)) this.#renewedSessions.set(id, randomToken());
   }
 
   /**

@@ -3,9 +3,9 @@
  * column is stored in byte planes (the lowest byte of every number first), so that similar bytes are adjacent. Times
  * are in hundredths of a millisecond: a send time is relative to the previous message, and a receive time to its send.
  */
-import type { DrawnFate, Figure, MessageColumns, MessagesFigure, Page } from './page.ts';
+import type { MessageFate, Figure, MessageColumns, MessagesFigure, Page } from './page.ts';
 
-const FATES: readonly DrawnFate[] = ['received', 'dropped', 'lost', 'open'];
+const FATES: readonly MessageFate[] = ['received', 'dropped', 'lost', 'open'];
 /** Finer differences in time are not visible in a figure. */
 const TICKS_PER_MS = 100;
 const NUMBER_BYTES = 4;

@@ -5,7 +5,7 @@ import { isCallable } from '../wire/values/callable.ts';
 import { deserialize } from '../wire/values/serialize.ts';
 import type { Invitation } from './invitation.ts';
 import type { Log } from './log.ts';
-import { nodeFace } from './node-face.ts';
+import { createDistributionApi } from './node-face.ts';
 import { TcpNode, serverOf } from './tcp-node.ts';
 
 /** How often a node checks whether the process that started it is alive. */
@@ -35,12 +35,12 @@ interface BootOptions {
  */
 export async function boot(options: BootOptions): Promise<NodeExtension> {
   const { invitation, log, supervised, createExtension, listening } = options;
-  const node = new TcpNode({ ...invitation, log, patient: supervised });
+  const node = new TcpNode({ ...invitation, log, supervised: supervised });
   // This process runs only this node, so modules that its code loads can find the node in a global.
   Reflect.set(
     globalThis,
     'distribution',
-    nodeFace(() => node.services),
+    createDistributionApi(() => node.services),
   );
   const extension = createExtension?.(node) ?? defaultExtension(node, log);
   await node.listen();
@@ -83,13 +83,13 @@ async function runOnStartAndReport(
   { parent, ready, bootMs, onStart }: Invitation,
 ): Promise<void> {
   const { services } = node;
-  services.bornOf(parent);
+  services.setParent(parent);
   if (onStart !== undefined) {
     const start = deserialize(onStart, services.values);
     if (isCallable(start)) await start(serverOf(node));
   }
   await new Promise<void>((resolve, reject) => {
-    services.introduce(parent, { ready, timeoutMs: bootMs }, (error) => {
+    services.reportReady(parent, { ready, timeoutMs: bootMs }, (error) => {
       if (error === null) resolve();
       // The parent is not at fault: `onStart` has stopped this node.
       else if (errorCode(error) === 'ERR_STOPPED' && node.closing) reject(stoppedEarlyError());

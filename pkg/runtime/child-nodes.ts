@@ -3,10 +3,10 @@ import { availableParallelism } from 'node:os';
 import { errorText } from '../core/errors.ts';
 import { isNodeId, type NodeId } from '../core/ids.ts';
 import type { NodeInfo } from '../services/node-info.ts';
-import type { Launched, SpawnOrder, SpawnPort } from '../services/ports.ts';
+import type { LaunchedProcess, LaunchRequest, SpawnPort } from '../services/ports.ts';
 import {
   LocalLauncher,
-  endText,
+  describeProcessEnd,
   type Child,
   type Launcher,
   type ProcessEnd,
@@ -54,12 +54,12 @@ export class ChildNodes implements SpawnPort {
   }
 
   /** Assumes that each other host has as many processors as this one. */
-  get atOnce(): number {
+  get concurrency(): number {
     const hosts = Math.max(1, this.#options.hosts?.all.length ?? 0);
     return BOOTING_PER_PROCESSOR * availableParallelism() * hosts;
   }
 
-  launch(request: SpawnOrder, ended: (outcome: string) => void): Launched {
+  launch(request: LaunchRequest, ended: (outcome: string) => void): LaunchedProcess {
     const { filesOf, childEnded, hosts, log: write } = this.#options;
     const { node } = request;
     const { host } = node;
@@ -84,7 +84,7 @@ export class ChildNodes implements SpawnPort {
     }
     const child = launcher.start(invitation, log, (end) => {
       childEnded?.(node, end);
-      ended(endText(end));
+      ended(describeProcessEnd(end));
     });
     if (isNodeId(node['id'])) this.#byId.set(node['id'], child);
     return { kill: () => void child.signal('SIGKILL') };

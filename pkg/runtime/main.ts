@@ -14,7 +14,7 @@ import type { TcpNode } from './tcp-node.ts';
 const EXIT_GRACE_MS = 2000;
 
 /** @param extensionFor Provides the factory of the node's extension, if the node has one. */
-export async function main(
+export async function runSpawnedNode(
   extensionFor: (
     invitation: Invitation,
     log: Log,

@@ -30,7 +30,7 @@ export interface Util {
 }
 
 /** @param services Called lazily, as the node's identity may not be known yet. */
-export function nodeFace(services: () => NodeServices): object {
+export function createDistributionApi(services: () => NodeServices): object {
   const own = {
     get local() {
       return services().local;
@@ -58,7 +58,7 @@ export function createUtil(services: () => NodeServices): Util {
     functions: {
       referenceOf: (fn) => services().rpc.referenceOf(fn),
       resolve: (reference) => services().rpc.resolve(reference),
-      ...codePort(nodeFace(services)),
+      ...codePort(createDistributionApi(services)),
     },
   });
   return {

@@ -8,7 +8,7 @@ import { readServiceMessage, type ServiceMessage } from '../services/message.ts'
 import type { PeerIds } from '../services/identities.ts';
 import type { NodeInfo } from '../services/node-info.ts';
 import type { NodeServices } from '../services/node-services.ts';
-import { PEER_CLOSED, LOST, MESSAGE_TOO_BIG } from '../services/commands.ts';
+import { PEER_CLOSED, PEER_LOST, MESSAGE_TOO_BIG } from '../services/commands.ts';
 import { ServiceTransport } from './late-transport.ts';
 
 /** What the peers need from their node. */
@@ -63,7 +63,7 @@ export class PeerTable {
   forget(id: NodeId, reason: string): void {
     this.#dialled.delete(id);
     this.transport.forget(id);
-    this.#options.command(LOST, { peer: id, why: reason });
+    this.#options.command(PEER_LOST, { peer: id, why: reason });
   }
 
   /** The handlers to give to the mesh. */
@@ -105,7 +105,7 @@ export class PeerTable {
     this.#dialled.delete(id);
     const queued = this.transport.queuedFor(id);
     const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
-    this.#options.command(LOST, { peer: id, why: 'it was started anew', spared });
+    this.#options.command(PEER_LOST, { peer: id, why: 'it was started anew', spared });
   }
 
   /**

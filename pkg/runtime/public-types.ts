@@ -6,11 +6,11 @@ import type { GroupServices, LocalServices } from '../services/api.ts';
 import type { Callable } from '../wire/values/callable.ts';
 import type { Services } from '../services/node-services.ts';
 
-export function localFace(services: Services): LocalServices {
+export function asLocalServices(services: Services): LocalServices {
   return services as unknown as LocalServices;
 }
 
-export function groupFace(services: Services | undefined): GroupServices {
+export function asGroupServices(services: Services | undefined): GroupServices {
   return services as unknown as GroupServices;
 }
 

@@ -7,7 +7,7 @@ import type { NodeServices } from '../services/node-services.ts';
 import type { MembershipPort, ServicePorts } from '../services/ports.ts';
 import { codePort } from './compile.ts';
 import { digest } from './digest.ts';
-import { nodeFace } from './node-face.ts';
+import { createDistributionApi } from './node-face.ts';
 import type { PeerTable } from './peers.ts';
 import type { TcpNodeOptions } from './tcp-node-options.ts';
 
@@ -28,17 +28,17 @@ export function createServicePorts(
   const { timeoutMs, shippedCode } = options;
   return {
     ...own,
-    meet: connect,
+    connect: connect,
     epoch: randomInt(RANDOM_LIMIT),
     random: Random.fromSeed(randomInt(RANDOM_LIMIT)),
     wallMs: () => Date.now(),
     digest,
     timeoutMs: millis(timeoutMs),
-    nameOf: (node) => ids.of(node),
+    peerIdOf: (node) => ids.of(node),
     keyOf: (node) => ids.ofAddress(node),
     // Short ids derived from addresses would collide in one of 200 experiments with 100 nodes.
-    sidOf: options.patient === true ? (node) => ids.of(node) : undefined,
-    code: shippedCode ? codePort(nodeFace(services)) : undefined,
+    sidOf: options.supervised === true ? (node) => ids.of(node) : undefined,
+    code: shippedCode ? codePort(createDistributionApi(services)) : undefined,
     membership: membershipPort(options),
     usage: {
       heapTotal: () => process.memoryUsage().heapTotal,

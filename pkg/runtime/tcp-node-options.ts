@@ -14,7 +14,7 @@ export interface TcpNodeOptions extends ClusterSettings, ChildNodesOptions {
    * A master decides which nodes are dead, as in experiments. So the node keeps dialling unreachable peers, and
    * accepts a replacement process only on request. Default: calls to an unreachable peer fail at once.
    */
-  readonly patient?: boolean;
+  readonly supervised?: boolean;
   /** The fault rules of the link to a peer, requested when the first message is sent to it. */
   readonly rulesTo?: ((to: NodeId) => readonly LinkRule[]) | undefined;
   /** Called when membership, if enabled, learns something about another node. */

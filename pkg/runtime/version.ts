@@ -4,7 +4,7 @@ import { asRecord, asString } from '../wire/shape.ts';
 import { packageFile } from './files.ts';
 
 /** As `--version` prints it. */
-export function version(): string {
+export function packageVersion(): string {
   const text = readFileSync(packageFile('#package.json'), 'utf8');
   return asString(asRecord(JSON.parse(text), 'package')['version'], 'version');
 }

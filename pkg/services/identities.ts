@@ -6,7 +6,7 @@
  * Ids are cached, as computing the hash takes longer than the rest of a call.
  */
 import { isNodeId, type NodeId } from '../core/ids.ts';
-import { linkIdOf, type Digest, type NodeInfo } from './node-info.ts';
+import { derivePeerId, type Digest, type NodeInfo } from './node-info.ts';
 import { setBounded } from './bounded-map.ts';
 
 /** The most addresses in the cache. Beyond that, the cache is cleared. */
@@ -50,7 +50,7 @@ export class PeerIds {
   }
 
   #compute(node: NodeInfo): NodeId {
-    const id = linkIdOf(node, this.#digest);
+    const id = derivePeerId(node, this.#digest);
     if (this.#cacheSize >= ADDRESSES_MAX) {
       this.#cache.clear();
       this.#cacheSize = 0;

@@ -39,7 +39,7 @@ export function sidOf(node: NodeInfo, digest: Digest): string {
 }
 
 /** The peer id of a node, by which the links know it. It is derived from the address; `localhost` is 127.0.0.1. */
-export function linkIdOf({ ip, port }: NodeInfo, digest: Digest): NodeId {
+export function derivePeerId({ ip, port }: NodeInfo, digest: Digest): NodeId {
   const nid = nidOf({ ip: resolveLocalhost(ip), port }, digest);
   return nodeId(`s${nid.slice(0, PEER_ID_DIGITS)}`);
 }

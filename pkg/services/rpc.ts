@@ -16,7 +16,7 @@ import { callUserFunction } from './user-functions.ts';
  * Runs a function by its number. Nodes also use it to report that they have booted, so programs cannot
  * replace it. `rpc` is the same service under a public name.
  */
-export const RUN: CallTarget = { service: 'rpc of the node', method: 'call' };
+export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
 interface RpcOptions {
   readonly self: NodeInfo;

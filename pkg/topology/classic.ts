@@ -5,7 +5,7 @@
 import { indicesBelow, type Graph } from './graph.ts';
 
 /** Every node is a neighbour of every other. */
-export function total(n: number): Graph {
+export function completeGraph(n: number): Graph {
   return indicesBelow(n).map((i) => indicesBelow(n).filter((j) => j !== i));
 }
 

@@ -1,7 +1,7 @@
 /** Runs an experiment in the browser, with the lab's own validation, simulator, checks and figures. */
 import { parseExperiment } from '../experiments/config/parse.ts';
 import { parseYaml } from '../experiments/config/yaml-source.ts';
-import { play, type Played, type PlayOptions } from '../lab/play/play.ts';
+import { play, type PlayedRun, type PlayOptions } from '../lab/play/play.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 
 /** The seed of experiments that set none. */
@@ -14,7 +14,7 @@ export const PLAYGROUND_SEED = 1;
 export async function simulate(
   source: string | object,
   options: Partial<PlayOptions> = {},
-): Promise<Played> {
+): Promise<PlayedRun> {
   const config = playgroundConfigOf(source);
   return play(config, { seed: config.seed ?? PLAYGROUND_SEED, ...options });
 }
@@ -27,7 +27,7 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
   const data =
     typeof source === 'string' ? parseYaml(source) : { value: source, lineOf: () => undefined };
   return parseExperiment(data, {
-    called: 'experiment',
+    label: 'experiment',
     name: 'playground',
     // Only one run of a sweep is shown.
     overrides: { engine: 'sim', ...(hasSweep(data) ? { sets: ['sweep=null'] } : {}) },

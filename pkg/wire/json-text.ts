@@ -6,7 +6,7 @@ import { badShape } from './shape.ts';
  * @param path The name of the value in error messages.
  * @throws {LabError} `ERR_BAD_SHAPE` for anything but the JSON text of an object.
  */
-export function parseObject(text: unknown, path: string): JsonObject {
+export function parseJsonObject(text: unknown, path: string): JsonObject {
   const value = parseJson(text, path);
   if (isObject(value)) return value;
   throw badShape(value, path, 'an object');

@@ -6,7 +6,7 @@ import { nodeId } from '../../pkg/core/ids.ts';
 import { Random } from '../../pkg/core/random.ts';
 import { linkRules } from '../../pkg/faults/link-rules.ts';
 import { DEFAULT_LINK_LIMITS } from '../../pkg/runtime/cluster.ts';
-import { groupFace, localFace } from '../../pkg/runtime/public-types.ts';
+import { asGroupServices, asLocalServices } from '../../pkg/runtime/public-types.ts';
 import { NODE_PROGRAM } from '../../pkg/runtime/program.ts';
 import { runName } from '../../pkg/runtime/secret.ts';
 import { TcpNode } from '../../pkg/runtime/tcp-node.ts';
@@ -23,7 +23,7 @@ export const enter: Enter = async (heard, { loss }) => {
   await node.listen();
   const { services } = node;
   const payloads = countRumors(services.process);
-  const local = localFace(services.local);
+  const local = asLocalServices(services.local);
   const hear = (text: string, done: (error: null, value: null) => void): void => {
     heard(text);
     done(null, null);
@@ -42,7 +42,7 @@ export const enter: Enter = async (heard, { loss }) => {
         .filter((other) => other !== address),
     broadcast: (text) => {
       const remote = { service: 'listener', method: 'hear' };
-      void groupFace(services.of(ALL)).gossip.send([text], remote);
+      void asGroupServices(services.of(ALL)).gossip.send([text], remote);
     },
     payloads,
   };

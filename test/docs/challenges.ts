@@ -1,5 +1,5 @@
 /** `docs/challenges.md`: each task with the smallest run in which its start fails, as a sentence and a picture. */
-import { loadChallenge, seriesFolders, startOf, type Challenge } from '../../pkg/challenge/definition.ts';
+import { loadChallenge, builtInChallengeFolders, starterFileOf, type Challenge } from '../../pkg/challenge/definition.ts';
 import { judgeAttempt, reasonOf } from '../../pkg/challenge/judge.ts';
 import { storyOf } from '../../pkg/challenge/story.ts';
 import { figureFile } from '../../pkg/report/draw/figure.ts';
@@ -10,7 +10,7 @@ const GENERATED = /(<!-- generated[^>]*-->\n).*(<!-- end -->)/s;
 export async function challengeDocuments(page: string): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>();
   const sections: string[] = [];
-  for (const [name, folder] of seriesFolders()) {
+  for (const [name, folder] of builtInChallengeFolders()) {
     const challenge = await loadChallenge(folder);
     const { title, idea, minutes, task } = challenge;
     const { reason, svg } = await firstFailure(challenge);
@@ -29,7 +29,7 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
 }
 
 async function firstFailure(challenge: Challenge): Promise<{ reason: string; svg: string }> {
-  const program = startOf(challenge, '.mjs');
+  const program = starterFileOf(challenge, '.mjs');
   for await (const { failure, check = '' } of judgeAttempt({ challenge: { ...challenge, runs: 10 }, program, seed: 1 })) {
     const story = failure && (await storyOf(failure.config, check, 40));
     const figure = story?.page().figures.find((each) => each.kind === 'messages');

@@ -9,7 +9,7 @@ import { reduce, selectEvery } from '../../pkg/agreement/multiset.ts';
 import type { AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { compare } from '../../pkg/agreement/rational.ts';
 import { selectStepOf, trimOf } from '../../pkg/agreement/rules.ts';
-import { shipped, worstRound } from '../../pkg/agreement/worst-round.ts';
+import { builtInNextValue, worstRound } from '../../pkg/agreement/worst-round.ts';
 import type { NextValue } from '../../pkg/agreement/worst-round.ts';
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/settings.ts';
 
@@ -23,16 +23,17 @@ const select =
     const trimmed = reduce(exactBits(received), trimOf(given, false) + trim);
     return rational.mean(selectEvery(trimmed.slice(start), selectStepOf(given) + step));
   };
-const doubled: Mutant = (given) => (received, own) => shipped(given)([...received, own], own);
+const doubled: Mutant = (given) => (received, own) =>
+  builtInNextValue(given)([...received, own], own);
 const ownLeftOut: Mutant = (given) => (received, own) => {
   const index = received.indexOf(own);
-  return shipped(given)(received.toSpliced(index, 1), own);
+  return builtInNextValue(given)(received.toSpliced(index, 1), own);
 };
 const lowTrimOnly: Mutant = (given) => (received) =>
   rational.mean(exactBits(received).slice(trimOf(given, false)));
 
 const caught = (given: AgreementSetting, mutant: Mutant, crashing = given.f): boolean => {
-  const correct = worstRound(given, shipped(given), crashing);
+  const correct = worstRound(given, builtInNextValue(given), crashing);
   const found = worstRound(given, mutant(given), crashing);
   return !found.valid || compare(found.factor, correct.factor) > 0;
 };

@@ -12,9 +12,13 @@ import { AVERAGES } from '../../pkg/agreement/plan.ts';
 import type { FaultMix, Model, AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare, div, fraction, sub, toText } from '../../pkg/agreement/rational.ts';
 import type { Rational } from '../../pkg/agreement/rational.ts';
-import { largestTolerable, resilience } from '../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults, checkResilience } from '../../pkg/agreement/resilience.ts';
 import { nextValue, trimOf } from '../../pkg/agreement/rules.ts';
-import { shipped, staysInEveryRange, worstRound } from '../../pkg/agreement/worst-round.ts';
+import {
+  builtInNextValue,
+  staysInEveryRange,
+  worstRound,
+} from '../../pkg/agreement/worst-round.ts';
 import type { NextValue } from '../../pkg/agreement/worst-round.ts';
 import {
   REPEATING_MODELS,
@@ -32,7 +36,7 @@ describe('the exhaustive adversary', () => {
     for (const rule of AVERAGES) {
       it(`finds the proven factor of ${rule} in ${model}, n <= ${N_MAX} (1.0, A3..A12)`, () => {
         for (const given of settingsUpTo(N_MAX, model, rule)) {
-          const found = worstRound(given, shipped(given));
+          const found = worstRound(given, builtInNextValue(given));
           const proven = provenFactor(given) ?? ONE;
           expect(toText(found.factor), label(given)).to.equal(toText(proven));
           expect(found.valid, label(given)).to.equal(true);
@@ -47,7 +51,7 @@ describe('the exhaustive adversary', () => {
         for (let alive = 2; alive <= N_MAX; alive++) {
           for (let crashing = 0; crashing <= Math.min(f, alive - 1); crashing++) {
             const given = setting('sync-crash', rule, alive, f);
-            const found = worstRound(given, shipped(given), crashing);
+            const found = worstRound(given, builtInNextValue(given), crashing);
             const proven = crashRoundFactor(rule, f, alive, crashing)!;
             const where = `${label(given)} crashing ${crashing}`;
             expect(toText(found.factor), where).to.equal(toText(proven));
@@ -60,7 +64,7 @@ describe('the exhaustive adversary', () => {
 
   it('finds that the Byzantine median need not converge (1.0, A9)', () => {
     for (const given of settingsUpTo(N_MAX, 'sync-byzantine', 'median')) {
-      const found = toText(worstRound(given, shipped(given)).factor);
+      const found = toText(worstRound(given, builtInNextValue(given)).factor);
       const exception = given.f === 1 && given.n % 2 === 0;
       expect(found, label(given)).to.equal(exception ? '1/2' : '1');
     }
@@ -70,11 +74,11 @@ describe('the exhaustive adversary', () => {
     for (let f = 1; f <= 4; f++) {
       for (const rule of AVERAGES) {
         const crash = setting('async-crash', rule, 2 * f, f);
-        expect(toText(worstRound(crash, shipped(crash)).factor)).to.equal('1');
+        expect(toText(worstRound(crash, builtInNextValue(crash)).factor)).to.equal('1');
         const sync = setting('sync-byzantine', rule, 3 * f, f);
-        expect(toText(worstRound(sync, shipped(sync)).factor)).to.equal('1');
+        expect(toText(worstRound(sync, builtInNextValue(sync)).factor)).to.equal('1');
         const async = setting('async-byzantine', rule, 5 * f, f);
-        expect(toText(worstRound(async, shipped(async)).factor)).to.equal('1');
+        expect(toText(worstRound(async, builtInNextValue(async)).factor)).to.equal('1');
       }
     }
   });
@@ -121,7 +125,7 @@ describe('mixed-mode trimming', () => {
         for (let n = 3 * asymmetric + 2 * symmetric + benign + 1; n <= 12; n++) {
           const given = { model: 'sync-mixed', rule, n, f, mixed } as const;
           if (f === 0) continue;
-          const { factor, valid } = worstRound(given, shipped(given));
+          const { factor, valid } = worstRound(given, builtInNextValue(given));
           expect(valid, label(given)).to.equal(true);
           expect(provenFactor(given), JSON.stringify(given)).to.deep.equal(factor);
           cells += 1;
@@ -137,8 +141,8 @@ describe('mixed-mode trimming', () => {
       const f = asymmetric + symmetric + benign;
       const n = 3 * asymmetric + 2 * symmetric + benign;
       const given = { model: 'sync-mixed', rule: 'mean', n, f, mixed } as const;
-      expect(resilience(given, 'rounds').holds).to.equal(false);
-      const { factor, valid } = worstRound(given, shipped(given));
+      expect(checkResilience(given, 'rounds').holds).to.equal(false);
+      const { factor, valid } = worstRound(given, builtInNextValue(given));
       expect(valid && compare(factor, ONE) < 0, JSON.stringify(mixed)).to.equal(false);
     }
   });
@@ -173,10 +177,10 @@ describe('the estimation round', () => {
     it(`keeps every later value in the range that every node saw in ${model} (1.1, lemma)`, () => {
       for (const rule of AVERAGES) {
         for (let n = 2; n <= 12; n++) {
-          for (let f = 1; f <= largestTolerable(model, n, 'local'); f++) {
+          for (let f = 1; f <= maxTolerableFaults(model, n, 'local'); f++) {
             const given = setting(model, rule, n, f);
             for (let crashing = 0; crashing <= f; crashing++) {
-              const stays = staysInEveryRange(given, shipped(given, true), crashing);
+              const stays = staysInEveryRange(given, builtInNextValue(given, true), crashing);
               expect(stays, `${label(given)} crashing ${crashing}`).to.equal(true);
             }
           }
@@ -186,7 +190,7 @@ describe('the estimation round', () => {
 
     it(`would not with one value less trimmed in ${model} (1.1, lemma)`, () => {
       for (let n = 2; n <= 12; n++) {
-        for (let f = 1; f <= largestTolerable(model, n, 'local'); f++) {
+        for (let f = 1; f <= maxTolerableFaults(model, n, 'local'); f++) {
           const given = setting(model, 'mean', n, f);
           const less: NextValue = (received) =>
             rational.mean(reduce(exactBits(received), trimOf(given, true) - 1));

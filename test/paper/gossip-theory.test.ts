@@ -10,9 +10,9 @@ import {
   sigmaOf,
   type Probabilities,
 } from '../../pkg/gossip/theory/distribution.ts';
-import { infectAndDie } from '../../pkg/gossip/theory/infect-and-die.ts';
-import { missedShare, pushMongering } from '../../pkg/gossip/theory/residue.ts';
-import { roundsFormula, roundsToAll } from '../../pkg/gossip/theory/rounds.ts';
+import { infectAndDieReach } from '../../pkg/gossip/theory/infect-and-die.ts';
+import { asymptoticResidue, pushMongeringReach } from '../../pkg/gossip/theory/residue.ts';
+import { roundsFormula, roundsToInformAll } from '../../pkg/gossip/theory/rounds.ts';
 import {
   mongered,
   reached,
@@ -48,7 +48,9 @@ describe('the theory of infect-and-die', () => {
       for (let fanOut = 0; fanOut <= n; fanOut++) {
         const given = `n ${n} fan-out ${fanOut}`;
         const byHand = reachedByHand(n, fanOut);
-        expect(difference(infectAndDie({ n, fanOut, loss: 0 }).nodes, byHand), given).below(1e-12);
+        expect(difference(infectAndDieReach({ n, fanOut, loss: 0 }).nodes, byHand), given).below(
+          1e-12,
+        );
         expect(difference(reached(n, fanOut), byHand), given).below(1e-12);
       }
     }
@@ -58,7 +60,7 @@ describe('the theory of infect-and-die', () => {
     for (let n = 2; n <= 4; n++) {
       for (let fanOut = 1; fanOut < n; fanOut++) {
         const byHand = reachedByHand(n, fanOut, 0.3);
-        expect(difference(infectAndDie({ n, fanOut, loss: 0.3 }).nodes, byHand)).below(1e-12);
+        expect(difference(infectAndDieReach({ n, fanOut, loss: 0.3 }).nodes, byHand)).below(1e-12);
         expect(difference(reached(n, fanOut, 3), byHand)).below(1e-12);
       }
     }
@@ -68,7 +70,7 @@ describe('the theory of infect-and-die', () => {
     for (const n of [5, 10, 20, 50, 100]) {
       for (let fanOut = 1; fanOut <= 7; fanOut++) {
         for (const lost of [0, 1, 3]) {
-          const { nodes, all, coverage } = infectAndDie({ n, fanOut, loss: lost / 10 });
+          const { nodes, all, coverage } = infectAndDieReach({ n, fanOut, loss: lost / 10 });
           const want = reached(n, fanOut, lost);
           const given = `n ${n} fan-out ${fanOut} loss ${lost / 10}`;
           expect(difference(nodes, want), given).below(1e-11);
@@ -86,12 +88,12 @@ describe('the theory of infect-and-die', () => {
       [10, 4, 0.995345, 0.954765],
       [100, 7, 0.9993, 0.932546],
     ] as const) {
-      const reach = infectAndDie({ n, fanOut, loss: 0 });
+      const reach = infectAndDieReach({ n, fanOut, loss: 0 });
       expect(reach.coverage).closeTo(coverage, 1e-6);
       expect(reach.all).closeTo(all, 1e-6);
     }
     // Coverage of large networks: pi = 1 - e^(-f pi).
-    expect(infectAndDie({ n: 2000, fanOut: 7, loss: 0 }).coverage).closeTo(0.99908, 2e-5);
+    expect(infectAndDieReach({ n: 2000, fanOut: 7, loss: 0 }).coverage).closeTo(0.99908, 2e-5);
   });
 });
 
@@ -100,17 +102,17 @@ describe('the theory of rounds', () => {
     it(`agrees with all calls of up to five nodes, counted one by one: ${mode}`, () => {
       for (let n = 2; n <= 5; n++) {
         const byHand = roundsByHand(mode, n, 30);
-        const chain = roundsToAll({ mode, n, loss: 0 }).slice(0, 31);
+        const chain = roundsToInformAll({ mode, n, loss: 0 }).slice(0, 31);
         expect(difference(chain, byHand), `n ${n}`).below(1e-12);
         expect(difference(roundsToAllKnow(mode, n, 30), byHand), `n ${n}`).below(1e-12);
-        const lossy = roundsToAll({ mode, n, loss: 0.2 }).slice(0, 31);
+        const lossy = roundsToInformAll({ mode, n, loss: 0.2 }).slice(0, 31);
         expect(difference(lossy, roundsByHand(mode, n, 30, 0.2)), `n ${n}`).below(1e-12);
       }
     });
 
     it(`agrees with inclusion and exclusion in whole numbers up to 100 nodes: ${mode}`, () => {
       for (const n of [10, 20, 50, 100]) {
-        const chain = roundsToAll({ mode, n, loss: 0 });
+        const chain = roundsToInformAll({ mode, n, loss: 0 });
         expect(difference(chain.slice(0, 41), roundsToAllKnow(mode, n, 40)), `n ${n}`).below(1e-11);
         expect(sum(chain)).closeTo(1, 1e-10);
       }
@@ -126,7 +128,7 @@ describe('the theory of rounds', () => {
       ['push-pull', 10, 3.4605, 0.613, 3, 5],
       ['push-pull', 100, 6.5286, 0.57, 7, 8],
     ] as const) {
-      const rounds = roundsToAll({ mode, n, loss: 0 });
+      const rounds = roundsToInformAll({ mode, n, loss: 0 });
       expect(meanOf(rounds)).closeTo(mean, 1e-4);
       expect(sigmaOf(rounds)).closeTo(sigma, 1e-3);
       expect(quantileOf(rounds, 0.5)).equal(median);
@@ -137,7 +139,7 @@ describe('the theory of rounds', () => {
   it('has formulas that are short of the chain by less than 1.3 rounds', () => {
     for (const mode of MODES) {
       for (const n of [10, 100, 400]) {
-        const short = meanOf(roundsToAll({ mode, n, loss: 0 })) - roundsFormula(mode, n);
+        const short = meanOf(roundsToInformAll({ mode, n, loss: 0 })) - roundsFormula(mode, n);
         expect(short, `${mode} ${n}`).within(0, 1.3);
       }
     }
@@ -150,7 +152,7 @@ describe('the theory of whom mongering misses', () => {
       for (const n of [2, 3, 10, 40]) {
         for (const loss of [0, 0.2]) {
           const given = `${JSON.stringify(stop)} n ${n} loss ${loss}`;
-          const { nodes } = pushMongering({ n, stop, loss });
+          const { nodes } = pushMongeringReach({ n, stop, loss });
           expect(difference(nodes, mongered(n, stop, loss)), given).below(1e-10);
           expect(sum(nodes), given).closeTo(1, 1e-10);
         }
@@ -159,12 +161,16 @@ describe('the theory of whom mongering misses', () => {
   });
 
   it('comes to s = e^{-(k+1)(1-s)} with feedback: 20 % and 6 % (Demers et al. 1987, 1.4)', () => {
-    expect(missedShare(1)).closeTo(0.2032, 1e-4);
-    expect(missedShare(2)).closeTo(0.0595, 1e-4);
+    expect(asymptoticResidue(1)).closeTo(0.2032, 1e-4);
+    expect(asymptoticResidue(2)).closeTo(0.0595, 1e-4);
     for (const kind of ['counter', 'coin'] as const) {
       for (const k of [1, 2, 3]) {
-        const { coverage } = pushMongering({ n: 1000, stop: { kind, k, feedback: true }, loss: 0 });
-        expect(1 - coverage, `${kind} ${k}`).closeTo(missedShare(k), 2e-4);
+        const { coverage } = pushMongeringReach({
+          n: 1000,
+          stop: { kind, k, feedback: true },
+          loss: 0,
+        });
+        expect(1 - coverage, `${kind} ${k}`).closeTo(asymptoticResidue(k), 2e-4);
       }
     }
   });
@@ -176,7 +182,7 @@ describe('the theory of whom mongering misses', () => {
       [3, 0.06],
     ] as const) {
       const stop = { kind: 'coin', k, feedback: false } as const;
-      expect(1 - pushMongering({ n: 1000, stop, loss: 0 }).coverage).closeTo(missed, 0.005);
+      expect(1 - pushMongeringReach({ n: 1000, stop, loss: 0 }).coverage).closeTo(missed, 0.005);
     }
   });
 });

@@ -3,7 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadChallenge, seriesFolders, startOf } from '../../pkg/challenge/definition.ts';
+import {
+  loadChallenge,
+  builtInChallengeFolders,
+  starterFileOf,
+} from '../../pkg/challenge/definition.ts';
 import { judgeAttempt, type WorldResult } from '../../pkg/challenge/judge.ts';
 import { challengeDocuments } from '../docs/challenges.ts';
 import { tries } from '../support/effort.ts';
@@ -16,7 +20,7 @@ async function lastWorld(folder: string, program: string, runs: number): Promise
   return results.at(-1)!;
 }
 
-for (const [name, folder] of seriesFolders()) {
+for (const [name, folder] of builtInChallengeFolders()) {
   describe(`the challenge ${name}`, () => {
     for (const [ending, runs] of [
       ['.mjs', tries(8, 200)],
@@ -33,7 +37,11 @@ for (const [name, folder] of seriesFolders()) {
 
       it(`begins with a program in ${ending} that fails, with hints`, async () => {
         const challenge = await loadChallenge(folder);
-        const { verdict, check, reason } = await lastWorld(folder, startOf(challenge, ending), 20);
+        const { verdict, check, reason } = await lastWorld(
+          folder,
+          starterFileOf(challenge, ending),
+          20,
+        );
         expect(verdict, reason).to.equal('fail');
         expect(Object.keys(challenge.hints), reason).to.include(check);
       });

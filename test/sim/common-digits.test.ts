@@ -1,9 +1,9 @@
 /** Values that have many digits in common: the readings of clocks, and places on a map. */
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { summary } from '../../pkg/cli/view/summary.ts';
+import { runSummary } from '../../pkg/cli/view/summary.ts';
 import { configOf } from '../../pkg/experiments/config/load.ts';
-import { play, type Played } from '../../pkg/lab/play/play.ts';
+import { play, type PlayedRun } from '../../pkg/lab/play/play.ts';
 import { expectTold } from '../support/facts.ts';
 
 const CASES = {
@@ -35,14 +35,14 @@ const CASES = {
 
 for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
   describe(`agreement on ${name}`, () => {
-    let run: Played;
+    let run: PlayedRun;
     before(async () => {
       const config = configOf({ engine: 'sim', ...fields(inputs) }, { folder: '.' });
       run = await play(config, { seed: 1 });
     });
 
     it('tells the values apart in the terminal', () => {
-      const text = summary(run.result, 'here', {
+      const text = runSummary(run.result, 'here', {
         colour: false,
         columns: undefined,
         details: true,

@@ -1,7 +1,7 @@
 /** What users' protocols do too much of is told as their mistake: it neither stops the lab nor hides. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { patience } from '../../pkg/protocol/patience.ts';
+import { userCodeTimeouts } from '../../pkg/protocol/patience.ts';
 import { expectTold, type Fact } from '../support/facts.ts';
 import { protocolRunner, saidBy } from '../support/own-protocol.ts';
 
@@ -104,8 +104,8 @@ describe('a program in another language', () => {
     ['leaves the verdict open on a busy machine', -1, 'unknown'],
   ] as const) {
     it(`that does not answer ${what}`, async () => {
-      const before = { ...patience };
-      Object.assign(patience, { answerMs: 400, load });
+      const before = { ...userCodeTimeouts };
+      Object.assign(userCodeTimeouts, { answerMs: 400, load });
       try {
         const code = ECHO(`    elif event["kind"] == "start":
         import time
@@ -114,7 +114,7 @@ describe('a program in another language', () => {
         expect(saidBy(result, 'no-errors')).to.match(new RegExp(`^${verdict}`));
         expect(result.verdict).to.equal(verdict);
       } finally {
-        Object.assign(patience, before);
+        Object.assign(userCodeTimeouts, before);
       }
     });
   }

@@ -168,15 +168,15 @@ describe('services on simulated machines', () => {
       { args: [] },
     ];
     const answers: unknown[] = [];
-    liar.process.enter(() => {
-      const to = liar.ports.meet(victim.node);
+    liar.process.enqueue(() => {
+      const to = liar.ports.connect(victim.node);
       for (const [i, payload] of bad.entries()) {
         const id = `liar:${i + 1}`;
         const spec = { kind: 'rumor', id, hops: 1, payload } as const;
-        const root = liar.ports.nameOf(liar.ports.self);
+        const root = liar.ports.peerIdOf(liar.ports.self);
         const told = { ...spec, root, ageMs: 0, pushed: true, direct: true, has: [] };
-        liar.process.say(to, { kind: 'gossip', gid: 'all', mode: 'spec', body: spec });
-        liar.process.say(to, { kind: 'gossip', gid: 'all', mode: 'reliable', body: told });
+        liar.process.send(to, { kind: 'gossip', gid: 'all', mode: 'spec', body: spec });
+        liar.process.send(to, { kind: 'gossip', gid: 'all', mode: 'reliable', body: told });
       }
     });
     await cluster.settle();

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorCode } from '../../pkg/core/errors.ts';
-import { localFace } from '../../pkg/runtime/public-types.ts';
+import { asLocalServices } from '../../pkg/runtime/public-types.ts';
 import { SimCluster } from '../support/sim-cluster.ts';
 import { SimulatedCluster } from '../support/services/simulated.ts';
 import { servicesSuite } from '../support/services-suite.ts';
@@ -13,7 +13,7 @@ describe('services in the simulator', () => {
   it('boot eight nodes at the same time, and the next when one of them is there', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
-    const { status } = localFace(sim.start({ ip, port: 0 }).local);
+    const { status } = asLocalServices(sim.start({ ip, port: 0 }).local);
     const bootedAt: number[] = [];
     for (let i = 0; i < 20; i++) {
       status.spawn({ ip, port: 0 }, () => void bootedAt.push(sim.now));
@@ -32,7 +32,7 @@ describe('services in the simulator', () => {
     const next = services.ports.self.port + 1;
     const taken = services.groups.sidOf({ ip, port: next });
     services.groups.put('all', { [taken]: { ip, port: 1 } });
-    const { status } = localFace(services.local);
+    const { status } = asLocalServices(services.local);
     let answer: unknown;
     status.spawn({ ip, port: 0 }, (error, node) => (answer = error ?? node));
     expect(sim.until(() => answer !== undefined)).to.equal(true);
@@ -43,7 +43,7 @@ describe('services in the simulator', () => {
     const sim = new SimCluster({ seed: 1 });
     const ip = '10.0.0.1';
     const services = sim.start({ ip, port: 0 });
-    const { status } = localFace(services.local);
+    const { status } = asLocalServices(services.local);
     const answers: string[] = [];
     for (let i = 0; i < 20; i++) {
       status.spawn({ ip, port: 0 }, (error) => {

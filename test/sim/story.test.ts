@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { outcomeOf, STORY } from '../../pkg/web/play/story-scenes.ts';
+import { sceneOutcomeText, STORY } from '../../pkg/web/play/story-scenes.ts';
 import { simulate } from '../../pkg/web/simulate.ts';
 
 const HONEST_INPUTS_END = 0.9;
@@ -14,7 +14,7 @@ async function facts() {
       const honest = result.nodes.filter(({ fate }) => fate !== 'byzantine');
       const decisions = honest.flatMap(({ decision }) => decision ?? []).map(Number);
       return {
-        told: outcomeOf(scene, stage),
+        told: sceneOutcomeText(scene, stage),
         isGood: scene.isGood,
         verdict: page.verdict,
         liars: result.nodes.length - honest.length,

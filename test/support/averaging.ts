@@ -3,7 +3,7 @@ import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Fact } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import { linkRules } from '../../pkg/faults/link-rules.ts';
-import { Averaging, type AveragingMode } from '../../pkg/gossip/averaging/averaging.ts';
+import { GossipAveraging, type AveragingMode } from '../../pkg/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
@@ -31,7 +31,7 @@ export type Figure =
 
 export class AveragingRig {
   readonly inputs: readonly number[];
-  readonly processes: readonly Averaging[];
+  readonly processes: readonly GossipAveraging[];
   readonly facts: { readonly node: NodeId; readonly at: number; readonly fact: Fact }[] = [];
   readonly crashed = new Set<number>();
   readonly #network: SimNetwork<AveragingMessage>;
@@ -51,7 +51,7 @@ export class AveragingRig {
     });
     this.processes = ids.map(
       (self, index) =>
-        new Averaging({
+        new GossipAveraging({
           mode,
           self,
           value: this.inputs[index]!,

@@ -1,6 +1,6 @@
 /** What the report says of a run that is given by its history and messages. */
 import { expect } from 'chai';
-import type { Json, JsonObject } from '../../pkg/maelstrom/json.ts';
+import type { BigJson, BigJsonObject } from '../../pkg/maelstrom/json.ts';
 import { checkAvailability, checkStats } from '../../pkg/maelstrom/workbench/results.ts';
 import { checkCounter } from '../../pkg/maelstrom/workbench/checkers/counter.ts';
 import { checkEcho } from '../../pkg/maelstrom/workbench/checkers/echo.ts';
@@ -33,7 +33,7 @@ export function linesFor(
     history,
     messages = [],
     more = {},
-  }: { history: OperationHistory; messages?: readonly Sent[]; more?: JsonObject },
+  }: { history: OperationHistory; messages?: readonly Sent[]; more?: BigJsonObject },
 ): readonly string[] {
   const checks = {
     workload: CHECKERS[workload]?.(history) ?? { 'valid?': true },
@@ -62,7 +62,7 @@ export function call(
   node: string,
   f: string,
   [from, to]: readonly [number, number],
-  [asked, answered]: readonly [Json, Json],
+  [asked, answered]: readonly [BigJson, BigJson],
   more: Partial<Step> = {},
 ): readonly Step[] {
   const process = Number(node.slice(1));

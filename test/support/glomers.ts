@@ -4,11 +4,11 @@ import { GLOMERS } from '../../pkg/maelstrom/glomers/registry.ts';
 import type { Program } from '../../pkg/maelstrom/node/node.ts';
 import { runVirtual } from '../../pkg/maelstrom/virtual-nodes.ts';
 import { checkAvailability } from '../../pkg/maelstrom/workbench/results.ts';
-import { operationsIn } from '../../pkg/maelstrom/workbench/checkers/net.ts';
+import { countInvocations } from '../../pkg/maelstrom/workbench/checkers/net.ts';
 import type { OperationHistory } from '../../pkg/maelstrom/workbench/history.ts';
 import type { MessageJournal } from '../../pkg/maelstrom/workbench/journal.ts';
 import type { TestSettings } from '../../pkg/maelstrom/workbench/settings.ts';
-import { workloadNamed } from '../../pkg/maelstrom/workbench/workloads/registry.ts';
+import { findWorkload } from '../../pkg/maelstrom/workbench/workloads/registry.ts';
 
 export interface GlomerRun {
   readonly history: OperationHistory;
@@ -59,7 +59,7 @@ export function runGlomer(
     readonly workersPerNode?: number;
   },
 ): GlomerRun {
-  const workload = workloadNamed(workloadName);
+  const workload = findWorkload(workloadName);
   if (workload === undefined) throw new Error(`there is no workload ${workloadName}`);
   const all: TestSettings = {
     ...SETTINGS,
@@ -71,7 +71,7 @@ export function runGlomer(
   const { session, nodes } = runVirtual(program, all, workload);
   expect(session.outcome).to.deep.equal({ kind: 'completed' });
   const { history } = session.history;
-  const { servers, dropped } = session.recorder.statistics(operationsIn(history));
+  const { servers, dropped } = session.recorder.statistics(countInvocations(history));
   return {
     history,
     journal: session.recorder.journal(),

@@ -1,5 +1,5 @@
 /** Histories of a workbench, written short. */
-import type { Json } from '../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../pkg/maelstrom/json.ts';
 import type {
   OperationHistory,
   Op,
@@ -12,9 +12,9 @@ export interface Step {
   readonly process: ProcessId;
   readonly type: OpType;
   readonly f: string;
-  readonly value?: Json;
+  readonly value?: BigJson;
   readonly ms?: number;
-  readonly error?: Json;
+  readonly error?: BigJson;
   readonly final?: true;
   readonly node?: string;
 }
@@ -30,7 +30,7 @@ export function historyOf(steps: readonly Step[]): OperationHistory {
 
 /** One after the other: each call is invoked and ends before the next; `[process, f, asked, answered]`. */
 export function sequence(
-  calls: readonly (readonly [process: number, f: string, asked: Json, answered?: Json])[],
+  calls: readonly (readonly [process: number, f: string, asked: BigJson, answered?: BigJson])[],
 ): readonly Step[] {
   return calls.flatMap(([process, f, asked, answered]): Step[] => [
     { process, type: 'invoke', f, value: asked },

@@ -11,11 +11,11 @@
  * what happens to one factor in the product can happen to it alone, and is explored here.
  */
 import {
-  buried,
-  hear,
-  hearOfSelf,
+  deadClaim,
+  applyClaim,
+  applyClaimAboutSelf,
   isLiving,
-  suspected,
+  suspectClaim,
   type MemberClaim,
   type MemberState,
 } from '../../pkg/membership/record.ts';
@@ -69,12 +69,12 @@ export function bit(code: Code): number {
 
 /** What an observer believes after hearing a claim. */
 export function heardBy(view: Code, heard: Code): Code {
-  return codeOf(hear(view === NOTHING ? undefined : claimOf(view), claimOf(heard)).known);
+  return codeOf(applyClaim(view === NOTHING ? undefined : claimOf(view), claimOf(heard)).known);
 }
 
 /** What the subject claims after hearing a claim about itself. */
 export function heardBySubject(own: Code, heard: Code): Code {
-  return own === NOTHING ? own : codeOf(hearOfSelf(claimOf(own), claimOf(heard)).known);
+  return own === NOTHING ? own : codeOf(applyClaimAboutSelf(claimOf(own), claimOf(heard)).known);
 }
 
 export function claimsIn(said: number): readonly Code[] {
@@ -122,7 +122,7 @@ function observerSteps(state: MachineState, observer: 0 | 1): readonly Step[] {
   steps.push({ name: 'starts anew', to: to(NOTHING) });
   const claim = claimOf(view);
   if (claim.state === 'alive') {
-    steps.push({ name: 'accuses', to: to(codeOf(suspected(claim))), observer });
+    steps.push({ name: 'accuses', to: to(codeOf(suspectClaim(claim))), observer });
   }
   if (claim.state === 'suspect') steps.push({ name: 'buries', to: to(endOf(view)), observer });
   return steps;
@@ -149,7 +149,7 @@ export function detected(state: MachineState): MachineState {
 }
 
 function endOf(view: Code): Code {
-  return view !== NOTHING && isLiving(claimOf(view)) ? codeOf(buried(claimOf(view))) : view;
+  return view !== NOTHING && isLiving(claimOf(view)) ? codeOf(deadClaim(claimOf(view))) : view;
 }
 
 /** Every reachable state, each once. @param visit Is told each step, also to states that are known. */

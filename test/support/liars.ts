@@ -4,7 +4,7 @@ import type { AgreementMessage } from '../../pkg/agreement/message.ts';
 import type { Model } from '../../pkg/agreement/plan.ts';
 import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import { Random } from '../../pkg/core/random.ts';
-import type { Sides, Tongue } from '../../pkg/faults/adversaries/adversary.ts';
+import type { Sides, LiarBehaviour } from '../../pkg/faults/adversaries/adversary.ts';
 import type { LiarName } from '../../pkg/faults/adversaries/names.ts';
 import { LIARS } from '../../pkg/faults/adversaries/registry.ts';
 import { Knowledge } from '../../pkg/faults/knowledge.ts';
@@ -28,7 +28,7 @@ export interface Stage<V> {
 }
 
 /** A liar, n9, that has heard these values. */
-export function liar<V>(name: LiarName, stage: Stage<V>): Tongue<Message> {
+export function liar<V>(name: LiarName, stage: Stage<V>): LiarBehaviour<Message> {
   const {
     arithmetic,
     values,
@@ -45,7 +45,7 @@ export function liar<V>(name: LiarName, stage: Stage<V>): Tongue<Message> {
     knowledge.observe(n(index + 1), 0, { round: 0, value });
   }
   const random = Random.fromSeed(seed);
-  return LIARS[name].begin({
+  return LIARS[name].create({
     self: n(9),
     lens,
     knowledge,
@@ -69,6 +69,6 @@ export const init = (round = 0): Message => ({ kind: 'init', origin: n(9), round
 
 /** What a liar in doubles tells one node in place of 0.25. */
 export function told(name: LiarName, values: readonly number[], to: NodeId, seed = 1): unknown {
-  const [said] = liar(name, { arithmetic: float, values, seed }).say(to, value(0.25));
+  const [said] = liar(name, { arithmetic: float, values, seed }).send(to, value(0.25));
   return said !== undefined && 'value' in said ? said.value : undefined;
 }

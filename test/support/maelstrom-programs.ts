@@ -1,5 +1,5 @@
 /** Simulated nodes for each workload that share one state, and so are right unless told otherwise. */
-import type { Json } from '../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../pkg/maelstrom/json.ts';
 import type { Body, Message } from '../../pkg/maelstrom/message.ts';
 import type { NodeProgram } from './maelstrom-session.ts';
 
@@ -15,8 +15,8 @@ export function ids(repeatAfter = Infinity): NodeProgram {
 }
 
 /** One set for all. @param loses Which additions are acknowledged and forgotten. */
-export function sets(loses: (element: Json) => boolean = () => false): NodeProgram {
-  const elements: Json[] = [];
+export function sets(loses: (element: BigJson) => boolean = () => false): NodeProgram {
+  const elements: BigJson[] = [];
   return answering((body) => {
     if (body.type === 'read') return { type: 'read_ok', value: [...elements] };
     const element = body['element'] ?? null;
@@ -37,13 +37,13 @@ export function sums(factor = 1): NodeProgram {
 
 /** One map for all. @param stale Which reads, by their number, are answered with what was there before. */
 export function registers(stale: (read: number) => boolean = () => false): NodeProgram {
-  const values = new Map<Json, Json[]>();
+  const values = new Map<BigJson, BigJson[]>();
   let reads = 0;
   return answering((body) => {
     const { key = null, value = null, from, to = null } = body;
     const versions = values.get(key) ?? [];
     const current = versions.at(-1);
-    const write = (written: Json): void => void values.set(key, [...versions, written]);
+    const write = (written: BigJson): void => void values.set(key, [...versions, written]);
     switch (body.type) {
       case 'write':
         write(value);
@@ -65,9 +65,9 @@ export function registers(stale: (read: number) => boolean = () => false): NodeP
 
 /** One map for all, transactions one after the other. @param forgets Which writes have no effect. */
 export function transactions(forgets: (write: number) => boolean = () => false): NodeProgram {
-  const values = new Map<Json, Json>();
+  const values = new Map<BigJson, BigJson>();
   let writes = 0;
-  const apply = ([f, key = null, value = null]: readonly Json[]): Json => {
+  const apply = ([f, key = null, value = null]: readonly BigJson[]): BigJson => {
     const current = values.get(key) ?? null;
     if (f === 'r') return ['r', key, current];
     const list = Array.isArray(current) ? current : [];
@@ -77,13 +77,13 @@ export function transactions(forgets: (write: number) => boolean = () => false):
   };
   return answering((body) => ({
     type: 'txn_ok',
-    txn: (body['txn'] as readonly (readonly Json[])[]).map(apply),
+    txn: (body['txn'] as readonly (readonly BigJson[])[]).map(apply),
   }));
 }
 
 /** One set of logs for all. @param loses Which messages are acknowledged and forgotten. */
 export function logs(loses: (sent: number) => boolean = () => false): NodeProgram {
-  const messages = new Map<string, [number, Json][]>();
+  const messages = new Map<string, [number, BigJson][]>();
   const committed = new Map<string, number>();
   let sent = 0;
   const from = ([key, offset]: readonly [string, number]) =>

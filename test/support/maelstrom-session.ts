@@ -5,7 +5,7 @@ import { Session } from '../../pkg/maelstrom/workbench/session.ts';
 import type { NodePort, SessionObserver } from '../../pkg/maelstrom/workbench/session-events.ts';
 import type { TestSettings } from '../../pkg/maelstrom/workbench/settings.ts';
 import type { CheckResult } from '../../pkg/maelstrom/workbench/verdict.ts';
-import { workloadNamed } from '../../pkg/maelstrom/workbench/workloads/registry.ts';
+import { findWorkload } from '../../pkg/maelstrom/workbench/workloads/registry.ts';
 import type { Workload } from '../../pkg/maelstrom/workbench/workloads/workload.ts';
 
 /** What a simulated node may do. */
@@ -54,7 +54,7 @@ export function nodeNames(n: number): string[] {
 }
 
 export function workload(name: string): Workload {
-  const found = workloadNamed(name);
+  const found = findWorkload(name);
   if (found === undefined) throw new RangeError(name);
   return found;
 }
@@ -79,7 +79,7 @@ class SimulatedNodes implements NodePort {
       send,
       reply: ({ src, body: { msg_id: asked } }, body) =>
         send(src, asked === undefined ? body : { ...body, in_reply_to: asked }),
-      exit: (why) => this.session?.nodeEnded(id, why),
+      exit: (why) => this.session?.nodeFailed(id, why),
     };
     const program = this.#program(handle);
     this.#handlers.set(id, (message) => {

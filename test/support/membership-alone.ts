@@ -4,12 +4,17 @@ import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import { Membership } from '../../pkg/membership/membership.ts';
-import type { MembershipMessage, Purpose, Standing, Update } from '../../pkg/membership/message.ts';
+import type {
+  MembershipMessage,
+  MessageHeader,
+  MemberStatus,
+  MemberUpdate,
+} from '../../pkg/membership/message.ts';
 import { MEMBERSHIP_DEFAULTS, type MembershipSettings } from '../../pkg/membership/settings.ts';
 import { idOf } from './membership.ts';
 
 /** What others claim of themselves. */
-export const ME: Standing = { state: 'alive', incarnation: 7, info: { port: 2 } };
+export const ME: MemberStatus = { state: 'alive', incarnation: 7, info: { port: 2 } };
 
 /** Everything that it says and asks for can be looked at. It is `n1`, in incarnation 5. */
 export class Alone {
@@ -44,7 +49,12 @@ export class Alone {
     return this.command('join', { members: ids.map((id) => ({ id, info: { of: id } })) });
   }
 
-  hears(from: NodeId, purpose: Purpose, updates: readonly Update[] = [], me = ME): this {
+  hears(
+    from: NodeId,
+    purpose: MessageHeader,
+    updates: readonly MemberUpdate[] = [],
+    me = ME,
+  ): this {
     return this.step({ kind: 'message', from, body: { ...purpose, me, updates } });
   }
 
@@ -97,12 +107,12 @@ export class Alone {
 }
 
 /** `says(n2, 'suspect@5', [n3])`: a claim about n2. */
-export const says = (id: NodeId, words: string, by: readonly NodeId[] = []): Update => {
+export const says = (id: NodeId, words: string, by: readonly NodeId[] = []): MemberUpdate => {
   const [state, incarnation] = words.split('@');
   const info = { of: id };
   return {
     id,
-    state: state as Update['state'],
+    state: state as MemberUpdate['state'],
     incarnation: Number(incarnation),
     info,
     ageMs: 0,

@@ -4,7 +4,7 @@
  */
 import { expect } from 'chai';
 import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
-import { deceiversOf } from '../../pkg/agreement/deceivers.ts';
+import { byzantineNodesOf } from '../../pkg/agreement/deceivers.ts';
 import type { AgreementMessage } from '../../pkg/agreement/message.ts';
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
 import { agreementProcess } from '../../pkg/agreement/protocol.ts';
@@ -16,7 +16,7 @@ import type { LiarName } from '../../pkg/faults/adversaries/names.ts';
 import { linkRules, type LinkRule, type NetworkFaults } from '../../pkg/faults/link-rules.ts';
 import { Host } from '../../pkg/host/host.ts';
 import type { Transport, TransportHandlers } from '../../pkg/host/transport.ts';
-import { lying } from '../../pkg/experiments/agreement/node-program.ts';
+import { lyingProcess } from '../../pkg/experiments/agreement/node-program.ts';
 import { TRACE_VERSION, type TraceRecord } from '../../pkg/trace/record.ts';
 import { Recorder } from '../../pkg/trace/recorder.ts';
 import { EventQueue } from './event-queue.ts';
@@ -184,7 +184,7 @@ class Experiment {
     const honest = agreementProcess(id, plan);
     if (!plan.liars.includes(id)) return wrap?.(honest, id) ?? honest;
     const random = this.#random.fork(`liar:${id}`);
-    return lying(honest, { self: id, plan, adversary: { strategy }, random });
+    return lyingProcess(honest, { self: id, plan, adversary: { strategy }, random });
   }
 
   /** In order between two nodes, never paused: hosts of this rig are always fast enough. */
@@ -209,7 +209,7 @@ class Experiment {
   }
 
   #observe(id: NodeId, round: unknown, value: unknown): void {
-    if (deceiversOf(this.#options.plan).includes(id)) return;
+    if (byzantineNodesOf(this.#options.plan).includes(id)) return;
     this.#oracle.observe(id, Number(round), value);
     this.#askOracle(Number(round));
   }
@@ -247,7 +247,7 @@ class Experiment {
   /** The honest nodes that are alive. */
   #living(): readonly NodeId[] {
     const { plan } = this.#options;
-    return plan.ids.filter((id) => !this.#dead.has(id) && !deceiversOf(plan).includes(id));
+    return plan.ids.filter((id) => !this.#dead.has(id) && !byzantineNodesOf(plan).includes(id));
   }
 
   #complete(): boolean {

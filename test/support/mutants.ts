@@ -2,7 +2,7 @@
 import { float } from '../../pkg/agreement/arithmetic.ts';
 import { AsyncEngine } from '../../pkg/agreement/async-engine.ts';
 import type { EngineOptions } from '../../pkg/agreement/round-engine.ts';
-import type { Heard } from '../../pkg/agreement/inbox.ts';
+import type { ReceivedValue } from '../../pkg/agreement/inbox.ts';
 import type { AgreementMessage } from '../../pkg/agreement/message.ts';
 import type { AgreementPlan, AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { SyncEngine } from '../../pkg/agreement/sync-engine.ts';
@@ -30,42 +30,42 @@ class WrongFault extends AsyncEngine<number> {
     this.#others = ids.length - f - 1;
   }
 
-  protected override gather(own: number): readonly Heard<number>[] | undefined {
+  protected override gather(own: number): readonly ReceivedValue<number>[] | undefined {
     if (this.inbox.size < this.#others) return undefined;
     return [[this.self, own], ...this.inbox.take(this.#others)];
   }
 
-  protected override expectations(): Json {
-    return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.listed(heard)]);
+  protected override inboxFingerprint(): Json {
+    return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.valuesToJson(heard)]);
   }
 }
 
 /** Builds its next value from another list of values. */
 class WrongList extends AsyncEngine<number> {
-  readonly #change: (heard: readonly Heard<number>[]) => readonly Heard<number>[];
+  readonly #change: (heard: readonly ReceivedValue<number>[]) => readonly ReceivedValue<number>[];
 
   constructor(
     options: Options,
-    change: (heard: readonly Heard<number>[]) => readonly Heard<number>[],
+    change: (heard: readonly ReceivedValue<number>[]) => readonly ReceivedValue<number>[],
   ) {
     super(options);
     this.#change = change;
   }
 
-  protected override gather(own: number): readonly Heard<number>[] | undefined {
+  protected override gather(own: number): readonly ReceivedValue<number>[] | undefined {
     const heard = super.gather(own);
     return heard === undefined ? undefined : this.#change(heard);
   }
 
   /** The change may go by the order of arrival. */
-  protected override expectations(): Json {
-    return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.listed(heard)]);
+  protected override inboxFingerprint(): Json {
+    return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.valuesToJson(heard)]);
   }
 }
 
 /** Does not wait for the end of a synchronous round. */
 class Hasty extends SyncEngine<number> {
-  protected override gather(own: number): readonly Heard<number>[] | undefined {
+  protected override gather(own: number): readonly ReceivedValue<number>[] | undefined {
     return this.inbox.size === 0 ? undefined : [[this.self, own], ...this.inbox.take(1)];
   }
 }
@@ -104,7 +104,7 @@ const wrongFault =
     new WrongFault(optionsOf(self, plan), by);
 
 const wrongList =
-  (change: (heard: readonly Heard<number>[]) => readonly Heard<number>[]): Mutant =>
+  (change: (heard: readonly ReceivedValue<number>[]) => readonly ReceivedValue<number>[]): Mutant =>
   (self, plan) =>
     new WrongList(optionsOf(self, plan), change);
 

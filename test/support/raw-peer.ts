@@ -2,19 +2,19 @@
 import type { Socket } from 'node:net';
 import { nodeId } from '../../pkg/core/ids.ts';
 import { FRAME } from '../../pkg/net/frames.ts';
-import { Dialer, freshText, readRefusal } from '../../pkg/net/handshake.ts';
+import { DialerHandshake, randomToken, parseRefusal } from '../../pkg/net/handshake.ts';
 import { PLAIN_SOCKETS } from '../../pkg/net/sockets.ts';
 import type { SecurityMode } from '../../pkg/net/security-mode.ts';
 import { tlsSockets } from '../../pkg/net/tls-sockets.ts';
 import { FrameDecoder, HEADER_BYTES, writeHeader } from '../../pkg/wire/frame.ts';
 import type { TestNode } from './test-node.ts';
 
-const SESSION = freshText();
+const SESSION = randomToken();
 
 export class RawPeer {
   readonly id = nodeId('n1');
   readonly #socket: Socket;
-  readonly #dialer: Dialer;
+  readonly #dialer: DialerHandshake;
   readonly #frames: { type: number; payload: Buffer }[] = [];
   #wake = (): void => {};
 
@@ -22,7 +22,7 @@ export class RawPeer {
   constructor(node: TestNode, mode: SecurityMode = 'auth') {
     const secret = mode === 'off' ? '' : 'known to the run';
     const self = { id: this.id, run: 'test', mode, secret };
-    this.#dialer = new Dialer(self, node.id, SESSION);
+    this.#dialer = new DialerHandshake(self, node.id, SESSION);
     const sockets = mode === 'tls' ? tlsSockets(secret) : PLAIN_SOCKETS;
     this.#socket = sockets.connect(node.mesh.address);
     const decoder = new FrameDecoder(65_536);
@@ -68,7 +68,7 @@ export class RawPeer {
   /** @returns the code of the refusal that comes next. */
   async refusal(): Promise<string> {
     const { type, payload } = await this.next();
-    return type === FRAME.refuse ? readRefusal(payload).code : `a frame of type ${type}`;
+    return type === FRAME.refuse ? parseRefusal(payload).code : `a frame of type ${type}`;
   }
 
   /** The count of the acknowledgement that comes next. */

@@ -3,7 +3,7 @@ import { millis, nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Effect } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import {
-  Reliable,
+  ReliableGossip,
   type ReliableMessage,
   type ReliableOptions,
 } from '../../pkg/gossip/reliable/reliable.ts';
@@ -12,11 +12,11 @@ export const [A, B, C, D] = ['a', 'b', 'c', 'd'].map(nodeId) as [NodeId, NodeId,
 
 /** The process of node `a`, which knows `b` and `c`. */
 export class ReliableBench {
-  readonly process: Reliable;
+  readonly process: ReliableGossip;
   now = 0;
 
   constructor(options: Partial<ReliableOptions> = {}) {
-    this.process = new Reliable({
+    this.process = new ReliableGossip({
       self: A,
       origin: 'a',
       peers: [A, B, C],

@@ -27,7 +27,7 @@ const [N2, N5, N6, N7] = ['n2', 'n5', 'n6', 'n7'].map(nodeId) as [never, never, 
  */
 function delays({ from, to }: Link, random: Random): readonly LinkRule[] {
   const stream = random.fork(`link:${from}>${to}`).fork('delay');
-  return [{ judge: (copies) => copies.map((hold) => millis(hold + stream.uniform(0, 20))) }];
+  return [{ apply: (copies) => copies.map((hold) => millis(hold + stream.uniform(0, 20))) }];
 }
 
 export function scenario(options: Omit<MemoryRunOptions, 'seed'> & { seed?: number }): Scenario {

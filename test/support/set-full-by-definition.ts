@@ -1,9 +1,9 @@
 /** The definition of set-full of `jepsen.checker/set-full`, slowly: every element looks at every read. */
-import type { Json } from '../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../pkg/maelstrom/json.ts';
 import { callsOf, type OperationHistory, type Op } from '../../pkg/maelstrom/workbench/history.ts';
 
 export interface ElementFate {
-  readonly element: Json;
+  readonly element: BigJson;
   readonly outcome: 'stable' | 'lost' | 'never-read';
   readonly latencyMs: number | undefined;
 }
@@ -21,7 +21,7 @@ export function setFullByDefinition(
     .map(({ invoke: begun, completion: ended }): ElementFate => {
       const element = begun.value;
       const after = reads.filter(({ completion }) => completion.index > begun.index);
-      const has = (read: Op): boolean => (read.value as readonly Json[]).includes(element);
+      const has = (read: Op): boolean => (read.value as readonly BigJson[]).includes(element);
       const present = after.filter(({ completion }) => has(completion));
       const absent = after.filter(({ completion }) => !has(completion)).map(({ invoke }) => invoke);
       const known = [...(ended?.type === 'ok' ? [ended] : []), ...present.map((r) => r.completion)]

@@ -2,7 +2,7 @@
 import type { Model, RuleName, AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare } from '../../pkg/agreement/rational.ts';
 import type { Rational } from '../../pkg/agreement/rational.ts';
-import { largestTolerable } from '../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults } from '../../pkg/agreement/resilience.ts';
 
 export function setting(model: Model, rule: RuleName, n: number, f: number): AgreementSetting {
   return { model, rule, n, f };
@@ -33,7 +33,7 @@ export const PLAIN_MODELS = [
 /** Every setting inside the model with at least one fault and at most `nMax` nodes. */
 export function settingsUpTo(nMax: number, model: Model, rule: RuleName): AgreementSetting[] {
   return Array.from({ length: nMax }, (_, index) => index + 1).flatMap((n) =>
-    Array.from({ length: largestTolerable(model, n, 'rounds') }, (__, index) =>
+    Array.from({ length: maxTolerableFaults(model, n, 'rounds') }, (__, index) =>
       setting(model, rule, n, index + 1),
     ),
   );

@@ -1,17 +1,17 @@
 /** Users' code that hangs on purpose: tests of it would wait for seconds each until it is given up. */
 import { after, before } from 'mocha';
-import { patience } from '../../pkg/protocol/patience.ts';
+import { userCodeTimeouts } from '../../pkg/protocol/patience.ts';
 
 /**
  * Gives up code soon in all tests of the suite that calls it, as long as it runs in this thread. All of it should hang:
  * on a busy machine other code may take that long.
  */
 export function losePatienceSoon(): void {
-  const usual = { ...patience };
+  const usual = { ...userCodeTimeouts };
   before(() => {
-    Object.assign(patience, { stepMs: 300, answerMs: 500 });
+    Object.assign(userCodeTimeouts, { stepMs: 300, answerMs: 500 });
   });
   after(() => {
-    Object.assign(patience, usual);
+    Object.assign(userCodeTimeouts, usual);
   });
 }

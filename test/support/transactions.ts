@@ -1,12 +1,12 @@
 /** Histories of transactions, written short, and stores that keep more or less of what they promise. */
-import type { Json } from '../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../pkg/maelstrom/json.ts';
 import type { Random } from '../../pkg/core/random.ts';
 import type { OperationHistory } from '../../pkg/maelstrom/workbench/history.ts';
 import { historyOf, type Step } from './histories.ts';
 
 /** `r x 1` reads 1 in x, `r x 1,2` the list of both, `r x _` nothing; `a x 3` appends, `w x 3` writes. */
-export function microOps(text: string): readonly Json[] {
-  return text.split(/\s*;\s*/).map((step): Json => {
+export function microOps(text: string): readonly BigJson[] {
+  return text.split(/\s*;\s*/).map((step): BigJson => {
     const [f = '', key = '', value = ''] = step.split(/\s+/);
     if (f !== 'r') return [f === 'a' ? 'append' : f, key, Number(value)];
     if (value === '_') return ['r', key, null];
@@ -15,9 +15,9 @@ export function microOps(text: string): readonly Json[] {
 }
 
 /** As `microOps`, but all reads are of lists. */
-export function listOps(text: string): readonly Json[] {
+export function listOps(text: string): readonly BigJson[] {
   return microOps(text).map((op) => {
-    const [f, key, value] = op as readonly Json[];
+    const [f, key, value] = op as readonly BigJson[];
     return f === 'r' && typeof value === 'number' ? ['r', key ?? null, [value]] : op;
   });
 }
@@ -28,7 +28,7 @@ function list(value: string): readonly number[] {
 
 /** All at the same time: every transaction begins before any ends. */
 export function concurrent(
-  transactions: readonly (readonly Json[])[],
+  transactions: readonly (readonly BigJson[])[],
   ends: readonly Step['type'][] = [],
 ): OperationHistory {
   const invokes = transactions.map((value, process): Step => ({
@@ -48,7 +48,7 @@ export function concurrent(
 
 /** One after the other. @param process Which process runs the i-th. */
 export function oneByOne(
-  transactions: readonly (readonly Json[])[],
+  transactions: readonly (readonly BigJson[])[],
   process: (i: number) => number = (i) => i,
 ): OperationHistory {
   return historyOf(
@@ -59,34 +59,34 @@ export function oneByOne(
   );
 }
 
-function unanswered(transaction: readonly Json[]): readonly Json[] {
+function unanswered(transaction: readonly BigJson[]): readonly BigJson[] {
   return transaction.map((op) => {
-    const [f = null, key = null, value = null] = op as readonly Json[];
+    const [f = null, key = null, value = null] = op as readonly BigJson[];
     return [f, key, f === 'r' ? null : value];
   });
 }
 
-type Store = Map<string, Json>;
+type Store = Map<string, BigJson>;
 
-function nameOf(key: Json): string {
+function nameOf(key: BigJson): string {
   return JSON.stringify(key);
 }
 
-function keyIn(op: Json): string {
-  return nameOf((op as readonly Json[])[1] ?? null);
+function keyIn(op: BigJson): string {
+  return nameOf((op as readonly BigJson[])[1] ?? null);
 }
 
 /** Runs a transaction on a copy of a store and gives the copy, and the transaction with its answers. */
 function run(
-  transaction: readonly Json[],
+  transaction: readonly BigJson[],
   store: Store,
-): { answered: readonly Json[]; after: Store } {
+): { answered: readonly BigJson[]; after: Store } {
   const after = new Map(store);
-  const answered = transaction.map((op): Json => {
-    const [f = null, key = null, value = null] = op as readonly Json[];
+  const answered = transaction.map((op): BigJson => {
+    const [f = null, key = null, value = null] = op as readonly BigJson[];
     const before = after.get(nameOf(key)) ?? null;
     if (f === 'r') return [f, key, before];
-    const next = f === 'w' ? value : [...((before ?? []) as readonly Json[]), value];
+    const next = f === 'w' ? value : [...((before ?? []) as readonly BigJson[]), value];
     after.set(nameOf(key), next);
     return op;
   });
@@ -112,7 +112,7 @@ export function simulate(
   let begun = 0;
   let commits = 0;
   const lastWrite = new Map<string, number>();
-  const commit = (writes: readonly Json[]): void => {
+  const commit = (writes: readonly BigJson[]): void => {
     commits += 1;
     const { after } = run(writes, store);
     for (const op of writes) lastWrite.set(keyIn(op), commits);
@@ -149,16 +149,16 @@ export function simulate(
   return historyOf(steps);
 }
 
-function reads(op: Json): boolean {
-  return (op as readonly Json[])[0] === 'r';
+function reads(op: BigJson): boolean {
+  return (op as readonly BigJson[])[0] === 'r';
 }
 
-function readsFirst(transaction: readonly Json[]): readonly Json[] {
+function readsFirst(transaction: readonly BigJson[]): readonly BigJson[] {
   return [...transaction.filter(reads), ...transaction.filter((op) => !reads(op))];
 }
 
 interface OpenTransaction {
-  readonly asked: readonly Json[];
+  readonly asked: readonly BigJson[];
   readonly snapshot: Store;
   readonly began: number;
 }
@@ -173,9 +173,9 @@ function mixed(random: Random, a: Store, b: Store): Store {
   );
 }
 
-function draw(random: Random, write: 'append' | 'w', number: number): readonly Json[] {
+function draw(random: Random, write: 'append' | 'w', number: number): readonly BigJson[] {
   const length = 1 + random.integer(4);
-  return Array.from({ length }, (_, i): Json => {
+  return Array.from({ length }, (_, i): BigJson => {
     const key = random.integer(3);
     return random.chance(0.5) ? ['r', key, null] : [write, key, number * 4 + i + 1];
   });

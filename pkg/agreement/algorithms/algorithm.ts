@@ -34,7 +34,7 @@ export interface Algorithm {
    * Whether a node that lacks a message requests it, and resends its own. Such algorithms tolerate lost messages
    * and restarted nodes.
    */
-  readonly asksAgain: boolean;
+  readonly retransmits: boolean;
   /** The supported ways of averaging; the first is the default. */
   readonly rules: readonly [RuleName, ...RuleName[]];
   /**
@@ -54,7 +54,7 @@ export interface Algorithm {
    * How many values the next value must be computed from, and whether the node's own must be among them.
    * @param senders How many other nodes send to this node: fewer than n - 1 on an incomplete graph.
    */
-  heard(
+  valuesUsed(
     setting: AgreementSetting,
     senders: number,
   ): { readonly least: number; readonly most: number; readonly own: boolean };
@@ -85,7 +85,7 @@ export interface Algorithm {
    * Present when only the spread after R rounds is bounded, by `factor`^R times the spread of the inputs. A
    * single round that begins with a smaller spread may widen it.
    */
-  readonly fromTheStart?: true;
+  readonly boundsWholeRunOnly?: true;
   /**
    * Present when a run does better than its rounds one by one, because each fault can do harm only once: the
    * largest possible spread(after R rounds) / spread(before the first) for R = 1, 2, ...; the last is 0.
@@ -94,12 +94,12 @@ export interface Algorithm {
   /** How many messages all nodes together send in a round without faults. With `amplifiesEchoes` it is the minimum. */
   messagesPerRound(setting: AgreementSetting): number;
   /** Set when nodes also repeat what enough others have sent, so that a round may take more messages. */
-  readonly echoesMore?: true;
+  readonly amplifiesEchoes?: true;
   readonly page: AlgorithmDoc;
 }
 
 /** Whether the algorithm supports a rule. A user-defined rule may take the place of the mean. */
-export function knowsRule({ rules, specialMean }: Algorithm, rule: RuleName): boolean {
+export function supportsRule({ rules, specialMean }: Algorithm, rule: RuleName): boolean {
   return rule === 'own' ? rules.includes('mean') && specialMean !== true : rules.includes(rule);
 }
 

@@ -11,14 +11,14 @@ export const syncCrash: Algorithm = {
   source: 'Dolev et al. 1986; factors of crash rounds: exhaustive search',
   timing: 'synchronous',
   tolerates: 'crashes',
-  asksAgain: false,
+  retransmits: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
   // With n > 2f, `local` would work if a node with m values trimmed only the f - (n - m) values that others may
   // still miss. Round 0 trims f instead, as `Algorithm.trim` describes: that is simpler, but needs more nodes.
   nodesPerFault: (stop) => (stop === 'local' ? 3 : 1),
   quorum: ({ n }) => n,
-  heard: ({ n }) => ({ least: 1, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: ({ f }, estimating) => (estimating ? f : 0),
   // f is the number of values in which two nodes may differ.
@@ -45,13 +45,13 @@ export const syncOmission: Algorithm = {
     'Fekete 1990 (omissions allow twice the reduction of lies); Azadmanesh and Kieckhafer 2000',
   timing: 'synchronous',
   tolerates: 'omissions',
-  asksAgain: false,
+  retransmits: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 2,
   condition: omissionResilience,
   quorum: ({ n }) => n,
-  heard: ({ n }) => ({ least: 1, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: () => 0,
   selectStep: ({ f }) => f,
@@ -94,12 +94,12 @@ export const syncByzantine: Algorithm = {
   source: 'Dolev et al. 1986; Welch, Lynch 1988 (midpoint)',
   timing: 'synchronous',
   tolerates: 'lies',
-  asksAgain: false,
+  retransmits: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds', 'local'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
-  heard: ({ n }) => ({ least: n, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: n, most: n, own: true }),
   missing: 'own',
   trim: ({ f }) => f,
   selectStep: ({ f }) => f,
@@ -130,16 +130,16 @@ export const syncMixed: Algorithm = {
   source: 'Kieckhafer, Azadmanesh 1994',
   timing: 'synchronous',
   tolerates: 'lies',
-  asksAgain: false,
+  retransmits: false,
   rules: ['select', 'mean', 'midpoint', 'median'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   condition: mixedResilience,
   quorum: ({ n }) => n,
-  heard: ({ n }) => ({ least: 1, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: (setting) => liarCountOf(setting),
-  selectStep: (setting) => mixOf(setting).asymmetric,
+  selectStep: (setting) => faultMixOf(setting).asymmetric,
   factor: mixedFactor,
   messagesPerRound: allToAll,
   page: {
@@ -155,17 +155,17 @@ export const syncMixed: Algorithm = {
 };
 
 /** The faults by kind. If the setting does not give them, all faults may be of the worst kind. */
-export function mixOf({ f, mixed }: AgreementSetting): FaultMix {
+export function faultMixOf({ f, mixed }: AgreementSetting): FaultMix {
   return mixed ?? { asymmetric: f, symmetric: 0, benign: 0 };
 }
 
 function liarCountOf(setting: AgreementSetting): number {
-  const { asymmetric, symmetric } = mixOf(setting);
+  const { asymmetric, symmetric } = faultMixOf(setting);
   return asymmetric + symmetric;
 }
 
 function mixedResilience(setting: AgreementSetting): Resilience {
-  const { asymmetric, symmetric, benign } = mixOf(setting);
+  const { asymmetric, symmetric, benign } = faultMixOf(setting);
   const least = 3 * asymmetric + 2 * symmetric + benign;
   const holds = setting.n > least;
   const counts = `a = ${asymmetric}, s = ${symmetric}, b = ${benign}`;
@@ -179,7 +179,7 @@ function mixedResilience(setting: AgreementSetting): Resilience {
 
 /** After removing benign nodes and trimming a + s values on each side, at most a of the remaining values differ. */
 function mixedFactor(setting: AgreementSetting): Rational {
-  const { asymmetric, benign } = mixOf(setting);
+  const { asymmetric, benign } = faultMixOf(setting);
   if (asymmetric === 0) return ZERO;
   return steadyFactor(setting.rule, setting.n - benign - 2 * liarCountOf(setting), asymmetric);
 }
@@ -191,19 +191,19 @@ export const syncFca: Algorithm = {
   source: 'Mahaney, Schneider 1985 (fast convergence algorithm)',
   timing: 'synchronous',
   tolerates: 'lies',
-  asksAgain: false,
+  retransmits: false,
   rules: ['mean'],
   specialMean: true,
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
-  heard: ({ n }) => ({ least: 1, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'left out',
   trim: () => 0,
   selectStep: () => 0,
   // The factor of the bound on the spread, not of the spread itself: see `fca.ts`.
   factor: ({ n, f }) => fraction(2n * BigInt(f), BigInt(n)),
-  fromTheStart: true,
+  boundsWholeRunOnly: true,
   messagesPerRound: allToAll,
   page: {
     update:
@@ -223,13 +223,13 @@ export const syncGradecast: Algorithm = {
   source: 'Ben-Or, Dolev, Hoch 2010; Feldman, Micali 1988',
   timing: 'synchronous',
   tolerates: 'lies',
-  asksAgain: false,
+  retransmits: false,
   rules: ['mean'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
   // One value per graded node. Whether a node was rightly left out follows from which nodes were silent.
-  heard: ({ n }) => ({ least: 1, most: n, own: true }),
+  valuesUsed: ({ n }) => ({ least: 1, most: n, own: true }),
   missing: 'zero',
   trim: ({ f }) => f,
   selectStep: () => 0,
@@ -260,12 +260,12 @@ export const syncGraph: Algorithm = {
   source: 'LeBlanc et al. 2013 (w-msr); Vaidya, Tseng, Liang 2012 (iabc)',
   timing: 'synchronous',
   tolerates: 'lies',
-  asksAgain: false,
+  retransmits: false,
   rules: ['w-msr', 'iabc'],
   stops: ['master', 'rounds'],
   nodesPerFault: () => 3,
   quorum: ({ n }) => n,
-  heard: (_, audible) => ({ least: audible + 1, most: audible + 1, own: true }),
+  valuesUsed: (_, audible) => ({ least: audible + 1, most: audible + 1, own: true }),
   missing: 'own',
   trim: ({ f }) => f,
   selectStep: () => 0,

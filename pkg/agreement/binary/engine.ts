@@ -15,7 +15,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { tryParse, messages, type TypeOf } from '../../wire/schema.ts';
-import { zeroCounters, type Heard } from '../inbox.ts';
+import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
 import { valueOfRound } from '../value-message.ts';
 
@@ -57,7 +57,7 @@ export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
     }
   }
 
-  protected override gather(): readonly Heard<V>[] | undefined {
+  protected override gather(): readonly ReceivedValue<V>[] | undefined {
     return this.#roundState(this.round).outcome;
   }
 
@@ -65,7 +65,7 @@ export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
     return { ...this.#counters };
   }
 
-  protected override prospects(): Json {
+  protected override engineFingerprint(): Json {
     return [...this.#rounds].map(([round, echoes]): Json => [round, echoes.fingerprint()]);
   }
 
@@ -200,7 +200,7 @@ export class EchoRound<V> {
    * The result of the round, each value with the nodes that support it; undefined while the round is not over.
    * With one value these nodes have sent ECHO2 of it, with two values ECHO.
    */
-  get outcome(): readonly Heard<V>[] | undefined {
+  get outcome(): readonly ReceivedValue<V>[] | undefined {
     const all = [...this.#support.values()];
     const single = all.find(({ echo2 }) => echo2.size >= this.#quorum);
     if (single !== undefined) return supportersOf(single.value, single.echo2);
@@ -246,6 +246,6 @@ export class EchoRound<V> {
   }
 }
 
-function supportersOf<V>(value: V, ids: ReadonlySet<NodeId>): readonly Heard<V>[] {
-  return [...ids].map((id): Heard<V> => [id, value]);
+function supportersOf<V>(value: V, ids: ReadonlySet<NodeId>): readonly ReceivedValue<V>[] {
+  return [...ids].map((id): ReceivedValue<V> => [id, value]);
 }

@@ -57,7 +57,7 @@ function uncertainty({ delay }: Pick<ClockSetting, 'delay'>): number {
  * No algorithm can guarantee a smaller difference between n clocks, even with perfect clocks and without faults.
  * Source: Lundelius and Lynch, "An upper and lower bound for clock synchronization" (1984): u (1 - 1/n).
  */
-export function lowerBound(setting: Pick<ClockSetting, 'delay'>, n: number): number {
+export function skewLowerBound(setting: Pick<ClockSetting, 'delay'>, n: number): number {
   return uncertainty(setting) * (1 - 1 / n);
 }
 
@@ -81,7 +81,7 @@ export function steadyBound(setting: ClockSetting): RoundBound {
 }
 
 /** W: a node that waits this long for the messages of a round receives those of all correct nodes. */
-export function neededWait(setting: ClockSetting): number {
+export function requiredWaitMs(setting: ClockSetting): number {
   return (1 + setting.drift) * (largestBeta(setting) + setting.delay.maxMs);
 }
 
@@ -89,11 +89,11 @@ export function neededWait(setting: ClockSetting): number {
  * The shortest period for which these bounds guarantee that every node ends a round before any node begins the
  * next one.
  */
-export function neededPeriod(setting: ClockSetting): number {
+export function requiredPeriodMs(setting: ClockSetting): number {
   const betaMs = largestBeta(setting);
   const { errorMs } = boundOf(setting, betaMs);
   const { drift } = setting;
-  return (1 + drift) * (betaMs + neededWait(setting) / (1 - drift)) + betaMs + errorMs;
+  return (1 + drift) * (betaMs + requiredWaitMs(setting) / (1 - drift)) + betaMs + errorMs;
 }
 
 function boundOf(setting: ClockSetting, betaMs: number): RoundBound {

@@ -11,11 +11,11 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { tryParse, list, messages, optional, pair, that, type TypeOf } from '../../wire/schema.ts';
 import { asInteger } from '../../wire/shape.ts';
-import { zeroCounters, type Heard } from '../inbox.ts';
-import { nearest, rational } from '../arithmetic.ts';
+import { zeroCounters, type ReceivedValue } from '../inbox.ts';
+import { nearestValue, rational } from '../arithmetic.ts';
 import { toText, type Rational, ZERO } from '../rational.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
-import { Grid, between, isCheckpoint, type Checkpoint, type Weights } from './grid.ts';
+import { DelphiGrid, meanWeight, isCheckpoint, type Checkpoint, type Weights } from './grid.ts';
 import { EchoRound, type EchoVote } from '../binary/engine.ts';
 import { aValue } from '../value-message.ts';
 
@@ -41,7 +41,7 @@ export const DELPHI_SHAPE =
   'a message {kind: echo | echo2, round, values: [[checkpoint, weight], ...], restBut?: [checkpoint, ...]}';
 
 export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
-  readonly #grid: Grid;
+  readonly #grid: DelphiGrid;
   readonly #ids: ReadonlySet<NodeId>;
   readonly #rounds = new Map<number, BundleRound>();
   readonly #counters = zeroCounters();
@@ -49,7 +49,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
 
   constructor(options: EngineOptions<V>) {
     super(options);
-    this.#grid = new Grid(options.plan.delphi ?? { rho0: 1, delta: 1 });
+    this.#grid = new DelphiGrid(options.plan.delphi ?? { rho0: 1, delta: 1 });
     this.#ids = new Set(options.plan.ids);
   }
 
@@ -84,7 +84,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     }
   }
 
-  protected override gather(own: V): readonly Heard<V>[] | undefined {
+  protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
     const weights = this.#roundState(this.round).outcome;
     if (weights === undefined) return undefined;
     this.#weights = weights;
@@ -94,14 +94,14 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
       fact: { kind: 'weights', round: this.round + 1, weights: listed },
     });
     const output = this.#grid.output(weights);
-    return [[this.self, output === undefined ? own : nearest(this.arithmetic, output)]];
+    return [[this.self, output === undefined ? own : nearestValue(this.arithmetic, output)]];
   }
 
   protected override counters(): JsonObject {
     return { ...this.#counters };
   }
 
-  protected override prospects(): Json {
+  protected override engineFingerprint(): Json {
     return [...this.#rounds].map(([round, state]): Json => [round, state.fingerprint()]);
   }
 
@@ -218,7 +218,7 @@ export class BundleRound {
       const [first] = outcome ?? [];
       const last = outcome?.at(-1);
       if (first === undefined || last === undefined) return undefined;
-      const weight = between(first[1], last[1]);
+      const weight = meanWeight(first[1], last[1]);
       if (weight.n !== 0n) weights.set(checkpoint, weight);
     }
     return weights;

@@ -57,7 +57,7 @@ export function isCheckpoint(value: unknown): value is Checkpoint {
   return typeof value === 'string' && CHECKPOINT.test(value);
 }
 
-export class Grid {
+export class DelphiGrid {
   readonly #rho0: Rational;
   readonly #delta: Rational;
 
@@ -155,11 +155,11 @@ export class Grid {
 }
 
 /** How far outputs may lie outside the range of the honest inputs, if these have a spread of `inputSpread`. */
-export function validityRelaxation({ rho0 }: Grid, inputSpread: Rational): Rational {
+export function validityRelaxation({ rho0 }: DelphiGrid, inputSpread: Rational): Rational {
   return max(rho0, inputSpread);
 }
 
-export function between(a: Rational, b: Rational): Rational {
+export function meanWeight(a: Rational, b: Rational): Rational {
   return mul(add(a, b), HALF);
 }
 

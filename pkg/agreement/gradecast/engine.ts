@@ -18,7 +18,7 @@ import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { tryParse, list, messages, pair, type TypeOf } from '../../wire/schema.ts';
 import { asInteger, asNodeId } from '../../wire/shape.ts';
-import { zeroCounters, type Heard } from '../inbox.ts';
+import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
 import { aValue, valueOfRound } from '../value-message.ts';
 
@@ -94,7 +94,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     }
   }
 
-  protected override gather(own: V, now: Millis): readonly Heard<V>[] | undefined {
+  protected override gather(own: V, now: Millis): readonly ReceivedValue<V>[] | undefined {
     while (this.#isPhaseComplete()) {
       const tally = this.#tally();
       this.#deadlinePassed = false;
@@ -130,7 +130,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return { ...this.#counters, caught: [...this.#caught] };
   }
 
-  protected override prospects(): Json {
+  protected override engineFingerprint(): Json {
     return {
       said: [...this.#messagesByStep].map(([step, bySender]): Json => [
         step,
@@ -205,8 +205,8 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
    * Returns the values of grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value
    * always counts: other nodes lack it only if the network is too slow.
    */
-  #grade(tally: GradecastTally<V>, own: V): readonly Heard<V>[] {
-    const heard: Heard<V>[] = [[this.self, own]];
+  #grade(tally: GradecastTally<V>, own: V): readonly ReceivedValue<V>[] {
+    const heard: ReceivedValue<V>[] = [[this.self, own]];
     for (const id of this.peers) {
       const { value, count = 0 } = tally.best(id) ?? {};
       if (value !== undefined && count > this.setting.f) heard.push([id, value]);

@@ -37,7 +37,7 @@ export function parsePoints(jsons: readonly unknown[], d: number): readonly Poin
   return jsons.map((json) => parsePoint(json, d)).filter((point) => point !== undefined);
 }
 
-export function pointJson(point: Point): PointJson {
+export function pointToJson(point: Point): PointJson {
   return point.map(rational.toJson);
 }
 
@@ -50,7 +50,7 @@ export function comparePoints(a: Point, b: Point): number {
   return 0;
 }
 
-export function middle(a: Point, b: Point): Point {
+export function midpointOf(a: Point, b: Point): Point {
   return a.map((coordinate, i) => mul(add(coordinate, b[i] ?? ZERO), HALF));
 }
 

@@ -8,7 +8,7 @@ import {
   diagonalSquared,
   diameterSquared,
   extremesOf,
-  middle,
+  midpointOf,
   boxSides,
   snapToGrid,
   type Point,
@@ -70,7 +70,7 @@ export const VECTOR_RULES = {
     next: (points) => {
       const extremes = extremesOf(points);
       invariant(extremes !== undefined, 'a round ended without points');
-      return middle(...extremes.ends);
+      return midpointOf(...extremes.ends);
     },
     validity: 'hull',
     sizeSquared: diameterSquared,
@@ -89,7 +89,7 @@ export const VECTOR_RULES = {
     next: (points) => {
       const box = boxOf(points);
       invariant(box !== undefined, 'a round ended without points');
-      return middle(box.low, box.high);
+      return midpointOf(box.low, box.high);
     },
     validity: 'box',
     sizeSquared: diagonalSquared,
@@ -109,7 +109,7 @@ export const VECTOR_RULES = {
       return boxSides(points).map((side, i) => {
         const kept = side.slice(f, side.length - f);
         const [low = own[i] ?? ZERO, high = low] = [kept[0], kept.at(-1)];
-        return middle([low], [high])[0] ?? low;
+        return midpointOf([low], [high])[0] ?? low;
       });
     },
     validity: 'box',
@@ -137,7 +137,7 @@ export const VECTOR_RULES = {
     next: (points, f) => {
       const [own = []] = points;
       const extremes = extremesOf(f === 0 ? points : safePoints(points));
-      return extremes === undefined ? own : middle(...extremes.ends);
+      return extremes === undefined ? own : midpointOf(...extremes.ends);
     },
     validity: 'hull',
     sizeSquared: diameterSquared,
@@ -176,7 +176,7 @@ export function nextPoint(
  * How far each coordinate may be outside the guaranteed range at the end, because points are moved to a grid:
  * half a step per round.
  */
-export function strayOf({
+export function snappingMargin({
   rule,
   epsilon,
   rounds,

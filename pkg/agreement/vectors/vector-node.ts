@@ -12,10 +12,10 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
-import { Inbox, type Heard } from '../inbox.ts';
+import { Inbox, type ReceivedValue } from '../inbox.ts';
 import type { PointMessage } from './message.ts';
 import { dimensionOf, type VectorsPlan } from './plan.ts';
-import { parsePoint, pointJson, type Point } from './point.ts';
+import { parsePoint, pointToJson, type Point } from './point.ts';
 import { nextPoint } from './rules.ts';
 
 export class VectorNode implements Process<PointMessage> {
@@ -44,7 +44,7 @@ export class VectorNode implements Process<PointMessage> {
   }
 
   view(): JsonObject {
-    const value = this.#point === undefined ? null : pointJson(this.#point);
+    const value = this.#point === undefined ? null : pointToJson(this.#point);
     return { round: this.#round, value, ...this.#inbox.counters };
   }
 
@@ -65,7 +65,10 @@ export class VectorNode implements Process<PointMessage> {
     const { ids, f, rounds } = this.#plan;
     const others = ids.length - f - 1;
     while (this.#point !== undefined && this.#round < rounds && this.#inbox.size >= others) {
-      const heard: Heard<Point>[] = [[this.#self, this.#point], ...this.#inbox.take(others)];
+      const heard: ReceivedValue<Point>[] = [
+        [this.#self, this.#point],
+        ...this.#inbox.take(others),
+      ];
       this.#round += 1;
       this.#inbox.open(this.#round);
       const points = heard.map(([, point]) => point);
@@ -74,10 +77,10 @@ export class VectorNode implements Process<PointMessage> {
   }
 
   /** Begins a round with a new point. The fact is emitted before any message that depends on it. */
-  #beginRound(point: Point, heard: readonly Heard<Point>[]): void {
+  #beginRound(point: Point, heard: readonly ReceivedValue<Point>[]): void {
     this.#point = point;
-    const state = { round: this.#round, value: pointJson(point) };
-    const heardJson = heard.map(([from, other]) => [from, pointJson(other)] as const);
+    const state = { round: this.#round, value: pointToJson(point) };
+    const heardJson = heard.map(([from, other]) => [from, pointToJson(other)] as const);
     this.#effects.push({ kind: 'emit', fact: { kind: 'round', ...state, heard: heardJson } });
     if (this.#round === this.#plan.rounds) {
       this.#effects.push({ kind: 'emit', fact: { kind: 'decide', ...state } });

@@ -14,7 +14,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { ReliableBroadcast, type BroadcastProgress } from '../reliable-broadcast.ts';
-import { zeroCounters, type Heard } from '../inbox.ts';
+import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from '../round-engine.ts';
 import { quorumOf } from '../rules.ts';
 import type { WitnessMessage } from './message.ts';
@@ -65,7 +65,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     this.#reportIfReady();
   }
 
-  protected override gather(): readonly Heard<V>[] | undefined {
+  protected override gather(): readonly ReceivedValue<V>[] | undefined {
     const delivered = this.#delivered.get(this.round);
     const reports = this.#reports.get(this.round);
     if (delivered === undefined || reports === undefined) return undefined;
@@ -78,7 +78,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     return { ...this.#counters };
   }
 
-  protected override prospects(): Json {
+  protected override engineFingerprint(): Json {
     const { toJson } = this.arithmetic;
     return {
       broadcast: this.#broadcast.fingerprint(),

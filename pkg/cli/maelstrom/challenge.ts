@@ -1,11 +1,11 @@
 /** `maelstrom challenge`: runs challenges by number and reports which of their criteria hold. */
-import { jsonText, type Json } from '../../maelstrom/json.ts';
+import { jsonText, type BigJson } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { interruption } from '../command.ts';
+import { listenForInterrupt } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
-import { isAnswered } from '../parser.ts';
+import { isHelpOrVersion } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
 import { plainTable } from '../table.ts';
 import { GLOMERS_CHALLENGES, type GlomersChallenge } from './challenges.ts';
@@ -34,7 +34,7 @@ interface Row {
   readonly challenge: string;
   readonly criterion: string;
   readonly wanted: string;
-  readonly measured: Json;
+  readonly measured: BigJson;
   readonly holds?: boolean;
 }
 
@@ -54,13 +54,13 @@ export async function challengeCommand(argv: readonly string[], script: string):
   // Without `--bin`, a second word is probably a second challenge.
   const words = options.some((option) => /^--bin(?:=|$)/.test(option)) ? Infinity : 0;
   const args = await parseOptions(options, script, { spec: OPTIONS, usage: USAGE, words });
-  if (isAnswered(args)) return EXIT.pass;
+  if (isHelpOrVersion(args)) return EXIT.pass;
   const [number = '', ...more] = [...own.slice(0, begin), ...args._.map(String)];
   const programArgs = [...more, ...afterDashes];
   const chosen = chooseChallenges(number);
   const screen = args.json ? process.stderr : process.stdout;
   for (const note of positionalArgumentNotes(more)) screen.write(`${note}\n`);
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   const rows: Row[] = [];
   let isConclusive = true;
   try {

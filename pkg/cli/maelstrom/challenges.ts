@@ -2,16 +2,16 @@
  * The challenges of Gossip Glomers by number: their command lines, and the criteria for passing. Source:
  * https://fly.io/dist-sys/.
  */
-import type { Json } from '../../maelstrom/json.ts';
+import type { BigJson } from '../../maelstrom/json.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 
 /** A condition on the results of a run. */
 interface Criterion {
   readonly name: string;
   readonly wanted: string;
-  readonly measure: (results: CheckResult) => Json;
+  readonly measure: (results: CheckResult) => BigJson;
   /** Absent if the challenge sets no limit. */
-  readonly holds?: (measured: Json) => boolean;
+  readonly holds?: (measured: BigJson) => boolean;
 }
 
 export interface GlomersChallenge {
@@ -197,7 +197,7 @@ function informational(name: string, path: readonly string[], wanted: string): C
 }
 
 /** The value at a path; null when there is none. */
-function valueAt(value: Json, path: readonly string[]): Json {
+function valueAt(value: BigJson, path: readonly string[]): BigJson {
   const [key, ...rest] = path;
   if (key === undefined) return value;
   if (typeof value !== 'object' || value === null) return null;

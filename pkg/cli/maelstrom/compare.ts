@@ -15,9 +15,9 @@ import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import { broadcastWorkload } from '../../maelstrom/workbench/workloads/basic.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { interruption } from '../command.ts';
+import { listenForInterrupt } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
-import { isAnswered } from '../parser.ts';
+import { isHelpOrVersion } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
 import { plainTable } from '../table.ts';
 import { parseOptions, TEST_OPTIONS } from './options.ts';
@@ -29,7 +29,7 @@ import { loadConfig } from '../../experiments/config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
 import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
-import type { Json } from '../../maelstrom/json.ts';
+import type { BigJson } from '../../maelstrom/json.ts';
 
 const WORLDS = ['stdio', 'virtual', 'tcp', 'sim'] as const;
 type World = (typeof WORLDS)[number];
@@ -78,7 +78,7 @@ interface Comparison {
  */
 export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
-  if (isAnswered(args)) return EXIT.pass;
+  if (isHelpOrVersion(args)) return EXIT.pass;
   const worlds = parseChoices('worlds', args.worlds, WORLDS);
   const variants = parseChoices('variants', args.variants, [
     ...(GLOMERS.get('broadcast')?.keys() ?? []),
@@ -89,7 +89,7 @@ export async function compareCommand(argv: readonly string[], script: string): P
     usage: '',
   });
   const { settings } = testSettingsOf(testArgs);
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   const table = plainTable([
     'variant',
     'world',
@@ -245,7 +245,7 @@ function figuresOf({ net, workload }: CheckResult): Figures {
   };
 }
 
-function numberOf(object: Json | undefined, key: string): number {
+function numberOf(object: BigJson | undefined, key: string): number {
   const found = jsonObjectOf(object)[key];
   return typeof found === 'number' ? found : NaN;
 }

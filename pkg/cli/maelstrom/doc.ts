@@ -4,13 +4,13 @@ import { replySchemaText, type RpcDefinition } from '../../maelstrom/workbench/c
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
 import { EXIT } from '../exit-codes.ts';
-import { isAnswered } from '../parser.ts';
+import { isHelpOrVersion } from '../parser.ts';
 import { parseOptions } from './options.ts';
 
 export async function docCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nPrints the protocol and the workloads.';
   const args = await parseOptions(argv, script, { spec: {}, usage });
-  if (!isAnswered(args)) process.stdout.write(`${documentText()}\n`);
+  if (!isHelpOrVersion(args)) process.stdout.write(`${documentText()}\n`);
   return EXIT.pass;
 }
 

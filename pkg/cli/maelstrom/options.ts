@@ -7,7 +7,7 @@ import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
-import { parser } from '../parser.ts';
+import { createParser } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
 
@@ -110,7 +110,7 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
   { spec, usage, words = 0 }: { readonly spec: Spec; readonly usage: string; words?: number },
 ) {
   try {
-    const args = await parser(argv, script, words)
+    const args = await createParser(argv, script, words)
       .options(spec)
       .usage(usage)
       .middleware((given) => keepLastValues(given, spec), true)

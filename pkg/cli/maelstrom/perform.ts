@@ -1,5 +1,5 @@
 /** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
-import type { JsonObject } from '../../maelstrom/json.ts';
+import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
 import { lowRateWarning } from '../../maelstrom/workbench/report/pace.ts';
@@ -73,11 +73,11 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     writeTestReport(folder.path, finished);
     folder.linkLatest();
     const problems = blame(workload.name, history, journal, results);
-    const [{ keepReport }, { pageOfRun }] = await Promise.all([
+    const [{ tryWriteReport }, { pageOfRun }] = await Promise.all([
       import('../report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
-    const report = await keepReport(folder.path, () =>
+    const report = await tryWriteReport(folder.path, () =>
       pageOfRun({ run: finished, problems, nodes: settings.nodes.length, seed: settings.seed }),
     );
     return {
@@ -105,6 +105,6 @@ export function displayPath(path: string): string {
 }
 
 /** The settings in the form of `test.json`. */
-function settingsToJson({ availability, ...settings }: TestSettings): JsonObject {
+function settingsToJson({ availability, ...settings }: TestSettings): BigJsonObject {
   return { ...settings, latency: { ...settings.latency }, availability: availability ?? null };
 }

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { EXIT } from '../exit-codes.ts';
-import { isAnswered } from '../parser.ts';
+import { isHelpOrVersion } from '../parser.ts';
 import { parseOptions } from './options.ts';
 
 const OPTIONS = {
@@ -15,7 +15,7 @@ const OPTIONS = {
 export async function serveCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nSays where the results of runs are. They are files that a browser opens.';
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage });
-  if (isAnswered(args)) return EXIT.pass;
+  if (isHelpOrVersion(args)) return EXIT.pass;
   const store = resolve('store');
   process.stdout.write(
     existsSync(store)

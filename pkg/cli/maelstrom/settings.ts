@@ -6,7 +6,7 @@ import { CONSISTENCY_MODELS } from '../../maelstrom/workbench/checkers/transacti
 import { FAULTS, type FaultName } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
-import { WORKLOADS, workloadNamed } from '../../maelstrom/workbench/workloads/registry.ts';
+import { WORKLOADS, findWorkload } from '../../maelstrom/workbench/workloads/registry.ts';
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
 import { UsageError } from '../usage-error.ts';
 import type { parseOptions, TEST_OPTIONS } from './options.ts';
@@ -68,7 +68,7 @@ export function testSettingsOf(args: TestArguments): {
 }
 
 function workloadOf(name: string): Workload {
-  const workload = workloadNamed(name);
+  const workload = findWorkload(name);
   if (workload !== undefined) return workload;
   const names = WORKLOADS.map((known) => known.name);
   throw new UsageError(

@@ -4,9 +4,9 @@ import { findExecutable } from '../../maelstrom/workbench/processes/executable.t
 import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
 import { printResults } from '../../maelstrom/workbench/report/edn.ts';
 import type { CheckResult, Validity } from '../../maelstrom/workbench/verdict.ts';
-import { interruption } from '../command.ts';
+import { listenForInterrupt } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
-import { isAnswered } from '../parser.ts';
+import { isHelpOrVersion } from '../parser.ts';
 import { UsageError } from '../usage-error.ts';
 import {
   parseOptions,
@@ -33,7 +33,7 @@ export async function testCommand(argv: readonly string[], script: string): Prom
     usage: USAGE,
     words: Infinity,
   });
-  if (isAnswered(args)) return EXIT.pass;
+  if (isHelpOrVersion(args)) return EXIT.pass;
   if (args.bin === undefined) {
     throw new UsageError('say which program to run as a node: --bin ./my-node');
   }
@@ -44,7 +44,7 @@ export async function testCommand(argv: readonly string[], script: string): Prom
   // As in Maelstrom, positional arguments go to the program, even without -- before them.
   const words = args._.map(String);
   for (const note of argumentNotes(args, words)) screen.write(`${note}\n`);
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   try {
     for (let i = 0; ; i++) {
       const seed = settings.seed + i;

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RunFolder } from '../../lab/run-folder.ts';
-import { WHOLE, shardText, type Shard } from '../../lab/shard.ts';
+import { UNSHARDED, shardText, type Shard } from '../../lab/shard.ts';
 import { expandSweep, type SweepCells } from '../../lab/sweep/expand.ts';
 import { SweepJournal, type SweepRun } from '../../lab/sweep/journal.ts';
 import { FolderLock } from '../../lab/sweep/lock.ts';
@@ -20,9 +20,9 @@ import {
 } from '../../lab/sweep/report.ts';
 import { runSweep } from '../../lab/sweep/run-sweep.ts';
 import { tcpEngine } from '../../lab/tcp-engine.ts';
-import { interruption } from '../command.ts';
+import { listenForInterrupt } from '../command.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
-import { version } from '../../runtime/version.ts';
+import { packageVersion } from '../../runtime/version.ts';
 import { freshSecret } from '../../runtime/secret.ts';
 import { drawSeed } from '../../lab/run.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -106,7 +106,7 @@ async function sweepInFolder(
   const earlier = journal.earlier.filter((run) => run.repeat < repeat);
   const runs: SweepRun[] = [...earlier];
   const line = createStatusLine(out, quiet);
-  const interrupt = interruption();
+  const interrupt = listenForInterrupt();
   const start = performance.now();
   const total = countRuns(plan);
   if (!quiet) out.write(heading(config, { ...plan, total, known: runs.length, damaged }));
@@ -136,7 +136,7 @@ async function sweepInFolder(
   }
   const report = {
     ...reportSweep(config, seed, expanded, runs, replayText(command), shard),
-    versions: { murmuration: version(), node: process.version },
+    versions: { murmuration: packageVersion(), node: process.version },
   };
   writeResults(folder.path, report);
   const missing = total - runs.length;
@@ -164,7 +164,7 @@ function heading(
     cells,
     repeat,
     seed,
-    shard = WHOLE,
+    shard = UNSHARDED,
     total,
     known,
     damaged,

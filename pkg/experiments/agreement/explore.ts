@@ -9,7 +9,7 @@ import { AGREEMENT_CHECKS } from './checks/registry.ts';
 import type { Check } from '../../checkers/check.ts';
 import { AgreementHistory } from './checks/history.ts';
 import { LabError } from '../../core/errors.ts';
-import { recordsOf } from '../explored.ts';
+import { exploredTraceOf } from '../explored.ts';
 import type { RunSetup } from '../plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -18,8 +18,8 @@ import {
   exploreStates,
   type Exploration,
   type ExploreLimits,
-  type Reached,
-  type Scope,
+  type ReachedState,
+  type ExploreScope,
 } from '../../sim/explore/explorer.ts';
 import { UserRule } from './user-rule.ts';
 
@@ -55,7 +55,7 @@ export function exploreAgreement(
   }
   const { resendMs: _nothingIsLost, outsideModel: _asked, ...rest } = plan;
   const explored = { ...rest, crashes: [], liars: [] };
-  const rule = plan.code === undefined ? undefined : UserRule.of(plan.code).applyInTime;
+  const rule = plan.code === undefined ? undefined : UserRule.of(plan.code).applyWithTimeLimit;
   const make = (id: NodeId): Node => agreementProcess(id, explored, undefined, rule);
   return exploreStates({ ...agreementScope(explored, { make }), ...limits });
 }
@@ -64,7 +64,7 @@ export function exploreAgreement(
 export function agreementScope(
   plan: AgreementPlan,
   { make = (id) => agreementProcess(id, plan), always = ALWAYS }: AgreementScopeOptions = {},
-): Scope<AgreementMessage> {
+): ExploreScope<AgreementMessage> {
   const anywhere = AGREEMENT_CHECKS.filter(({ name }) => always.includes(name));
   const atTheEnd = AGREEMENT_CHECKS.filter(({ name }) => [...always, ...FINALLY].includes(name));
   return {
@@ -90,13 +90,13 @@ function canonical(fact: Fact): Json {
 
 function judge(
   plan: AgreementPlan,
-  reached: Reached,
+  reached: ReachedState,
   checks: readonly Check<AgreementHistory>[],
 ): string | undefined {
   const crashes = [...reached.outlines].flatMap(([node, { afterSends }]) =>
     afterSends === undefined ? [] : [{ node, afterSends }],
   );
-  const history = AgreementHistory.of({ ...plan, crashes }, recordsOf(reached));
+  const history = AgreementHistory.of({ ...plan, crashes }, exploredTraceOf(reached));
   for (const { name, check } of checks) {
     const { verdict, detail } = check(history);
     if (verdict === 'fail') return `${name}: ${detail}`;

@@ -49,27 +49,27 @@ export const agreement: Kind<'agreement'> = {
   schema: agreementExperimentSchema,
   doc: AGREEMENT_DOC,
   sections: ['agreement'],
-  standIn: { nodes: { count: 1, inputs: [0] }, agreement: { f: 0 } },
-  inputsAt: ['nodes', 'inputs'],
+  placeholders: { nodes: { count: 1, inputs: [0] }, agreement: { f: 0 } },
+  inputsField: ['nodes', 'inputs'],
   addDefaults: addDefaultRule,
   exactFields,
   rules: AGREEMENT_RULES,
   outsideModel,
   checks: AGREEMENT_CHECKS,
-  atPlace: (config, folder) => withRuleIn(config, (file) => resolve(folder, file)),
-  filesOf: ({ code }) =>
+  withAbsolutePaths: (config, folder) => withRuleIn(config, (file) => resolve(folder, file)),
+  userCodeFilesOf: ({ code }) =>
     code === undefined
       ? undefined
       : {
           files: { [RULE_FILE]: code },
-          inFolder: (config) => withRuleIn(config, () => `./${RULE_FILE}`),
+          withLocalPaths: (config) => withRuleIn(config, () => `./${RULE_FILE}`),
         },
   plan: (config, context) => {
     const plan = agreementPlan(config, context);
     const adversary = adversaryPlan(config, plan);
     return adversary === undefined ? { plan } : { plan, adversary };
   },
-  withCode: (plan, change) =>
+  mapUserCode: (plan, change) =>
     plan.code === undefined ? plan : { ...plan, code: change(plan.code) },
   inputsOf: ({ inputs }) => inputs,
   monitor: (plan) => new AgreementMonitor(plan),

@@ -1,7 +1,7 @@
 /** The lenses through which liars read and rewrite messages of agreement, one for each family of messages. */
 import type { Arithmetic } from '../../agreement/arithmetic.ts';
-import { float, fromExact, nearest, rational } from '../../agreement/arithmetic.ts';
-import { Grid, type DelphiSpec } from '../../agreement/delphi/grid.ts';
+import { float, fromExact, nearestValue, rational } from '../../agreement/arithmetic.ts';
+import { DelphiGrid, type DelphiSpec } from '../../agreement/delphi/grid.ts';
 import type { AgreementMessage } from '../../agreement/message.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Model } from '../../agreement/plan.ts';
@@ -18,12 +18,12 @@ export function agreementLens<V>(
 ): AgreementLens<V> {
   if (model === 'async-witness') return witnessLens(arithmetic);
   if (model === 'sync-gradecast') return gradecastLens(arithmetic);
-  if (model === 'async-delphi') return delphiLens(arithmetic, new Grid(delphi));
+  if (model === 'async-delphi') return delphiLens(arithmetic, new DelphiGrid(delphi));
   return model === 'async-binary' ? binaryLens(arithmetic) : valueLens(arithmetic);
 }
 
 /** Whether the messages of a model have this feature. */
-export function canSay(model: Model, feature: LensFeature): boolean {
+export function hasLensFeature(model: Model, feature: LensFeature): boolean {
   return agreementLens(model, float)[feature] !== undefined;
 }
 
@@ -42,8 +42,8 @@ function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
     ...common(arithmetic),
     read: (body) => (body.kind === 'init' ? claimOf(arithmetic, body) : undefined),
     inNameOf: (body, origin) => ('origin' in body ? { ...body, origin } : body),
-    isSown: ({ kind }) => kind === 'init' || kind === 'echo',
-    readied: (body) => (body.kind === 'ready' ? body.origin : undefined),
+    isInitOrEcho: ({ kind }) => kind === 'init' || kind === 'echo',
+    readyOriginOf: (body) => (body.kind === 'ready' ? body.origin : undefined),
     reported: (body) => (body.kind === 'report' ? body.ids : undefined),
     report: (body, ids) => (body.kind === 'report' ? { ...body, ids } : body),
   };
@@ -79,7 +79,7 @@ function binaryLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
  * A message about all checkpoints (ECHO at the start of a round, and most ECHO2) claims the value that they
  * yield together. To lie with a value, a node sends what it would send if it had started with that value.
  */
-function delphiLens<V>(arithmetic: Arithmetic<V>, grid: Grid): AgreementLens<V> {
+function delphiLens<V>(arithmetic: Arithmetic<V>, grid: DelphiGrid): AgreementLens<V> {
   return {
     ...common(arithmetic),
     read(body) {
@@ -91,7 +91,7 @@ function delphiLens<V>(arithmetic: Arithmetic<V>, grid: Grid): AgreementLens<V> 
       const output = grid.output(new Map(weights));
       return output === undefined
         ? undefined
-        : { round: body.round, value: nearest(arithmetic, output) };
+        : { round: body.round, value: nearestValue(arithmetic, output) };
     },
     write(body, value) {
       if (!('values' in body)) return body;
@@ -129,7 +129,7 @@ function numbersOf<V>(arithmetic: Arithmetic<V>): Numbers<V> {
   return {
     compare,
     midpoint,
-    moved: (value, from, to) =>
+    shift: (value, from, to) =>
       fromExact(arithmetic, add(toExact(value), sub(toExact(to), toExact(from)))),
     toNumber: (value) => toNumber(toExact(value)),
     of(value) {

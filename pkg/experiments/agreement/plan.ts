@@ -8,17 +8,17 @@ import type { CrashPoint } from '../../core/crash-point.ts';
 import { invariant } from '../../core/errors.ts';
 import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { crashLadder } from '../../faults/adversaries/crash-ladder.ts';
+import { planCrashLadder } from '../../faults/adversaries/crash-ladder.ts';
 import type { ScheduledFault } from '../../faults/schedule.ts';
 import { bundle } from '../user-code/bundle.ts';
 import { tryRule } from './rule-search.ts';
 import { fixedRounds } from './rounds.ts';
 import { outsideModel } from './rules.ts';
-import { settled, lostNodes } from '../schedule.ts';
+import { withChosenNodes, permanentlyFaultyNodes } from '../schedule.ts';
 import { type AgreementConfig, inputsOf, settingOf } from './schema.ts';
 import { liarIds } from '../config/roster.ts';
-import { wiringOf } from './wiring.ts';
-import { plannedCrashes } from '../crashes.ts';
+import { graphFieldsOf } from './wiring.ts';
+import { listedOrDrawnCrashes } from '../crashes.ts';
 import { drawInputs } from '../inputs.ts';
 import type { PlanContext } from '../plan.ts';
 import { rankedByInput } from './adversaries.ts';
@@ -67,13 +67,13 @@ function planOf(
     faults: {
       ...config.faults,
       plan: crashes,
-      schedule: settled(config.faults.schedule, schedule),
+      schedule: withChosenNodes(config.faults.schedule, schedule),
     },
   });
   return {
     experiment: 'agreement',
     ids,
-    ...(agreement.model === 'sync-graph' ? wiringOf(config) : {}),
+    ...(agreement.model === 'sync-graph' ? graphFieldsOf(config) : {}),
     inputs,
     model: agreement.model,
     ...rule,
@@ -108,10 +108,10 @@ function planCrashes(
   const { ids, schedule, random } = options;
   const { plan, crash } = config.faults;
   if (plan === undefined && crash.ladder !== undefined) {
-    return crashLadder({ ids, ranked: options.ranked(), rungs: crash.ladder });
+    return planCrashLadder({ ids, ranked: options.ranked(), rungs: crash.ladder });
   }
-  const faulty = new Set([...liarIds(config), ...lostNodes(schedule)]);
-  return plannedCrashes(config.faults, { ids, faulty, f: config.agreement.f, random });
+  const faulty = new Set([...liarIds(config), ...permanentlyFaultyNodes(schedule)]);
+  return listedOrDrawnCrashes(config.faults, { ids, faulty, f: config.agreement.f, random });
 }
 
 /** R for `stop: rounds`, from the inputs that were drawn. */

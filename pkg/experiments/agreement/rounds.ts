@@ -2,14 +2,14 @@
  * How many rounds theory proves to be enough for an experiment. The rules of the file, the plan and the search all
  * ask here, so they cannot disagree.
  */
-import { Grid } from '../../agreement/delphi/grid.ts';
-import { graphPace, roundsAtPace, type GraphPace } from '../../agreement/graph-pace.ts';
+import { DelphiGrid } from '../../agreement/delphi/grid.ts';
+import { provenGraphRate, roundsAtRate, type GraphRate } from '../../agreement/graph-pace.ts';
 import { fraction, max, type Rational } from '../../agreement/rational.ts';
-import { roundsGoal, roundsToReach } from '../../agreement/rounds.ts';
+import { targetSpread, roundsToReach } from '../../agreement/rounds.ts';
 import { epsilonOf, spreadOf } from '../../agreement/spread.ts';
 import { nodeIds } from '../config/roster.ts';
 import { type AgreementExperiment, inputBounds, settingOf } from './schema.ts';
-import { wiringOf } from './wiring.ts';
+import { graphFieldsOf } from './wiring.ts';
 
 /** The highest `agreement.maxRounds` that the schema accepts. */
 const ROUNDS_MAX = 100_000;
@@ -34,13 +34,14 @@ export function provenRounds(
 ): number | undefined {
   const { agreement } = experiment;
   const setting = settingOf(experiment);
-  const goal = roundsGoal(agreement.arithmetic, epsilonOf(agreement));
+  const goal = targetSpread(agreement.arithmetic, epsilonOf(agreement));
   if (agreement.model === 'sync-graph') {
-    const pace = paceOf(experiment);
+    const pace = graphRateOf(experiment);
     // Exact powers of a factor near 1 are too long for a search beyond the limit of the run.
-    return pace && roundsAtPace(pace, spread, goal, Math.min(limit, agreement.maxRounds));
+    return pace && roundsAtRate(pace, spread, goal, Math.min(limit, agreement.maxRounds));
   }
-  if (agreement.delphi !== undefined) return new Grid(agreement.delphi).rounds(setting.n, goal);
+  if (agreement.delphi !== undefined)
+    return new DelphiGrid(agreement.delphi).rounds(setting.n, goal);
   return roundsToReach(setting, spread, goal, limit);
 }
 
@@ -51,7 +52,7 @@ export function provenRounds(
  */
 export function fixedRounds(experiment: AgreementExperiment, spread: Rational): number | undefined {
   const { model, maxRounds } = experiment.agreement;
-  if (model === 'sync-graph' && paceOf(experiment) === undefined) return maxRounds;
+  if (model === 'sync-graph' && graphRateOf(experiment) === undefined) return maxRounds;
   return provenRounds(experiment, spread, maxRounds);
 }
 
@@ -59,7 +60,7 @@ export function fixedRounds(experiment: AgreementExperiment, spread: Rational): 
  * The rounds after which every node has decided, whatever the faults.
  * @returns undefined if nothing is guaranteed: outside the model, or without a proven factor.
  */
-export function promisedRounds(experiment: AgreementExperiment): number | undefined {
+export function guaranteedRounds(experiment: AgreementExperiment): number | undefined {
   const isLocal = experiment.agreement.stop === 'local';
   const spread = inputSpread(experiment);
   const seen =
@@ -69,7 +70,7 @@ export function promisedRounds(experiment: AgreementExperiment): number | undefi
   return rounds !== undefined && isLocal ? rounds + 1 : rounds;
 }
 
-function paceOf(experiment: AgreementExperiment): GraphPace | undefined {
+function graphRateOf(experiment: AgreementExperiment): GraphRate | undefined {
   const { rule, f } = settingOf(experiment);
-  return graphPace({ ids: nodeIds(experiment), rule, f, ...wiringOf(experiment) });
+  return provenGraphRate({ ids: nodeIds(experiment), rule, f, ...graphFieldsOf(experiment) });
 }

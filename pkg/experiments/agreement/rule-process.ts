@@ -6,7 +6,7 @@ import { agreementProcess } from '../../agreement/protocol.ts';
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Fact, Process } from '../../core/process.ts';
-import { during } from '../../protocol/loop-guard.ts';
+import { runAbortableStep } from '../../protocol/loop-guard.ts';
 import { RuleError, UserRule } from './user-rule.ts';
 
 export class RuleProcess implements Process<AgreementMessage> {
@@ -19,20 +19,20 @@ export class RuleProcess implements Process<AgreementMessage> {
   constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
     this.#self = self;
     this.#rule = UserRule.of(plan.code ?? '');
-    const { apply, applyInTime } = this.#rule;
-    this.#process = agreementProcess(self, plan, memory, isReal ? applyInTime : apply);
+    const { apply, applyWithTimeLimit } = this.#rule;
+    this.#process = agreementProcess(self, plan, memory, isReal ? applyWithTimeLimit : apply);
   }
 
   step(event: Event<AgreementMessage>, now: Millis): readonly Effect<AgreementMessage>[] {
     if (this.#isBroken) return [];
     const effects: Effect<AgreementMessage>[] = [];
     const emit = (fact: Fact): void => void effects.push({ kind: 'emit', fact });
-    during(
-      () => ({ node: this.#self, fact: this.#fail(this.#rule.endless()) }),
+    runAbortableStep(
+      () => ({ node: this.#self, fact: this.#fail(this.#rule.timeoutError()) }),
       () => {
         try {
           const log = (text: string): void => emit({ kind: 'log', text });
-          effects.push(...this.#rule.logged(log, () => this.#process.step(event, now)));
+          effects.push(...this.#rule.withConsole(log, () => this.#process.step(event, now)));
         } catch (error) {
           if (!(error instanceof RuleError)) throw error;
           emit(this.#fail(error));

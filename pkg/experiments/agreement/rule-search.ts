@@ -6,7 +6,7 @@ import { float } from '../../agreement/arithmetic.ts';
 import type { OwnRule } from '../../agreement/own-rule.ts';
 import { settingOfPlan, type AgreementPlan, type AgreementSetting } from '../../agreement/plan.ts';
 import { compare, type Rational } from '../../agreement/rational.ts';
-import { resilience } from '../../agreement/resilience.ts';
+import { checkResilience } from '../../agreement/resilience.ts';
 import { nextValue, quorumOf } from '../../agreement/rules.ts';
 import { worstRound, type WorstRound, type NextValue } from '../../agreement/worst-round.ts';
 import { RuleError, UserRule } from './user-rule.ts';
@@ -31,7 +31,7 @@ export function searchRule(plan: AgreementPlan): RuleSearch {
   const key = JSON.stringify([model, n, f, mixed]);
   const searches = cache.get(rule) ?? new Map<string, RuleSearch>();
   cache.set(rule, searches);
-  const search = searches.get(key) ?? searchFor(setting, rule.applyInTime);
+  const search = searches.get(key) ?? searchFor(setting, rule.applyWithTimeLimit);
   searches.set(key, search);
   return search;
 }
@@ -45,7 +45,9 @@ export function tryRule(plan: AgreementPlan): void {
   const setting = settingOfPlan(plan);
   const inputs = plan.ids.flatMap((id) => float.parse(plan.inputs[id]) ?? []);
   const heard = inputs.slice(0, Math.max(1, quorumOf(setting)));
-  const [once, again] = [1, 2].map(() => nextValue(float, setting, heard, false, rule.applyInTime));
+  const [once, again] = [1, 2].map(() =>
+    nextValue(float, setting, heard, false, rule.applyWithTimeLimit),
+  );
   if (once !== again) {
     throw new RuleError(
       `${rule.place}: made ${once} and then ${again} of the same values; a rule must not remember anything`,
@@ -55,7 +57,7 @@ export function tryRule(plan: AgreementPlan): void {
 }
 
 function searchFor(setting: AgreementSetting, rule: OwnRule): RuleSearch {
-  if (setting.n > SEARCHED_NODES_MAX || !resilience(setting, 'rounds').holds) return {};
+  if (setting.n > SEARCHED_NODES_MAX || !checkResilience(setting, 'rounds').holds) return {};
   let stray: string | undefined;
   const values = new Map<string, Rational>();
   const next: NextValue = (received, own) => {
@@ -65,7 +67,7 @@ function searchFor(setting: AgreementSetting, rule: OwnRule): RuleSearch {
     const others = received.toSpliced(received.indexOf(own), 1);
     const average = (watched: OwnRule): number =>
       nextValue(float, setting, [own, ...others], false, watched);
-    const found = watch(rule, average);
+    const found = applyAndCheckRange(rule, average);
     stray ??= found.stray;
     const value = float.toExact(found.next);
     values.set(key, value);
@@ -86,7 +88,7 @@ function crashesIn({ model, f }: AgreementSetting): readonly number[] {
 }
 
 /** Computes a next value. `stray` describes the call if the result is outside the range of the rule's arguments. */
-export function watch(
+export function applyAndCheckRange(
   rule: OwnRule,
   average: (watched: OwnRule) => number,
 ): { readonly next: number; readonly stray?: string } {

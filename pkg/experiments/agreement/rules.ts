@@ -5,7 +5,7 @@
 import { networkRules } from '../config/rules/network.ts';
 import { inputRules, nodeRules } from '../config/rules/nodes.ts';
 import { type ConfigRule, conditionsBroken, outsideModelLabel } from '../config/rules/rule.ts';
-import { anyScheduleRules } from '../config/rules/schedule.ts';
+import { commonScheduleRules } from '../config/rules/schedule.ts';
 import { adversaryRules } from './rules/adversaries.ts';
 import { faultRules, overBudget } from './rules/faults.ts';
 import { modelRules } from './rules/model.ts';
@@ -22,7 +22,7 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...networkRules,
   ...faultRules,
   ...adversaryRules,
-  ...anyScheduleRules,
+  ...commonScheduleRules,
   ...scheduleRules,
   ...numberRules,
 ];

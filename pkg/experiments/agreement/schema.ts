@@ -1,6 +1,6 @@
 /** The schema of an agreement experiment. Its `agreement` section gives the problem, the model and the rule. */
 import * as z from 'zod';
-import { opening, surroundings, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
 import { faultsSchema } from '../config/sections/faults.ts';
 import { agreementNetworkSchema } from '../config/sections/network.ts';
 import { nodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
@@ -11,7 +11,7 @@ import { HOLD_MS } from '../config/sections/adversaries.ts';
 import { type Inputs, nodeCount } from '../config/roster.ts';
 import { rational, type ValueJson } from '../../agreement/arithmetic.ts';
 import { type AgreementSetting, MODELS, RULES, STOPS } from '../../agreement/plan.ts';
-import { ONE, ZERO, compare, tidied } from '../../agreement/rational.ts';
+import { ONE, ZERO, compare, normalizeNumberText } from '../../agreement/rational.ts';
 import { topologySchema } from '../config/sections/topology.ts';
 import { outsideModelSchema, positiveValueSchema } from '../config/sections/values.ts';
 import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
@@ -24,7 +24,7 @@ const mixCount = z
   .default(0);
 
 const factor = z
-  .union([z.number().min(0).lt(1), z.string().overwrite(tidied).refine(isFactor)])
+  .union([z.number().min(0).lt(1), z.string().overwrite(normalizeNumberText).refine(isFactor)])
   .meta({
     title: 'a number from 0 to below 1, or a text such as 1/2',
     description:
@@ -150,13 +150,13 @@ const agreementSchema = z
 export const AGREEMENT_DOC = 'nodes agree on a number, approximately';
 
 export const agreementExperimentSchema = z.strictObject({
-  ...opening('agreement', AGREEMENT_DOC),
+  ...commonFields('agreement', AGREEMENT_DOC),
   nodes: nodesSchema,
   agreement: agreementSchema,
   network: agreementNetworkSchema,
   trace: traceSchema,
   faults: faultsSchema,
-  ...surroundings,
+  ...commonSections,
   sweep: sweepSchema,
 });
 

@@ -6,19 +6,19 @@ import type { LiarStrategy, Scheduler } from '../../faults/adversaries/adversary
 import { LIAR_NAMES, type LiarName, type SchedulerName } from '../../faults/adversaries/names.ts';
 import { LIARS, SCHEDULERS } from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
-import { canSay } from './lens.ts';
+import { hasLensFeature } from './lens.ts';
 
 /** The reason that is given when a model lacks the feature that a strategy needs. */
 const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
   halted: 'no node announces its decision',
   inNameOf: 'messages name no origin, and the transport proves who speaks',
-  isSown: 'nothing is broadcast reliably',
+  isInitOrEcho: 'nothing is broadcast reliably',
   report: 'no node reports what it has delivered',
   quote: 'no node quotes others, as in a gradecast',
 };
 
 /** Why a strategy of liars does not fit a model; undefined if it does. */
-export function unusable(name: LiarName, model: Model): string | undefined {
+export function whyLiarUnusable(name: LiarName, model: Model): string | undefined {
   const { needs, sides, scheduler, truthful, partial }: LiarStrategy = LIARS[name];
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
     return `in ${model} no node lies, messages are only left out; use omit, own-side, silent or silent-after`;
@@ -32,21 +32,21 @@ export function unusable(name: LiarName, model: Model): string | undefined {
   if (scheduler !== undefined && isSynchronous({ model })) {
     return `messages of ${model} arrive on time under any scheduler; use split-brain`;
   }
-  return needs === undefined || canSay(model, needs)
+  return needs === undefined || hasLensFeature(model, needs)
     ? undefined
     : `in ${model} ${MISSING_FEATURE[needs]}`;
 }
 
 /** Why a scheduler does not fit a model; undefined if it does. */
-export function unusableScheduler(name: SchedulerName, model: Model): string | undefined {
+export function whySchedulerUnusable(name: SchedulerName, model: Model): string | undefined {
   if (isSynchronous({ model })) {
     return `messages of ${model} arrive on time; use an asynchronous model`;
   }
   const { needs }: Scheduler = SCHEDULERS[name];
-  if (needs === undefined || canSay(model, needs)) return undefined;
+  if (needs === undefined || hasLensFeature(model, needs)) return undefined;
   return `in ${model} ${MISSING_FEATURE[needs]}; use slow-side`;
 }
 
 export function usableLiars(model: Model): readonly LiarName[] {
-  return LIAR_NAMES.filter((name) => unusable(name, model) === undefined);
+  return LIAR_NAMES.filter((name) => whyLiarUnusable(name, model) === undefined);
 }

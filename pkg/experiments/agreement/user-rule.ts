@@ -2,9 +2,9 @@
 import type { OwnRule, RuleContext } from '../../agreement/own-rule.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import { LabError } from '../../core/errors.ts';
-import { NeverReturns, whereItLoops, withinTime } from '../../protocol/loop-guard.ts';
-import { patience } from '../../protocol/patience.ts';
-import { Realm, type Thrown } from '../../protocol/realm.ts';
+import { TimeLimitError, findLoopLine, runWithTimeLimit } from '../../protocol/loop-guard.ts';
+import { userCodeTimeouts } from '../../protocol/patience.ts';
+import { Realm, type ThrownError } from '../../protocol/realm.ts';
 
 /** The rule did not give a number. The message says where, and for which values. */
 export class RuleError extends LabError {
@@ -70,21 +70,21 @@ export class UserRule {
   };
 
   /** Like `apply`, with a time limit, which costs about 50 us a call. */
-  readonly applyInTime: OwnRule = (values, context) => {
+  readonly applyWithTimeLimit: OwnRule = (values, context) => {
     try {
-      return withinTime(() => this.apply(values, context));
+      return runWithTimeLimit(() => this.apply(values, context));
     } catch (error) {
-      throw error instanceof NeverReturns ? this.endless() : error;
+      throw error instanceof TimeLimitError ? this.timeoutError() : error;
     }
   };
 
   /** Runs a task in which the rule may write to its console. */
-  logged<T>(log: (text: string) => void, task: () => T): T {
+  withConsole<T>(log: (text: string) => void, task: () => T): T {
     return this.#realm.run({ now: 0, random: noRandom, log }, task);
   }
 
   /** The error of the last call, which did not return. */
-  endless(): RuleError {
+  timeoutError(): RuleError {
     const [values, context] = this.#lastArguments ?? [];
     // The profiler knows nothing of code that was optimized before it began, so it gets a fresh copy.
     const realm = Realm.fresh(this.#code);
@@ -92,12 +92,12 @@ export class UserRule {
     const where =
       values === undefined || context === undefined
         ? undefined
-        : realm.lineOf((file) => whereItLoops(() => rule([...values], context), file));
-    const text = `did not return within ${patience.stepMs} ms (a loop without end?)`;
+        : realm.lineOf((file) => findLoopLine(() => rule([...values], context), file));
+    const text = `did not return within ${userCodeTimeouts.stepMs} ms (a loop without end?)`;
     return this.#failure({ text, where });
   }
 
-  #failure({ text, where }: Pick<Thrown, 'text'> & Partial<Thrown>): RuleError {
+  #failure({ text, where }: Pick<ThrownError, 'text'> & Partial<ThrownError>): RuleError {
     const [values = [], context] = this.#lastArguments ?? [];
     const more = values.length > LISTED_MAX ? `, ... (${values.length} values)` : '';
     const list = `[${values.slice(0, LISTED_MAX).join(', ')}${more}]`;

@@ -24,7 +24,7 @@ export function agreementGraphOf(experiment: WithTopology): Graph | undefined {
 }
 
 /** Two groups that f Byzantine nodes can keep apart; for some larger graphs this takes too long to decide. */
-export function cutOf(graph: Graph, f: number): Cut | 'none' | 'undecided' {
+export function findCut(graph: Graph, f: number): Cut | 'none' | 'undecided' {
   const known = cutAtAnySize(graph, f);
   if (known === 'none') return known;
   if (graph.length > DECIDABLE_NODES_MAX) return known ?? 'undecided';
@@ -32,7 +32,7 @@ export function cutOf(graph: Graph, f: number): Cut | 'none' | 'undecided' {
 }
 
 /** The fields of a plan that describe its graph. */
-export function wiringOf(
+export function graphFieldsOf(
   experiment: Pick<AgreementExperiment, 'agreement' | 'nodes'>,
 ): Pick<AgreementPlan, 'speaksTo' | 'propagation'> {
   const { f } = experiment.agreement;
@@ -42,7 +42,7 @@ export function wiringOf(
   const lists = ids.map((id, i) => [id, (graph[i] ?? []).flatMap((j) => ids[j] ?? [])]);
   return {
     speaksTo: Object.fromEntries(lists),
-    ...(cutOf(graph, f) === 'none' ? { propagation: propagationRounds(graph, f) } : {}),
+    ...(findCut(graph, f) === 'none' ? { propagation: propagationRounds(graph, f) } : {}),
   };
 }
 

@@ -7,8 +7,8 @@ import { duration } from '../../checkers/rounding.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
-import { END, Outages } from '../outages.ts';
-import { cutShort, neededMs } from '../../checkers/time-left.ts';
+import { END_OF_RUN, Outages } from '../outages.ts';
+import { lackOfTimeExcuse, neededMs } from '../../checkers/time-left.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { count, names } from '../../checkers/wording.ts';
 import { type BroadcastHistory, type BroadcastNodeHistory, broadcastMeasures } from './history.ts';
@@ -72,7 +72,7 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
         ? []
         : [...anomalies, `The last answers of ${names(lacking)} lack values`],
     doubts: [
-      ...(history.cut === undefined ? [] : [history.cut]),
+      ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
       ...anomalies,
       ...(stable === 0 ? ['No client read a value.'] : []),
     ],
@@ -95,24 +95,26 @@ function excuseOf(history: BroadcastHistory, missing: readonly MissingValue[]): 
     const { droppedByFault, lostToCrash, lostToSevered } = trafficOf(history).totals;
     if (droppedByFault + lostToCrash + lostToSevered > 0) return undefined;
     const longestMs = plan.ids.length * ((plan.delayMs ?? 0) + HOP_MS);
-    const [late] = missing.map(({ at, readAt }) => cutShort(history, at + longestMs, readAt));
+    const [late] = missing.map(({ at, readAt }) =>
+      lackOfTimeExcuse(history, at + longestMs, readAt),
+    );
     return late === undefined ? undefined : `${late}. Set a higher broadcast.recoveryMs`;
   }
   const outages = new Outages(history);
-  const { reunitedAt, unimpairedSince } = outages;
-  if (outages.parted(END)) return 'some nodes were cut off until the end';
+  const { lastDisruptionAt, unimpairedSince } = outages;
+  if (outages.wasPartitioned(END_OF_RUN)) return 'some nodes were cut off until the end';
   const needed = neededMs({
     firstMs: REPAIR_MS + HOPS * (plan.delayMs ?? 0),
-    againMs: RETRY_MS,
+    retryMs: RETRY_MS,
     // A digest, a request for the missing values, and the reply.
     messages: 3,
     loss: plan.loss ?? 0,
-    things: history.operationCount * plan.ids.length,
+    events: history.operationCount * plan.ids.length,
   });
   const excuses = missing.map(({ at, readAt, forgotten }) =>
     forgotten
       ? undefined
-      : cutShort(history, Math.max(at, reunitedAt, unimpairedSince) + needed, readAt),
+      : lackOfTimeExcuse(history, Math.max(at, lastDisruptionAt, unimpairedSince) + needed, readAt),
   );
   return excuses.includes(undefined) ? undefined : excuses[0];
 }

@@ -16,7 +16,7 @@ import {
   exploreStates,
   type Exploration,
   type ExploreLimits,
-  type Reached,
+  type ReachedState,
 } from '../../sim/explore/explorer.ts';
 import type { RunSetup } from '../plan.ts';
 
@@ -96,7 +96,7 @@ function valuesIn({ body: { messages } }: Envelope): readonly Json[] {
 }
 
 /** Checks that in a final state every node has every value that any node has. */
-function findViolation({ outlines, ended }: Reached): string | undefined {
+function findViolation({ outlines, ended }: ReachedState): string | undefined {
   if (!ended) return undefined;
   const known = [...outlines].map(([id, { facts }]) => {
     const last = facts.findLast(({ kind }) => kind === 'knows')?.['values'];

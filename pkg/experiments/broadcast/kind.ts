@@ -4,7 +4,7 @@
  */
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';
-import { anyScheduleRules } from '../config/rules/schedule.ts';
+import { commonScheduleRules } from '../config/rules/schedule.ts';
 import type { Kind } from '../kind.ts';
 import { BROADCAST_CHECKS, judgeBroadcast } from './checks.ts';
 import { exploreBroadcast } from './explore.ts';
@@ -23,7 +23,7 @@ import type { Envelope } from '../../maelstrom/node/envelope.ts';
 import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { namedTopology } from '../../maelstrom/workbench/workloads/topology.ts';
-import { longestDelay } from '../delays.ts';
+import { longestDelayField } from '../delays.ts';
 import type { PlanContext } from '../plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
@@ -50,7 +50,7 @@ declare module '../experiment.ts' {
 const broadcastSearch: KindSearch<'broadcast'> = {
   follow: ({ plan }) =>
     new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, metricsOfRun),
-  figures: [
+  metrics: [
     { name: 'messagesPerOp' },
     { name: 'stableMs', mayLack: true },
     { name: 'lost' },
@@ -67,7 +67,7 @@ const broadcastSearch: KindSearch<'broadcast'> = {
     goal: 'had a value that all nodes read',
   },
   shrinking: () => ({ reductions: reductionsWith([lessLoad]) }),
-  essentials: ['broadcast.variant'],
+  essentialFields: ['broadcast.variant'],
 };
 
 export const broadcast: Kind<'broadcast'> = {
@@ -75,8 +75,8 @@ export const broadcast: Kind<'broadcast'> = {
   schema: broadcastExperimentSchema,
   doc: BROADCAST_DOC,
   sections: ['broadcast'],
-  standIn: { nodes: { count: 1 } },
-  rules: [...nodeRules, ...broadcastRules, ...networkRules, ...anyScheduleRules],
+  placeholders: { nodes: { count: 1 } },
+  rules: [...nodeRules, ...broadcastRules, ...networkRules, ...commonScheduleRules],
   checks: BROADCAST_CHECKS,
   plan: (config, context) => ({ plan: broadcastPlan(config, context) }),
   inputsOf: () => undefined,
@@ -96,7 +96,7 @@ function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext):
     ids,
     crashes: config.faults.plan ?? [],
     forMs: millis(endMs + SPARE_MS),
-    ...longestDelay(config.network.delayMs),
+    ...longestDelayField(config.network.delayMs),
     ...(config.network.loss === 0 ? {} : { loss: config.network.loss }),
     variant,
     topology: namedTopology(topology, ids),

@@ -4,9 +4,14 @@ import { judgeBroadcast } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { scheduledFaults, type FaultResult, type Report, type ResultHead } from '../result-head.ts';
+import {
+  scheduledFaults,
+  type FaultResult,
+  type KindReport,
+  type CommonResult,
+} from '../result-head.ts';
 
-export interface BroadcastResult extends ResultHead {
+export interface BroadcastResult extends CommonResult {
   readonly experiment: 'broadcast';
   readonly measures: BroadcastMeasures;
 }
@@ -14,7 +19,7 @@ export interface BroadcastResult extends ResultHead {
 export function reportBroadcast(
   plan: BroadcastPlan,
   records: Iterable<TraceRecord>,
-): Report<BroadcastResult> {
+): KindReport<BroadcastResult> {
   const history = BroadcastHistory.of(plan, records);
   const deaths = [...history.nodes.values()].flatMap(
     ({ id, crash, diedUnplanned }): FaultResult[] => {

@@ -2,7 +2,12 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { timeIsOver, type Conclusion, type Order, type RunMonitor } from '../run-monitor.ts';
+import {
+  timeIsOver,
+  type Conclusion,
+  type MonitorCommand,
+  type RunMonitor,
+} from '../run-monitor.ts';
 
 export class BroadcastMonitor implements RunMonitor {
   readonly awaited = 'to answer its clients';
@@ -48,14 +53,14 @@ export class BroadcastMonitor implements RunMonitor {
     if (left === 1) this.#unfinished.delete(node);
   }
 
-  died(id: NodeId, forNow: boolean): Order | undefined {
+  nodeDied(id: NodeId, forNow: boolean): MonitorCommand | undefined {
     this.#faulty.add(id);
     if (!forNow) this.#stopAwaiting(id);
     return undefined;
   }
 
   /** Requests planned for the downtime are skipped, so the run ends at the planned time. */
-  back(id: NodeId): Order | undefined {
+  nodeRestarted(id: NodeId): MonitorCommand | undefined {
     this.#crashing.delete(id);
     return undefined;
   }

@@ -3,10 +3,10 @@
  * values travel.
  */
 import * as z from 'zod';
-import { opening, surroundings, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
 import { gossipFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
-import { freeNodesSchema } from '../config/sections/nodes.ts';
+import { optionalInputsNodesSchema } from '../config/sections/nodes.ts';
 import { traceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
@@ -53,13 +53,13 @@ export const BROADCAST_DOC =
   'challenge 3 of Gossip Glomers: clients send values to some nodes and read them from others';
 
 export const broadcastExperimentSchema = z.strictObject({
-  ...opening('broadcast', BROADCAST_DOC),
-  nodes: freeNodesSchema,
+  ...commonFields('broadcast', BROADCAST_DOC),
+  nodes: optionalInputsNodesSchema,
   broadcast: broadcastSchema,
   network: networkSchema,
   trace: traceSchema,
   faults: gossipFaultsSchema,
-  ...surroundings,
+  ...commonSections,
   sweep: sweepSchema,
 });
 

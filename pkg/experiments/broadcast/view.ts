@@ -5,18 +5,18 @@
 import { count } from '../../checkers/wording.ts';
 import { nodePlaces } from '../config/roster.ts';
 import type { BroadcastConfig } from './schema.ts';
-import { StepLines } from '../view/step-lines.ts';
+import { LineProgressView } from '../view/step-lines.ts';
 import { duration } from '../../checkers/rounding.ts';
 import type { BroadcastResult } from './result.ts';
-import { hanging, number } from '../view/text.ts';
+import { hangingIndent, formatSignificant } from '../view/text.ts';
 import { objectOf } from '../../checkers/fields.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { Figure, LinesFigure, TableFigure } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { few } from '../view/fault-text.ts';
+import { namesOrCount } from '../view/fault-text.ts';
 import { messagesFigure } from '../view/messages.ts';
-import { leftOut, sampleOf } from '../view/sample.ts';
-import { bandsOf, placesOf, rounded } from '../view/timeline.ts';
+import { samplingNote, sampleOf } from '../view/sample.ts';
+import { bandsOf, indicesById, roundPageMs } from '../view/timeline.ts';
 import {
   BroadcastHistory,
   type BroadcastNodeHistory,
@@ -34,19 +34,19 @@ const ANSWERS_MAX = 2000;
 export const broadcastView: KindView<'broadcast'> = {
   lines: broadcastProgress,
   picture: broadcastProgress,
-  outcome: broadcastOutcome,
+  outcomeLines: broadcastOutcome,
   summary: broadcastSummary,
   figures: broadcastFigures,
 };
 
-export function broadcastProgress(config: BroadcastConfig, seed: number): StepLines {
+export function broadcastProgress(config: BroadcastConfig, seed: number): LineProgressView {
   const { variant, rate, loadMs } = config.broadcast;
   const nodes = count(nodePlaces(config).length, 'node');
   const step = Math.max(1, Math.ceil((rate * loadMs) / 1000 / PROGRESS_LINES));
   let answers = 0;
-  return new StepLines({
+  return new LineProgressView({
     head: `${config.name}: ${nodes} broadcast values for clients that send ${count(rate, 'request')} per second (${variant}, seed ${seed})`,
-    say: ({ kind }) => {
+    describe: ({ kind }) => {
       if (kind !== 'operation') return undefined;
       answers += 1;
       return answers % step === 0
@@ -80,7 +80,7 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
     .map(([quantile, ms]) => `${quantile}: ${duration(ms)}`);
   const lines = [
     ['asked', `Clients sent ${count(operations, 'request')}, ${broadcasts} of them broadcasts.`],
-    ['cost', `The nodes sent ${number(messagesPerOp, 4)} messages per request.`],
+    ['cost', `The nodes sent ${formatSignificant(messagesPerOp, 4)} messages per request.`],
     [
       'stable',
       quantiles.length === 0
@@ -89,7 +89,7 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
     ],
     ['lost', `${count(lost, 'value')} disappeared, ${neverRead} were never read.`],
   ] as const;
-  return lines.flatMap(([title, text]) => hanging(`  ${title.padEnd(10)}`, text, width));
+  return lines.flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
 }
 
 function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]): readonly Figure[] {
@@ -140,14 +140,14 @@ function missingValuesFigure(
     title:
       behind.length === 0
         ? `Answers lacked up to ${count(most, 'value')}, but the last ones were complete`
-        : `The last answer of ${few(behind.map(({ id }) => id))} lacked values`,
+        : `The last answer of ${namesOrCount(behind.map(({ id }) => id))} lacked values`,
     caption:
       'Each dot is the answer of a node to a client that asked for all values, and shows how many of the earlier values ' +
-      `it lacked. There were ${count(broadcastTimes.length, 'value')}.${leftOut(shown.length, answers.length, 'answers')}`,
+      `it lacked. There were ${count(broadcastTimes.length, 'value')}.${samplingNote(shown.length, answers.length, 'answers')}`,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'missing values', counted: true, fromZero: true },
     series: [{ name: 'answers', role: 'correct', scattered: true, points: shown }],
-    bands: bandsOf(records, placesOf(history.plan.ids)).map(({ from, until, role, text }) => ({
+    bands: bandsOf(records, indicesById(history.plan.ids)).map(({ from, until, role, text }) => ({
       from,
       until,
       role,
@@ -168,7 +168,7 @@ function missingPerRead(
   return operations.flatMap(({ f, value, at }) => {
     if (f !== 'read' || !Array.isArray(value)) return [];
     while ((broadcastTimes[known] ?? Infinity) < at) known += 1;
-    return [[rounded(at), Math.max(0, known - value.length)] as const];
+    return [[roundPageMs(at), Math.max(0, known - value.length)] as const];
   });
 }
 

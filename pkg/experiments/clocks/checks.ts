@@ -3,7 +3,7 @@
  * ahead. Each round must start on time, use correct estimates and follow the rule.
  */
 import { failuresText, toleratedText } from '../../checkers/failures.ts';
-import { duration, short } from '../../checkers/rounding.ts';
+import { duration, formatShort } from '../../checkers/rounding.ts';
 import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
 import { count } from '../../checkers/wording.ts';
 import {
@@ -129,10 +129,10 @@ function checkClockValidity(history: ClocksHistory): Outcome {
 
 /** Every correct node went through all rounds. */
 function checkClockTermination(history: ClocksHistory): Outcome {
-  const { plan, correct, cut } = history;
+  const { plan, correct, incompleteReason } = history;
   const violations = correct.flatMap(({ id, rounds, adjustments }) => {
     if (rounds.length === plan.rounds + 1 && adjustments.length === plan.rounds) return [];
-    if (cut !== undefined && rounds.length <= plan.rounds) return [];
+    if (incompleteReason !== undefined && rounds.length <= plan.rounds) return [];
     return [
       `${id} corrected its clock ${count(adjustments.length, 'time')} in ${count(rounds.length, 'round')}. The plan has ${count(plan.rounds, 'round')}`,
     ];
@@ -140,7 +140,7 @@ function checkClockTermination(history: ClocksHistory): Outcome {
   return conclude({
     violations,
     doubts: [
-      ...(cut === undefined ? [] : [`Not all rounds are known: ${cut}`]),
+      ...(incompleteReason === undefined ? [] : [`Not all rounds are known: ${incompleteReason}`]),
       ...(correct.length === 0 ? ['No honest node survived.'] : []),
     ],
     confirmed:
@@ -155,7 +155,7 @@ function checkClockTermination(history: ClocksHistory): Outcome {
  * a correct clock is as accurate as delays and drift allow.
  */
 function checkClockIntegrity(history: ClocksHistory): Outcome {
-  const { correct, unreadable, cut } = history;
+  const { correct, unreadable, incompleteReason } = history;
   const violations = unreadable.map((record) => `Record ${record} of the trace cannot be read`);
   for (const node of correct) {
     violations.push(...node.misplaced, ...clockViolations(history, node));
@@ -170,7 +170,7 @@ function checkClockIntegrity(history: ClocksHistory): Outcome {
   const judged = correct.reduce((sum, { adjustments }) => sum + adjustments.length, 0);
   return conclude({
     violations,
-    doubts: cut === undefined ? [] : [`Not all rounds are known: ${cut}`],
+    doubts: incompleteReason === undefined ? [] : [`Not all rounds are known: ${incompleteReason}`],
     confirmed: `We recomputed all ${count(judged, 'correction')}. Every one is right.`,
   });
 }
@@ -229,13 +229,14 @@ function estimateViolation(
 
 /** At most f nodes crashed or lied. */
 function checkClockBudget(history: ClocksHistory): Outcome {
-  const { plan, dead, cut } = history;
+  const { plan, dead, incompleteReason } = history;
   const { f, liars } = plan;
   const crashed = dead.map(({ id }) => id);
   const tally = `${failuresText(history, liars)}; ${toleratedText(f, plan.outsideModel === undefined)}.`;
   return conclude({
     violations: new Set([...liars, ...crashed]).size > f ? [tally] : [],
-    doubts: cut === undefined ? [] : [`Not all crashes may be known: ${cut}`],
+    doubts:
+      incompleteReason === undefined ? [] : [`Not all crashes may be known: ${incompleteReason}`],
     confirmed: tally,
   });
 }
@@ -264,7 +265,7 @@ function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
 }
 
 /** Every correct node sent one message per round to each other node, and nothing else. */
-function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
+function checkClockMessages({ correct, plan, incompleteReason }: ClocksHistory): Outcome {
   const each = plan.rounds * (plan.ids.length - 1);
   const violations = correct.flatMap(({ id, counts: [own] }) => {
     if (own === undefined) return [];
@@ -275,7 +276,9 @@ function checkClockMessages({ correct, plan, cut }: ClocksHistory): Outcome {
   return conclude({
     violations,
     doubts: [
-      ...(cut === undefined ? [] : [`Not all message counts are known: ${cut}`]),
+      ...(incompleteReason === undefined
+        ? []
+        : [`Not all message counts are known: ${incompleteReason}`]),
       ...uncounted.map((id) => `It is not known how many messages ${id} sent`),
     ],
     confirmed: `Each honest node sent ${count(each, 'message')}.`,
@@ -286,11 +289,11 @@ function msText(ms: number): string {
   return `${Number(ms.toPrecision(4))} ms`;
 }
 
-function incompleteText({ cut }: ClocksHistory, rounds: number): string {
-  return `Only ${count(rounds, 'round')} can be judged: ${cut ?? 'some honest nodes did not finish the next one'}`;
+function incompleteText({ incompleteReason }: ClocksHistory, rounds: number): string {
+  return `Only ${count(rounds, 'round')} can be judged: ${incompleteReason ?? 'some honest nodes did not finish the next one'}`;
 }
 
 /** Formats a drift rate, such as `0.01 %`. */
 function driftText(rate: number): string {
-  return `${short(100 * rate, 3)} %`;
+  return `${formatShort(100 * rate, 3)} %`;
 }

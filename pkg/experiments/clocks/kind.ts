@@ -15,10 +15,10 @@ import {
 import { clocksView } from './view.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import type { ClockMessage } from '../../agreement/clocks/message.ts';
-import { neededWait, type ClockSetting, steadyBound } from '../../agreement/clocks/bounds.ts';
+import { requiredWaitMs, type ClockSetting, steadyBound } from '../../agreement/clocks/bounds.ts';
 import { compareNodeIds } from '../../core/ids.ts';
 import { liarIds } from '../config/roster.ts';
-import { plannedCrashes } from '../crashes.ts';
+import { listedOrDrawnCrashes } from '../crashes.ts';
 import type { PlanContext } from '../plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
@@ -41,7 +41,7 @@ declare module '../experiment.ts' {
 /** Support for seed search, shrinking and sweeps. */
 const clocksSearch: KindSearch<'clocks'> = {
   follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, metricsOfRun),
-  figures: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
+  metrics: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
   table: {
     columns: [
       { head: 'skew ms', figure: 'skewMs' },
@@ -54,7 +54,7 @@ const clocksSearch: KindSearch<'clocks'> = {
     goal: 'finished a round',
   },
   shrinking: () => ({ reductions: reductionsWith([withoutDrift, simplerOffsets, fewerRounds]) }),
-  essentials: ['clocks.f'],
+  essentialFields: ['clocks.f'],
 };
 
 export const clocks: Kind<'clocks'> = {
@@ -62,8 +62,8 @@ export const clocks: Kind<'clocks'> = {
   schema: clocksExperimentSchema,
   doc: CLOCKS_DOC,
   sections: ['clocks'],
-  standIn: { nodes: { count: 1 }, clocks: { offsetsMs: [0], f: 0 } },
-  inputsAt: ['clocks', 'offsetsMs'],
+  placeholders: { nodes: { count: 1 }, clocks: { offsetsMs: [0], f: 0 } },
+  inputsField: ['clocks', 'offsetsMs'],
   rules: CLOCKS_RULES,
   outsideModel: (experiment) => outsideModelLabel(conditionsBroken(CLOCKS_RULES, experiment)),
   checks: CLOCKS_CHECKS,
@@ -99,9 +99,9 @@ function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
     inputs,
     rounds,
     firstMs: most + periodMs,
-    waitMs: neededWait(setting),
+    waitMs: requiredWaitMs(setting),
     liars,
-    crashes: plannedCrashes(config.faults, {
+    crashes: listedOrDrawnCrashes(config.faults, {
       ids,
       faulty: new Set(liars),
       f,

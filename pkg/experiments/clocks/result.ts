@@ -1,14 +1,14 @@
 /** Builds the result of a clock synchronization run from its trace. */
-import { lowerBound, steadyBound } from '../../agreement/clocks/bounds.ts';
+import { skewLowerBound, steadyBound } from '../../agreement/clocks/bounds.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import { ClocksHistory, type ClockNodeHistory, roundSkews } from './history.ts';
 import { judgeClocks } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { FaultResult, Report, ResultHead } from '../result-head.ts';
+import type { FaultResult, KindReport, CommonResult } from '../result-head.ts';
 
-export interface ClocksResult extends ResultHead {
+export interface ClocksResult extends CommonResult {
   readonly experiment: 'clocks';
   /** The reason why no guarantee holds, if the experiment asked to run outside its model. */
   readonly outsideModel?: string;
@@ -40,7 +40,7 @@ export interface ClockRoundResult {
 export function reportClocks(
   plan: ClocksPlan,
   records: Iterable<TraceRecord>,
-): Report<ClocksResult> {
+): KindReport<ClocksResult> {
   const history = ClocksHistory.of(plan, records);
   const nodes = [...history.nodes.values()];
   const { outsideModel, ids, inputs, liars } = plan;
@@ -60,7 +60,7 @@ export function reportClocks(
       boundMs: history.bounds[round]?.skewMs ?? 0,
     })),
     steadyMs: steadyBound(plan).skewMs,
-    lowerBoundMs: lowerBound(plan, ids.length),
+    lowerBoundMs: skewLowerBound(plan, ids.length),
     traffic: trafficOf(history).totals,
     faults: nodes.flatMap((node) => faultsOf(node, liars)),
   };

@@ -1,12 +1,12 @@
 /** The rules that span several fields of an experiment on clock synchronization. */
-import { neededPeriod, roundBounds } from '../../agreement/clocks/bounds.ts';
+import { requiredPeriodMs, roundBounds } from '../../agreement/clocks/bounds.ts';
 import { count } from '../../checkers/wording.ts';
 import { liarIds, nodeCount, nodeIds } from '../config/roster.ts';
 import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';
 import { checkBounds, type ConfigRule } from '../config/rules/rule.ts';
-import { anyScheduleRules } from '../config/rules/schedule.ts';
+import { commonScheduleRules } from '../config/rules/schedule.ts';
 import { TIME_MS_MAX } from '../config/sections/values.ts';
 import { clockSetting, type ClocksExperiment } from './schema.ts';
 
@@ -94,7 +94,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
     check(experiment, refuse) {
       if (hasUnboundedDelays(experiment)) return;
       const setting = worstSetting(experiment);
-      if (neededPeriod(setting) <= setting.periodMs) return;
+      if (requiredPeriodMs(setting) <= setting.periodMs) return;
       const periodMs = shortestPeriod(setting);
       refuse(
         'clocks.periodMs',
@@ -112,7 +112,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       const { rounds, periodMs } = experiment.clocks;
       const setting = worstSetting(experiment);
       // The bounds do not hold for a period that is too short.
-      if (!(neededPeriod(setting) <= periodMs)) return;
+      if (!(requiredPeriodMs(setting) <= periodMs)) return;
       const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(
         (sum, { rateMs }) => sum + periodMs + rateMs,
@@ -131,7 +131,7 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...nodeRules,
   ...OWN_RULES,
   ...networkRules,
-  ...anyScheduleRules,
+  ...commonScheduleRules,
 ];
 
 type Setting = ReturnType<typeof clockSetting>;
@@ -156,10 +156,10 @@ function worstSetting(experiment: ClocksExperiment): Setting {
 /** Clocks drift further in a longer period, so this iterates to a fixed point. Undefined if there is none. */
 function shortestPeriod(setting: Setting): number | undefined {
   let { periodMs } = setting;
-  let needed = neededPeriod(setting);
+  let needed = requiredPeriodMs(setting);
   while (needed > periodMs && needed <= TIME_MS_MAX) {
     periodMs = Math.ceil(needed);
-    needed = neededPeriod({ ...setting, periodMs });
+    needed = requiredPeriodMs({ ...setting, periodMs });
   }
   return needed <= periodMs ? periodMs : undefined;
 }

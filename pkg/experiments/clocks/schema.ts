@@ -3,10 +3,10 @@
  * far apart the clocks are and how they are synchronized.
  */
 import * as z from 'zod';
-import { opening, surroundings, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
 import { clocksFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
-import { placesSchema, NODES_MAX } from '../config/sections/nodes.ts';
+import { noInputsNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
 import { traceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { TIME_MS_MAX, millisSchema, outsideModelSchema } from '../config/sections/values.ts';
@@ -85,13 +85,13 @@ function realDelay(
 export const CLOCKS_DOC = 'nodes synchronize clocks that drift (only in the simulator)';
 
 export const clocksExperimentSchema = z.strictObject({
-  ...opening('clocks', CLOCKS_DOC),
-  nodes: placesSchema,
+  ...commonFields('clocks', CLOCKS_DOC),
+  nodes: noInputsNodesSchema,
   clocks: clocksSchema,
   network: networkSchema,
   trace: traceSchema,
   faults: clocksFaultsSchema,
-  ...surroundings,
+  ...commonSections,
   sweep: sweepSchema,
 });
 

@@ -7,10 +7,10 @@ import {
   readTable,
   type TableRow,
   type Table,
-  type Unusable,
+  type TableError,
 } from './table.ts';
 
-export type Column = { readonly values: readonly unknown[] } | Unusable;
+export type Column = { readonly values: readonly unknown[] } | TableError;
 
 /** Selects numbers from a table. A column or row is given by its title or its 1-based position. */
 export interface Selection {
@@ -114,7 +114,7 @@ interface ColumnPosition {
 function findColumn(
   rows: readonly TableRow[],
   column: string | number | undefined,
-): ColumnPosition | Unusable {
+): ColumnPosition | TableError {
   const width = Math.max(0, ...rows.map(({ cells }) => cells.length));
   if (typeof column === 'number') {
     if (!Number.isInteger(column) || column < 1 || column > width) {

@@ -3,7 +3,7 @@ import { setAt } from './overrides.ts';
 import type { Experiment } from '../experiment.ts';
 
 /** Most combinations of one sweep. */
-export const CELLS_MAX = 2000;
+export const COMBINATIONS_MAX = 2000;
 
 export interface SweptValue {
   /** The path as the file has it: `nodes.count`. */
@@ -32,7 +32,7 @@ export interface SweptField {
 }
 
 /** The number of combinations, computed without listing them. */
-export function cellCount({ sweep }: Pick<Experiment, 'sweep'>): number {
+export function combinationCount({ sweep }: Pick<Experiment, 'sweep'>): number {
   return Object.values(sweep ?? {}).reduce<number>(
     (product, values) => (typeof values === 'object' ? product * lengthOf(values) : product),
     1,
@@ -40,7 +40,7 @@ export function cellCount({ sweep }: Pick<Experiment, 'sweep'>): number {
 }
 
 /** All combinations; the last field varies fastest. */
-export function cellsOf(experiment: Experiment): readonly Combination[] {
+export function combinationsOf(experiment: Experiment): readonly Combination[] {
   const { sweep: _, ...data } = experiment;
   return axesOf(experiment).reduce<readonly Combination[]>(
     (partial, { name, values }) =>
@@ -74,6 +74,6 @@ function lengthOf(values: Values): number {
 function listOf(values: Values): readonly unknown[] {
   if (!('from' in values)) return values;
   const { from, step } = values;
-  const length = Math.min(lengthOf(values), CELLS_MAX + 1);
+  const length = Math.min(lengthOf(values), COMBINATIONS_MAX + 1);
   return Array.from({ length }, (_, index) => Number((from + index * step).toPrecision(12)));
 }

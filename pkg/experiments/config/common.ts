@@ -12,7 +12,7 @@ export const NAME_LENGTH_MAX = 64;
 const NAME_PATTERN = /^[^\r\n]+$/;
 
 /** The first fields of every file, in the order of the documentation. */
-export function opening<K extends string>(experiment: K, doc: string) {
+export function commonFields<K extends string>(experiment: K, doc: string) {
   return {
     name: z
       .string()
@@ -48,7 +48,7 @@ export function opening<K extends string>(experiment: K, doc: string) {
 }
 
 /** The sections that follow `faults` in every file. */
-export const surroundings = { master: masterSchema, security: securitySchema };
+export const commonSections = { master: masterSchema, security: securitySchema };
 
 /** The output of a schema, made read-only at every depth. */
 export type DeepReadonly<T> = unknown extends T

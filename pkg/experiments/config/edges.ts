@@ -1,9 +1,9 @@
 /** Reads the edges of a graph out of a table, as people and collections of networks save them. */
-import { cellText, readTableText, type Unusable } from './table.ts';
+import { cellText, readTableText, type TableError } from './table.ts';
 import { EDGES_MAX } from './sections/topology.ts';
 
 /** The edges as `topology` names them, and how many nodes they need. */
-export type Edges = { readonly edges: readonly string[]; readonly nodes: number } | Unusable;
+export type Edges = { readonly edges: readonly string[]; readonly nodes: number } | TableError;
 
 interface EdgeLine {
   readonly line: number;
@@ -51,7 +51,7 @@ export function readEdges(file: string, directed: boolean): Edges {
   };
 }
 
-function linesOf(file: string): readonly EdgeLine[] | Unusable {
+function linesOf(file: string): readonly EdgeLine[] | TableError {
   const text = readTableText(file);
   if (typeof text !== 'string') return text;
   const rows = text

@@ -9,7 +9,7 @@ import { readMatrix } from './matrix.ts';
 import type { Overrides } from './overrides.ts';
 import { pathText, type Path, type Problem } from './problem.ts';
 import { kindOf } from '../kinds.ts';
-import { readSource } from './source.ts';
+import { readTextFile } from './source.ts';
 import { parseYaml } from './yaml-source.ts';
 import type { ExperimentConfig, KindName } from '../experiment.ts';
 
@@ -29,7 +29,7 @@ export interface LoadOptions {
  *   from an option is listed last, under the option's name.
  */
 export function loadConfig({ file, text, overrides = {} }: LoadOptions): ExperimentConfig {
-  return parseAt(parseYaml(text ?? readSource(file)), { file, called: file, overrides });
+  return parseAt(parseYaml(text ?? readTextFile(file)), { file, label: file, overrides });
 }
 
 export interface ObjectOptions {
@@ -56,22 +56,22 @@ export function configOf(
     throw new ConfigError(NO_FILE, issues);
   }
   const source = { value, lineOf: () => undefined };
-  return parseAt(source, { file: join(folder, NO_FILE), called: NO_FILE, overrides });
+  return parseAt(source, { file: join(folder, NO_FILE), label: NO_FILE, overrides });
 }
 
 interface Place {
   /** Gives the experiment its folder, and its name where it has none. */
   readonly file: string;
   /** The name of the file in messages. */
-  readonly called: string;
+  readonly label: string;
   readonly overrides: Overrides;
 }
 
 function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): ExperimentConfig {
-  const { file, called, overrides } = place;
+  const { file, label, overrides } = place;
   const folder = dirname(resolve(file));
   const config = parseExperiment(source, {
-    called,
+    label,
     name: folderName(parse(file).name),
     overrides,
     tables: {
@@ -80,15 +80,15 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
       edges: (table, directed) => readEdges(resolve(folder, table), directed),
     },
   });
-  return placed(config, folder);
+  return resolvePaths(config, folder);
 }
 
 /** Makes the paths of an experiment absolute. @param folder The folder of its file. */
-export function placed<K extends KindName>(
+export function resolvePaths<K extends KindName>(
   config: ExperimentConfig<K>,
   folder: string,
 ): ExperimentConfig<K> {
-  return kindOf<K>(config).atPlace?.(config, folder) ?? config;
+  return kindOf<K>(config).withAbsolutePaths?.(config, folder) ?? config;
 }
 
 /** A program's experiment object, reduced to what a file can express. */

@@ -6,11 +6,11 @@ import {
   numberIn,
   readTable,
   type TableRow,
-  type Unusable,
+  type TableError,
 } from './table.ts';
 
 /** The rows by title. Rows and columns have one order, that of the first row. */
-export type Matrix = { readonly rows: Readonly<Record<string, readonly unknown[]>> } | Unusable;
+export type Matrix = { readonly rows: Readonly<Record<string, readonly unknown[]>> } | TableError;
 
 interface Line {
   /** Its place in the file, from 1. */

@@ -21,7 +21,7 @@ import {
   type Path,
   type Problem,
 } from './problem.ts';
-import { PER_NODE } from './roster.ts';
+import { PER_NODE_LISTS } from './roster.ts';
 import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 
@@ -30,7 +30,7 @@ export type * from '../registry.ts';
 
 export interface ParseOptions {
   /** What messages call the experiment, such as the path of its file. */
-  readonly called: string;
+  readonly label: string;
   /** The default of the field `name`. */
   readonly name: string;
   readonly overrides: Overrides;
@@ -45,9 +45,9 @@ export interface ParseOptions {
  */
 export function parseExperiment(
   source: YamlSource | readonly ConfigIssue[],
-  { called, name, overrides, tables }: ParseOptions,
+  { label, name, overrides, tables }: ParseOptions,
 ): ExperimentConfig {
-  if (!('value' in source)) throw new ConfigError(called, source);
+  if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
   // The only copy of the data before the validation; the next two steps change it in place.
   const data = normalize(value, [], value);
@@ -61,7 +61,7 @@ export function parseExperiment(
   const sections = unread.map(({ path }) => path.slice(0, -1));
   const others = problems.filter(({ path }) => !sections.some((section) => isUnder(path, section)));
   const located = [...unread, ...others].map((problem) => locate(problem, source, applied));
-  throw new ConfigError(called, [...located.toSorted((a, b) => rank(a) - rank(b)), ...issues]);
+  throw new ConfigError(label, [...located.toSorted((a, b) => rank(a) - rank(b)), ...issues]);
 }
 
 /**
@@ -108,7 +108,9 @@ function fixCase(value: string, path: Path, root: unknown): string {
 
 /** Sets the defaults that depend on other fields. All other defaults are in the schema. */
 function addDependentDefaults(data: unknown): void {
-  const perNode = PER_NODE.map((path) => valueAt(data, path)).find((list) => Array.isArray(list));
+  const perNode = PER_NODE_LISTS.map((path) => valueAt(data, path)).find((list) =>
+    Array.isArray(list),
+  );
   if (perNode !== undefined) setDefault(data, 'nodes', 'count', perNode.length);
   if (leavesMachine(data)) setDefault(data, 'security', 'mode', 'tls');
   for (const [, kind] of KIND_LIST) kind.addDefaults?.(data);

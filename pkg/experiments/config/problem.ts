@@ -33,7 +33,7 @@ export function valueText(value: unknown): string {
 }
 
 /** What kind of value it is, in the words of someone who writes YAML. */
-export function kindText(value: unknown): string {
+export function typeText(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'string') {

@@ -22,7 +22,7 @@ export type Inputs =
   readonly ValueJson[] | { readonly uniform: { readonly min: number; readonly max: number } };
 
 /** Section and field of the lists with one entry per node. */
-export const PER_NODE: readonly (readonly [section: string, field: string])[] = [
+export const PER_NODE_LISTS: readonly (readonly [section: string, field: string])[] = [
   ['nodes', 'inputs'],
   ['vectors', 'inputs'],
   ['clocks', 'offsetsMs'],
@@ -92,7 +92,7 @@ export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
 }
 
 /** A number from the section that is named like the kind, such as `agreement.f`; undefined if the kind has none. */
-export function ownNumber(
+export function kindSetting(
   experiment: Pick<Experiment, 'experiment'>,
   field: 'f' | 'maxRounds',
 ): number | undefined {

@@ -5,7 +5,7 @@
 import papaparse from 'papaparse';
 import { ConfigError } from '../../core/errors.ts';
 import { isArray } from '../../wire/values/plain.ts';
-import { readSource } from './source.ts';
+import { readTextFile } from './source.ts';
 import { readNumber } from './exact-numbers.ts';
 
 export interface TableRow {
@@ -23,7 +23,7 @@ export interface Table {
 }
 
 /** What is wrong with a file. */
-export interface Unusable {
+export interface TableError {
   readonly message: string;
 }
 
@@ -32,7 +32,7 @@ type Delimiter = '\t' | ';' | ',' | ' ';
 
 const COMMENT = /^\s*[#%]\s+/;
 
-export function readTable(file: string): Table | Unusable {
+export function readTable(file: string): Table | TableError {
   const text = readTableText(file);
   if (typeof text !== 'string') return text;
   if (/^\s*[[{]/.test(text)) return jsonTable(text);
@@ -52,9 +52,9 @@ export function readTable(file: string): Table | Unusable {
 }
 
 /** The text of a file, with the line ends unified: a file that several programs have edited may mix them. */
-export function readTableText(file: string): string | Unusable {
+export function readTableText(file: string): string | TableError {
   try {
-    return readSource(file).replaceAll(/\r\n?/g, '\n').trimEnd();
+    return readTextFile(file).replaceAll(/\r\n?/g, '\n').trimEnd();
   } catch (error) {
     if (error instanceof ConfigError) return { message: error.issues[0]?.message ?? error.message };
     throw error;
@@ -67,7 +67,7 @@ function cleanCell(cell: string, place: number): string {
 }
 
 /** A list of numbers in JSON is a table with one column. */
-function jsonTable(text: string): Table | Unusable {
+function jsonTable(text: string): Table | TableError {
   let list: unknown;
   try {
     list = JSON.parse(text);
@@ -81,7 +81,7 @@ function jsonTable(text: string): Table | Unusable {
   return { rows, isDecimalComma: false };
 }
 
-function separatedRows(text: string, delimiter: Delimiter): readonly TableRow[] | Unusable {
+function separatedRows(text: string, delimiter: Delimiter): readonly TableRow[] | TableError {
   const rows: TableRow[] = [];
   let [line, from]: [number, number] = [1, 0];
   let broken: string | undefined;

@@ -4,10 +4,16 @@
  * (`agreement.outsideModel: label`) and then label the result.
  */
 import * as z from 'zod';
-import { axesOf, cellCount, cellsOf, CELLS_MAX, type Combination } from './combinations.ts';
+import {
+  axesOf,
+  combinationCount,
+  combinationsOf,
+  COMBINATIONS_MAX,
+  type Combination,
+} from './combinations.ts';
 import { problemsOf } from './issues.ts';
-import { kindText, pathText, type Problem, valueText, valueAt } from './problem.ts';
-import { PER_NODE } from './roster.ts';
+import { typeText, pathText, type Problem, valueText, valueAt } from './problem.ts';
+import { PER_NODE_LISTS } from './roster.ts';
 import { checkRule, type ConfigRule, type FieldName } from './rules/rule.ts';
 import { sweptPathProblems } from './rules/sweep.ts';
 import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kinds.ts';
@@ -69,13 +75,13 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
   if (empty !== undefined) {
     return [{ path: [...path, empty.name], message: 'to must not be below from' }];
   }
-  if (cellCount(experiment) > CELLS_MAX) {
-    const message = `asks for ${cellCount(experiment)} combinations; at most ${CELLS_MAX} are run`;
+  if (combinationCount(experiment) > COMBINATIONS_MAX) {
+    const message = `asks for ${combinationCount(experiment)} combinations; at most ${COMBINATIONS_MAX} are run`;
     return [{ path, message }];
   }
-  const combinations = cellsOf(experiment);
+  const combinations = combinationsOf(experiment);
   const broken = combinations.flatMap((combination) => {
-    const problems = problemsOfCell(combination);
+    const problems = combinationProblems(combination);
     return problems === '' ? [] : [`with ${combinationText(combination)}: ${problems}`];
   });
   const someRun = broken.length < combinations.length;
@@ -91,14 +97,14 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
 }
 
 /** What is wrong with a combination, on one line; empty when it can be run. */
-export function problemsOfCell({ data, problem, values }: Combination): string {
+export function combinationProblems({ data, problem, values }: Combination): string {
   if (problem !== undefined) return problem;
   const { problems } = validate(data);
   const isCounted = values.some(({ name }) => name === 'nodes.count');
   return problems
     .map(({ path, message }) => {
       const where = pathText(path);
-      const isPerNode = PER_NODE.some((list) => pathText(list) === where);
+      const isPerNode = PER_NODE_LISTS.some((list) => pathText(list) === where);
       return `${where}: ${isCounted && isPerNode ? drawnInstead(where) : message}`;
     })
     .join('; ');
@@ -124,7 +130,7 @@ function withStandIns(data: UnknownRecord, broken: readonly FieldName[]): Unknow
   );
   const kind = KIND_LIST.find(([name]) => name === copy['experiment'])?.[1] ?? KINDS.agreement;
   // No rule sees the stand-ins, because rules that read a broken field are skipped.
-  const completed = Object.entries(kind.standIn).map(([name, standIn]) => {
+  const completed = Object.entries(kind.placeholders).map(([name, standIn]) => {
     const section = copy[name];
     // `nodes` may be a list, so it cannot be merged with its stand-in.
     if (name === 'nodes') return [name, section ?? standIn];
@@ -146,7 +152,7 @@ function without(
 function notMapping(data: unknown): string {
   return data === null || data === undefined
     ? 'is empty; an experiment has at least the keys experiment and nodes, and what is to be done'
-    : `expected keys and values (experiment: agreement, nodes: ...), found ${kindText(data)}`;
+    : `expected keys and values (experiment: agreement, nodes: ...), found ${typeText(data)}`;
 }
 
 /**

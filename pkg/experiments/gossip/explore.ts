@@ -16,9 +16,9 @@ import {
   exploreStates,
   type Exploration,
   type ExploreLimits,
-  type Reached,
+  type ReachedState,
 } from '../../sim/explore/explorer.ts';
-import { recordsOf } from '../explored.ts';
+import { exploredTraceOf } from '../explored.ts';
 import type { RunSetup } from '../plan.ts';
 import { checkExactlyOnce } from './checks/delivery.ts';
 import { GossipHistory } from './checks/history.ts';
@@ -104,10 +104,10 @@ class ExploredNode implements Explorable<GossipNodeMessage> {
  */
 function findViolation(
   plan: GossipPlan,
-  reached: Reached,
+  reached: ReachedState,
   sendsToAll: boolean,
 ): string | undefined {
-  const history = GossipHistory.of(plan, recordsOf(reached));
+  const history = GossipHistory.of(plan, exploredTraceOf(reached));
   const { verdict, detail } = checkExactlyOnce(history);
   if (verdict === 'fail') return `exactly-once: ${detail}`;
   if (!reached.ended || !sendsToAll) return undefined;

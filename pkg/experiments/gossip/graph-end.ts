@@ -4,11 +4,11 @@
  */
 import { type NodeId, millis } from '../../core/ids.ts';
 import { CONCLUDE } from '../../gossip/averaging/averaging.ts';
-import { AveragingWatch, type Holding } from '../../gossip/averaging/watch.ts';
-import { Front } from '../../gossip/front.ts';
+import { AveragingMonitor, type NodeMass } from '../../gossip/averaging/watch.ts';
+import { RumorFrontier } from '../../gossip/front.ts';
 import { graphOf } from '../../gossip/neighbours.ts';
 import type { AveragingPlan, GossipPlan, RumorsPlan } from '../../gossip/plan.ts';
-import type { Order } from '../run-monitor.ts';
+import type { MonitorCommand } from '../run-monitor.ts';
 import { EdgeCuts } from '../../gossip/edge-cuts.ts';
 import { RumorGraph } from '../../gossip/rumor-graph.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -18,7 +18,7 @@ type SpreaderState = 'tells' | 'stopped';
 
 interface SpreadingRumor {
   readonly knowing: Map<number, SpreaderState>;
-  front: Front;
+  front: RumorFrontier;
 }
 
 /** The stall timeout, in mean waiting times for news from a given neighbour. A longer wait has probability e^-40. */
@@ -108,23 +108,23 @@ export class RumorTermination {
     return rumor;
   }
 
-  #frontOf(knowing: ReadonlyMap<number, SpreaderState>): Front {
+  #frontOf(knowing: ReadonlyMap<number, SpreaderState>): RumorFrontier {
     const lacks = (node: number): boolean => !knowing.has(node) && !this.#dead.has(node);
-    return new Front({
+    return new RumorFrontier({
       audienceOf: this.#audienceOf,
-      tells: (node) => knowing.get(node) === 'tells' && !this.#dead.has(node),
-      lacks,
-      isLacked: () => [...this.#indices.values()].some(lacks),
+      isSpreading: (node) => knowing.get(node) === 'tells' && !this.#dead.has(node),
+      isUninformed: lacks,
+      hasUninformed: () => [...this.#indices.values()].some(lacks),
     });
   }
 }
 
 /** Follows the estimates that nodes report, and commands all nodes to conclude when averaging is over. */
 export class AveragingTermination {
-  readonly #watch: AveragingWatch;
+  readonly #watch: AveragingMonitor;
   readonly #indices: ReadonlyMap<NodeId, number>;
-  readonly #inputs: readonly Holding[];
-  readonly #nodes: Holding[];
+  readonly #inputs: readonly NodeMass[];
+  readonly #nodes: NodeMass[];
   readonly #dead = new Set<number>();
   readonly #cycleMs: number;
   readonly #healedMs: number;
@@ -146,16 +146,16 @@ export class AveragingTermination {
       return { value: input, mass: input, weight: 1 };
     });
     this.#nodes = [...this.#inputs];
-    this.#watch = new AveragingWatch({
+    this.#watch = new AveragingMonitor({
       // Nodes report at different moments, so the mean is known only to lie between their estimates.
       plan: { ...plan, tolerance: plan.tolerance / 2 },
       healedMs,
-      isCut: (from, to) => edges.isCutForGood(from, to),
+      isCut: (from, to) => edges.isCutPermanently(from, to),
       nodes: this.#nodes,
       graph: graphOf(plan.topology, ids.length),
       isDead: (node) => this.#dead.has(node),
     });
-    this.#watch.look(0);
+    this.#watch.observeCycle(0);
   }
 
   /** @param forNow The node will restart from its input, however close to the mean it was. */
@@ -167,18 +167,18 @@ export class AveragingTermination {
     else this.#dead.add(node);
   }
 
-  observe(fact: TraceRecord): Order | undefined {
+  observe(fact: TraceRecord): MonitorCommand | undefined {
     const node = this.#indices.get(fact.node);
     const cycle = Number(fact['cycle']);
     if (node === undefined || this.#concluded) return undefined;
-    if (fact.kind === 'decided') this.#watch.decided(node, cycle);
+    if (fact.kind === 'decided') this.#watch.recordDecision(node, cycle);
     if (fact.kind !== 'average' || cycle === 0) return undefined;
     const [value, mass, weight] = ['value', 'mass', 'weight'].map((key) => Number(fact[key]));
     this.#nodes[node] = { value: value ?? 0, mass: mass ?? 0, weight: weight ?? 1 };
     if (cycle <= this.#cycle) return undefined;
     this.#cycle = cycle;
     this.endsAt = this.#deadline(Math.max(fact.at, this.#healedMs));
-    this.#watch.look(cycle);
+    this.#watch.observeCycle(cycle);
     if (!this.#watch.isOver || fact.at < this.#healedMs) return undefined;
     this.#concluded = true;
     // Every node gets one cycle to receive the command before the last cycle.

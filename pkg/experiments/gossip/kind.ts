@@ -1,5 +1,5 @@
 /** The experiment kind for rumor spreading, failure detection and averaging. */
-import { anyScheduleRules } from '../config/rules/schedule.ts';
+import { commonScheduleRules } from '../config/rules/schedule.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { inputRules, nodeRules } from '../config/rules/nodes.ts';
 import type { Kind } from '../kind.ts';
@@ -33,13 +33,13 @@ export const gossip: Kind<'gossip'> = {
   schema: gossipExperimentSchema,
   doc: GOSSIP_DOC,
   sections: ['gossip', 'membership', 'averaging'],
-  standIn: { nodes: { count: 1 } },
-  inputsAt: ['nodes', 'inputs'],
-  rules: [...nodeRules, ...inputRules, ...gossipRules, ...networkRules, ...anyScheduleRules],
+  placeholders: { nodes: { count: 1 } },
+  inputsField: ['nodes', 'inputs'],
+  rules: [...nodeRules, ...inputRules, ...gossipRules, ...networkRules, ...commonScheduleRules],
   checks: GOSSIP_CHECKS,
-  atPlace: withAbsoluteModePath,
-  filesOf: modeFilesOf,
-  withCode: withModeCode,
+  withAbsolutePaths: withAbsoluteModePath,
+  userCodeFilesOf: modeFilesOf,
+  mapUserCode: withModeCode,
   plan: (config, context) => ({ plan: gossipPlan(config, context) }),
   inputsOf: ({ averaging }) => averaging?.inputs,
   monitor: (plan) => new GossipMonitor(plan),

@@ -1,7 +1,7 @@
 /** The node program of gossip: rumors, membership and averaging in one process. */
 import { GossipProcess } from '../../gossip/node/gossip-node.ts';
 import { parseGossipNodeMessage } from '../../gossip/node/message.ts';
-import type { MakeOwnMode } from '../../gossip/node/rumors.ts';
+import type { OwnModeFactory } from '../../gossip/node/rumors.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { NodeProgram, ProcessContext } from '../node-program.ts';
@@ -25,20 +25,20 @@ export async function gossipProgram({ plan }: RunSetup<GossipPlan>): Promise<Nod
         makeOwnMode: userMode?.make(context),
       }),
     status: () => deliveryStatus(),
-    ...(userMode === undefined ? {} : { guarded: userMode.guarded }),
+    ...(userMode === undefined ? {} : { runGuarded: userMode.runGuarded }),
   };
 }
 
-interface UserModeSupport extends Required<Pick<NodeProgram, 'guarded'>> {
-  readonly make: (context: ProcessContext) => MakeOwnMode;
+interface UserModeSupport extends Required<Pick<NodeProgram, 'runGuarded'>> {
+  readonly make: (context: ProcessContext) => OwnModeFactory;
 }
 
 /** Loads the support for a user's mode on demand, so that nodes with a built-in mode start faster. */
 async function loadUserModeSupport(): Promise<UserModeSupport> {
   const { UserModeProcess } = await import('./own-spreading.ts');
-  const { guarded } = await import('../../protocol/loop-guard.ts');
+  const { runGuarded } = await import('../../protocol/loop-guard.ts');
   return {
-    guarded,
+    runGuarded,
     make:
       ({ memory, isReal }) =>
       (mode, options) => {

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { objectOf } from '../../checkers/fields.ts';
 import type { Outcome } from '../../checkers/finding.ts';
 import type { GossipPlan, OwnMode } from '../../gossip/plan.ts';
-import { plain } from '../../protocol/plain.ts';
+import { toPlainData } from '../../protocol/plain.ts';
 import { bundle } from '../user-code/bundle.ts';
 import type { Kind } from '../kind.ts';
 import { checkHandlers } from '../user-code/errors.ts';
@@ -23,9 +23,9 @@ type Mode = NonNullable<GossipConfig['gossip']>['mode'];
 const MODE_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'learned', 'again', 'message', 'timer'],
   others: [],
-  needed: ['learned'],
+  oneRequired: ['learned'],
   example: '{ learned(node, rumor, from) {...} }',
-  foreign: ['needs', 'request', 'down', 'back', 'until', 'checks', 'invariants', 'measures'],
+  unsupported: ['needs', 'request', 'down', 'back', 'until', 'checks', 'invariants', 'measures'],
 };
 
 /**
@@ -35,7 +35,7 @@ const MODE_SHAPE: ExportShape = {
 export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
   const code = bundle(file, 'gossip.mode.file');
   exportsOf(code, file, MODE_SHAPE);
-  return { code, settings: plain(settings, 'gossip.mode.settings') };
+  return { code, settings: toPlainData(settings, 'gossip.mode.settings') };
 }
 
 /** The bundled code of a user's mode; undefined for a built-in mode. */
@@ -52,24 +52,26 @@ export function withModeCode(plan: GossipPlan, change: (code: string) => string)
 }
 
 /** `no-errors`: no handler of the user's mode threw or hung. */
-export function checkUserMode({ nodes, cut }: GossipHistory): Outcome {
+export function checkUserMode({ nodes, incompleteReason }: GossipHistory): Outcome {
   const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
     id,
     threw,
     view: objectOf(view['rumors']) ?? {},
   }));
-  return checkHandlers(handlers, cut);
+  return checkHandlers(handlers, incompleteReason);
 }
 
-export const withAbsoluteModePath: NonNullable<Kind<'gossip'>['atPlace']> = (config, folder) =>
-  withModeFile(config, (file) => resolve(folder, file));
+export const withAbsoluteModePath: NonNullable<Kind<'gossip'>['withAbsolutePaths']> = (
+  config,
+  folder,
+) => withModeFile(config, (file) => resolve(folder, file));
 
-export const modeFilesOf: NonNullable<Kind<'gossip'>['filesOf']> = (plan) => {
+export const modeFilesOf: NonNullable<Kind<'gossip'>['userCodeFilesOf']> = (plan) => {
   const code = userModeCode(plan);
   if (code === undefined) return undefined;
   return {
     files: { [BUNDLE_FILE]: code },
-    inFolder: (config) => withModeFile(config, () => `./${BUNDLE_FILE}`),
+    withLocalPaths: (config) => withModeFile(config, () => `./${BUNDLE_FILE}`),
   };
 };
 

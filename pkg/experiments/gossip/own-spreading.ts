@@ -5,7 +5,7 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Effect, Event } from '../../core/process.ts';
-import { namedPeers, publishedPayload } from '../../gossip/command.ts';
+import { parsePeersCommand, parsePublishCommand } from '../../gossip/command.ts';
 import { fanOutOf } from '../../gossip/fan-out.ts';
 import { PEERS, PUBLISH, type Gossip, type GossipOptions } from '../../gossip/gossip.ts';
 import type { OwnMessage, RumorMessage } from '../../gossip/message.ts';
@@ -16,7 +16,7 @@ import { rumorId, type Rumor, type RumorId } from '../../gossip/rumor.ts';
 import { samplePeers } from '../../gossip/sample.ts';
 import { HandlerProcess, type HandlerOptions } from '../../protocol/handler-process.ts';
 import type { UserMessage } from '../../protocol/plan.ts';
-import type { Send } from '../../protocol/node-api.ts';
+import type { SendToPeer } from '../../protocol/node-api.ts';
 
 interface UserModeOptions extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
   readonly mode: OwnMode;
@@ -78,8 +78,8 @@ export class UserModeProcess implements Gossip<Message> {
           : this.#stepHandlers({ kind: 'message', from, body }, now);
       }
       case 'command':
-        if (event.name === PUBLISH) return this.#publish(publishedPayload(event.args), now);
-        if (event.name === PEERS) this.#setParticipants(namedPeers(event.args));
+        if (event.name === PUBLISH) return this.#publish(parsePublishCommand(event.args), now);
+        if (event.name === PEERS) this.#setParticipants(parsePeersCommand(event.args));
         return [];
     }
   }
@@ -125,7 +125,7 @@ export class UserModeProcess implements Gossip<Message> {
 
   #setParticipants(participants: readonly NodeId[]): void {
     this.#participants = participants;
-    this.#handlers.meet(participants.filter((id) => id !== this.#options.self));
+    this.#handlers.setPeers(participants.filter((id) => id !== this.#options.self));
   }
 
   #callHandler(name: string, args: readonly Json[], now: Millis): Effects {
@@ -141,7 +141,7 @@ export class UserModeProcess implements Gossip<Message> {
   }
 
   /** The members that a gossip mode finds on `node` besides the usual ones: `GossipNode` in `pkg/protocol/index.ts`. */
-  #nodeApi(send: Send): object {
+  #nodeApi(send: SendToPeer): object {
     const { self, random, fanOut } = this.#options;
     const participants = (): readonly NodeId[] => this.#participants;
     return {

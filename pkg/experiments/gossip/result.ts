@@ -9,11 +9,16 @@ import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { scheduledFaults, type FaultResult, type Report, type ResultHead } from '../result-head.ts';
+import {
+  scheduledFaults,
+  type FaultResult,
+  type KindReport,
+  type CommonResult,
+} from '../result-head.ts';
 
 const RUMORS_SHOWN = 1000;
 
-export interface GossipResult extends ResultHead {
+export interface GossipResult extends CommonResult {
   readonly experiment: 'gossip';
   /** Empty if the nodes are only counted; `crowd` then describes them. */
   readonly nodes: readonly GossipNodeResult[];
@@ -49,7 +54,7 @@ interface RumorResult {
 export function reportGossip(
   plan: GossipPlan,
   records: Iterable<TraceRecord>,
-): Report<GossipResult> {
+): KindReport<GossipResult> {
   if (plan.crowd !== undefined) return reportCrowd(CrowdHistory.of(plan, plan.crowd, records));
   const history = GossipHistory.of(plan, records);
   const nodes = [...history.nodes.values()];

@@ -1,6 +1,6 @@
 /** The schema of a gossip experiment, with its `gossip`, `membership` and `averaging` sections. */
 import * as z from 'zod';
-import { opening, surroundings, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
 import { gossipFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
 import { gossipNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
@@ -299,7 +299,7 @@ const membershipSchema = z
 export const GOSSIP_DOC = 'nodes spread rumors, detect failures, or compute averages';
 
 export const gossipExperimentSchema = z.strictObject({
-  ...opening('gossip', GOSSIP_DOC),
+  ...commonFields('gossip', GOSSIP_DOC),
   forMs: millisSchema
     .gt(0)
     .optional()
@@ -317,7 +317,7 @@ export const gossipExperimentSchema = z.strictObject({
   network: networkSchema,
   trace: gossipTraceSchema,
   faults: gossipFaultsSchema,
-  ...surroundings,
+  ...commonSections,
   sweep: sweepSchema,
 });
 

@@ -21,7 +21,7 @@ export const gossipSearch: KindSearch<'gossip'> = {
       : new HistoryFollower(new CrowdHistory(plan, plan.crowd), judgeCrowd, (history) =>
           metricsOfRun(crowdMeasures(history), history.traffic?.sent ?? 0),
         ),
-  figures: [
+  metrics: [
     { name: 'coverage', optional: true },
     { name: 'lastDeliveryMs', optional: true, mayLack: true },
     { name: 'payloadsPerDelivery', optional: true, mayLack: true },
@@ -56,7 +56,7 @@ export const gossipSearch: KindSearch<'gossip'> = {
     // A single node has no peers, so it would fail for different reasons.
     admits: (config) => nodePlaces(config).length > 1,
   }),
-  essentials: ['gossip.mode'],
+  essentialFields: ['gossip.mode'],
 };
 
 function metricsOfRun({ rumors, membership, averaging }: GossipMeasures, sent: number): Metrics {

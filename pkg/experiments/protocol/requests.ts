@@ -1,6 +1,6 @@
 /** Plans the client requests of a user's protocol: those that the file lists, and those that `protocol.load` draws. */
 import type { NodeId } from '../../core/ids.ts';
-import { plain } from '../../protocol/plain.ts';
+import { toPlainData } from '../../protocol/plain.ts';
 import type { PlannedRequest } from '../../protocol/plan.ts';
 import type { ProtocolConfig } from './schema.ts';
 import type { Json } from '../../core/json.ts';
@@ -19,7 +19,7 @@ interface Clients {
 export function planRequests({ requests, load }: Section, clients: Clients): PlannedRequest[] {
   const given = requests.map(({ args, ...request }, i) => ({
     ...request,
-    args: plain(args, `protocol.requests[${i}].args`),
+    args: toPlainData(args, `protocol.requests[${i}].args`),
   }));
   const drawn = load === undefined ? [] : drawRequests(load, clients);
   return [...given, ...drawn].map((request, id) => ({ id, ...request }));

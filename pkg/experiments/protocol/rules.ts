@@ -4,7 +4,7 @@ import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { inputRules, nodeRules, noSuchNode } from '../config/rules/nodes.ts';
 import type { ConfigRule } from '../config/rules/rule.ts';
-import { anyScheduleRules, checkBeforeEnd, scheduleEntries } from '../config/rules/schedule.ts';
+import { commonScheduleRules, checkBeforeEnd, scheduleEntries } from '../config/rules/schedule.ts';
 import { checkTopology } from '../config/topology.ts';
 import { type ProtocolExperiment, REQUESTS_MAX } from './schema.ts';
 
@@ -80,5 +80,5 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   ...inputRules,
   ...OWN_RULES,
   ...networkRules,
-  ...anyScheduleRules,
+  ...commonScheduleRules,
 ];

@@ -2,10 +2,10 @@
  * The reductions that shrinking tries for every kind, around the kind's own: fewer and simpler faults, fewer
  * nodes with a smaller f, fewer, smaller and shorter schedule entries, and other seeds.
  */
-import { liarIds, ownNumber } from '../config/roster.ts';
+import { liarIds, kindSetting } from '../config/roster.ts';
 import { delayBounds } from '../delays.ts';
 import type { AnyExperiment, KindName } from '../experiment.ts';
-import { nodeIdsOf, restrict, nodesOfEntry, withNodes } from './subset.ts';
+import { nodeIdsOf, restrictToNodes, nodesOfEntry, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
@@ -17,13 +17,13 @@ export function reductionsWith<K extends KindName>(
   own: readonly Reduction<K>[],
 ): readonly Reduction<K>[] {
   return [
-    reseeded(fewerNodes),
+    withOtherSeeds(fewerNodes),
     smallerF,
-    reseeded(fewerEntries),
-    reseeded(fewerFaults),
-    reseeded(simplerLinks),
+    withOtherSeeds(fewerEntries),
+    withOtherSeeds(fewerFaults),
+    withOtherSeeds(simplerLinks),
     ...own,
-    reseeded(earlierCrashes),
+    withOtherSeeds(earlierCrashes),
     smallerEntries,
     smallerSeed,
   ];
@@ -91,11 +91,12 @@ function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void>
 /** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
 function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
   const ids = nodeIdsOf(config);
-  const f = ownNumber(config, 'f') ?? 0;
+  const f = kindSetting(config, 'f') ?? 0;
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < ids.length; from += size) {
       const keep = new Set(ids.toSpliced(from, size));
-      for (let less = 0; less <= Math.min(f, size); less++) yield restrict(config, keep, f - less);
+      for (let less = 0; less <= Math.min(f, size); less++)
+        yield restrictToNodes(config, keep, f - less);
     }
   }
 }
@@ -103,8 +104,8 @@ function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
 /** A smaller f among the same nodes. */
 function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
   const keep = new Set(nodeIdsOf(config));
-  const current = ownNumber(config, 'f') ?? 0;
-  for (let f = 0; f < current; f++) yield restrict(config, keep, f);
+  const current = kindSetting(config, 'f') ?? 0;
+  for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }
 
 /** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
@@ -140,7 +141,7 @@ function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly Sch
 const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
 /** Extends a reduction so that each of its candidates is also tried with other seeds. */
-export function reseeded<C extends AnyExperiment>(
+export function withOtherSeeds<C extends AnyExperiment>(
   reduce: (config: C) => Iterable<C>,
 ): (config: C) => Iterable<C> {
   return function* (config) {

@@ -2,7 +2,7 @@
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord } from '../../wire/shape.ts';
 import { valueAt } from '../config/problem.ts';
-import { inputsIfAny, liarIds, nodePlaces, ownNumber, PER_NODE } from '../config/roster.ts';
+import { inputsIfAny, liarIds, nodePlaces, kindSetting, PER_NODE_LISTS } from '../config/roster.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
 import type { AnyExperiment } from '../experiment.ts';
@@ -12,8 +12,8 @@ import type { AnyExperiment } from '../experiment.ts';
  * removing a node afterwards changes nothing for the others.
  * @param config An experiment whose inputs have already been drawn.
  */
-export function named<C extends AnyExperiment>(config: C): C;
-export function named(config: AnyExperiment): object {
+export function withExplicitNodes<C extends AnyExperiment>(config: C): C;
+export function withExplicitNodes(config: AnyExperiment): object {
   const inputs = inputsIfAny(config);
   const { liars } = { liars: undefined, ...config.faults };
   return {
@@ -33,8 +33,8 @@ export function named(config: AnyExperiment): object {
 }
 
 /** Renames the nodes to n1, n2, ... by position. This changes their random streams. */
-export function renumbered<C extends AnyExperiment>(config: C): C;
-export function renumbered(config: AnyExperiment): object {
+export function renumberNodes<C extends AnyExperiment>(config: C): C;
+export function renumberNodes(config: AnyExperiment): object {
   const { nodes } = config;
   if ('count' in nodes) return config;
   const names = new Map(
@@ -58,8 +58,8 @@ export function renumbered(config: AnyExperiment): object {
 }
 
 /** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
-export function counted<C extends AnyExperiment>(config: C): C;
-export function counted(config: AnyExperiment): object {
+export function withNodeCount<C extends AnyExperiment>(config: C): C;
+export function withNodeCount(config: AnyExperiment): object {
   const places = nodePlaces(config);
   const inputs = inputsIfAny(config);
   if (places.some(({ id, port }, index) => id !== `n${index + 1}` || port !== 0)) return config;
@@ -82,12 +82,16 @@ export function nodeIdsOf(config: AnyExperiment): readonly NodeId[] {
  * @param config As `withExplicitNodes` returns it.
  * @param f The new number of tolerated faults, for kinds that have one.
  */
-export function restrict<C extends AnyExperiment>(
+export function restrictToNodes<C extends AnyExperiment>(
   config: C,
   keep: ReadonlySet<NodeId>,
   f?: number,
 ): C;
-export function restrict(config: AnyExperiment, keep: ReadonlySet<NodeId>, f?: number): object {
+export function restrictToNodes(
+  config: AnyExperiment,
+  keep: ReadonlySet<NodeId>,
+  f?: number,
+): object {
   const { nodes } = config;
   if ('count' in nodes) return config;
   const { liars, plan = [], schedule, ...others } = { liars: undefined, ...config.faults };
@@ -129,12 +133,12 @@ function ownSection(
 ): object {
   const { experiment: name } = config;
   const ids = nodeIdsOf(config);
-  const lists = PER_NODE.flatMap(([section, field]) => {
+  const lists = PER_NODE_LISTS.flatMap(([section, field]) => {
     const list = section === name ? valueAt(config, [section, field]) : undefined;
     if (!Array.isArray(list)) return [];
     return [[field, list.filter((_, index) => keep.has(ids[index] ?? nodeId('none')))] as const];
   });
-  const budget = f === undefined || ownNumber(config, 'f') === undefined ? {} : { f };
+  const budget = f === undefined || kindSetting(config, 'f') === undefined ? {} : { f };
   const changes = { ...budget, ...Object.fromEntries(lists) };
   if (Object.keys(changes).length === 0) return {};
   return { [name]: { ...asRecord(valueAt(config, [name]), name), ...changes } };

@@ -65,7 +65,7 @@ export interface ThrownFact {
 }
 
 /** Reads a record of the kind `threw`. */
-export function thrownFact({ at, text, where, on, starved }: TraceRecord): ThrownFact {
+export function readThrownFact({ at, text, where, on, starved }: TraceRecord): ThrownFact {
   return {
     at,
     text: textOrEmpty(text),

@@ -10,11 +10,11 @@ export interface ExportShape {
   /** The other exports that the lab reads. */
   readonly others: readonly string[];
   /** At least one of these must be exported. */
-  readonly needed: readonly string[];
+  readonly oneRequired: readonly string[];
   /** A minimal default export, for error messages. */
   readonly example: string;
   /** Exports that belong to other sorts of user files, and would have no effect in this one. */
-  readonly foreign?: readonly string[];
+  readonly unsupported?: readonly string[];
 }
 
 /**
@@ -44,11 +44,11 @@ export function exportsOf(
       throw protocolError(`${file}: ${name} is never called; did you mean ${intended}?`);
     }
   }
-  if (!shape.needed.some((name) => names.includes(name))) {
+  if (!shape.oneRequired.some((name) => names.includes(name))) {
     const found = names.length === 0 ? 'nothing' : names.join(', ');
     throw protocolError(`${file}: expected export default ${example}, found ${found}`);
   }
-  const ignored = names.find((name) => shape.foreign?.includes(name));
+  const ignored = names.find((name) => shape.unsupported?.includes(name));
   if (ignored !== undefined) {
     throw protocolError(
       `${file}: ${ignored} would do nothing here; the lab calls ${known.join(', ')}`,

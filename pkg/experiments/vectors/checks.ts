@@ -3,7 +3,7 @@
  * within epsilon of the others. Each round applies the rule to what was sent and brings the points closer.
  */
 import { failuresText, toleratedText } from '../../checkers/failures.ts';
-import { short } from '../../checkers/rounding.ts';
+import { formatShort } from '../../checkers/rounding.ts';
 import { compare, mul, toNumber, ZERO, add, sub, toText, max } from '../../agreement/rational.ts';
 import { rational } from '../../agreement/arithmetic.ts';
 import {
@@ -14,11 +14,11 @@ import {
   parsePoint,
 } from '../../agreement/vectors/point.ts';
 import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
-import { count, show, interval, names, percent } from '../../checkers/wording.ts';
+import { count, formatExact, interval, names, percent } from '../../checkers/wording.ts';
 import type { VectorsHistory, VectorNodeHistory } from './history.ts';
 import { type VectorsPlan, dimensionOf } from '../../agreement/vectors/plan.ts';
 import {
-  strayOf,
+  snappingMargin,
   nextPoint,
   VECTOR_RULES,
   vectorFactorSquared,
@@ -107,7 +107,10 @@ function checkVectorValidity(history: VectorsHistory): Outcome {
       : ` ${names(outsiders)} decided outside their convex hull, which is allowed.`;
   return conclude({
     violations,
-    doubts: history.cut === undefined ? [] : [`Not all points are known: ${history.cut}`],
+    doubts:
+      history.incompleteReason === undefined
+        ? []
+        : [`Not all points are known: ${history.incompleteReason}`],
     confirmed: `All ${count(judged, 'point')} stayed in the ${plan.validity === 'box' ? 'smallest box around' : 'convex hull of'} the honest inputs${gridText(plan)}.${outsidersText}`,
   });
 }
@@ -123,13 +126,15 @@ export function decidedOutsideHull(history: VectorsHistory): VectorsHistory['pla
 
 /** Describes how far a grid may move points; empty without a grid. */
 function gridText(plan: VectorsPlan): string {
-  const stray = strayOf(plan);
-  return compare(stray, ZERO) === 0 ? '' : ` (the grid may move each coordinate by ${show(stray)})`;
+  const stray = snappingMargin(plan);
+  return compare(stray, ZERO) === 0
+    ? ''
+    : ` (the grid may move each coordinate by ${formatExact(stray)})`;
 }
 
 /** The points whose hull is the valid region: the inputs, or on a grid the corners of a small box around each. */
 function widenedInputs({ inputs, plan }: VectorsHistory): readonly Point[] {
-  const stray = strayOf(plan);
+  const stray = snappingMargin(plan);
   if (compare(stray, ZERO) === 0) return inputs;
   return inputs.flatMap((input) =>
     input.reduce<readonly Point[]>(
@@ -178,12 +183,12 @@ function checkVectorAgreement(history: VectorsHistory): Outcome {
   const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
   const { decisions } = history;
   const squared = diameterSquared(decisions.map(({ value }) => value));
-  const distance = short(Math.sqrt(toNumber(squared)), 3);
+  const distance = formatShort(Math.sqrt(toNumber(squared)), 3);
   const text =
     (compare(squared, ZERO) === 0
       ? `All ${count(decisions.length, 'decision')} are equal`
       : `The ${count(decisions.length, 'decision')} are at most ${distance} apart`) +
-    `; ${show(epsilon)} is allowed.`;
+    `; ${formatExact(epsilon)} is allowed.`;
   return conclude({
     violations: compare(squared, mul(epsilon, epsilon)) > 0 ? [text] : [],
     doubts:
@@ -194,11 +199,11 @@ function checkVectorAgreement(history: VectorsHistory): Outcome {
 }
 
 function checkVectorTermination(history: VectorsHistory): Outcome {
-  const { plan, survivors, cut } = history;
+  const { plan, survivors, incompleteReason } = history;
   const violations: string[] = [];
   for (const { id, decisions, rounds } of survivors) {
     const [decision] = decisions;
-    if (decision === undefined && cut === undefined) {
+    if (decision === undefined && incompleteReason === undefined) {
       violations.push(`${id} never decided. It got no further than round ${rounds.length - 1}`);
     } else if (decisions.length > 1) {
       violations.push(`${id} decided ${decisions.length} times`);
@@ -209,7 +214,9 @@ function checkVectorTermination(history: VectorsHistory): Outcome {
   return conclude({
     violations,
     doubts: [
-      ...(cut === undefined ? [] : [`Not all decisions are known: ${cut}`]),
+      ...(incompleteReason === undefined
+        ? []
+        : [`Not all decisions are known: ${incompleteReason}`]),
       ...(survivors.length === 0 ? ['No honest node survived.'] : []),
     ],
     excuse: history.excuse,
@@ -246,7 +253,10 @@ function checkVectorIntegrity(history: VectorsHistory): Outcome {
   }
   return conclude({
     violations,
-    doubts: history.cut === undefined ? [] : [`Not all rounds are known: ${history.cut}`],
+    doubts:
+      history.incompleteReason === undefined
+        ? []
+        : [`Not all rounds are known: ${history.incompleteReason}`],
     confirmed: `We recomputed all ${count(judged, 'point')} from the points that the nodes had received. Every one is right.`,
   });
 }
@@ -285,7 +295,10 @@ function checkVectorBudget(history: VectorsHistory): Outcome {
   const isOutsideModel = plan.outsideModel !== undefined;
   return conclude({
     violations: history.faulty > plan.f && !isOutsideModel ? [tally] : [],
-    doubts: history.cut === undefined ? [] : [`Not all crashes may be known: ${history.cut}`],
+    doubts:
+      history.incompleteReason === undefined
+        ? []
+        : [`Not all crashes may be known: ${history.incompleteReason}`],
     excuse,
     confirmed: tally,
   });
@@ -314,7 +327,10 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
   }
   return conclude({
     violations,
-    doubts: history.cut === undefined ? [] : [`Not all rounds are known: ${history.cut}`],
+    doubts:
+      history.incompleteReason === undefined
+        ? []
+        : [`Not all rounds are known: ${history.incompleteReason}`],
     excuse: history.excuse,
     confirmed: `The slowest round left ${percent(worst)} of the largest distance; theory guarantees ${factorText(factor)} or less.`,
   });
@@ -323,7 +339,7 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
 /** Formats a point exactly, unless that would be too long. */
 function pointText(point: Point): string {
   const exact = `(${point.map(toText).join(', ')})`;
-  return exact.length <= 60 ? exact : `(${point.map(show).join(', ')})`;
+  return exact.length <= 60 ? exact : `(${point.map(formatExact).join(', ')})`;
 }
 
 function factorText(factorSquared: ReturnType<typeof vectorFactorSquared>): string {

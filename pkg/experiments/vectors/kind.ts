@@ -22,7 +22,7 @@ import { VECTOR_RULES } from '../../agreement/vectors/rules.ts';
 import { invariant } from '../../core/errors.ts';
 import { compareNodeIds } from '../../core/ids.ts';
 import { liarIds } from '../config/roster.ts';
-import { plannedCrashes } from '../crashes.ts';
+import { listedOrDrawnCrashes } from '../crashes.ts';
 import type { PlanContext } from '../plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
@@ -45,7 +45,7 @@ declare module '../experiment.ts' {
 /** Support for seed search, shrinking and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
   follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, metricsOfRun),
-  figures: [
+  metrics: [
     { name: 'rounds', mayLack: true },
     { name: 'diameter', mayLack: true },
     { name: 'sent' },
@@ -62,7 +62,7 @@ const vectorsSearch: KindSearch<'vectors'> = {
     goal: 'agreed',
   },
   shrinking: () => ({ reductions: reductionsWith([simplerPoints, largerEpsilon]) }),
-  essentials: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
+  essentialFields: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
 };
 
 export const vectors: Kind<'vectors'> = {
@@ -70,8 +70,8 @@ export const vectors: Kind<'vectors'> = {
   schema: vectorsExperimentSchema,
   doc: VECTORS_DOC,
   sections: ['vectors'],
-  standIn: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
-  inputsAt: ['vectors', 'inputs'],
+  placeholders: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
+  inputsField: ['vectors', 'inputs'],
   exactFields: () => ['vectors.epsilon', 'vectors.inputs'],
   rules: VECTORS_RULES,
   outsideModel: (experiment) => outsideModelLabel(conditionsBroken(VECTORS_RULES, experiment)),
@@ -115,7 +115,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
     epsilon,
     rounds,
     liars,
-    crashes: plannedCrashes(config.faults, {
+    crashes: listedOrDrawnCrashes(config.faults, {
       ids,
       faulty: new Set(liars),
       f,

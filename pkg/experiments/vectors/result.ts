@@ -1,16 +1,16 @@
 /** Builds the result of a vector agreement run from its trace. */
 import { toNumber } from '../../agreement/rational.ts';
 import type { VectorsPlan } from '../../agreement/vectors/plan.ts';
-import { diameterSquared, pointJson, type PointJson } from '../../agreement/vectors/point.ts';
+import { diameterSquared, pointToJson, type PointJson } from '../../agreement/vectors/point.ts';
 import { vectorFactorSquared, VECTOR_RULES } from '../../agreement/vectors/rules.ts';
 import { VectorsHistory, type VectorNodeHistory } from './history.ts';
 import { judgeVectors, decidedOutsideHull } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { FaultResult, Report, ResultHead } from '../result-head.ts';
+import type { FaultResult, KindReport, CommonResult } from '../result-head.ts';
 
-export interface VectorsResult extends ResultHead {
+export interface VectorsResult extends CommonResult {
   readonly experiment: 'vectors';
   /** The reason why no guarantee holds, if the experiment asked to run outside its model. */
   readonly outsideModel?: string;
@@ -40,7 +40,7 @@ export function reportVectors(
   plan: VectorsPlan,
   records: Iterable<TraceRecord>,
   strategy = 'silent',
-): Report<VectorsResult> {
+): KindReport<VectorsResult> {
   const history = VectorsHistory.of(plan, records);
   const nodes = [...history.nodes.values()];
   const { outsideModel } = plan;
@@ -65,7 +65,7 @@ function nodeResult(
     id,
     input: inputs[id] ?? [],
     fate: isLiar ? 'byzantine' : dead ? 'crashed' : 'correct',
-    decision: decided === undefined || isLiar ? null : pointJson(decided.value),
+    decision: decided === undefined || isLiar ? null : pointToJson(decided.value),
   };
 }
 

@@ -10,7 +10,7 @@ import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';
 import { checkBounds, type ConfigRule } from '../config/rules/rule.ts';
-import { anyScheduleRules } from '../config/rules/schedule.ts';
+import { commonScheduleRules } from '../config/rules/schedule.ts';
 import type { VectorsExperiment } from './schema.ts';
 
 /** The averaging rule that keeps points in the hull, by the faults that it tolerates. */
@@ -141,7 +141,7 @@ export const VECTORS_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   ...nodeRules,
   ...OWN_RULES,
   ...networkRules,
-  ...anyScheduleRules,
+  ...commonScheduleRules,
 ];
 
 function inputDimension({ vectors: { inputs } }: VectorsExperiment): number {

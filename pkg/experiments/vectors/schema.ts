@@ -1,9 +1,9 @@
 /** The schema of a vectors experiment. Its `vectors` section gives the points and how the nodes agree on them. */
 import * as z from 'zod';
-import { opening, surroundings, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
 import { vectorsFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
-import { placesSchema, NODES_MAX } from '../config/sections/nodes.ts';
+import { noInputsNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
 import { traceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { DIMENSIONS } from '../../agreement/vectors/point.ts';
@@ -73,13 +73,13 @@ const vectorsSchema = z
 export const VECTORS_DOC = 'nodes agree on a point of 2 to 4 coordinates, approximately';
 
 export const vectorsExperimentSchema = z.strictObject({
-  ...opening('vectors', VECTORS_DOC),
-  nodes: placesSchema,
+  ...commonFields('vectors', VECTORS_DOC),
+  nodes: noInputsNodesSchema,
   vectors: vectorsSchema,
   network: networkSchema,
   trace: traceSchema,
   faults: vectorsFaultsSchema,
-  ...surroundings,
+  ...commonSections,
   sweep: sweepSchema,
 });
 

@@ -66,7 +66,7 @@ function copiesIn({ kind, copies }: TraceRecord): number {
  * @param recordKind The kind of record whose field `heard` lists the used values. A `round` record lists those of the
  *   previous round, an `adjust` record those of its own.
  */
-export function heardMessages(
+export function inferMessages(
   records: readonly TraceRecord[],
   recordKind: 'round' | 'adjust' = 'round',
 ): readonly PairedMessage[] {

@@ -13,6 +13,6 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
 }
 
 /** A sentence for a caption about how many items are shown, with a leading space; empty if all are. */
-export function leftOut(shown: number, all: number, nouns: string): string {
+export function samplingNote(shown: number, all: number, nouns: string): string {
   return shown === all ? '' : ` ${shown} of the ${all} ${nouns} are shown.`;
 }

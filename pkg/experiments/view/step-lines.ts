@@ -4,7 +4,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { DeadNodes } from './dead-nodes.ts';
 import { faultText } from './fault-text.ts';
 import { phaseLines } from './phase-lines.ts';
-import { cut } from './text.ts';
+import { truncate } from './text.ts';
 
 const DEFAULT_COLUMNS = 80;
 
@@ -12,19 +12,19 @@ interface LineProgressOptions {
   /** One line that says what is run. */
   readonly head: string;
   /** The progress line for a record, if any. */
-  readonly say: (record: TraceRecord) => string | undefined;
+  readonly describe: (record: TraceRecord) => string | undefined;
 }
 
 /** Serves as both the `RunLines` and the `RunPicture` of a kind. */
-export class StepLines {
+export class LineProgressView {
   readonly #head: string;
-  readonly #describe: LineProgressOptions['say'];
+  readonly #describe: LineProgressOptions['describe'];
   readonly #dead = new DeadNodes();
   #latest = 'starting';
 
-  constructor({ head, say }: LineProgressOptions) {
+  constructor({ head, describe }: LineProgressOptions) {
     this.#head = head;
-    this.#describe = say;
+    this.#describe = describe;
   }
 
   head(): string {
@@ -42,7 +42,7 @@ export class StepLines {
   draw(columns: number | undefined): string {
     // The last column stays free: some terminals go on to the next line once it is written.
     const width = (columns || DEFAULT_COLUMNS) - 1;
-    return [this.#head, `  ${this.#latest}`].map((line) => cut(line, width)).join('\n');
+    return [this.#head, `  ${this.#latest}`].map((line) => truncate(line, width)).join('\n');
   }
 
   #linesOf(event: RunEvent): string[] {

@@ -48,9 +48,9 @@ export interface AddressedMessage<M> {
  * A strategy as one liar runs it. It may have state. Its state and its messages are bounded by the messages of its
  * honest half.
  */
-export interface Tongue<M> {
+export interface LiarBehaviour<M> {
   /** What `to` receives when the honest half would send `body`: any number of messages. */
-  say(to: NodeId, body: M): readonly M[];
+  send(to: NodeId, body: M): readonly M[];
   /** Additional messages that the liar sends when it receives this one. */
   receive?(from: NodeId, body: M): readonly AddressedMessage<M>[];
 }
@@ -77,7 +77,7 @@ export interface LiarStrategy extends Documented {
   readonly sides?: 'cut' | 'everyone';
   /** The scheduler that belongs to this strategy. */
   readonly scheduler?: SchedulerName;
-  readonly begin: <M, V>(context: AdversaryContext<M, V>) => Tongue<M>;
+  readonly create: <M, V>(context: AdversaryContext<M, V>) => LiarBehaviour<M>;
 }
 
 /** What a scheduler knows. Fixed for a run. */

@@ -1,5 +1,5 @@
 /** Liars that attack reliable broadcast, witnesses and gradecast. */
-import type { LiarStrategy, AdversaryContext, Tongue } from './adversary.ts';
+import type { LiarStrategy, AdversaryContext, LiarBehaviour } from './adversary.ts';
 import { splittingValue, isHigh } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
@@ -10,12 +10,12 @@ import type { NodeId } from '../../core/ids.ts';
 export const broadcastSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'broadcasts and echoes different values to the two halves of the nodes',
-  needs: 'isSown',
-  begin: (context) => ({
-    say(to, body) {
+  needs: 'isInitOrEcho',
+  create: (context) => ({
+    send(to, body) {
       const { lens } = context;
       const claim = splittingValue(context, to);
-      if (claim === undefined || lens.isSown?.(body) !== true) return [body];
+      if (claim === undefined || lens.isInitOrEcho?.(body) !== true) return [body];
       return [lens.write(body, claim)];
     },
   }),
@@ -26,8 +26,8 @@ export const witnessLies: LiarStrategy = {
   kind: 'liar',
   doc: 'reports values that it has not accepted: of all nodes, or of random ones',
   needs: 'report',
-  begin: ({ lens, correct, random }) => ({
-    say(_to, body) {
+  create: ({ lens, correct, random }) => ({
+    send(_to, body) {
       const reported = lens.reported?.(body);
       if (reported === undefined) return [body];
       const lies = [...new Set([...reported, ...correct])];
@@ -52,10 +52,10 @@ export const gradeSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
   needs: 'quote',
-  begin: (context) => new GradeSplit(context),
+  create: (context) => new GradeSplit(context),
 };
 
-class GradeSplit<M, V> implements Tongue<M> {
+class GradeSplit<M, V> implements LiarBehaviour<M> {
   readonly #context: AdversaryContext<M, V>;
   /** The value that is cast, once it is known. */
   #value: V | undefined;
@@ -64,7 +64,7 @@ class GradeSplit<M, V> implements Tongue<M> {
     this.#context = context;
   }
 
-  say(to: NodeId, body: M): readonly M[] {
+  send(to: NodeId, body: M): readonly M[] {
     const { lens, correct, liars, knowledge } = this.#context;
     const quoted = lens.quoted?.(body);
     if (quoted === undefined) {
@@ -97,8 +97,8 @@ export const quoteSplit: LiarStrategy = {
     'tells the two halves of the nodes different values for all liars, in every step of the ' +
     'algorithm',
   needs: 'quote',
-  begin: (context) => ({
-    say(to, body) {
+  create: (context) => ({
+    send(to, body) {
       const { lens, liars } = context;
       const claim = splittingValue(context, to);
       if (claim === undefined) return [body];

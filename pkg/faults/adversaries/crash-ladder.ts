@@ -27,7 +27,7 @@ export const crashLadderEntry: CrashLadder = {
  * @param ranked The nodes that may crash, by input, lowest first.
  * @param rungs How many nodes crash in round 0, 1, ...; fewer in total than `ranked` contains.
  */
-export function crashLadder(options: {
+export function planCrashLadder(options: {
   readonly ids: readonly NodeId[];
   readonly ranked: readonly NodeId[];
   readonly rungs: readonly number[];

@@ -1,5 +1,5 @@
 /** Faulty nodes that leave messages out or hold them back. */
-import type { LiarStrategy, AddressedMessage, Tongue } from './adversary.ts';
+import type { LiarStrategy, AddressedMessage, LiarBehaviour } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Lens } from '../lens.ts';
 
@@ -9,7 +9,7 @@ export const silent: LiarStrategy = {
   doc: 'sends nothing',
   truthful: true,
   symmetry: 'benign',
-  begin: () => ({ say: () => [] }),
+  create: () => ({ send: () => [] }),
 };
 
 export const silentAfter: LiarStrategy = {
@@ -17,8 +17,8 @@ export const silentAfter: LiarStrategy = {
   doc: 'is honest up to round `faults.liars.lastRound`, then silent',
   truthful: true,
   symmetry: 'benign',
-  begin: ({ lens, lastRound }) => ({
-    say: (_to, body) => (lens.roundOf(body) > lastRound ? [] : [body]),
+  create: ({ lens, lastRound }) => ({
+    send: (_to, body) => (lens.roundOf(body) > lastRound ? [] : [body]),
   }),
 };
 
@@ -31,7 +31,7 @@ export const omit: LiarStrategy = {
   doc: 'is honest, but leaves out every message with probability 1/2',
   truthful: true,
   partial: true,
-  begin: ({ random }) => ({ say: (_to, body) => (random.chance(0.5) ? [body] : []) }),
+  create: ({ random }) => ({ send: (_to, body) => (random.chance(0.5) ? [body] : []) }),
 };
 
 /**
@@ -47,9 +47,9 @@ export const ownSide: LiarStrategy = {
   truthful: true,
   partial: true,
   sides: 'everyone',
-  begin({ self, sides }) {
+  create({ self, sides }) {
     const own = sides?.high.includes(self) === true ? sides.high : (sides?.low ?? []);
-    return { say: (to, body) => (own.includes(to) ? [body] : []) };
+    return { send: (to, body) => (own.includes(to) ? [body] : []) };
   },
 };
 
@@ -60,10 +60,10 @@ export const ownSide: LiarStrategy = {
 export const lateBurst: LiarStrategy = {
   kind: 'liar',
   doc: 'holds back its messages to a node until that node is in a later round',
-  begin: ({ lens }) => new LateBurst(lens),
+  create: ({ lens }) => new LateBurst(lens),
 };
 
-class LateBurst<M, V> implements Tongue<M> {
+class LateBurst<M, V> implements LiarBehaviour<M> {
   readonly #lens: Lens<M, V>;
   /** For each receiver, the messages of the honest half that are not due yet. */
   readonly #waiting = new Map<NodeId, M[]>();
@@ -72,7 +72,7 @@ class LateBurst<M, V> implements Tongue<M> {
     this.#lens = lens;
   }
 
-  say(to: NodeId, body: M): readonly M[] {
+  send(to: NodeId, body: M): readonly M[] {
     const waiting = this.#waiting.get(to);
     if (waiting === undefined) this.#waiting.set(to, [body]);
     else waiting.push(body);

@@ -56,7 +56,7 @@ export function schedulerRule<M, V>(
   const scheduling: Scheduler = SCHEDULERS[strategy];
   if (!scheduling.isSlow(context, from, to)) return undefined;
   return {
-    judge(copies: Copies, _now: Millis, body: M) {
+    apply(copies: Copies, _now: Millis, body: M) {
       const addedMs = (scheduling.holdFactor?.(context, lens, to, body) ?? 1) * holdMs;
       return copies.map((hold) => millis(hold + addedMs));
     },

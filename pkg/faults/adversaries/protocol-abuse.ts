@@ -7,8 +7,8 @@ import type { NodeId } from '../../core/ids.ts';
 export const duplicateStuffing: LiarStrategy = {
   kind: 'liar',
   doc: 'sends everything four times: twice with the largest correct value, then twice with the smallest',
-  begin: ({ lens, knowledge }) => ({
-    say(_to, body) {
+  create: ({ lens, knowledge }) => ({
+    send(_to, body) {
       const { range } = knowledge;
       if (range === undefined || lens.read(body) === undefined) return [body, body, body, body];
       const [high, low] = [lens.write(body, range.max), lens.write(body, range.min)];
@@ -25,8 +25,8 @@ const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 export const futureFlood: LiarStrategy = {
   kind: 'liar',
   doc: `adds extreme values for the next ${ROUNDS_AHEAD} rounds, and for a round that never comes`,
-  begin: ({ lens }) => ({
-    say(_to, body) {
+  create: ({ lens }) => ({
+    send(_to, body) {
       const honest = lens.read(body);
       if (honest === undefined) return [body];
       const lie = lens.write(body, lens.numbers.of(EXTREME));
@@ -45,8 +45,8 @@ export const forgedSender: LiarStrategy = {
   kind: 'liar',
   doc: 'repeats everything in the name of every correct node, with an extreme value',
   needs: 'inNameOf',
-  begin: ({ lens, correct }) => ({
-    say(_to, body) {
+  create: ({ lens, correct }) => ({
+    send(_to, body) {
       if (lens.read(body) === undefined) return [body];
       const lie = lens.write(body, lens.numbers.of(EXTREME));
       return [body, ...correct.map((origin) => lens.inNameOf?.(lie, origin) ?? lie)];
@@ -84,8 +84,8 @@ export const malformed: LiarStrategy = {
   doc: 'sends odd numbers (NaN, Infinity, 1e308, "string", -0) and messages without some fields',
   // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
   partial: true,
-  begin: ({ lens, random }) => ({
-    say: (_to, body) => [lens.raw(body, ODD_VALUES[random.integer(ODD_VALUES.length)])],
+  create: ({ lens, random }) => ({
+    send: (_to, body) => [lens.raw(body, ODD_VALUES[random.integer(ODD_VALUES.length)])],
   }),
 };
 
@@ -94,10 +94,10 @@ export const prematureHalt: LiarStrategy = {
   kind: 'liar',
   doc: 'announces once that it has decided on an extreme value, and sends nothing else',
   needs: 'halted',
-  begin({ lens }) {
+  create({ lens }) {
     const notified = new Set<NodeId>();
     return {
-      say(to, body) {
+      send(to, body) {
         if (notified.has(to)) return [];
         notified.add(to);
         return [lens.halted?.(body, lens.numbers.of(EXTREME)) ?? body];

@@ -61,7 +61,7 @@ export const coreSplit: Scheduler = {
   isSlow: ({ sides }, _from, to) => sides.low.includes(to) || sides.high.includes(to),
   holdFactor({ sides, f }, lens, to, body) {
     if (lens.reported?.(body) !== undefined) return sides.high.includes(to) ? 2 : 0;
-    const origin = lens.readied?.(body);
+    const origin = lens.readyOriginOf?.(body);
     return origin !== undefined && sides.high.slice(sides.high.length - f).includes(origin) ? 1 : 0;
   },
 };

@@ -14,9 +14,9 @@ type ChooseValue = <M, V>(
  * Liars that only replace values: for each message of the honest half they send one message or none.
  * Messages without a value are sent unchanged.
  */
-function replacingValues(choose: ChooseValue): LiarStrategy['begin'] {
+function replacingValues(choose: ChooseValue): LiarStrategy['create'] {
   return (context) => ({
-    say(to, body) {
+    send(to, body) {
       const { lens } = context;
       const honest = lens.read(body);
       if (honest === undefined) return [body];
@@ -36,7 +36,7 @@ function replacingValues(choose: ChooseValue): LiarStrategy['begin'] {
 export const splitBrain: LiarStrategy = {
   kind: 'liar',
   doc: 'sends the upper half of the nodes the largest correct value and the others the smallest',
-  begin: replacingValues((context, to, honest) => splittingValue(context, to) ?? honest.value),
+  create: replacingValues((context, to, honest) => splittingValue(context, to) ?? honest.value),
 };
 
 /** The value that keeps `to` on its side; undefined while that is unknown. */
@@ -71,7 +71,7 @@ export const withholdAndSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'split-brain, while the scheduler withhold delays f correct values of the other side',
   scheduler: 'withhold',
-  begin: splitBrain.begin,
+  create: splitBrain.create,
 };
 
 /** Larger than any sensible input, and far from overflow. */
@@ -82,7 +82,7 @@ export const extreme: LiarStrategy = {
   kind: 'liar',
   doc: `sends ${EXTREME}, far outside the inputs`,
   symmetry: 'symmetric',
-  begin: replacingValues(({ lens }) => lens.numbers.of(EXTREME)),
+  create: replacingValues(({ lens }) => lens.numbers.of(EXTREME)),
 };
 
 /** Beyond this, differences of doubles overflow. Random values stay within three times this number. */
@@ -92,7 +92,7 @@ const RANDOM_MAX = 1e307;
 export const random: LiarStrategy = {
   kind: 'liar',
   doc: 'sends every node another random number, up to one spread outside the correct values',
-  begin: replacingValues(({ lens, knowledge, random: stream }, _to, honest) => {
+  create: replacingValues(({ lens, knowledge, random: stream }, _to, honest) => {
     const { toNumber, of } = lens.numbers;
     const { min, max } = knowledge.range ?? { min: honest.value, max: honest.value };
     const [low, high] = [clamp(toNumber(min)), clamp(toNumber(max))];
@@ -118,9 +118,9 @@ function clamp(value: number): number {
 export const fringe: LiarStrategy = {
   kind: 'liar',
   doc: 'sends each half a value as far outside as possible within one spread of n - 2f correct values',
-  begin: replacingValues((context, to, honest) => {
+  create: replacingValues((context, to, honest) => {
     const { lens, knowledge, correct, liars } = context;
-    const { moved } = lens.numbers;
+    const { shift } = lens.numbers;
     const values = knowledge.sortedValues;
     const [min, max] = [values[0], values.at(-1)];
     const high = isHigh(context, to);
@@ -129,7 +129,7 @@ export const fringe: LiarStrategy = {
     const near = Math.max(1, correct.length - liars.length);
     const end = high ? values.at(-near) : values[near - 1];
     if (end === undefined) return honest.value;
-    return (high ? moved(end, min, max) : moved(end, max, min)) ?? end;
+    return (high ? shift(end, min, max) : shift(end, max, min)) ?? end;
   }),
 };
 
@@ -138,7 +138,7 @@ export const oscillating: LiarStrategy = {
   kind: 'liar',
   doc: 'sends all nodes the largest correct value in even rounds and the smallest in odd ones',
   symmetry: 'symmetric',
-  begin: replacingValues(({ knowledge }, _to, { round, value }) => {
+  create: replacingValues(({ knowledge }, _to, { round, value }) => {
     const { min, max } = knowledge.range ?? { min: value, max: value };
     return round % 2 === 0 ? max : min;
   }),
@@ -152,14 +152,14 @@ export const mimic: LiarStrategy = {
   kind: 'liar',
   doc: 'sends all nodes the largest correct value',
   symmetry: 'symmetric',
-  begin: replacingValues(({ knowledge }, _to, { value }) => knowledge.range?.max ?? value),
+  create: replacingValues(({ knowledge }, _to, { value }) => knowledge.range?.max ?? value),
 };
 
 /** Sends each node its own value back, so that all receive different values that look honest. */
 export const equivocate: LiarStrategy = {
   kind: 'liar',
   doc: 'sends every node the value that this node has itself',
-  begin: replacingValues(({ knowledge }, to, { value }) => knowledge.latestValueOf(to) ?? value),
+  create: replacingValues(({ knowledge }, to, { value }) => knowledge.latestValueOf(to) ?? value),
 };
 
 /**
@@ -177,7 +177,7 @@ export const graphCut: LiarStrategy = {
   kind: 'liar',
   doc: 'sends two groups of the graph different values, so that they stay apart',
   sides: 'cut',
-  begin: replacingValues(({ sides, inputs, lens }, to, honest) => {
+  create: replacingValues(({ sides, inputs, lens }, to, honest) => {
     if (inputs === undefined) return honest.value;
     if (sides?.low.includes(to) === true) return inputs.min;
     if (sides?.high.includes(to) === true) return inputs.max;

@@ -9,7 +9,7 @@ interface Obstacles {
 }
 
 /** The isolated components of the live nodes. A single component stands for all live nodes, as they follow it. */
-export function separateParts(
+export function isolatedComponents(
   graph: Graph,
   mode: AveragingMode,
   { isDead, isCut }: Obstacles,

@@ -7,10 +7,10 @@
  * - `plan.cycles` cycles have passed.
  */
 import type { Fact } from '../../core/process.ts';
-import { isWritten } from '../../core/sparse-steps.ts';
+import { isSampledStep } from '../../core/sparse-steps.ts';
 import type { Graph } from '../../topology/graph.ts';
 import type { AveragingPlan } from '../plan.ts';
-import { separateParts } from './separate-parts.ts';
+import { isolatedComponents } from './separate-parts.ts';
 
 /** This many cycles are all recorded, and then ever fewer (`isWritten`). */
 const DENSE_CYCLES = 512;
@@ -22,7 +22,7 @@ const ROUNDING_NOISE = 1e-14;
 const STALL_CYCLES_MIN = 256;
 
 /** What a node holds. */
-export interface Holding {
+export interface NodeMass {
   /** Its estimate of the mean, or its decision. */
   readonly value: number;
   readonly mass: number;
@@ -34,7 +34,7 @@ interface MonitorOptions {
   /** Until this time, faults of the schedule may partition the nodes. */
   readonly healedMs: number;
   /** The live state of each node, by index. */
-  readonly nodes: readonly Holding[];
+  readonly nodes: readonly NodeMass[];
   /** Undefined for a complete graph. */
   readonly graph: Graph | undefined;
   readonly isDead: (node: number) => boolean;
@@ -42,7 +42,7 @@ interface MonitorOptions {
   readonly isCut: (from: number, to: number) => boolean;
 }
 
-export class AveragingWatch {
+export class AveragingMonitor {
   readonly #options: MonitorOptions;
   /** The largest distance from the mean that is within the tolerance. */
   #allowedError = 0;
@@ -61,7 +61,7 @@ export class AveragingWatch {
     return this.#isOver;
   }
 
-  decided(node: number, cycle: number): void {
+  recordDecision(node: number, cycle: number): void {
     this.#decisions.set(node, cycle);
   }
 
@@ -69,7 +69,7 @@ export class AveragingWatch {
    * Inspects all nodes after a cycle; cycle 0 is the initial state.
    * @returns the fact `averages`; undefined for cycles that are not recorded, as there may be a million.
    */
-  look(cycle: number): Fact | undefined {
+  observeCycle(cycle: number): Fact | undefined {
     const { plan } = this.#options;
     const living = this.#living;
     if (living.length === 0) return undefined;
@@ -78,7 +78,7 @@ export class AveragingWatch {
     const isNear = estimates.distance <= this.#allowedError;
     const isFirstNear = isNear && this.#nearAfter === undefined;
     if (isFirstNear) this.#nearAfter = cycle;
-    const isDue = isWritten(cycle, DENSE_CYCLES);
+    const isDue = isSampledStep(cycle, DENSE_CYCLES);
     const isDone = plan.stop === undefined ? isNear : !this.#hasUndecidedEdge();
     this.#isOver = cycle > 0 && (isDone || cycle >= plan.cycles || this.#isStuck(cycle, living));
     if (!isFirstNear && !this.#isOver && !isDue) return undefined;
@@ -100,7 +100,7 @@ export class AveragingWatch {
     };
   }
 
-  get #living(): readonly Holding[] {
+  get #living(): readonly NodeMass[] {
     const { nodes, isDead } = this.#options;
     return nodes.filter((_, node) => !isDead(node));
   }
@@ -109,7 +109,7 @@ export class AveragingWatch {
    * Whether more cycles would not help. This searches the graph, so it is checked only when `cycle` is a power
    * of 2.
    */
-  #isStuck(cycle: number, living: readonly Holding[]): boolean {
+  #isStuck(cycle: number, living: readonly NodeMass[]): boolean {
     const { plan, healedMs } = this.#options;
     if (!Number.isInteger(Math.log2(cycle)) || cycle * plan.cycleMs < healedMs) return false;
     if (cycle >= STALL_CYCLES_MIN && this.#hasStalled(living)) return true;
@@ -120,7 +120,7 @@ export class AveragingWatch {
   }
 
   /** Whether no estimate has moved since the previous call, except for rounding. */
-  #hasStalled(living: readonly Holding[]): boolean {
+  #hasStalled(living: readonly NodeMass[]): boolean {
     const values = living.map(({ value }) => value);
     const largest = values.reduce((most, value) => Math.max(most, Math.abs(value)), 0);
     const before = this.#previousEstimates;
@@ -133,10 +133,10 @@ export class AveragingWatch {
   }
 
   /** The live nodes, grouped into components between which there is no path. */
-  get #components(): readonly (readonly Holding[])[] {
+  get #components(): readonly (readonly NodeMass[])[] {
     const { graph, nodes, plan } = this.#options;
     if (graph === undefined) return [this.#living];
-    const parts = separateParts(graph, plan.protocol, this.#options);
+    const parts = isolatedComponents(graph, plan.protocol, this.#options);
     return parts.map((part) => part.flatMap((node) => nodes[node] ?? []));
   }
 
@@ -153,7 +153,7 @@ export class AveragingWatch {
 }
 
 /** Statistics of the decisions that nodes took by themselves. A field is null if no node decided. */
-export interface Decisions {
+export interface DecisionSummary {
   readonly decided: number;
   /** The first and the last cycle in which a node decided. */
   readonly first: number | null;
@@ -166,7 +166,7 @@ export interface Decisions {
 export function summarizeDecisions(
   decisions: readonly { readonly cycle: number; readonly value: number }[],
   mean: number,
-): Decisions {
+): DecisionSummary {
   const cycles = decisions.map(({ cycle }) => cycle).toSorted((a, b) => a - b);
   const errors = decisions.map(({ value }) => Math.abs(value - mean)).toSorted((a, b) => a - b);
   return {
@@ -179,7 +179,7 @@ export function summarizeDecisions(
 }
 
 /** The value to which the estimates of these nodes converge. */
-function limitOf(nodes: readonly Holding[]): number {
+function limitOf(nodes: readonly NodeMass[]): number {
   let [mass, weight] = [0, 0];
   for (const node of nodes) {
     mass += node.mass;
@@ -199,7 +199,7 @@ interface Estimates {
   readonly imbalance: number;
 }
 
-function estimatesOf(nodes: readonly Holding[]): Estimates {
+function estimatesOf(nodes: readonly NodeMass[]): Estimates {
   const limit = limitOf(nodes);
   const mean = nodes.reduce((sum, { value }) => sum + value, 0) / nodes.length;
   let [distance, squares, imbalance, least, most] = [0, 0, 0, Infinity, -Infinity];

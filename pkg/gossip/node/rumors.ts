@@ -1,23 +1,23 @@
 /** Creates the process that spreads rumors, by the mode of the plan. */
 import { invariant } from '../../core/errors.ts';
 import type { Gossip, GossipOptions } from '../gossip.ts';
-import { Mongering } from '../mongering/mongering.ts';
-import { Spec } from '../mongering/spec.ts';
+import { RumorMongering } from '../mongering/mongering.ts';
+import { SpecGossip } from '../mongering/spec.ts';
 import type { OwnMode, RumorsPlan } from '../plan.ts';
-import { Reliable } from '../reliable/reliable.ts';
+import { ReliableGossip } from '../reliable/reliable.ts';
 import type { RumorsMessage } from './message.ts';
 
 /** In theory and in Demers et al., each node contacts one other per round. */
 const ONE_PEER = { kind: 'fixed', peers: 1 } as const;
 
 /** Creates the process of a user-defined mode. */
-export type MakeOwnMode = (mode: OwnMode, options: GossipOptions) => Gossip<RumorsMessage>;
+export type OwnModeFactory = (mode: OwnMode, options: GossipOptions) => Gossip<RumorsMessage>;
 
 /** @param makeOwn Needed only for a user-defined mode. */
-export function rumorsProcess(
+export function createRumorsProcess(
   plan: RumorsPlan,
   node: Omit<GossipOptions, 'fanOut'>,
-  makeOwn?: MakeOwnMode,
+  makeOwn?: OwnModeFactory,
 ): Gossip<RumorsMessage> {
   const { mode, roundMs, roundsMax, stop } = plan;
   const { self, origin, peers, random } = node;
@@ -29,11 +29,11 @@ export function rumorsProcess(
   }
   switch (mode) {
     case 'spec':
-      return new Spec(options);
+      return new SpecGossip(options);
     case 'push':
     case 'pull':
     case 'push-pull':
-      return new Mongering({
+      return new RumorMongering({
         self,
         origin,
         peers,
@@ -45,6 +45,6 @@ export function rumorsProcess(
         stop,
       });
     case 'reliable':
-      return new Reliable(options);
+      return new ReliableGossip(options);
   }
 }

@@ -16,7 +16,7 @@ const FACTORS: Readonly<Record<AveragingProtocol, number>> = {
 };
 
 /** The expected factor by which the variance falls in a cycle. */
-export function expectedFactor(protocol: AveragingProtocol): number {
+export function expectedVarianceFactor(protocol: AveragingProtocol): number {
   return FACTORS[protocol];
 }
 
@@ -24,7 +24,7 @@ export function expectedFactor(protocol: AveragingProtocol): number {
  * An upper bound for the probability that the sum of squares, initially 1, is still above `square` after some
  * cycles. It uses Markov's inequality, as only the mean is known.
  */
-export function chanceAbove(
+export function varianceTailBound(
   square: number,
   { protocol, cycles }: { readonly protocol: AveragingProtocol; readonly cycles: number },
 ): number {

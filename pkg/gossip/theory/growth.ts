@@ -83,7 +83,7 @@ export interface MeasuredStep extends GrowthStep {
  * single step or in their sum. For the sum this is Bernstein's bound for martingales (D. Freedman 1975, "On tail
  * probabilities for martingales").
  */
-export function chanceOf(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
+export function growthTailBound(spreading: SpreadingModel, steps: readonly MeasuredStep[]): number {
   const single = steps.map((step) => stepTailBound(spreading, step, step.heard));
   let [distance, variance] = [0, 0];
   for (const { telling, lacking, heard } of steps) {

@@ -65,7 +65,7 @@ export class GraphGrowth {
   }
 
   /** O(edges of the spreading nodes). */
-  expect({ telling, lacking, lacks, isCut }: RoundState): Expectation {
+  expectationOf({ telling, lacking, lacks, isCut }: RoundState): Expectation {
     const { graph, nodes } = this.#options;
     if (graph === undefined) {
       const others = nodes - 1;
@@ -125,7 +125,7 @@ export class GraphGrowth {
 }
 
 /** What was expected of a round, and how many nodes heard the rumor in it. */
-export interface Round extends Expectation {
+export interface MeasuredRound extends Expectation {
   readonly heard: number;
 }
 
@@ -139,7 +139,7 @@ const VARIANCE_STEP = 1.1;
  * An upper bound for the probability that all rounds together deviate this far from their mean, by Bernstein's
  * inequality for martingales, known as Freedman's inequality.
  */
-export function chanceOfAll(rounds: Iterable<Round>): number {
+export function roundsTailBound(rounds: Iterable<MeasuredRound>): number {
   let [distance, variance] = [0, 0];
   for (const round of rounds) {
     distance += round.heard - round.expected;

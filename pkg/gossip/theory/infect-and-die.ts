@@ -32,7 +32,7 @@ export interface Reach {
 }
 
 /** O(n^2 fanOut) time, O(n fanOut) memory. */
-export function infectAndDie({ n, fanOut, loss }: InfectAndDieModel): Reach {
+export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach {
   const targets = Math.min(fanOut, n - 1);
   const fresh = Array.from({ length: n + 1 }, (_, informed) =>
     informed === 0 ? new Float64Array(1) : newlyInformed({ n, informed, targets, loss }),

@@ -30,7 +30,7 @@ interface RoundsModel {
 const TAIL = 1e-12;
 
 /** The distribution of the first round after which all nodes know the rumor. O(n^3). */
-export function roundsToAll({ mode, n, loss }: RoundsModel): Probabilities {
+export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities {
   const rows = Array.from({ length: n }, (_, informed) =>
     informed === 0 ? new Float64Array(1) : afterRound({ mode, n, loss }, informed),
   );

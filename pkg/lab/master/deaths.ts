@@ -3,7 +3,7 @@
  * launched node exits, the link to a node stays down, or a node stops answering heartbeats (`heartbeat.ts`).
  */
 import type { NodeId } from '../../core/ids.ts';
-import { endText, type ProcessEnd } from '../../runtime/children.ts';
+import { describeProcessEnd, type ProcessEnd } from '../../runtime/children.ts';
 import { idList } from '../id-list.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -50,7 +50,7 @@ export class Deaths {
     await this.#run.waits.within(timeoutMs, () => !this.#run.node.mesh.isConnected(id));
     const byItself = end.signal !== 'SIGKILL';
     if (entry.incarnation === incarnation)
-      this.declareDead(id, `its process ended (${endText(end)})`, byItself);
+      this.declareDead(id, `its process ended (${describeProcessEnd(end)})`, byItself);
   }
 
   /** Declares a node dead unless its lost connection comes back in time. */
@@ -77,7 +77,7 @@ export class Deaths {
     entry.diedUnplanned = !planned;
     this.#run.group.remove(id);
     const forNow = this.#faults.willReturn(id);
-    this.#run.issue(this.#run.monitor.died(id, forNow));
+    this.#run.issue(this.#run.monitor.nodeDied(id, forNow));
     this.#run.broadcast({ kind: 'gone', id, forNow });
     if (this.#run.startedAt === undefined)
       this.#run.waits.abort(`${id} was lost before the experiment began: ${cause}`);
@@ -105,7 +105,7 @@ export class Deaths {
   /** Declares nodes permanently dead that were expected to restart. */
   giveUp(ids: readonly NodeId[]): void {
     for (const id of ids) {
-      this.#run.issue(this.#run.monitor.died(id, false));
+      this.#run.issue(this.#run.monitor.nodeDied(id, false));
       this.#run.broadcast({ kind: 'gone', id, forNow: false });
     }
     if (ids.length > 0) this.#run.waits.recheck();

@@ -61,7 +61,7 @@ export class Restarts {
     if (this.#run.isOver || entry === undefined || entry.gone || entry.incarnation !== incarnation)
       return;
     this.#run.recorder.record(clocks);
-    const missed = this.#run.monitor.back(id);
+    const missed = this.#run.monitor.nodeRestarted(id);
     entry.reviving = false;
     this.#run.recorder.record({ kind: 'back', id });
     this.#run.group.send(id, { kind: 'links', faults: this.#faults.links });

@@ -1,7 +1,7 @@
 /** What the parts of the master share during a run: its network node, the nodes, the monitor and the trace. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import { monitorOf } from '../../experiments/kinds.ts';
-import type { Order, RunMonitor } from '../../experiments/run-monitor.ts';
+import type { MonitorCommand, RunMonitor } from '../../experiments/run-monitor.ts';
 import { WallClock } from '../../net/wall-clock.ts';
 import type { ProcessEnd } from '../../runtime/children.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
@@ -52,7 +52,7 @@ export class RunContext {
   }
 
   /** Records the monitor's command, if there is one, and sends it to all nodes. */
-  issue(order: Order | undefined): void {
+  issue(order: MonitorCommand | undefined): void {
     if (order === undefined) return;
     this.recorder.record(order.fact);
     this.broadcast({ kind: 'command', name: order.command, args: order.args });
@@ -80,7 +80,7 @@ export class RunContext {
       limits,
       log,
       program: NODE_PROGRAM,
-      patient: true,
+      supervised: true,
       filesOf: (child) => filesOf(options, idOf(child)),
       childEnded: (child, end) => events.processEnded(idOf(child), end),
     });

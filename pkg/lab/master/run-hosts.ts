@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';
 import { isIp, isLoopback } from '../../core/ip.ts';
 import type { NodePlace } from '../../experiments/config/roster.ts';
-import { ANYWHERE } from '../../net/listen-host.ts';
+import { ANY_ADDRESS } from '../../net/listen-host.ts';
 import { Hosts } from '../../runtime/hosts/hosts.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
@@ -101,5 +101,5 @@ function mergeProblems(hosts: readonly string[], problems: readonly string[]): s
 
 /** The wildcard address to listen on. A name may have both IPv4 and IPv6 addresses. */
 export function wildcardAddress(ip: string): string {
-  return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANYWHERE;
+  return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANY_ADDRESS;
 }

@@ -32,7 +32,7 @@ interface JoinOptions {
  * Joins a run and takes part in it until it ends. Resolves when the node is closed.
  * @throws {LabError} when the node cannot listen.
  */
-export async function takePart(options: JoinOptions): Promise<NodeEnd> {
+export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
   const { id, ip, port, listen, secret, security, joinMs, limits, log, signal } = options;
   const master = { ip: options.master.ip, port: options.master.port, id: MASTER };
   const node = new TcpNode({
@@ -47,7 +47,7 @@ export async function takePart(options: JoinOptions): Promise<NodeEnd> {
     limits,
     log,
     program: NODE_PROGRAM,
-    patient: true,
+    supervised: true,
   });
   const labNode = new LabNode(node, {
     id,

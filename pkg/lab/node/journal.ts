@@ -3,7 +3,7 @@
  * survive a restart are written to disk first.
  */
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
-import { type Memory, BLANK, isMemorable, remember } from '../../agreement/memory.ts';
+import { type Memory, EMPTY_MEMORY, mustRemember, remember } from '../../agreement/memory.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Fact } from '../../core/process.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -55,7 +55,7 @@ export class StableStorage {
   }
 
   write(fact: Fact): void {
-    if (isMemorable(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
+    if (mustRemember(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
   }
 
   /** Reads all facts, in order. An incomplete last line is removed from the file, because more will be appended. */
@@ -73,5 +73,5 @@ export class StableStorage {
 
 /** The state that a restarted process recovers from these facts. */
 export function memoryOf(facts: readonly Fact[]): Memory {
-  return facts.reduce(remember, BLANK);
+  return facts.reduce(remember, EMPTY_MEMORY);
 }

@@ -3,7 +3,7 @@
  * experiment.
  */
 import type { NodeId } from '../../core/ids.ts';
-import { dials } from '../../net/dialer.ts';
+import { isPreferredDialer } from '../../net/dialer.ts';
 import type { TcpNode } from '../../runtime/tcp-node.ts';
 import type { ControlMessage, NodeAddress } from '../control/messages.ts';
 import { addressText } from '../../services/node-info.ts';
@@ -106,7 +106,9 @@ export class RunPeers {
     const { mesh } = this.#node;
     if (!mesh.isConnected(id)) this.#connecting.add(id);
     const succeeding = this.#ownRestart > 0;
-    mesh.addPeer(dials(this.#self, id) ? { ...peer, dial: true, succeeding } : { id, dial: false });
+    mesh.addPeer(
+      isPreferredDialer(this.#self, id) ? { ...peer, dial: true, succeeding } : { id, dial: false },
+    );
   }
 
   /** Notes a failed dial. The mesh keeps trying. */
@@ -132,7 +134,7 @@ export class RunPeers {
   get unreached(): string {
     const found = [...this.#connecting].flatMap((id) => {
       const address = this.#living.get(id);
-      if (address === undefined || !dials(this.#self, id)) return [];
+      if (address === undefined || !isPreferredDialer(this.#self, id)) return [];
       // If a firewall drops the packets, an attempt fails without an error.
       return `${id} at ${addressText(address)} (${this.dialFailure(id) ?? 'no answer'})`;
     });

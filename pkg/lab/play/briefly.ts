@@ -7,12 +7,12 @@ const DIGITS = 6;
 const TEXT_MAX = 100;
 const PREFIX_CHARS = 20;
 
-export function briefly(value: unknown): string {
+export function formatInline(value: unknown): string {
   if (typeof value === 'number') return `${Number(value.toPrecision(DIGITS))}`;
   if (typeof value === 'string') return abbreviate(value);
-  if (Array.isArray(value)) return `[${value.map(briefly).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(formatInline).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
-  const fields = Object.entries(value).map(([name, inner]) => `${name}: ${briefly(inner)}`);
+  const fields = Object.entries(value).map(([name, inner]) => `${name}: ${formatInline(inner)}`);
   return fields.length === 0 ? '' : `(${fields.join(', ')})`;
 }
 

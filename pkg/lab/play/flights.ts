@@ -1,7 +1,7 @@
 /** The messages in flight during a simulated run. In the debugger, the user can choose which one arrives next. */
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { briefly } from './briefly.ts';
+import { formatInline } from './briefly.ts';
 import type { Steps } from './steps.ts';
 
 export interface Flight {
@@ -28,7 +28,14 @@ export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): rea
     const isSeen = sentMs <= untilMs && (receivedMs ?? Infinity) >= fromMs;
     if (id === undefined || !isSeen) return;
     const { kind, ...fields } = body;
-    flights.push({ id, from, to, sentMs, receivedMs, text: `${briefly(kind)} ${briefly(fields)}` });
+    flights.push({
+      id,
+      from,
+      to,
+      sentMs,
+      receivedMs,
+      text: `${formatInline(kind)} ${formatInline(fields)}`,
+    });
   });
   for (const record of records) reader.observe(record);
   reader.end();

@@ -20,7 +20,7 @@ const LARGE = new Intl.NumberFormat('en', {
  * a clock at 1700000000.117.
  * @param spread The spread of the numbers of all nodes.
  */
-export function heldText(value: number, spread: number): string {
+export function formatValueLabel(value: number, spread: number): string {
   if (digitsFor(value, spread, DIGITS) === DIGITS) {
     return Math.abs(value) < MILLION ? `${Number(value.toPrecision(DIGITS))}` : LARGE.format(value);
   }

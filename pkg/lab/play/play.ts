@@ -1,6 +1,6 @@
 /** Simulates one run for the playground, and collects its result, report, animation and debugger steps. */
 import { pageOf } from '../../experiments/page.ts';
-import { resolve } from '../../experiments/config/resolved.ts';
+import { resolveDraws } from '../../experiments/config/resolved.ts';
 import { buildResult } from '../../experiments/result.ts';
 import type { Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord } from '../../trace/record.ts';
@@ -9,7 +9,7 @@ import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
 import type { ExperimentConfig, Result } from '../../experiments/experiment.ts';
-import { drawnBy, planRun } from '../../experiments/plan-run.ts';
+import { drawsOf, planRun } from '../../experiments/plan-run.ts';
 
 export interface PlayOptions {
   readonly seed: number;
@@ -20,7 +20,7 @@ export interface PlayOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface Played {
+export interface PlayedRun {
   /** The trace, in order. Message records are left out if there are more than `MESSAGES_MAX`. */
   readonly records: readonly TraceRecord[];
   readonly result: Result;
@@ -41,7 +41,7 @@ const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
 export async function play(
   config: ExperimentConfig,
   { seed, fromStep, hurried = [], signal = new AbortController().signal }: PlayOptions,
-): Promise<Played> {
+): Promise<PlayedRun> {
   const plan = planRun({ ...config, trace: { level: 'full' } }, seed);
   const steps = new StepLog(fromStep);
   let records: TraceRecord[] = [];
@@ -64,7 +64,7 @@ export async function play(
   // Keeping only some message records would make messages look lost. No check reads them.
   if (crowded) records = records.filter(({ kind }) => !MESSAGE_KINDS.has(kind));
   records = sortRecords(records);
-  const resolved = resolve(config, drawnBy(plan));
+  const resolved = resolveDraws(config, drawsOf(plan));
   const result = buildResult({ plan, resolved, records, ending });
   const { ids } = plan.setup.plan;
   const liars = result.faults.filter(({ kind }) => kind === 'liar').map(({ node }) => node);

@@ -5,16 +5,16 @@
 import { validate } from '../../experiments/config/validate.ts';
 import type { Page } from '../../report/page.ts';
 import type { Flight } from './flights.ts';
-import type { Played } from './play.ts';
+import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';
 import type { Steps } from './steps.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
-import { largestTolerable, resilience } from '../../agreement/resilience.ts';
+import { maxTolerableFaults, checkResilience } from '../../agreement/resilience.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../checkers/wording.ts';
 import { settingOf } from '../../experiments/agreement/schema.ts';
-import { liarIds, nodeCount, ownNumber } from '../../experiments/config/roster.ts';
+import { liarIds, nodeCount, kindSetting } from '../../experiments/config/roster.ts';
 import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
 import { outsideModelOf } from '../../experiments/kinds.ts';
 
@@ -34,7 +34,7 @@ export interface PlayScene {
 
 export function playSceneOf(
   config: ExperimentConfig,
-  { page, stage, steps, flights, crowded }: Played,
+  { page, stage, steps, flights, crowded }: PlayedRun,
 ): PlayScene {
   const [problem] = validate({ ...config, engine: 'tcp' }).problems;
   return {
@@ -49,7 +49,7 @@ export function playSceneOf(
 }
 
 /** What `murmuration play` embeds in the page. The statically hosted playground has none of it. */
-export interface Opened {
+export interface PlayLaunch {
   /** The text of the requested experiment. */
   readonly text?: string;
   /** The path of its file, as the user would type it. */
@@ -68,7 +68,7 @@ export interface Opened {
  */
 function describeGuarantees(config: ExperimentConfig): readonly string[] {
   const outside = outsideModelOf(config);
-  const f = ownNumber(config, 'f');
+  const f = kindSetting(config, 'f');
   return [
     ...describeFailures(config, f),
     ...(config.experiment === 'agreement'
@@ -108,9 +108,9 @@ function describeTolerance(config: AgreementConfig): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
   const algorithm = ALGORITHMS[model];
-  if (algorithm.condition !== undefined) return `${resilience(setting, stop).condition}.`;
+  if (algorithm.condition !== undefined) return `${checkResilience(setting, stop).condition}.`;
   const n = nodeCount(config);
-  const most = largestTolerable(model, n, stop);
+  const most = maxTolerableFaults(model, n, stop);
   const factor = algorithm.nodesPerFault(stop);
   const { lie, crash } = faultyNodesOf(config);
   const failures = lie.length + crash.length;

@@ -6,7 +6,7 @@ import type { Effect, Event } from '../../core/process.ts';
 import type { ExperimentMessage } from '../../experiments/node-program.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { PendingStep, StepInterceptor } from '../sim/watched.ts';
-import { briefly, abbreviate } from './briefly.ts';
+import { formatInline, abbreviate } from './briefly.ts';
 import { idList } from '../id-list.ts';
 
 export interface DebugStep {
@@ -137,7 +137,7 @@ function describeEffects(effects: readonly Effect<ExperimentMessage>[]): readonl
     switch (effect.kind) {
       case 'send': {
         const { kind, ...fields } = effect.body;
-        const text = `${kind} ${truncate(briefly(fields))}`;
+        const text = `${kind} ${truncate(formatInline(fields))}`;
         const to = sent.get(text);
         if (to === undefined) sent.set(text, [effect.to]);
         else to.push(effect.to);
@@ -151,7 +151,7 @@ function describeEffects(effects: readonly Effect<ExperimentMessage>[]): readonl
         break;
       case 'emit': {
         const { kind, ...fields } = effect.fact;
-        others.push(`report ${kind} ${truncate(briefly(fields))}`);
+        others.push(`report ${kind} ${truncate(formatInline(fields))}`);
         break;
       }
     }

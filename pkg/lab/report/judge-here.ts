@@ -31,5 +31,5 @@ function computeFigures<K extends KindName>(
 ): Metrics {
   const follower = kindOf<K>(setup.plan).search.follow(setup);
   for (const record of run.records()) follower.observe(record);
-  return follower.figures();
+  return follower.metrics();
 }

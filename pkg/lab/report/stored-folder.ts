@@ -23,7 +23,7 @@ export interface StoredFolder {
  * @param path The folder, or a file in it.
  * @returns undefined when the lab did not write it.
  */
-export function storedAt(path: string): StoredFolder | undefined {
+export function findStoredFolder(path: string): StoredFolder | undefined {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   const parent = dirname(path);
   // Logs lie one level deeper.

@@ -11,7 +11,7 @@ import { LIAR_NAMES } from '../../faults/adversaries/names.ts';
 import { exists } from '../../trace/folder.ts';
 import { readTrace } from '../../trace/read.ts';
 import type { TraceLevel, TraceRecord } from '../../trace/record.ts';
-import { storedAt } from './stored-folder.ts';
+import { findStoredFolder } from './stored-folder.ts';
 import type { ExperimentPlan, KindName, Result } from '../../experiments/experiment.ts';
 
 const EXPECTED = 'expected the folder of a run, such as runs/latest, or a file in it';
@@ -32,7 +32,7 @@ export class StoredRun {
    */
   static open(path: string): StoredRun {
     if (!exists(path)) throw noRun(`${path} does not exist`);
-    const stored = storedAt(path);
+    const stored = findStoredFolder(path);
     if (stored === undefined) throw noRun(`${path} holds no result.json`);
     const { path: folder, holds, page } = stored;
     if (holds === 'run') return new StoredRun(folder, readResult(join(folder, 'result.json')));
@@ -101,7 +101,7 @@ export class StoredRun {
           'be those of the run',
       );
     };
-    return kindOf<K>(plan).withCode?.(plan, codeOf) ?? plan;
+    return kindOf<K>(plan).mapUserCode?.(plan, codeOf) ?? plan;
   }
 }
 

@@ -30,7 +30,7 @@ export interface SearchTask extends Seeds {
   readonly check: string | undefined;
 }
 
-export interface Searched {
+export interface MergedSearch {
   readonly outcome: SearchOutcome;
   readonly seconds: number;
 }
@@ -58,7 +58,7 @@ const reportSchema = z.object({
  * @returns what the complete search would have found; the seconds are those of all parts together.
  * @throws {LabError} `ERR_PARTS` when the folders do not hold each part once and finished.
  */
-export function mergeSearch(folders: readonly string[], task: SearchTask): Searched {
+export function mergeSearch(folders: readonly string[], task: SearchTask): MergedSearch {
   const parts = collectParts(folders, (folder) => readPart(folder, task));
   const decisive = parts.findIndex(({ failed }) => failed !== undefined);
   // If a search fails, the seeds after the failure are not counted.

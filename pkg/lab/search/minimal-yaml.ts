@@ -31,7 +31,7 @@ export function minimalYaml(config: ExperimentConfig): string {
     }
     if (!isMapping(section)) continue;
     for (const key of Object.keys(section)) {
-      if (search.essentials.includes(`${name}.${key}`)) continue;
+      if (search.essentialFields.includes(`${name}.${key}`)) continue;
       const now = data[name];
       if (isMapping(now)) attempt({ ...data, [name]: without(now, key) });
     }

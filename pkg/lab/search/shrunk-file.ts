@@ -22,14 +22,14 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
       : [`Outside its model on request, without guarantee: ${reason}.`]),
     `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries. ${describeOrderDependence(counterexample)}`,
   ];
-  const replay = ['', `  ${simulated(command)}`, ...tcpCommands(counterexample, command)];
+  const replay = ['', `  ${simCommand(command)}`, ...tcpCommands(counterexample, command)];
   const lines = [...paragraphs.flatMap((text) => ['', ...wrap(text)]).slice(1), ...replay];
   const comment = lines.map((line) => `# ${line}`.trimEnd()).join('\n');
   return `${comment}\n${minimalYaml(config)}`;
 }
 
 /** The command with the simulator as its engine. */
-export function simulated(command: string): string {
+export function simCommand(command: string): string {
   return `${command} --engine sim`;
 }
 

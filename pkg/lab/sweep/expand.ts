@@ -1,13 +1,17 @@
 /** The experiments of a sweep: one per combination of values. */
 import { LabError } from '../../core/errors.ts';
 import {
-  cellsOf,
+  combinationsOf,
   type Combination,
   type SweptValue,
 } from '../../experiments/config/combinations.ts';
-import { placed } from '../../experiments/config/load.ts';
-import { combinationText, problemsOfCell, validate } from '../../experiments/config/validate.ts';
-import { demandPlan } from '../run.ts';
+import { resolvePaths } from '../../experiments/config/load.ts';
+import {
+  combinationText,
+  combinationProblems,
+  validate,
+} from '../../experiments/config/validate.ts';
+import { assertPlannable } from '../run.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 export interface SweepCell {
@@ -36,7 +40,7 @@ export interface SweepCells {
 export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells {
   const cells: SweepCell[] = [];
   const skipped: SkippedCell[] = [];
-  for (const [cell, found] of cellsOf(config).entries()) {
+  for (const [cell, found] of combinationsOf(config).entries()) {
     const { values } = found;
     const own = experimentOf(found, config.name, folder);
     if (typeof own === 'string') skipped.push({ cell, values, problem: own });
@@ -53,11 +57,11 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
 /** @returns the experiment of a combination, or the reason why it cannot be run. */
 function experimentOf(found: Combination, name: string, folder: string): ExperimentConfig | string {
   const { experiment } = validate(found.data);
-  if (experiment === undefined) return problemsOfCell(found);
-  const config = placed({ ...experiment, name }, folder);
+  if (experiment === undefined) return combinationProblems(found);
+  const config = resolvePaths({ ...experiment, name }, folder);
   try {
     // Only planning shows what the user's code rejects, for example by its `needs`.
-    demandPlan(config);
+    assertPlannable(config);
     return config;
   } catch (error) {
     if (error instanceof LabError) return error.message;

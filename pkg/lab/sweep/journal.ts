@@ -11,7 +11,7 @@ import { metricsOf } from '../../experiments/kinds.ts';
 import { replaceFile } from '../../trace/folder.ts';
 import type { Metric, Metrics } from '../../experiments/search/kind-search.ts';
 import { isSameExperiment } from '../same-experiment.ts';
-import { WHOLE, shardField, shardSchema, shardText, type Shard } from '../shard.ts';
+import { UNSHARDED, shardField, shardSchema, shardText, type Shard } from '../shard.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 /** One finished run. In the file its figures are stored beside the other fields. */
@@ -72,7 +72,7 @@ export class SweepJournal {
     path: string,
     config: ExperimentConfig,
     drawSeed: () => number,
-    { shard = WHOLE, merged = [] }: SweepJournalOptions = {},
+    { shard = UNSHARDED, merged = [] }: SweepJournalOptions = {},
   ): SweepJournal {
     const text = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
     const stored = text === undefined ? undefined : parseJournal(text, config);

@@ -1,5 +1,5 @@
 /** The list of a sweep's runs, and how it is divided into parts. */
-import { WHOLE, type Shard } from '../shard.ts';
+import { UNSHARDED, type Shard } from '../shard.ts';
 import type { SweepCell } from './expand.ts';
 import type { SweepRun } from './journal.ts';
 
@@ -28,7 +28,7 @@ export function* plannedRuns({
   cells,
   repeat,
   seed,
-  shard = WHOLE,
+  shard = UNSHARDED,
 }: SweepPlan): Generator<PlannedRun, void> {
   const { part, of } = shard;
   // Runs are dealt to the parts round-robin, too. If both cycles were in step, a part would always get the same
@@ -44,7 +44,7 @@ export function* plannedRuns({
 }
 
 export function countRuns(plan: SweepPlan): number {
-  const { cells, repeat, shard = WHOLE } = plan;
+  const { cells, repeat, shard = UNSHARDED } = plan;
   if (shard.of === 1) return cells.length * repeat;
   let count = 0;
   for (const _ of plannedRuns(plan)) count += 1;

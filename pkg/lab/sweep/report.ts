@@ -3,7 +3,7 @@ import type { Verdict } from '../../checkers/finding.ts';
 import type { SweptValue } from '../../experiments/config/combinations.ts';
 import { metricsOf, outsideModelOf } from '../../experiments/kinds.ts';
 import type { Versions } from '../../experiments/result-head.ts';
-import { WHOLE, shardField, type Shard } from '../shard.ts';
+import { UNSHARDED, shardField, type Shard } from '../shard.ts';
 import type { SweepCell, SweepCells } from './expand.ts';
 import { intervalOfShare, type Interval } from './intervals.ts';
 import type { SweepRun } from './journal.ts';
@@ -81,7 +81,7 @@ export function reportSweep(
   { cells, skipped }: SweepCells,
   runs: readonly SweepRun[],
   replay?: ReplayText,
-  shard: Shard = WHOLE,
+  shard: Shard = UNSHARDED,
 ): SweepReport {
   const repeat = config.sweep?.repeat ?? 1;
   const rows = cells.map((cell) => {

@@ -4,7 +4,7 @@
  *
  * The challenges 3a to 3e differ in how values travel: see the strategies in `gossip/`.
  */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
@@ -12,7 +12,7 @@ import type { GossipStrategy } from './gossip/way.ts';
 
 export function broadcastNode(strategy: GossipStrategy): Program {
   return (node) => {
-    const values = new Set<Json>();
+    const values = new Set<BigJson>();
     const rumors = new Rumors(node, strategy, (value) => values.add(value));
 
     node.on('broadcast', ({ message }) => {

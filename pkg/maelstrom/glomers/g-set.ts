@@ -4,7 +4,7 @@
  * It shows why broadcast needs no order: a union is the same in whatever order, and however often, its parts
  * arrive. So the set converges without any coordination.
  */
-import { jsonText, type Json } from '../json.ts';
+import { jsonText, type BigJson } from '../json.ts';
 import { badShape } from '../../wire/shape.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
@@ -12,8 +12,8 @@ import type { GossipStrategy } from './gossip/way.ts';
 
 export function gSetNode(strategy: GossipStrategy): Program {
   return (node) => {
-    const elements = new Map<string, Json>();
-    const put = (element: Json): void => {
+    const elements = new Map<string, BigJson>();
+    const put = (element: BigJson): void => {
       elements.set(jsonText(element), element);
     };
     const rumors = new Rumors(node, strategy, put);

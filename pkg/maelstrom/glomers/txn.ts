@@ -16,7 +16,7 @@
  */
 import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/shape.ts';
 import { asJson } from '../as-json.ts';
-import { jsonText, type Json } from '../json.ts';
+import { jsonText, type BigJson } from '../json.ts';
 import type { Node } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
 import { directStrategy } from './gossip/ways.ts';
@@ -28,11 +28,11 @@ interface Timestamp {
 }
 
 interface Register {
-  readonly value: Json;
+  readonly value: BigJson;
   readonly stamp: Timestamp;
 }
 
-type MicroOp = readonly [f: 'r' | 'w', key: Json, value: Json];
+type MicroOp = readonly [f: 'r' | 'w', key: BigJson, value: BigJson];
 
 /** Writes within this many ms are sent together. */
 const REPLICATE_MS = 20;
@@ -61,7 +61,7 @@ export function txnNode(node: Node): void {
   });
 
   node.on('txn', ({ txn: ops }) => {
-    const writes = new Map<string, Json>();
+    const writes = new Map<string, BigJson>();
     const completed = asArray(ops, 'txn', OPS_MAX).map((op): MicroOp => {
       const [f, key, value] = asMicroOp(op);
       const name = jsonText(key);

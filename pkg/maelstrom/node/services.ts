@@ -2,7 +2,7 @@
  * Clients of the services that the runner offers: the stores `lin-kv`, `seq-kv` and `lww-kv`, and the
  * timestamp oracle `lin-tso`. Each call ends with one call of `done`. Source: Maelstrom, `doc/services.md`.
  */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 import { ERROR_KINDS } from '../errors.ts';
 import type { Body } from '../message.ts';
 import type { Answer, CallLimits } from './pending-requests.ts';
@@ -33,7 +33,7 @@ export class KeyValue {
     this.#call({ type: 'read', key }, done);
   }
 
-  write(key: string, value: Json, done: (answer: Answer) => void): void {
+  write(key: string, value: BigJson, done: (answer: Answer) => void): void {
     this.#call({ type: 'write', key, value }, done);
   }
 
@@ -41,7 +41,7 @@ export class KeyValue {
    * Changes a key from one value to another, or fails with error 22 (`isOutdated`).
    * @param from The expected value; `undefined` also creates a key that was never written.
    */
-  cas(key: string, from: Json | undefined, to: Json, done: (answer: Answer) => void): void {
+  cas(key: string, from: BigJson | undefined, to: BigJson, done: (answer: Answer) => void): void {
     const created = from === undefined ? { from: null, create_if_not_exists: true } : { from };
     this.#call({ type: 'cas', key, to, ...created }, done);
   }

@@ -1,5 +1,5 @@
 /** Records the history of a run while it happens, and stores long reads compactly. */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 import { toNanoseconds } from './network/message-recorder.ts';
 import type { OperationHistory, Op } from './history.ts';
 
@@ -45,7 +45,7 @@ export class HistoryWriter {
   }
 }
 
-function isLong(value: Json): value is readonly Json[] {
+function isLong(value: BigJson): value is readonly BigJson[] {
   return Array.isArray(value) && value.length >= LONG_READ_MIN;
 }
 
@@ -61,9 +61,9 @@ class LongRead implements Op {
   readonly f: string;
   readonly node: string;
   declare readonly final?: true;
-  readonly #value: () => Json;
+  readonly #value: () => BigJson;
 
-  constructor({ index, time, process, f, final }: Op, node: string, value: () => Json) {
+  constructor({ index, time, process, f, final }: Op, node: string, value: () => BigJson) {
     this.index = index;
     this.time = time;
     this.process = process;
@@ -73,7 +73,7 @@ class LongRead implements Op {
     this.#value = value;
   }
 
-  get value(): Json {
+  get value(): BigJson {
     return this.#value();
   }
 }
@@ -87,10 +87,10 @@ const UINT32_MAX = 0xffff_ffff;
  */
 class ReadStore {
   /** The longest reply of each node, as long as its replies are prefixes of each other. */
-  readonly #latest = new Map<string, Json[]>();
+  readonly #latest = new Map<string, BigJson[]>();
 
   /** @returns a function that returns a fresh copy of the value. */
-  store(node: string, value: readonly Json[]): () => Json {
+  store(node: string, value: readonly BigJson[]): () => BigJson {
     const latest = this.#latest.get(node);
     if (latest !== undefined && isPrefixEitherWay(latest, value)) {
       for (let i = latest.length; i < value.length; i++) latest.push(value[i] ?? null);
@@ -107,16 +107,16 @@ class ReadStore {
 // Closures that are created in the same function keep alive everything that any of them uses, so each of these two is
 // created in a function of its own.
 
-function prefixReader(list: readonly Json[], length: number): () => Json {
+function prefixReader(list: readonly BigJson[], length: number): () => BigJson {
   return () => list.slice(0, length);
 }
 
-function packedReader(numbers: Uint32Array): () => Json {
+function packedReader(numbers: Uint32Array): () => BigJson {
   return () => [...numbers];
 }
 
 /** Whether one of the lists is a prefix of the other. */
-function isPrefixEitherWay(latest: readonly Json[], value: readonly Json[]): boolean {
+function isPrefixEitherWay(latest: readonly BigJson[], value: readonly BigJson[]): boolean {
   const common = Math.min(latest.length, value.length);
   for (let i = 0; i < common; i++) {
     if (latest[i] !== value[i]) return false;
@@ -124,6 +124,6 @@ function isPrefixEitherWay(latest: readonly Json[], value: readonly Json[]): boo
   return true;
 }
 
-function isUint32(value: Json): value is number {
+function isUint32(value: BigJson): value is number {
   return Number.isInteger(value) && Number(value) >= 0 && Number(value) <= UINT32_MAX;
 }

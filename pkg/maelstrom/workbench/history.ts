@@ -2,7 +2,7 @@
  * The history of a run: the operations of clients and of the nemesis, in order. The checkers of workloads read nothing
  * else. Source: Jepsen's histories.
  */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 
 /** The number of a client process, or the nemesis. */
 export type ProcessId = number | 'nemesis';
@@ -20,11 +20,11 @@ export interface Op {
   readonly type: OpType;
   /** The function: `broadcast`, `read`, `txn`, `start-partition`, ... */
   readonly f: string;
-  readonly value: Json;
+  readonly value: BigJson;
   /** Nanoseconds since the start of the run. */
   readonly time: number;
   /** Why an operation did not end with `ok`: `['timeout']`, or `[name, code, text]`. */
-  readonly error?: Json;
+  readonly error?: BigJson;
   /** Marks the operations after recovery, such as final reads. */
   readonly final?: true;
   /** The node to which the operation was sent; absent for the nemesis. */

@@ -1,5 +1,5 @@
 /** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
-import { Double, parseWithDoubles, type Json } from '../json.ts';
+import { Double, parseWithDoubles, type BigJson } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
 
@@ -70,7 +70,7 @@ function escapeControls(text: string): string {
   );
 }
 
-type JsonRecord = Readonly<Record<string, Json>>;
+type JsonRecord = Readonly<Record<string, BigJson>>;
 
 /** The result of JSON.parse is JSON. */
 function isObject(value: unknown): value is JsonRecord {

@@ -2,7 +2,7 @@
  * Oddities: protocol violations and other unexpected behaviour of nodes. They are counted by node and kind, and the
  * first few are stored with their line number. They do not affect the verdict, but show where to look for bugs.
  */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 
 export type Oddity =
   /** A line on stdout that is not a message. */
@@ -54,7 +54,7 @@ export class Oddities {
   }
 
   /** By node and kind, for the results. Empty when there are none. */
-  summary(): { readonly [node: string]: { readonly [kind: string]: Json } } {
+  summary(): { readonly [node: string]: { readonly [kind: string]: BigJson } } {
     return Object.fromEntries(
       [...this.#nodes].map(([node, kinds]) => [
         node,

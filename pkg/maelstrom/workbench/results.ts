@@ -2,8 +2,8 @@
  * The results of a run, under the keys that Maelstrom uses, and the checkers that all workloads share: availability,
  * exceptions and statistics.
  */
-import type { Json, JsonObject } from '../json.ts';
-import { operationsIn } from './checkers/net.ts';
+import type { BigJson, BigJsonObject } from '../json.ts';
+import { countInvocations } from './checkers/net.ts';
 import type { Session } from './session.ts';
 import type { SessionOutcome } from './session-events.ts';
 import type { TestSettings } from './settings.ts';
@@ -22,7 +22,7 @@ export function judgeTest(
   const checks = {
     stats: checkStats(history),
     availability: checkAvailability(history, settings.availability),
-    net: session.recorder.statistics(operationsIn(history)),
+    net: session.recorder.statistics(countInvocations(history)),
     workload: workload.check(history, settings),
     exceptions: checkExceptions(history),
   };
@@ -44,7 +44,7 @@ function overallValidity(outcome: Validity, checks: Validity): Validity {
 
 function judgeOutcome(outcome: SessionOutcome | undefined): {
   readonly validity: Validity;
-  readonly error: Readonly<Record<string, Json>>;
+  readonly error: Readonly<Record<string, BigJson>>;
 } {
   if (outcome?.kind === 'completed') return { validity: true, error: {} };
   if (outcome?.kind === 'broken') return { validity: false, error: { error: outcome.reason } };
@@ -97,7 +97,7 @@ export function checkExceptions(history: OperationHistory): CheckResult {
 }
 
 /** The name with which an error begins, such as `timeout`. */
-function classOf(error: Json): string {
+function classOf(error: BigJson): string {
   return textOrJson(jsonListOf(error)[0] ?? error);
 }
 
@@ -138,6 +138,6 @@ export function checkStats(history: OperationHistory): CheckResult {
   };
 }
 
-function countFields({ ok, fail, info }: Tally): JsonObject {
+function countFields({ ok, fail, info }: Tally): BigJsonObject {
   return { count: ok + fail + info, 'ok-count': ok, 'fail-count': fail, 'info-count': info };
 }

@@ -71,7 +71,7 @@ class LiveRun {
       ...options,
       onLine: (node, line) => this.#handleLine(node, line),
       onFailure: (node, reason) => {
-        this.session.nodeEnded(node, reason);
+        this.session.nodeFailed(node, reason);
         this.#scheduleTick();
       },
     });

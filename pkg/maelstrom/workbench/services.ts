@@ -2,7 +2,7 @@
  * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address them by
  * name. Source: Maelstrom's `service.clj`.
  */
-import { jsonText, type Json, canonicalJson } from '../json.ts';
+import { jsonText, type BigJson, canonicalJson } from '../json.ts';
 import { errorBody } from '../errors.ts';
 import type { AnyBody, Body } from '../message.ts';
 import { invariant } from '../../core/errors.ts';
@@ -38,7 +38,7 @@ export function startServices(network: Network, random: Random): void {
 
 /** `lin-kv`: linearizable. A single map that processes one request after the other. */
 class LinearizableKv implements WorkbenchService {
-  readonly #values = new Map<string, Json>();
+  readonly #values = new Map<string, BigJson>();
 
   handle(_src: string, request: AnyBody): Body {
     const { written, reply } = applyKvRequest((key) => this.#values.get(key), request, {
@@ -58,7 +58,7 @@ const STATES_KEPT = 32;
 class SequentialKv implements WorkbenchService {
   readonly #random: Random;
   /** The versions of each key, ascending by the state that wrote them. */
-  readonly #versions = new Map<string, { readonly state: number; readonly value: Json }[]>();
+  readonly #versions = new Map<string, { readonly state: number; readonly value: BigJson }[]>();
   /** The newest state, which equals the number of writes. */
   #newest = 0;
   /** The latest state that each sender has seen. */
@@ -94,11 +94,11 @@ class SequentialKv implements WorkbenchService {
     return before === undefined || jsonText(before) !== jsonText(written.value);
   }
 
-  #lookUp(key: string, state: number): Json | undefined {
+  #lookUp(key: string, state: number): BigJson | undefined {
     return this.#versions.get(key)?.findLast((version) => version.state <= state)?.value;
   }
 
-  #write(key: string, value: Json): void {
+  #write(key: string, value: BigJson): void {
     const versions = this.#versions.get(key) ?? [];
     // Of the versions older than all stored states, only the last can still be read.
     const oldestReadable = versions.findLastIndex(
@@ -116,7 +116,7 @@ const REPLICAS = 2;
 
 interface Replica {
   clock: number;
-  readonly entries: Map<string, { readonly time: number; readonly value: Json }>;
+  readonly entries: Map<string, { readonly time: number; readonly value: BigJson }>;
 }
 
 /**
@@ -127,7 +127,7 @@ class LastWriteWinsKv implements WorkbenchService {
   readonly #random: Random;
   readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
     clock: 0,
-    entries: new Map<string, { readonly time: number; readonly value: Json }>(),
+    entries: new Map<string, { readonly time: number; readonly value: BigJson }>(),
   }));
 
   constructor(random: Random) {
@@ -137,7 +137,7 @@ class LastWriteWinsKv implements WorkbenchService {
   handle(_src: string, request: AnyBody): Body {
     this.#merge(this.#randomReplica(), this.#randomReplica());
     const replica = this.#randomReplica();
-    const lookUp = (key: string): Json | undefined => replica.entries.get(key)?.value;
+    const lookUp = (key: string): BigJson | undefined => replica.entries.get(key)?.value;
     const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
     if (written !== undefined) {
       replica.entries.set(written.key, { time: replica.clock, value: written.value });
@@ -175,7 +175,7 @@ class TimestampOracle implements WorkbenchService {
 /** The reply to a request, and the write that the store has to apply. */
 interface KvOutcome {
   /** Set when the request writes: the key and its new value. */
-  readonly written?: { readonly key: string; readonly value: Json };
+  readonly written?: { readonly key: string; readonly value: BigJson };
   readonly reply: Body;
 }
 
@@ -185,7 +185,7 @@ interface KvOutcome {
  * @param options.creates Whether `create_if_not_exists` of a `cas` is supported.
  */
 function applyKvRequest(
-  lookUp: (key: string) => Json | undefined,
+  lookUp: (key: string) => BigJson | undefined,
   request: AnyBody,
   { creates }: { readonly creates: boolean },
 ): KvOutcome {
@@ -215,11 +215,11 @@ function applyKvRequest(
   }
 }
 
-function writeAndReply(type: string, key: string, value: Json | undefined): KvOutcome {
+function writeAndReply(type: string, key: string, value: BigJson | undefined): KvOutcome {
   return { written: { key, value: value ?? null }, reply: { type } };
 }
 
-function notSupportedError(type: Json | undefined): Body {
+function notSupportedError(type: BigJson | undefined): Body {
   return errorBody('not-supported', `this service has no ${jsonText(type)}`);
 }
 

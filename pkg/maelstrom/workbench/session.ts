@@ -127,7 +127,7 @@ export class Session {
   }
 
   /** Ends the run because a node has exited unexpectedly or cannot run. */
-  nodeEnded(node: string, reason: string): void {
+  nodeFailed(node: string, reason: string): void {
     this.#end({ kind: 'broken', reason: `${node} ${reason}` });
   }
 

@@ -1,9 +1,9 @@
 /** The result of a checker. The keys are those of Maelstrom's results, so that scripts find them. */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 
 export type Validity = true | false | 'unknown';
 
-export type CheckResult = { readonly 'valid?': Validity } & { readonly [key: string]: Json };
+export type CheckResult = { readonly 'valid?': Validity } & { readonly [key: string]: BigJson };
 
 /** The worst of several verdicts: false, then unknown, then true. */
 export function worstValidity(all: readonly Validity[]): Validity {

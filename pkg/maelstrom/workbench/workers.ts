@@ -2,7 +2,7 @@
  * The workers of a run. Each worker performs one operation at a time on one node: worker w always uses node w mod N.
  * After an indefinite operation it continues as a new process. Source: Jepsen, `generator/interpreter.clj`.
  */
-import type { Json } from '../json.ts';
+import type { BigJson } from '../json.ts';
 import type { Random } from '../../core/random.ts';
 import type { AnyBody, Body } from '../message.ts';
 import { RequestFailure } from './clients/failure.ts';
@@ -229,7 +229,7 @@ export class Workers {
   #complete(
     worker: Worker,
     invocation: Invocation,
-    completion: { type: 'ok' | 'fail' | 'info'; value: Json; error?: Json },
+    completion: { type: 'ok' | 'fail' | 'info'; value: BigJson; error?: BigJson },
   ): void {
     this.#record(worker, invocation, completion);
     worker.busy = false;

@@ -1,6 +1,6 @@
 /** SVG building blocks: a drawing as an inline element or a standalone file, tooltips and text labels. */
 import { ellipsize, escape, escapeAttribute, px } from '../markup.ts';
-import { paint, withColours } from './palette.ts';
+import { paint, inlineColours } from './palette.ts';
 import { FONT_PX, textWidth } from './text.ts';
 
 export interface Drawing {
@@ -36,7 +36,7 @@ export function svgFile(drawing: Drawing, title: string): string {
   const width = drawing.width + 2 * PADDING_PX;
   const height = drawing.height + 2 * PADDING_PX + TITLE_PX + 8;
   const titleCharsMax = Math.floor(drawing.width / textWidth('n', TITLE_PX));
-  return `${withColours(
+  return `${inlineColours(
     `<svg xmlns="http://www.w3.org/2000/svg" ${sizeAttributes(width, height)} ${FONT_ATTRIBUTES}>\n` +
       `<title>${escape(title)}</title>\n` +
       `<rect width="100%" height="100%" fill="${paint('paper')}"/>\n` +

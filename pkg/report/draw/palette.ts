@@ -51,7 +51,7 @@ function declarations(shade: 0 | 1): string {
 }
 
 /** Replaces the CSS variables with the light colours, for programs that do not support variables. */
-export function withColours(svg: string): string {
+export function inlineColours(svg: string): string {
   return svg.replaceAll(/var\(--(\w+)\)/g, (variable, name: string) =>
     isColour(name) ? COLOURS[name][0] : variable,
   );

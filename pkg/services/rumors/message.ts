@@ -20,7 +20,7 @@ export const gossipFields = {
   sentAt: optional(asInteger),
   body: anything,
 };
-type GossipEnvelope = MessageOf<{ gossip: typeof gossipFields }>;
+type GossipEnvelope = MessageOf<{ gossipMessageFields: typeof gossipFields }>;
 
 export interface GossipMessage extends GossipEnvelope {
   readonly body: GroupRumorMessage;

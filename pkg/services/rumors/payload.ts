@@ -1,6 +1,6 @@
 /** The payload of a service's rumor: a method to call and its arguments, as text that forwarding nodes do not parse. */
 import { LabError } from '../../core/errors.ts';
-import { parseObject } from '../../wire/json-text.ts';
+import { parseJsonObject } from '../../wire/json-text.ts';
 import { asCallRequest, type CallRequest } from '../call-request.ts';
 import { asNodeInfo, contactInfoOf, type NodeInfo } from '../node-info.ts';
 import type { Serializer } from '../serializer.ts';
@@ -31,7 +31,7 @@ export function encodeRumor({ target, args, teller }: RumorCall, serializer: Ser
 /** @throws {LabError} for a text that no correct node writes. */
 export function decodeRumor(text: unknown, serializer: Serializer): RumorCall {
   if (typeof text !== 'string') throw new LabError('ERR_BAD_SHAPE', 'rumor: expected a text');
-  const { args, remote, teller } = parseObject(text, 'rumor');
+  const { args, remote, teller } = parseJsonObject(text, 'rumor');
   return {
     ...asCallRequest(serializer.unpackArguments(args), remote),
     teller: teller === undefined ? undefined : asNodeInfo(teller, 'rumor.teller'),

@@ -54,7 +54,7 @@ interface LocalSpaceOptions<M> {
 }
 
 /** Two processes with equal fingerprints behaved differently: the fingerprint omits state that matters. */
-export class UnequalStates extends Error {}
+export class UnequalStatesError extends Error {}
 
 /** The events that led to a state, the latest first. */
 interface History {
@@ -158,7 +158,7 @@ export class LocalSpace<M> {
       const other = this.#stepAfter(entry.otherPast, event, elapsedMs);
       const alike = this.#signature(effects, fingerprint);
       if (alike !== this.#signature(other.effects, other.fingerprint)) {
-        throw new UnequalStates(`two equal states of ${this.#options.id} act differently`);
+        throw new UnequalStatesError(`two equal states of ${this.#options.id} act differently`);
       }
     }
     const past: History = { event, now, before: entry.past };

@@ -1,5 +1,5 @@
 /** What the ring and graph drawings share to show one moment of a run: messages in flight, faults and circles. */
-import { heldText } from '../../lab/play/held-text.ts';
+import { formatValueLabel } from '../../lab/play/held-text.ts';
 import type { StageNode } from '../../lab/play/stage.ts';
 import { labelSvg, withTooltip } from '../../report/draw/drawing.ts';
 import { shapeSvg } from '../../report/draw/look.ts';
@@ -79,7 +79,7 @@ export function inFlightSvg(
 /** Extracts and formats the value from a message text such as `value round 2, value 0.44`; '' if it has none. */
 function valueLabel(text = '', spread: number): string {
   const [, value] = /\bvalue (-?\d[\d.e+-]*)$/.exec(text) ?? [];
-  return value === undefined ? '' : heldText(Number(value), spread);
+  return value === undefined ? '' : formatValueLabel(Number(value), spread);
 }
 
 /** Coloured discs behind the nodes that a fault affects at this moment, such as a pause or a partition. */

@@ -1,5 +1,5 @@
 /** Draws gossip on a graph at one moment: nodes coloured by what they know, edges, messages and a legend. */
-import { heldText } from '../../lab/play/held-text.ts';
+import { formatValueLabel } from '../../lab/play/held-text.ts';
 import type { Stage, StageNode } from '../../lab/play/stage.ts';
 import { withTooltip, type Drawing } from '../../report/draw/drawing.ts';
 import { legendDrawing, type LegendEntry } from '../../report/draw/key.ts';
@@ -126,7 +126,7 @@ function legendEntries({ inputs, edges }: GraphStage): readonly LegendEntry[] {
       ? [UNAWARE, HEARD, STOPPED]
       : [
           ...(['low', 'mean', 'high'] as const).map((name) => ({
-            text: `${name} ${heldText(inputs[name], inputs.high - inputs.low)}`,
+            text: `${name} ${formatValueLabel(inputs[name], inputs.high - inputs.low)}`,
             fill: divergingColour(inputs[name], inputs),
           })),
           DECIDED,

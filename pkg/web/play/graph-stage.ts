@@ -1,5 +1,5 @@
 /** The data that the graph drawing needs in addition to the stage: the layout, and when each node stopped. */
-import type { Played } from '../../lab/play/play.ts';
+import type { PlayedRun } from '../../lab/play/play.ts';
 import { layoutOf, type Layout } from '../../topology/layout.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { planRun } from '../../experiments/plan-run.ts';
@@ -15,7 +15,7 @@ export interface GraphStage extends Layout {
 export function graphStageOf(
   config: ExperimentConfig,
   seed: number,
-  { records, stage }: Played,
+  { records, stage }: PlayedRun,
 ): GraphStage | undefined {
   if (config.experiment !== 'gossip') return undefined;
   // Random graphs are generated as part of the plan.

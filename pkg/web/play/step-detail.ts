@@ -5,7 +5,7 @@
 import { digitsFor } from '../../core/digits.ts';
 import type { DebugStep } from '../../lab/play/steps.ts';
 import { element } from '../dom.ts';
-import { briefly } from '../../lab/play/briefly.ts';
+import { formatInline } from '../../lab/play/briefly.ts';
 
 /** `before` and `after` are the states of the node around the step. */
 export function stepDetail(
@@ -67,12 +67,13 @@ function diffTree(before: unknown, after: unknown, depth = 1): HTMLElement | und
   const lines = names.flatMap((name): readonly HTMLElement[] => {
     const [was, is] = [old.get(name), now.get(name)];
     if (JSON.stringify(was) === JSON.stringify(is)) return [];
-    if (!now.has(name)) return [element('li', {}, `${name}: `, element('del', {}, briefly(was)))];
-    if (!old.has(name)) return [changedLine(name, briefly(is))];
+    if (!now.has(name))
+      return [element('li', {}, `${name}: `, element('del', {}, formatInline(was)))];
+    if (!old.has(name)) return [changedLine(name, formatInline(is))];
     const inner = isBranch(was) && isBranch(is) && depth < DEPTH_MAX;
     const changes = inner ? diffTree(was, is, depth + 1) : undefined;
     if (changes !== undefined) return [element('li', {}, name, changes)];
-    return [changedLine(name, briefly(is), briefly(was))];
+    return [changedLine(name, formatInline(is), formatInline(was))];
   });
   return listOf(lines);
 }
@@ -93,7 +94,7 @@ function lineOf(name: string, value: unknown, depth: number): HTMLElement {
     ? listOf([...fieldsOf(value)].map(([key, one]) => lineOf(key, one, depth + 1)))
     : undefined;
   return inner === undefined
-    ? element('li', {}, `${name}: ${briefly(value)}`)
+    ? element('li', {}, `${name}: ${formatInline(value)}`)
     : element('li', {}, name, inner);
 }
 

@@ -69,7 +69,7 @@ faults:
 `,
 }));
 
-export function outcomeOf({ outcome }: StoryScene, { nodes }: Stage): string {
+export function sceneOutcomeText({ outcome }: StoryScene, { nodes }: Stage): string {
   const survivor = nodes.find(({ lies, dead }) => !lies && dead.length === 0);
   const value = survivor?.holds.at(-1)?.text ?? '';
   return outcome.replace('VALUE', value.replace(/M$/, ' million'));

@@ -1,5 +1,5 @@
 /** `docs/adversaries.md`: all adversaries, and what each achieves against each algorithm. */
-import type { GraphPace } from '../../../pkg/agreement/graph-pace.ts';
+import type { GraphRate } from '../../../pkg/agreement/graph-pace.ts';
 import { compare, toNumber, toText } from '../../../pkg/agreement/rational.ts';
 import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
@@ -77,7 +77,7 @@ function table(rows: readonly Row[]): string {
   return lines.map((cells) => `|${cells.join('|')}|\n`).join('');
 }
 
-function provenText(proven: GraphPace | undefined): string {
+function provenText(proven: GraphRate | undefined): string {
   if (proven === undefined) return 'none';
   const factor = toText(proven.factor);
   return proven.rounds === 1 ? factor : `${factor} in ${proven.rounds} rounds`;

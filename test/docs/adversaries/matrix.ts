@@ -3,12 +3,12 @@
  * never exceed what is proven, which the check `contraction` of each run demands.
  */
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import type { GraphPace } from '../../../pkg/agreement/graph-pace.ts';
+import type { GraphRate } from '../../../pkg/agreement/graph-pace.ts';
 import type { Model, AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/agreement/rational.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
-import { unusable, unusableScheduler } from '../../../pkg/experiments/agreement/usable.ts';
+import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/experiments/agreement/usable.ts';
 import { measure, paceOf } from './measure.ts';
 import { exactExperiment, worstInputs } from './worst-case.ts';
 import { planRun } from '../../../pkg/experiments/plan-run.ts';
@@ -17,7 +17,7 @@ import { planRun } from '../../../pkg/experiments/plan-run.ts';
 export interface Column {
   readonly setting: AgreementSetting;
   /** What is proven: the largest factor of so many rounds; undefined: nothing below 1. */
-  readonly proven: GraphPace | undefined;
+  readonly proven: GraphRate | undefined;
 }
 
 /** One adversary against one algorithm. */
@@ -100,7 +100,7 @@ function columnsOf(tolerates: Row['tolerates']): readonly Column[] {
   });
 }
 
-function provenOf(setting: AgreementSetting): GraphPace | undefined {
+function provenOf(setting: AgreementSetting): GraphRate | undefined {
   const quiet = { ...stageOf(setting), inputs: drawn(setting), faults: {} };
   return paceOf(planRun(exactExperiment(quiet), SEED).setup.plan);
 }
@@ -113,7 +113,7 @@ function liarRows(columns: readonly Column[]): Promise<readonly Row[]> {
     cells: await inTurn(columns, (column) =>
       attack(
         column,
-        unusable(strategy, column.setting.model) === undefined && {
+        whyLiarUnusable(strategy, column.setting.model) === undefined && {
           liars: { nodes: column.setting.f, strategy },
         },
       ),
@@ -132,7 +132,7 @@ function schedulerRows(
     cells: await inTurn(columns, (column) =>
       attack(
         column,
-        unusableScheduler(strategy, column.setting.model) === undefined && {
+        whySchedulerUnusable(strategy, column.setting.model) === undefined && {
           scheduler: { strategy, ...(strategy === 'slow-node' ? { node: 'n1' } : {}) },
         },
       ),

@@ -1,7 +1,7 @@
 /** By how much each round of a run brought the nodes together, exactly. */
 import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { spreadBound } from '../../../pkg/agreement/fca.ts';
-import { graphPace, type GraphPace } from '../../../pkg/agreement/graph-pace.ts';
+import { fcaSpreadBound } from '../../../pkg/agreement/fca.ts';
+import { provenGraphRate, type GraphRate } from '../../../pkg/agreement/graph-pace.ts';
 import { settingOfPlan, type AgreementPlan } from '../../../pkg/agreement/plan.ts';
 import { ZERO, compare, div, type Rational } from '../../../pkg/agreement/rational.ts';
 import { AgreementHistory } from '../../../pkg/experiments/agreement/checks/history.ts';
@@ -22,8 +22,8 @@ export interface Measured extends Judgement {
 }
 
 /** In how many rounds the nodes of a run come nearer, and by what; undefined where no factor below 1 is proven. */
-export function paceOf(plan: AgreementPlan): GraphPace | undefined {
-  if (plan.model === 'sync-graph') return graphPace(plan);
+export function paceOf(plan: AgreementPlan): GraphRate | undefined {
+  if (plan.model === 'sync-graph') return provenGraphRate(plan);
   const factor = provenFactor(settingOfPlan(plan));
   return factor === undefined ? undefined : { rounds: 1, factor };
 }
@@ -47,7 +47,7 @@ function measured(plan: AgreementPlan, records: readonly TraceRecord[]): Measure
   const spreads = roundsTable(history).map(({ spread }) => spread);
   const { rounds } = paceOf(plan) ?? { rounds: 1 };
   const factors = spreads.flatMap((apart, round) => {
-    const before = plan.model === 'sync-fca' ? spreadBound(plan, round) : apart;
+    const before = plan.model === 'sync-fca' ? fcaSpreadBound(plan, round) : apart;
     const after = spreads[round + rounds];
     return after === undefined || compare(before, ZERO) === 0 ? [] : [div(after, before)];
   });

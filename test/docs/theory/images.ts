@@ -1,6 +1,6 @@
 /** The images of `docs/theory.md`: guarantees compared, and a simulated run beside what is proven of it. */
 import { fileURLToPath } from 'node:url';
-import { leastRatio } from '../../../pkg/agreement/lower-bound.ts';
+import { lowerBoundRatio } from '../../../pkg/agreement/lower-bound.ts';
 import type { AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ZERO, toNumber } from '../../../pkg/agreement/rational.ts';
 import { worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
@@ -43,7 +43,7 @@ function guaranteesSvg(): string {
       curve('select', setting),
       curve('midpoint', { ...setting, rule: 'midpoint' }),
       curve('sync-gradecast', { model: 'sync-gradecast', rule: 'mean' }),
-      { name: 'lower bound', values: rounds.map((round) => toNumber(leastRatio(setting, round))) },
+      { name: 'lower bound', values: rounds.map((round) => toNumber(lowerBoundRatio(setting, round))) },
     ],
   );
 }

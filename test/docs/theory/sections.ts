@@ -2,10 +2,10 @@
 import type { Algorithm } from '../../../pkg/agreement/algorithms/algorithm.ts';
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
 import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { leastRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
+import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
 import type { RuleName, AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, fraction, toNumber, toText } from '../../../pkg/agreement/rational.ts';
-import { resilience } from '../../../pkg/agreement/resilience.ts';
+import { checkResilience } from '../../../pkg/agreement/resilience.ts';
 import { roundsToReach } from '../../../pkg/agreement/rounds.ts';
 import { vectorRounds } from '../../../pkg/agreement/vectors/rounds.ts';
 import {
@@ -14,8 +14,8 @@ import {
   type VectorRule,
 } from '../../../pkg/agreement/vectors/rules.ts';
 import { meanOf, quantileOf } from '../../../pkg/gossip/theory/distribution.ts';
-import { infectAndDie } from '../../../pkg/gossip/theory/infect-and-die.ts';
-import { roundsFormula, roundsToAll } from '../../../pkg/gossip/theory/rounds.ts';
+import { infectAndDieReach } from '../../../pkg/gossip/theory/infect-and-die.ts';
+import { roundsFormula, roundsToInformAll } from '../../../pkg/gossip/theory/rounds.ts';
 
 /** The sections by name, in the order of the page. */
 export const SECTIONS: Readonly<Record<string, () => string>> = {
@@ -52,11 +52,11 @@ function modelsTable(): string {
     ],
     Object.values(ALGORITHMS).map((algorithm: Algorithm) => {
       const setting: AgreementSetting = { model: algorithm.model, rule: algorithm.rules[0], ...SIZE };
-      const { rule: condition } = resilience(setting, 'rounds');
+      const { rule: condition } = checkResilience(setting, 'rounds');
       const enough = algorithm.rules.flatMap(
         (rule) => roundsToReach({ ...setting, rule }, ONE, THOUSANDTH, ROUNDS_MAX) ?? [],
       );
-      const isBounded = leastRatio(setting, 1).n > 0n;
+      const isBounded = lowerBoundRatio(setting, 1).n > 0n;
       return [
         `\`${algorithm.model}\``,
         FAULTS[algorithm.tolerates],
@@ -125,7 +125,7 @@ function roundsTable(): string {
       `\`${mode}\``,
       formulas[mode],
       ...sizes.map((n) => {
-        const exact = roundsToAll({ mode, n, loss: 0 });
+        const exact = roundsToInformAll({ mode, n, loss: 0 });
         const figures = [roundsFormula(mode, n).toFixed(1), meanOf(exact).toFixed(1)];
         return [...figures, quantileOf(exact, 0.99)].join(', ');
       }),
@@ -143,7 +143,7 @@ function reachTable(): string {
       Math.exp(-Math.exp(-c)).toFixed(3),
       ...sizes.map((n) => {
         const fanOut = Math.min(n - 1, Math.ceil(Math.log(n) + c));
-        return `${infectAndDie({ n, fanOut, loss: 0 }).all.toFixed(3)} (${fanOut})`;
+        return `${infectAndDieReach({ n, fanOut, loss: 0 }).all.toFixed(3)} (${fanOut})`;
       }),
     ]),
   );

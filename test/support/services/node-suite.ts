@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { RUN } from '../../../pkg/services/rpc.ts';
+import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
 import { ask, errorOf, groupOf, services, valueOf, type Take } from './cluster.ts';
 import type { Current } from '../services-suite.ts';
 import { expectTold } from '../facts.ts';
@@ -241,8 +241,8 @@ export function nodeSuite(current: Current): void {
       const cluster = current();
       const { local } = await cluster.start();
       for (const act of [
-        (take: Take) => local.routes.put({}, RUN.service, take),
-        (take: Take) => local.routes.rem(RUN.service, take),
+        (take: Take) => local.routes.put({}, INTERNAL_RPC.service, take),
+        (take: Take) => local.routes.rem(INTERNAL_RPC.service, take),
       ]) {
         expect(await errorOf(cluster, act)).to.have.property('code', 'ERR_RESERVED');
       }

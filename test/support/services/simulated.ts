@@ -1,7 +1,7 @@
 /** The suite's cluster in the simulator: virtual time, and every run the same. */
 import { expect } from 'chai';
 import { digest } from '../../../pkg/runtime/digest.ts';
-import { groupFace, localFace } from '../../../pkg/runtime/public-types.ts';
+import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
 import { SimCluster, type SimClusterOptions } from '../sim-cluster.ts';
 import { sidOf, type NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { NodeServices } from '../../../pkg/services/node-services.ts';
@@ -71,11 +71,11 @@ export function memberOf(services: NodeServices): Member {
   return {
     node: self,
     sid: sidOf(self, digest),
-    local: localFace(services.local),
+    local: asLocalServices(services.local),
     templates: services.templates,
     group: (gid) => {
       const found = services.of(gid);
-      return found === undefined ? undefined : groupFace(found);
+      return found === undefined ? undefined : asGroupServices(found);
     },
     createRPC: (fn) => services.rpc.create(fn),
   };

@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import {
-  lowerBound,
-  neededPeriod,
-  neededWait,
+  skewLowerBound,
+  requiredPeriodMs,
+  requiredWaitMs,
   roundBounds,
   steadyBound,
   type ClockSetting,
@@ -121,16 +121,16 @@ describe('the bounds of clock synchronization', () => {
   });
 
   it('say how long to wait, and how long a period must be', () => {
-    expect(neededWait(perfect)).to.equal(106);
+    expect(requiredWaitMs(perfect)).to.equal(106);
     // The slowest clock begins 100 ms late, waits 106 ms, and is corrected by 102 ms at most.
-    expect(neededPeriod(perfect)).to.equal(100 + 106 + 102);
-    expect(neededPeriod({ ...perfect, drift: 0.2 })).to.equal(Infinity);
+    expect(requiredPeriodMs(perfect)).to.equal(100 + 106 + 102);
+    expect(requiredPeriodMs({ ...perfect, drift: 0.2 })).to.equal(Infinity);
   });
 
   it('know what no algorithm can beat: u (1 - 1/n)', () => {
-    expect(lowerBound(perfect, 4)).to.equal(3);
+    expect(skewLowerBound(perfect, 4)).to.equal(3);
     // What is proven is never less.
-    expect(steadyBound(perfect).apartMs).to.be.above(lowerBound(perfect, 1000));
+    expect(steadyBound(perfect).apartMs).to.be.above(skewLowerBound(perfect, 1000));
   });
 });
 

@@ -4,7 +4,7 @@ import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
 import { AVERAGES, type Model } from '../../../pkg/agreement/plan.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { largestTolerable } from '../../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults } from '../../../pkg/agreement/resilience.ts';
 import { judgeAgreement } from '../../../pkg/experiments/agreement/checks/registry.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
@@ -32,7 +32,7 @@ for (const model of PLAIN_MODELS) {
           for (let seed = 0; seed < SEEDS_PER_CELL; seed++) {
             const random = Random.fromSeed(seed).fork(name);
             const n = 4 + random.integer(9);
-            const f = random.integer(largestTolerable(model, n, stop) + 1);
+            const f = random.integer(maxTolerableFaults(model, n, stop) + 1);
             if (provenFactor({ model, rule, n, f }) === undefined) continue;
             const lying = ALGORITHMS[model].tolerates !== 'crashes';
             const ids = random.shuffle(idsOf(n));

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { rational } from '../../../pkg/agreement/arithmetic.ts';
 import {
   meanOfAcceptable,
-  spreadBound,
+  fcaSpreadBound,
   fcaInputMargin,
   fcaRoundMargin,
 } from '../../../pkg/agreement/fca.ts';
@@ -82,7 +82,7 @@ describe('bounds of FCA', () => {
   const plan = { ids: idsOf(10), f: 2, arithmetic: 'rational', delta: '5' } as const;
 
   it('follow (2t/n)^r from the spread of the inputs', () => {
-    expect([0, 1, 2].map((round) => toText(spreadBound(plan, round)))).to.deep.equal([
+    expect([0, 1, 2].map((round) => toText(fcaSpreadBound(plan, round)))).to.deep.equal([
       '5',
       '2',
       '4/5',

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { graphPace, roundsAtPace } from '../../../pkg/agreement/graph-pace.ts';
+import { provenGraphRate, roundsAtRate } from '../../../pkg/agreement/graph-pace.ts';
 import { ONE, compare, fraction, mul, toText } from '../../../pkg/agreement/rational.ts';
 import type { TopologySpec } from '../../../pkg/topology/spec.ts';
 import { wiring } from '../../support/graphs.ts';
@@ -23,7 +23,7 @@ describe('the pace on a graph', () => {
         ['w-msr', wMsr],
       ] as const) {
         // prettier-ignore
-        const pace = graphPace({ ...plan, rule });
+        const pace = provenGraphRate({ ...plan, rule });
         expect([pace?.rounds, pace && toText(pace.factor)]).to.deep.equal([rounds, want]);
       }
     });
@@ -31,7 +31,7 @@ describe('the pace on a graph', () => {
 
   it('is not claimed of a graph that does not tolerate the liars', () => {
     const plan = { ids: idsOf(8), f: 1, ...wiring({ kind: 'two-cliques' }, 8) };
-    expect(graphPace({ ...plan, rule: 'iabc' })).to.equal(undefined);
+    expect(provenGraphRate({ ...plan, rule: 'iabc' })).to.equal(undefined);
   });
 
   it('gives the smallest number of blocks that is enough, or none', () => {
@@ -49,7 +49,7 @@ describe('the pace on a graph', () => {
           blocks += 1;
         }
         const want = compare(apart, epsilon) > 0 ? undefined : blocks * rounds;
-        expect(roundsAtPace({ rounds, factor }, ONE, epsilon, maxRounds)).to.equal(want);
+        expect(roundsAtRate({ rounds, factor }, ONE, epsilon, maxRounds)).to.equal(want);
       }),
       { numRuns: 50 },
     );

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { leastRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
+import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
 import { MODELS, type AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare, fraction, toText } from '../../../pkg/agreement/rational.ts';
-import { largestTolerable } from '../../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults } from '../../../pkg/agreement/resilience.ts';
 import { roundsToReach, worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';
@@ -13,7 +13,7 @@ const setting = (model: AgreementSetting['model'], n: number, f: number): Agreem
 };
 
 const ratios = (given: AgreementSetting): string[] =>
-  [0, 1, 2, 3].map((rounds) => toText(leastRatio(given, rounds)));
+  [0, 1, 2, 3].map((rounds) => toText(lowerBoundRatio(given, rounds)));
 
 describe('leastRatio', () => {
   it('is that of crashes and omissions: 1 / (3 m (2 m + 3)^(R - 1)), m = ceil(n / floor(f/R))', () => {
@@ -28,21 +28,21 @@ describe('leastRatio', () => {
 
   it('is 0 where no theorem is known, and without faults', () => {
     for (const model of ['async-witness', 'sync-gradecast', 'sync-crash'] as const) {
-      expect(leastRatio(setting(model, 7, 2), 1), model).to.equal(ZERO);
+      expect(lowerBoundRatio(setting(model, 7, 2), 1), model).to.equal(ZERO);
     }
-    expect(leastRatio(setting('async-crash', 7, 0), 1)).to.equal(ZERO);
+    expect(lowerBoundRatio(setting('async-crash', 7, 0), 1)).to.equal(ZERO);
   });
 
   it('is never above what an algorithm of the lab is proven to reach', () => {
     let compared = 0;
     for (const model of MODELS) {
       for (let n = 2; n <= 16; n++) {
-        for (let f = 0; f <= largestTolerable(model, n, 'rounds'); f++) {
+        for (let f = 0; f <= maxTolerableFaults(model, n, 'rounds'); f++) {
           for (const rule of ALGORITHMS[model].rules) {
             for (let rounds = 0; rounds <= f + 1; rounds++) {
               const proven = worstCaseSpread({ model, rule, n, f }, rounds);
               if (proven === undefined) continue;
-              const least = leastRatio({ model, rule, n, f }, rounds);
+              const least = lowerBoundRatio({ model, rule, n, f }, rounds);
               expect(compare(least, proven), `${model} ${rule} ${n} ${f} ${rounds}`).to.be.at.most(
                 0,
               );

@@ -130,7 +130,7 @@ describe('tidied', () => {
   ];
   for (const [text, want] of typed) {
     it(`lets fromText read ${JSON.stringify(text)} as ${want}`, () => {
-      const value = q.fromText(q.tidied(text));
+      const value = q.fromText(q.normalizeNumberText(text));
       expect(value === undefined ? undefined : q.toText(value)).to.equal(want);
     });
   }

@@ -2,13 +2,13 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { STOPS } from '../../../pkg/agreement/plan.ts';
 import type { Model, StopKind } from '../../../pkg/agreement/plan.ts';
-import { largestTolerable, resilience } from '../../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults, checkResilience } from '../../../pkg/agreement/resilience.ts';
 import { quorumOf, trimOf } from '../../../pkg/agreement/rules.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import { expectTold, tells } from '../../support/facts.ts';
 
 const check = (model: Model, n: number, f: number, stop: StopKind = 'rounds') =>
-  resilience({ model, rule: 'mean', n, f }, stop);
+  checkResilience({ model, rule: 'mean', n, f }, stop);
 
 describe('resilience', () => {
   const edges: readonly (readonly [model: Model, stop: StopKind, n: number, f: number])[] = [
@@ -27,8 +27,8 @@ describe('resilience', () => {
     it(`lets ${n} nodes tolerate ${f} in ${model} with stop ${stop}, but ${n - 1} not`, () => {
       expect(check(model, n, f, stop).holds).to.equal(true);
       expect(check(model, n - 1, f, stop).holds).to.equal(false);
-      expect(largestTolerable(model, n, stop)).to.equal(f);
-      expect(largestTolerable(model, n - 1, stop)).to.equal(f - 1);
+      expect(maxTolerableFaults(model, n, stop)).to.equal(f);
+      expect(maxTolerableFaults(model, n - 1, stop)).to.equal(f - 1);
     });
   }
 
@@ -41,7 +41,7 @@ describe('resilience', () => {
   it('leaves at least one value after trimming, in round 0 of a local stop too', () => {
     for (const model of PLAIN_MODELS) {
       for (let n = 1; n <= 30; n++) {
-        const f = largestTolerable(model, n, 'local');
+        const f = maxTolerableFaults(model, n, 'local');
         const setting = { model, rule: 'mean', n, f } as const;
         // In sync-crash as few as n - f values may come.
         const fewest = model === 'sync-crash' ? n - f : quorumOf(setting);

@@ -4,7 +4,7 @@ import { provenFactor } from '../../../pkg/agreement/contraction.ts';
 import { AVERAGES } from '../../../pkg/agreement/plan.ts';
 import type { Model, RuleName, AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, fraction, fromText, toText } from '../../../pkg/agreement/rational.ts';
-import { roundsGoal, roundsToReach, worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
+import { targetSpread, roundsToReach, worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
 
 const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementSetting => ({
   model,
@@ -133,7 +133,7 @@ describe('roundsGoal', () => {
     const epsilon = fraction(1n, 10n);
     expect(provenFactor(given)).to.deep.equal(epsilon);
     const counted = (['rational', 'float'] as const).map((arithmetic) =>
-      roundsToReach(given, ONE, roundsGoal(arithmetic, epsilon), 10),
+      roundsToReach(given, ONE, targetSpread(arithmetic, epsilon), 10),
     );
     expect(counted).to.deep.equal([1, 2]);
   });
@@ -141,6 +141,6 @@ describe('roundsGoal', () => {
   it('changes nothing where theory gets below epsilon by more than a millionth', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(101n, 1000n);
-    expect(roundsToReach(given, ONE, roundsGoal('float', epsilon), 10)).to.equal(1);
+    expect(roundsToReach(given, ONE, targetSpread('float', epsilon), 10)).to.equal(1);
   });
 });

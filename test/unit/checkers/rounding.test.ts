@@ -2,11 +2,11 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import {
-  atMost,
+  formatRoundedUp,
   shortestBetween,
   duration,
-  short,
-  within,
+  formatShort,
+  durationRoundedUp,
 } from '../../../pkg/checkers/rounding.ts';
 
 const positive = fc.double({ min: 1e-12, max: 1e12, noNaN: true });
@@ -15,23 +15,18 @@ const any = fc.double({ min: -1e6, max: 1e6, noNaN: true });
 describe('numbers in sentences', () => {
   it('are short', () => {
     expect(
-      [0.44321, 1234.5, 0, -0.5, 0.00014, 1e9, 1e-12].map((value) => short(value)),
+      [0.44321, 1234.5, 0, -0.5, 0.00014, 1e9, 1e-12].map((value) => formatShort(value)),
     ).to.deep.equal(['0.4432', '1235', '0', '-0.5', '0.00014', '1e9', '1e-12']);
   });
 
   it('never say that something was nearer than it was', () => {
-    expect([0.000131, 0.00013, 0.96, 0.995, 99.1, 0].map((value) => atMost(value))).to.deep.equal([
-      '0.00014',
-      '0.00013',
-      '0.96',
-      '1',
-      '100',
-      '0',
-    ]);
+    expect(
+      [0.000131, 0.00013, 0.96, 0.995, 99.1, 0].map((value) => formatRoundedUp(value)),
+    ).to.deep.equal(['0.00014', '0.00013', '0.96', '1', '100', '0']);
     fc.assert(
       fc.property(positive, (value) => {
-        expect(Number(atMost(value))).to.be.at.least(value * (1 - 1e-9));
-        expect(Number(atMost(value))).to.be.at.most(value * 1.11);
+        expect(Number(formatRoundedUp(value))).to.be.at.least(value * (1 - 1e-9));
+        expect(Number(formatRoundedUp(value))).to.be.at.most(value * 1.11);
       }),
     );
   });
@@ -52,11 +47,11 @@ describe('numbers in sentences', () => {
   });
 
   it('are times in the unit that suits them', () => {
-    expect([duration(348.2), duration(23_234), within(1403), within(12)]).to.deep.equal([
-      '348 ms',
-      '23.2 s',
-      '1.41 s',
-      '12 ms',
-    ]);
+    expect([
+      duration(348.2),
+      duration(23_234),
+      durationRoundedUp(1403),
+      durationRoundedUp(12),
+    ]).to.deep.equal(['348 ms', '23.2 s', '1.41 s', '12 ms']);
   });
 });

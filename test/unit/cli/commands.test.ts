@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { EXIT } from '../../../pkg/cli/exit-codes.ts';
-import { withExitCode, interruption } from '../../../pkg/cli/command.ts';
+import { withExitCode, listenForInterrupt } from '../../../pkg/cli/command.ts';
 import { UsageError } from '../../../pkg/cli/usage-error.ts';
 import { main as master } from '../../../pkg/cli/master.ts';
 import { main as node } from '../../../pkg/cli/node.ts';
@@ -67,7 +67,7 @@ describe('EXIT', () => {
 describe('listenForInterrupt', () => {
   it('aborts with the reason on the first signal, and listens no more once it is disposed of', () => {
     const before = process.listenerCount('SIGHUP');
-    const { signal, dispose } = interruption();
+    const { signal, dispose } = listenForInterrupt();
     expect(signal.aborted).to.equal(false);
     process.emit('SIGHUP', 'SIGHUP');
     expectTold(String(signal.reason), 'SIGHUP');

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { apartOf, decimalsFor, digitsFor } from '../../../pkg/core/digits.ts';
+import { smallestDistance, decimalsFor, digitsFor } from '../../../pkg/core/digits.ts';
 
 describe('the digits of a number', () => {
   it('tell two numbers apart that lie so far from each other', () => {
@@ -36,8 +36,8 @@ describe('the digits of a number', () => {
   });
 
   it('show the smallest of the distances that there are', () => {
-    expect(apartOf(0.001, 0.03)).to.equal(0.001);
-    expect(apartOf(0.001, 0)).to.equal(0.001);
-    expect(apartOf(0, Infinity)).to.equal(0);
+    expect(smallestDistance(0.001, 0.03)).to.equal(0.001);
+    expect(smallestDistance(0.001, 0)).to.equal(0.001);
+    expect(smallestDistance(0, Infinity)).to.equal(0);
   });
 });

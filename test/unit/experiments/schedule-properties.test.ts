@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { largestTolerable } from '../../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults } from '../../../pkg/agreement/resilience.ts';
 import { outsideModel } from '../../../pkg/experiments/agreement/rules.ts';
 import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
-import { resolve, toYaml } from '../../../pkg/experiments/config/resolved.ts';
+import { resolveDraws, toYaml } from '../../../pkg/experiments/config/resolved.ts';
 import { validate } from '../../../pkg/experiments/config/validate.ts';
-import { lostNodes } from '../../../pkg/experiments/schedule.ts';
+import { permanentlyFaultyNodes } from '../../../pkg/experiments/schedule.ts';
 import { agreementConfig } from '../../support/config.ts';
-import { drawnBy, planRun } from '../../../pkg/experiments/plan-run.ts';
+import { drawsOf, planRun } from '../../../pkg/experiments/plan-run.ts';
 
 const someIds = fc.uniqueArray(
   fc.integer({ min: 1, max: 9 }).map((i) => `n${i}`),
@@ -53,7 +53,7 @@ const experiments = fc
     name: 'drawn',
     experiment: 'agreement',
     nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
-    agreement: { f: largestTolerable(model, count, 'master'), model, outsideModel: breach },
+    agreement: { f: maxTolerableFaults(model, count, 'master'), model, outsideModel: breach },
     faults: {
       crash: { probability },
       ...(liars > 0 && model !== 'async-crash' ? { liars: { nodes: liars } } : {}),
@@ -85,7 +85,7 @@ describe('every valid experiment with a schedule', () => {
       expect(new Set(fatal).size, 'one way each').to.equal(fatal.length);
       expect(fatal.length).to.be.at.most(config.agreement.f);
       if (outsideModel(config) === undefined) {
-        const lost = new Set([...fatal, ...lostNodes(schedule)]);
+        const lost = new Set([...fatal, ...permanentlyFaultyNodes(schedule)]);
         expect(lost.size, 'with those that are cut off').to.be.at.most(config.agreement.f);
       }
     });
@@ -94,14 +94,14 @@ describe('every valid experiment with a schedule', () => {
   it('resolves to an experiment that plans the same run', () => {
     forValid(50, (config, seed) => {
       const plan = planRun(config, seed);
-      const drawn = drawnBy(plan);
+      const drawn = drawsOf(plan);
       const again = agreementConfig({ file: 'other.yaml', text: toYaml(config, drawn) });
-      expect(again).to.deep.equal(resolve(config, drawn));
+      expect(again).to.deep.equal(resolveDraws(config, drawn));
       for (const { nodes } of again.faults.schedule) expect(nodes).to.be.an('array');
       const replanned = planRun(again, seed);
       expect(replanned.schedule).to.deep.equal(plan.schedule);
       expect(replanned.setup.plan).to.deep.equal(plan.setup.plan);
-      expect(toYaml(again, drawnBy(replanned)), 'a fixed point').to.equal(toYaml(config, drawn));
+      expect(toYaml(again, drawsOf(replanned)), 'a fixed point').to.equal(toYaml(config, drawn));
     });
   });
 });

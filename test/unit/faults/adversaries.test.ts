@@ -34,7 +34,7 @@ describe('split-brain', () => {
     const values = [0, 1, 4, 10];
     const sides = { low: ids('n4'), high: ids('n1', 'n2') };
     const tongue = liar('split-brain', { arithmetic: float, values, sides });
-    const claims = values.map((_, index) => tongue.say(n(index + 1), value(0.25)));
+    const claims = values.map((_, index) => tongue.send(n(index + 1), value(0.25)));
     expect(claims).to.deep.equal([[value(10)], [value(10)], [value(0)], [value(0)]]);
   });
 
@@ -49,7 +49,7 @@ describe('split-brain', () => {
         const tongue = liar('split-brain', { arithmetic: rational, values });
         values.forEach((own, index) => {
           const upper = compare(add(own, own), add(min, max)) >= 0;
-          const said = tongue.say(n(index + 1), value('1/4'));
+          const said = tongue.send(n(index + 1), value('1/4'));
           expect(said).to.deep.equal([value(toText(upper ? max : min))]);
         });
       }),
@@ -66,12 +66,12 @@ describe('liars that replace the value', () => {
   it('extreme claims a constant, in either arithmetic', () => {
     expect(told('extreme', [0, 1], n(1))).to.equal(1e9);
     const exact = liar('extreme', { arithmetic: rational, values: [] });
-    expect(exact.say(n(1), value('1/3'))).to.deep.equal([value('1000000000')]);
+    expect(exact.send(n(1), value('1/3'))).to.deep.equal([value('1000000000')]);
   });
 
   it('oscillating is high in even rounds and low in odd ones', () => {
     const tongue = liar('oscillating', { arithmetic: float, values: [3, 1, 2] });
-    const claims = [0, 1, 2].map((round) => tongue.say(n(2), value(0.25, round)));
+    const claims = [0, 1, 2].map((round) => tongue.send(n(2), value(0.25, round)));
     expect(claims).to.deep.equal([[value(3, 0)], [value(1, 1)], [value(3, 2)]]);
   });
 
@@ -85,7 +85,7 @@ describe('liars that replace the value', () => {
     expect(told('random', [0, 1], n(1), 4)).to.equal(told('random', [0, 1], n(2), 4));
     expect(told('random', [0, 1], n(1), 4)).to.not.equal(told('random', [0, 1], n(1), 5));
     const tongue = liar('random', { arithmetic: float, values: [2, 3, 5] });
-    const claims = Array.from({ length: 2000 }, () => tongue.say(n(1), value(2)))
+    const claims = Array.from({ length: 2000 }, () => tongue.send(n(1), value(2)))
       .flat()
       .map((said) => ('value' in said ? Number(said.value) : Number.NaN));
     expect(new Set(claims).size).to.equal(2000);
@@ -121,8 +121,8 @@ describe('liars that replace the value', () => {
       arithmetic: rational,
       values: ['0', '0', '1/3', '1'].map((text) => rational.parse(text)!),
     });
-    expect(exact.say(n(1), value('1/7'))).to.deep.equal([value('-2/3')]);
-    expect(exact.say(n(4), value('1/7'))).to.deep.equal([value('1')]);
+    expect(exact.send(n(1), value('1/7'))).to.deep.equal([value('-2/3')]);
+    expect(exact.send(n(4), value('1/7'))).to.deep.equal([value('1')]);
   });
 
   it('fringe stays with the last of them where no double is further out, and is honest before', () => {
@@ -136,7 +136,7 @@ describe('liars that replace the value', () => {
     const values = [5, 0, 10, 2];
     const inputs = { min: -1, max: 11 };
     const tongue = liar('graph-cut', { arithmetic: float, values, sides, inputs });
-    const claims = [1, 2, 3].map((index) => tongue.say(n(index), value(1)));
+    const claims = [1, 2, 3].map((index) => tongue.send(n(index), value(1)));
     expect(claims).to.deep.equal([[value(-1)], [value(11)], [value(5)]]);
   });
 });

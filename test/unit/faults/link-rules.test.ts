@@ -169,7 +169,7 @@ describe('applyLinkRules', () => {
   it('asks the rules in their order, each about what the one before left', () => {
     const asked: unknown[] = [];
     const rule = (name: string, result: number[]): LinkRule => ({
-      judge: (copies: Copies, now: number): Copies => {
+      apply: (copies: Copies, now: number): Copies => {
         asked.push([name, copies, now]);
         return result.map(millis);
       },

@@ -15,7 +15,7 @@ import {
   type Note,
 } from '../../support/host-rig.ts';
 
-const always = (...holds: number[]): readonly LinkRule[] => [{ judge: () => holds.map(millis) }];
+const always = (...holds: number[]): readonly LinkRule[] => [{ apply: () => holds.map(millis) }];
 
 describe('Host', () => {
   it('performs effects in the order in which they are returned', () => {
@@ -55,7 +55,7 @@ describe('Host', () => {
   it('judges all sends of a step at the time of that step', () => {
     const times: number[] = [];
     const slow: LinkRule = {
-      judge: (copies, now) => {
+      apply: (copies, now) => {
         times.push(now);
         rig.clock.advance(1);
         return copies;

@@ -106,7 +106,7 @@ describe('the accounts of a host', () => {
         asked.push(to);
         return [
           {
-            judge: (copies, now) => {
+            apply: (copies, now) => {
               times.push(now);
               return copies.map((hold) => millis(hold + 1));
             },

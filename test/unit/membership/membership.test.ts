@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Purpose } from '../../../pkg/membership/message.ts';
+import type { MessageHeader } from '../../../pkg/membership/message.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../pkg/membership/settings.ts';
 import { Alone, ME, says } from '../../support/membership-alone.ts';
 import { idOf } from '../../support/membership.ts';
@@ -9,7 +9,7 @@ import { failure } from '../../support/values.ts';
 
 const [N1, N2, N3, N4, N5] = [idOf(1), idOf(2), idOf(3), idOf(4), idOf(5)];
 const { directMs, probeMs, nackShare } = MEMBERSHIP_DEFAULTS;
-const PING: Purpose = { kind: 'ping', sequence: 3, checksum: 0 };
+const PING: MessageHeader = { kind: 'ping', sequence: 3, checksum: 0 };
 
 describe('Membership', () => {
   it('gets to know whoever is named to it, says so, and asks some of them for more', () => {
@@ -105,7 +105,7 @@ describe('Membership', () => {
       const probed = alone.probes();
       const [ping] = alone.bodies;
       if (ping?.kind !== 'ping') throw new Error('no ping');
-      const pong: Purpose = { kind: 'pong', sequence: ping.sequence };
+      const pong: MessageHeader = { kind: 'pong', sequence: ping.sequence };
       if (answer === 'directly') alone.hears(probed, pong);
       alone.fires('direct');
       const helper = [N2, N3, N4].find((id) => id !== probed)!;

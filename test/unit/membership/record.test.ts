@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
   compareClaims,
-  hear,
-  hearOfSelf,
+  applyClaim,
+  applyClaimAboutSelf,
   isLiving,
   joinClaims,
   type MemberClaim,
@@ -60,7 +60,7 @@ describe('hear', () => {
   ];
   for (const [known, heard, then, reaction] of table) {
     it(`who knows ${known} and hears ${heard} knows ${then}; to say: ${reaction}`, () => {
-      const after = hear(at(known), at(heard)!);
+      const after = applyClaim(at(known), at(heard)!);
       expect([text(after.known), after.reaction]).to.deep.equal([then, reaction]);
     });
   }
@@ -68,7 +68,7 @@ describe('hear', () => {
   it('never goes back, never beyond the join, and differs from it in deaths of the living only', () => {
     for (const known of CLAIMS) {
       for (const heard of CLAIMS) {
-        const { known: then, reaction } = hear(known, heard);
+        const { known: then, reaction } = applyClaim(known, heard);
         expect(compareClaims(then, known)).to.be.at.least(0);
         expect(compareClaims(then, joinClaims(known, heard))).to.be.at.most(0);
         if (!(isLiving(known) && heard.state === 'dead'))
@@ -81,11 +81,13 @@ describe('hear', () => {
   it('makes no difference by hearing again, or in another order, but for deaths', () => {
     for (const known of [undefined, ...CLAIMS]) {
       for (const a of CLAIMS) {
-        const once = hear(known, a).known;
-        expect(hear(once, a).known).to.equal(once);
+        const once = applyClaim(known, a).known;
+        expect(applyClaim(once, a).known).to.equal(once);
         for (const b of CLAIMS) {
           if (a.state === 'dead' || b.state === 'dead') continue;
-          expect(hear(hear(known, a).known, b).known).to.equal(hear(hear(known, b).known, a).known);
+          expect(applyClaim(applyClaim(known, a).known, b).known).to.equal(
+            applyClaim(applyClaim(known, b).known, a).known,
+          );
         }
       }
     }
@@ -96,7 +98,7 @@ describe('hearOfSelf', () => {
   it('rises above every claim that it has not made itself', () => {
     for (const own of CLAIMS.filter(({ state }) => state === 'alive')) {
       for (const heard of CLAIMS) {
-        const { known } = hearOfSelf(own, heard);
+        const { known } = applyClaimAboutSelf(own, heard);
         expect(known.state).to.equal('alive');
         expect(compareClaims(known, joinClaims(own, heard))).to.be.at.least(0);
         const needed = heard.incarnation > own.incarnation || heard.state !== 'alive';
@@ -109,7 +111,7 @@ describe('hearOfSelf', () => {
   it('says nothing any more once it has left', () => {
     for (const heard of CLAIMS) {
       const own: MemberClaim = { state: 'left', incarnation: 1 };
-      expect(hearOfSelf(own, heard)).to.deep.equal({ known: own, reaction: 'nothing' });
+      expect(applyClaimAboutSelf(own, heard)).to.deep.equal({ known: own, reaction: 'nothing' });
     }
   });
 });

@@ -4,7 +4,7 @@ import { afterEach, describe, it } from 'mocha';
 import type { Effect, Process } from '../../../pkg/core/process.ts';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Host } from '../../../pkg/host/host.ts';
-import { dials } from '../../../pkg/net/dialer.ts';
+import { isPreferredDialer } from '../../../pkg/net/dialer.ts';
 import { WallClock } from '../../../pkg/net/wall-clock.ts';
 import { asInteger, asRecord } from '../../../pkg/wire/shape.ts';
 import { TestNode, closeNodes } from '../../support/test-node.ts';
@@ -71,7 +71,9 @@ async function passTokens(): Promise<readonly Host<Token>[]> {
   const transports = nodes.map(({ mesh }) => mesh.transport(0, parse));
   const hosts = nodes.map((node, index) => {
     const next = nodes[(index + 1) % nodes.length]!;
-    (dials(node.id, next.id) ? node : next).dial(dials(node.id, next.id) ? next : node);
+    (isPreferredDialer(node.id, next.id) ? node : next).dial(
+      isPreferredDialer(node.id, next.id) ? next : node,
+    );
     const process = new Runner(next.id, () => {
       arrived += 1;
       if (arrived === nodes.length * TOKENS) done();

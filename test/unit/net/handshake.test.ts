@@ -4,10 +4,10 @@ import { LabError } from '../../../pkg/core/errors.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import {
   AcceptorHandshake,
-  Dialer,
+  DialerHandshake,
   ExplainedRefusal,
-  freshText,
-  readRefusal,
+  randomToken,
+  parseRefusal,
   encodeRefusal,
 } from '../../../pkg/net/handshake.ts';
 import type { ProcessIdentity, LinkPosition } from '../../../pkg/net/handshake.ts';
@@ -24,7 +24,7 @@ const identity = (id: ProcessIdentity['id'], other: Partial<ProcessIdentity> = {
   run: 'run-1',
   mode: 'auth',
   secret: 'secret',
-  session: freshText(),
+  session: randomToken(),
   ...other,
 });
 
@@ -47,7 +47,7 @@ function talk(
 ): { called: unknown; caller: unknown } {
   const pass = (payload: Uint8Array, by: Change = (fields) => fields): Uint8Array =>
     payloadOf(by(fieldsOf(payload)));
-  const calling = new Dialer(dialer, to, dialer.session);
+  const calling = new DialerHandshake(dialer, to, dialer.session);
   const answering = accepting(acceptor);
   const welcome = answering.welcome(pass(calling.hello(), change.hello), standing(acceptor, 7));
   const { proof, peer } = calling.prove(pass(welcome, change.welcome), () => 9);
@@ -59,7 +59,7 @@ const refused = (run: () => unknown, code: string): void => {
 };
 
 /** What the other side reads of an error for which it is refused. */
-const told = (error: LabError): object => readRefusal(encodeRefusal(error));
+const told = (error: LabError): object => parseRefusal(encodeRefusal(error));
 
 describe('handshake', () => {
   it('tells both sides who the other is and how much it has received', () => {
@@ -123,7 +123,11 @@ describe('handshake', () => {
   it("refuses the acceptor's own mac, reflected as a proof", () => {
     const acceptor = identity(n2);
     const answering = accepting(acceptor);
-    const hello = new Dialer(identity(n1, { secret: 'unknown' }), n2, freshText()).hello();
+    const hello = new DialerHandshake(
+      identity(n1, { secret: 'unknown' }),
+      n2,
+      randomToken(),
+    ).hello();
     const { received, mac } = fieldsOf(answering.welcome(hello, standing(acceptor, 7)));
     const reflected = payloadOf({ received: received ?? 0, mac: mac ?? '' });
     refused(() => answering.admit(reflected), 'ERR_WRONG_SECRET');
@@ -157,7 +161,7 @@ describe('handshake', () => {
   it('fits into its limit with the longest names', () => {
     const run = 'r'.repeat(128);
     const [a, b] = [nodeId('a'.repeat(32)), nodeId('b'.repeat(32))];
-    const dialer = new Dialer(identity(a, { run }), b, freshText());
+    const dialer = new DialerHandshake(identity(a, { run }), b, randomToken());
     const called = identity(b, { run });
     const acceptor = accepting(called);
     const most = Number.MAX_SAFE_INTEGER;

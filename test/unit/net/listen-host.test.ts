@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ANYWHERE, listenHost } from '../../../pkg/net/listen-host.ts';
+import { ANY_ADDRESS, listenHost } from '../../../pkg/net/listen-host.ts';
 
 describe('listenHost', () => {
   const own = 'alpha.example.org';
@@ -15,7 +15,7 @@ describe('listenHost', () => {
     ];
   for (const [system, name, addresses] of hidden) {
     it(`is anywhere when the own name means loopback here: ${system}`, () => {
-      expect(listenHost(name, addresses, own)).to.equal(ANYWHERE);
+      expect(listenHost(name, addresses, own)).to.equal(ANY_ADDRESS);
     });
   }
 

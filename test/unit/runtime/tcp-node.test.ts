@@ -8,7 +8,7 @@ import type { NodeId } from '../../../pkg/core/ids.ts';
 import type { LinkRule } from '../../../pkg/faults/link-rules.ts';
 import { DEFAULT_LINK_LIMITS } from '../../../pkg/runtime/cluster.ts';
 import { digest } from '../../../pkg/runtime/digest.ts';
-import { groupFace, localFace } from '../../../pkg/runtime/public-types.ts';
+import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
 import { NODE_PROGRAM } from '../../../pkg/runtime/program.ts';
 import { TcpNode } from '../../../pkg/runtime/tcp-node.ts';
 import type { TcpNodeOptions } from '../../../pkg/runtime/tcp-node-options.ts';
@@ -27,7 +27,7 @@ describe('TcpNode', () => {
     rulesTo?: (to: NodeId) => readonly LinkRule[],
     frameBytesMax = DEFAULT_LINK_LIMITS.frameBytesMax,
   ): Promise<LocalServices> {
-    return localFace((await listening({ rulesTo, frameBytesMax })).services.local);
+    return asLocalServices((await listening({ rulesTo, frameBytesMax })).services.local);
   }
 
   async function listening({
@@ -57,7 +57,7 @@ describe('TcpNode', () => {
     const asked: NodeId[] = [];
     let judged = 0;
     const counting: LinkRule = {
-      judge(copies) {
+      apply(copies) {
         judged += 1;
         return copies;
       },
@@ -98,7 +98,7 @@ describe('TcpNode', () => {
   }
 
   it('answers no call whose answer a rule drops', async () => {
-    const mute = await started(() => [{ judge: () => [] }]);
+    const mute = await started(() => [{ apply: () => [] }]);
     const node = { ip: IP, port: await portOf(mute) };
     const remote = { node, service: 'status', method: 'get', timeoutMs: 100 };
     const answer = (await started()).comm.send(['port'], remote);
@@ -158,7 +158,10 @@ describe('TcpNode', () => {
     for (const mode of ['reliable', 'spec'] as const) {
       it(`hears gossip in the mode ${mode}`, async () => {
         const [from, to] = [await listening(), await listening()];
-        const [near, far] = [localFace(from.services.local), localFace(to.services.local)];
+        const [near, far] = [
+          asLocalServices(from.services.local),
+          asLocalServices(to.services.local),
+        ];
         const heard = new Promise((resolve) => {
           const hear = (text: string, done: (error: null) => void): void => {
             resolve(text);
@@ -167,7 +170,7 @@ describe('TcpNode', () => {
           void far.routes.put({ hear }, 'ears');
         });
         await near.groups.put({ gid: 'crew', mode }, { to: alias(await portOf(far)) });
-        const { gossip } = groupFace(from.services.of('crew'));
+        const { gossip } = asGroupServices(from.services.of('crew'));
         const sent = gossip.send(['news'], { service: 'ears', method: 'hear' });
         const told = mode === 'reliable' ? sent.delivered : sent;
         expect(await told)
@@ -181,7 +184,7 @@ describe('TcpNode', () => {
       const events = new EventEmitter();
       const to = await listening({ membership: true });
       const from = await listening({ membership: true, onMember: () => events.emit('news') });
-      const { groups, comm } = localFace(from.services.local);
+      const { groups, comm } = asLocalServices(from.services.local);
       const node = alias(to.mesh.address.port);
       await groups.put('crew', { to: node });
       await comm.send(['ip'], { node, ...askFor });
@@ -200,7 +203,7 @@ describe('TcpNode', () => {
   it('logs an error that its program does not wait for, and no other', async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line) });
-    const { groups } = localFace(node.services.local);
+    const { groups } = asLocalServices(node.services.local);
     const awaited = await groups.put('node', {}).catch((why: unknown) => why);
     expect(awaited).to.have.property('code', 'ERR_RESERVED');
     await new Promise((resolve) => {
@@ -217,14 +220,14 @@ describe('TcpNode', () => {
   it('warns of a host on which it cannot start a node', async () => {
     const logged: unknown[] = [];
     const node = await listening({ log: (...line) => logged.push(line.slice(0, 2)) });
-    const { status } = localFace(node.services.local);
+    const { status } = asLocalServices(node.services.local);
     const spawned = await status.spawn({ ip: IP, port: 0, host: 'beta' });
     expect(spawned).to.include({ host: 'beta' });
     expect(logged[0]).to.deep.equal(['warn', 'host-ignored']);
   });
 
   it('takes nodes with names of their own whose addresses have the same short id', async () => {
-    const { groups } = (await listening({ patient: true })).services;
+    const { groups } = (await listening({ supervised: true })).services;
     const known = new Map<string, NodeInfo>();
     const ports: Awaited<ReturnType<typeof occupyPort>>[] = [];
     let [one, other]: (NodeInfo | undefined)[] = [];

@@ -1,5 +1,5 @@
 /** Reads the trace of an agreement run into what each node held, received and decided. All checks use this. */
-import { deceiversOf } from '../../../agreement/deceivers.ts';
+import { byzantineNodesOf } from '../../../agreement/deceivers.ts';
 import type { Weights } from '../../../agreement/delphi/grid.ts';
 import type { AgreementPlan } from '../../../agreement/plan.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -187,5 +187,5 @@ function readFailure(node: NodeHistory, { text }: TraceRecord): boolean {
 
 function faultOf(plan: AgreementPlan, id: NodeId): 'none' | 'lies' | 'omissions' {
   if (!plan.liars.includes(id)) return 'none';
-  return deceiversOf(plan).includes(id) ? 'lies' : 'omissions';
+  return byzantineNodesOf(plan).includes(id) ? 'lies' : 'omissions';
 }

@@ -19,10 +19,10 @@ export function exactRangeOf(values: readonly Rational[]): ExactRange | undefine
 }
 
 /** The range, extended by `margin` on both sides. */
-export function widened({ low, high }: ExactRange, margin: Rational): ExactRange {
+export function widenRange({ low, high }: ExactRange, margin: Rational): ExactRange {
   return { low: sub(low, margin), high: add(high, margin) };
 }
 
-export function contains({ low, high }: ExactRange, value: Rational): boolean {
+export function rangeContains({ low, high }: ExactRange, value: Rational): boolean {
   return compare(low, value) <= 0 && compare(value, high) <= 0;
 }

@@ -6,12 +6,17 @@
  *
  * Source: `agreement/delphi/grid.ts`, `agreement/binary/echo-round.ts`.
  */
-import { nearest, withArithmetic } from '../../../agreement/arithmetic.ts';
-import { Grid, between, type Checkpoint, type Weights } from '../../../agreement/delphi/grid.ts';
+import { nearestValue, withArithmetic } from '../../../agreement/arithmetic.ts';
+import {
+  DelphiGrid,
+  meanWeight,
+  type Checkpoint,
+  type Weights,
+} from '../../../agreement/delphi/grid.ts';
 import { ZERO, compare, fraction, toText, type Rational } from '../../../agreement/rational.ts';
 import { spread } from '../../../agreement/spread.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from './history.ts';
-import { quote, show } from '../../../checkers/wording.ts';
+import { quote, formatExact } from '../../../checkers/wording.ts';
 import type { Audit } from './heard.ts';
 
 /** Judges the weights of `node` at the start of `fact.round`. */
@@ -22,7 +27,7 @@ export function judgeWeights(
 ): void {
   const { plan } = history;
   const { round } = fact;
-  const grid = new Grid(plan.delphi ?? { rho0: 1, delta: 1 });
+  const grid = new DelphiGrid(plan.delphi ?? { rho0: 1, delta: 1 });
   const weights = node.weights.get(round);
   if (weights === undefined) {
     violations.push(`${node.id} went on to round ${round} without sending its weights`);
@@ -31,7 +36,7 @@ export function judgeWeights(
   const output = grid.output(weights);
   if (output !== undefined) {
     const want = withArithmetic(plan.arithmetic, (arithmetic) =>
-      arithmetic.toJson(nearest(arithmetic, output)),
+      arithmetic.toJson(nearestValue(arithmetic, output)),
     );
     if (!same(fact.value, want)) {
       const text = `In round ${round}, ${node.id} continued with ${quote(fact.value)}`;
@@ -53,7 +58,7 @@ export function judgeWeights(
 }
 
 /** Rounds before which the weights of some checkpoint are further apart than agreement on them leaves. */
-export function weightsApart({ plan, honest }: AgreementHistory): readonly string[] {
+export function weightSpreadViolations({ plan, honest }: AgreementHistory): readonly string[] {
   const last = Math.max(0, ...honest.map(({ lastRound }) => lastRound));
   return Array.from({ length: last }, (_, index) => index + 1).flatMap((round) => {
     const all = honest.flatMap(({ weights }) => weights.get(round) ?? []);
@@ -62,8 +67,8 @@ export function weightsApart({ plan, honest }: AgreementHistory): readonly strin
     return [...checkpoints].flatMap((checkpoint) => {
       const apart = spread(all.map((weights) => weights.get(checkpoint) ?? ZERO));
       if (compare(apart, bound) <= 0) return [];
-      const text = `In round ${round}, the weights of checkpoint ${checkpoint} were ${show(apart)} apart`;
-      return [`${text}. Theory guarantees at most ${show(bound)} for ${plan.model}.`];
+      const text = `In round ${round}, the weights of checkpoint ${checkpoint} were ${formatExact(apart)} apart`;
+      return [`${text}. Theory guarantees at most ${formatExact(bound)} for ${plan.model}.`];
     });
   });
 }
@@ -71,7 +76,7 @@ export function weightsApart({ plan, honest }: AgreementHistory): readonly strin
 /** What an honest node began a round with; undefined when that is not known. */
 function weightsIn(
   { plan, exact }: AgreementHistory,
-  grid: Grid,
+  grid: DelphiGrid,
   node: NodeHistory,
   round: number,
 ): Weights | undefined {
@@ -85,5 +90,5 @@ function followsFrom(weight: Rational, held: readonly Rational[]): boolean {
   const distinct = [
     ...new Map(held.map((value): [Checkpoint, Rational] => [toText(value), value])).values(),
   ];
-  return distinct.some((a) => distinct.some((b) => compare(weight, between(a, b)) === 0));
+  return distinct.some((a) => distinct.some((b) => compare(weight, meanWeight(a, b)) === 0));
 }

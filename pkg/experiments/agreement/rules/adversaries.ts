@@ -5,7 +5,7 @@ import { hasNode, honestIds, nodeCount } from '../../config/roster.ts';
 import { noSuchNode } from '../../config/rules/nodes.ts';
 import type { ConfigRule } from '../../config/rules/rule.ts';
 import { type AgreementExperiment, schedulerConfigOf } from '../schema.ts';
-import { unusable, unusableScheduler } from '../usable.ts';
+import { whyLiarUnusable, whySchedulerUnusable } from '../usable.ts';
 
 /** The strategies of liars and schedulers that treat the high and the low side differently. */
 const SIDED: readonly string[] = [
@@ -26,7 +26,7 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       '`withhold-and-split` an asynchronous model.',
     reads: ['agreement.model', 'faults.liars'],
     check({ agreement: { model }, faults: { liars } }, refuse) {
-      const reason = liars && unusable(liars.strategy, model);
+      const reason = liars && whyLiarUnusable(liars.strategy, model);
       if (reason !== undefined) refuse('faults.liars.strategy', reason);
     },
   },
@@ -48,7 +48,7 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
     check({ agreement: { model }, faults: { liars, scheduler } }, refuse) {
       if (scheduler === undefined) return;
       const field = 'faults.scheduler.strategy';
-      const reason = unusableScheduler(scheduler.strategy, model);
+      const reason = whySchedulerUnusable(scheduler.strategy, model);
       const implied = schedulerOf(liars?.strategy);
       if (reason !== undefined) refuse(field, reason);
       else if (liars !== undefined && LIARS[liars.strategy].sides === 'everyone') {

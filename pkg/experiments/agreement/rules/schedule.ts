@@ -7,8 +7,8 @@ import type { ConfigRule } from '../../config/rules/rule.ts';
 import { scheduleEntries } from '../../config/rules/schedule.ts';
 import {
   actionOf,
-  concerned,
-  cutsOffForGood,
+  affectedNodes,
+  cutsOffPermanently,
   durationOf,
   isKilling,
   losesMessages,
@@ -64,13 +64,13 @@ export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
     },
   },
   {
-    doc: `\`restart\`, \`partition\` and \`loss\` in \`faults.schedule\` are for ${modelsWith(({ asksAgain }) => asksAgain)}.`,
+    doc: `\`restart\`, \`partition\` and \`loss\` in \`faults.schedule\` are for ${modelsWith(({ retransmits }) => retransmits)}.`,
     reads: ['agreement.model', 'agreement.outsideModel', SCHEDULE],
     ofModel: true,
     // The rule above covers synchronous models.
     check(experiment, refuse) {
       const { model } = experiment.agreement;
-      if (isSynchronous({ model }) || ALGORITHMS[model].asksAgain) return;
+      if (isSynchronous({ model }) || ALGORITHMS[model].retransmits) return;
       for (const [entry, path] of scheduleEntries(experiment)) {
         if (!losesMessages(actionOf(entry))) continue;
         refuse.withoutValue(path, `${model} needs every message to arrive: no ${entry.fault}`);
@@ -95,7 +95,7 @@ export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
       const { agreement, faults } = experiment;
       if (isSynchronous(agreement)) return;
       const planned = faults.plan?.map(({ node }) => node) ?? [];
-      const { named, drawn } = concerned(
+      const { named, drawn } = affectedNodes(
         experiment,
         faults.schedule.filter((entry) => isKilling(entry.fault) || isLasting(entry)),
         [...liarIds(experiment), ...planned],
@@ -135,5 +135,5 @@ function addedMs(entry: ScheduleEntry): number {
 }
 
 function isLasting(entry: ScheduleEntry): boolean {
-  return cutsOffForGood(actionOf(entry), durationOf(entry));
+  return cutsOffPermanently(actionOf(entry), durationOf(entry));
 }

@@ -10,7 +10,7 @@ import type { ConfigRule } from '../../config/rules/rule.ts';
 import { checkTopology } from '../../config/topology.ts';
 import { fixedRounds, inputSpread, provenRounds } from '../rounds.ts';
 import type { AgreementExperiment } from '../schema.ts';
-import { cutOf, agreementGraphOf } from '../wiring.ts';
+import { findCut, agreementGraphOf } from '../wiring.ts';
 import { misplacedTexts } from './numbers.ts';
 
 const FIELD = ['agreement', 'topology'];
@@ -79,7 +79,7 @@ function graphWeakness(experiment: AgreementExperiment): string | undefined {
   const graph = agreementGraphOf(experiment);
   // Another rule refuses more faults than any graph tolerates.
   if (model !== 'sync-graph' || graph === undefined || ids.length <= 3 * f) return undefined;
-  const cut = cutOf(graph, f);
+  const cut = findCut(graph, f);
   if (cut === 'none') return undefined;
   // A cut that works with arbitrary lies may not work with these lies.
   const alike = allLieAlike(experiment);

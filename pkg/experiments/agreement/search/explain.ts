@@ -7,25 +7,25 @@ import { spread } from '../../../agreement/spread.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from '../checks/history.ts';
 import { roundsTable } from '../checks/rounds-table.ts';
-import { names, quote, show } from '../../../checkers/wording.ts';
+import { names, quote, formatExact } from '../../../checkers/wording.ts';
 import { compareNodeIds } from '../../../core/ids.ts';
 
 /** Explains a failed check; without an explanation of its own, by the detail of the finding. */
-export function explain(history: AgreementHistory, finding: Finding): string {
+export function explainFinding(history: AgreementHistory, finding: Finding): string {
   return EXPLAINERS.get(finding.name)?.(history, finding) ?? finding.detail;
 }
 
 type Explainer = (history: AgreementHistory, finding: Finding) => string | undefined;
 
 const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
-  ['epsilon-agreement', explainDisagreement],
+  ['epsilon-agreement', explainDecisions],
   ['termination', explainExhaustion],
   ['contraction', explainWidening],
   ['validity', explainStray],
 ]);
 
 /** "n2 decided 1 in round 1 although n1 decided 0 in round 1: ..." */
-function explainDisagreement(history: AgreementHistory): string | undefined {
+function explainDecisions(history: AgreementHistory): string | undefined {
   const decided = history.honest.flatMap((node) => {
     const [decision] = node.decisions;
     const exact = decision === undefined ? undefined : history.exact(decision.value);
@@ -40,7 +40,7 @@ function explainDisagreement(history: AgreementHistory): string | undefined {
   return [
     `${second.node.id} decided ${quote(second.decision.value)} in round ${second.decision.round} ` +
       `although ${first.node.id} decided ${quote(first.decision.value)} in round ` +
-      `${first.decision.round}: ${show(sub(high.exact, low.exact))} apart with epsilon ${epsilon}`,
+      `${first.decision.round}: ${formatExact(sub(high.exact, low.exact))} apart with epsilon ${epsilon}`,
     `; ${lastAgreement(history, low.node, high.node, round)}. `,
     compareHeard(history, low.node, high.node, round),
   ].join('');
@@ -80,8 +80,8 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
     `${names(gaveUp.map(({ id }) => id))} gave up in round ${gaveUp[0]?.lastRound}, the last ` +
       `allowed, without having decided: in round ${last.round} ${a.id} held ` +
       `${quote(a.heldIn(last.round) ?? null)} and ${b.id} ${quote(b.heldIn(last.round) ?? null)}, ` +
-      `${show(last.spread)} apart with epsilon ${quote(history.plan.epsilon)}; their inputs lay ` +
-      `${show(before.spread)} apart. `,
+      `${formatExact(last.spread)} apart with epsilon ${quote(history.plan.epsilon)}; their inputs lay ` +
+      `${formatExact(before.spread)} apart. `,
     compareHeard(history, a, b, last.round),
   ].join('');
 }

@@ -10,7 +10,7 @@ import type { TraceRecord } from '../../../trace/record.ts';
 import type { RunSetup } from '../../plan.ts';
 import { AgreementHistory } from '../checks/history.ts';
 import { judgeHistory } from '../checks/registry.ts';
-import { explain } from './explain.ts';
+import { explainFinding } from './explain.ts';
 import { roundsToAgreement } from '../checks/rounds-table.ts';
 
 /** Follows a run of agreement: the numbers that a sweep compares, and the verdict. */
@@ -39,7 +39,7 @@ class AgreementFollower implements Follower {
    * `rounds`: the first round in which all survivors lie within epsilon. `sentToAgreement`: messages sent for the
    * rounds before it: what agreement cost. `sent`: those of the whole run, which may go on after agreement.
    */
-  figures(): Metrics {
+  metrics(): Metrics {
     const rounds = roundsToAgreement(this.#history);
     const sent = this.#sentInRounds;
     return {
@@ -50,7 +50,7 @@ class AgreementFollower implements Follower {
   }
 
   explain(finding: Finding): string {
-    return explain(this.#history, finding);
+    return explainFinding(this.#history, finding);
   }
 }
 
@@ -69,7 +69,7 @@ function sentBefore(
 
 export const agreementSearch: KindSearch<'agreement'> = {
   follow: (setup) => new AgreementFollower(setup),
-  figures: [
+  metrics: [
     { name: 'rounds', mayLack: true },
     { name: 'sent' },
     { name: 'sentToAgreement', mayLack: true, optional: true, addedLater: true },
@@ -86,7 +86,7 @@ export const agreementSearch: KindSearch<'agreement'> = {
     goal: 'agreed',
   },
   shrinking: agreementShrinking,
-  essentials: ['model', 'rule', 'f', 'epsilon', 'stop', 'maxRounds'].map(
+  essentialFields: ['model', 'rule', 'f', 'epsilon', 'stop', 'maxRounds'].map(
     (field) => `agreement.${field}`,
   ),
   swarm: agreementSwarm,

@@ -6,13 +6,13 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { LiarName } from '../../../faults/adversaries/names.ts';
 import { liarIds, nodeCount, nodeIds } from '../../config/roster.ts';
 import type { Shrinking } from '../../search/kind-search.ts';
-import { reductionsWith, reseeded } from '../../search/reductions.ts';
-import { restrict } from '../../search/subset.ts';
-import { promisedRounds } from '../rounds.ts';
+import { reductionsWith, withOtherSeeds } from '../../search/reductions.ts';
+import { restrictToNodes } from '../../search/subset.ts';
+import { guaranteedRounds } from '../rounds.ts';
 import { type AgreementConfig, type AgreementExperiment, inputsOf } from '../schema.ts';
 
 const REDUCTIONS = [
-  reseeded(smallScopes),
+  withOtherSeeds(smallScopes),
   ...reductionsWith<'agreement'>([
     plainerLies,
     simplerInputs,
@@ -30,7 +30,7 @@ export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreeme
 
 /** With too few rounds even a correct algorithm fails, which is usually a different failure. */
 function hasTooFewRounds(config: AgreementExperiment): boolean {
-  const promised = promisedRounds(config);
+  const promised = guaranteedRounds(config);
   return promised !== undefined && promised >= config.agreement.maxRounds;
 }
 
@@ -53,7 +53,7 @@ function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void>
         const chosen = [...liars.slice(0, lying), ...crashing.slice(0, crashes)];
         const keep = new Set([...chosen, ...steady.slice(0, n - chosen.length)]);
         if (keep.size !== n) continue;
-        yield restrict(config, keep, faulty);
+        yield restrictToNodes(config, keep, faulty);
       }
     }
   }

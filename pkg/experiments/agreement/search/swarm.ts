@@ -8,12 +8,12 @@
 import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { MODELS, type Model } from '../../../agreement/plan.ts';
 import { isSynchronous } from '../../../agreement/protocol.ts';
-import { largestTolerable } from '../../../agreement/resilience.ts';
+import { maxTolerableFaults } from '../../../agreement/resilience.ts';
 import { type Random, pick } from '../../../core/random.ts';
 import { usableLiars } from '../usable.ts';
 import { type AgreementExperiment, type AgreementConfig, settingOf } from '../schema.ts';
 import type { Swarm } from '../../search/kind-search.ts';
-import { promisedRounds } from '../rounds.ts';
+import { guaranteedRounds } from '../rounds.ts';
 import { ACTION_KINDS } from '../../../faults/schedule.ts';
 
 /** Most nodes of a drawn experiment: beyond a dozen, runs get slower and not more interesting. */
@@ -32,7 +32,7 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
   const { stops, rules, tolerates } = ALGORITHMS[model];
   const stop = pick(stops, random);
   const count = 1 + random.integer(NODES_MAX);
-  const f = random.integer(largestTolerable(model, count, stop) + 1);
+  const f = random.integer(maxTolerableFaults(model, count, stop) + 1);
   const liars = tolerates === 'lies' ? random.integer(f + 1) : 0;
   return {
     name: base.name,
@@ -77,7 +77,7 @@ function drawMix(f: number, random: Random): object {
 function isWorthTrying(experiment: AgreementExperiment): boolean {
   const setting = settingOf(experiment);
   if (ALGORITHMS[setting.model].messagesPerRound(setting) > MESSAGES_PER_ROUND_MAX) return false;
-  const promised = promisedRounds(experiment);
+  const promised = guaranteedRounds(experiment);
   return promised !== undefined && promised < experiment.agreement.maxRounds;
 }
 
@@ -113,7 +113,7 @@ function drawNetwork({ network }: AgreementConfig, model: Model, random: Random)
     frameBytesMax,
     queueBytesMax,
     delayMs: pick(delays, random),
-    loss: !ALGORITHMS[model].asksAgain ? 0 : pick([0, 0, 0.05, 0.3], random),
+    loss: !ALGORITHMS[model].retransmits ? 0 : pick([0, 0, 0.05, 0.3], random),
     duplicate: pick([0, 0, 0.1, 1], random),
     reorder: pick([0, 0, 0.1, 1], random),
     // A message that is delayed and reordered takes at most 2 mean + 10 + 2 mean ms: see link-rules.
@@ -157,19 +157,19 @@ type Kind = (typeof ACTION_KINDS)[number];
 
 /** Synchronous models need every message on time; some models need every message. */
 function kindsFor({ model, count }: ScheduleDraw, mayKill: boolean): readonly Kind[] {
-  const { asksAgain, timing } = ALGORITHMS[model];
+  const { retransmits, timing } = ALGORITHMS[model];
   return ACTION_KINDS.filter((kind) => {
     if (kind === 'burn' || kind === 'cut') return false;
     if (kind === 'crash') return mayKill;
-    if (kind === 'restart') return mayKill && asksAgain;
-    if (kind === 'partition') return asksAgain && count > 2;
-    if (kind === 'loss') return asksAgain;
+    if (kind === 'restart') return mayKill && retransmits;
+    if (kind === 'partition') return retransmits && count > 2;
+    if (kind === 'loss') return retransmits;
     return kind !== 'pause' || timing === 'asynchronous';
   });
 }
 
 function drawNodes({ count, random }: ScheduleDraw): unknown {
-  const half = largestTolerable('async-crash', count, 'rounds');
+  const half = maxTolerableFaults('async-crash', count, 'rounds');
   return half === 0 ? 'one' : pick(['one', 'minority', 1 + random.integer(half)], random);
 }
 

@@ -7,7 +7,7 @@ import colours from 'picocolors';
 import { epsilonOf } from '../../../agreement/spread.ts';
 import { toNumber } from '../../../agreement/rational.ts';
 import type { AgreementConfig } from '../schema.ts';
-import { cut, number, wrap } from '../../view/text.ts';
+import { truncate, formatSignificant, wrap } from '../../view/text.ts';
 import { type AgreementProgress, type RoundProgress, headline } from './progress.ts';
 
 export interface DrawOptions {
@@ -46,15 +46,15 @@ export function drawProgress(progress: AgreementProgress, options: DrawOptions):
   // The last column stays free: some terminals go on to the next line once it is written.
   const width = (options.columns || COLUMNS_UNKNOWN) - 1;
   const top = [
-    ...heading(headline(options.config, options.seed), width).map((line) => cut(line, width)),
+    ...heading(headline(options.config, options.seed), width).map((line) => truncate(line, width)),
     ...table(progress, options.config, width),
   ];
   return [
     ...top,
     ...latest(progress.events, LINES_MAX - top.length - 1).map((line) =>
-      colours.red(cut(`  ${line}`, width)),
+      colours.red(truncate(`  ${line}`, width)),
     ),
-    colours.dim(cut(`  ${status(progress)}`, width)),
+    colours.dim(truncate(`  ${status(progress)}`, width)),
   ].join('\n');
 }
 
@@ -90,7 +90,7 @@ function row(
   const within = round.complete && share === 0;
   const line = cells(
     String(round.round),
-    number(round.spread, 4),
+    formatSignificant(round.spread, 4),
     within ? withinEpsilon(round.round === progress.stopRound, layout) : bar(share, layout),
     `${round.reached}/${progress.honest}`,
     layout,
@@ -101,7 +101,7 @@ function row(
 function cells(round: string, spread: string, bars: string, nodes: string, layout: Layout): string {
   const left = `${round.padStart(ROUND_WIDTH)}  ${spread.padStart(SPREAD_WIDTH)}`;
   const middle = layout.bar === 0 ? '' : `  ${bars.padEnd(layout.bar)}`;
-  return cut(`${left}${middle} ${nodes.padStart(layout.nodes)}`, layout.width);
+  return truncate(`${left}${middle} ${nodes.padStart(layout.nodes)}`, layout.width);
 }
 
 function bar(share: number, layout: Layout): string {
@@ -127,10 +127,10 @@ function latest(events: readonly string[], room: number): readonly string[] {
 }
 
 function status(progress: AgreementProgress): string {
-  const { of, joined, connected, phase, cause, living, decided } = progress;
+  const { total, joined, connected, phase, cause, living, decided } = progress;
   switch (phase) {
     case 'starting':
-      return `starting: ${joined} of ${of} nodes have joined, ${connected} are connected to all others`;
+      return `starting: ${joined} of ${total} nodes have joined, ${connected} are connected to all others`;
     case 'running':
       return `running: ${decided} of ${living} surviving honest nodes have decided`;
     case 'ending':

@@ -9,13 +9,13 @@ import { agreementFigures } from './figures.ts';
 import { compare, toNumber, type Rational, fromText } from '../../../agreement/rational.ts';
 import { exactReader, spread } from '../../../agreement/spread.ts';
 import { count } from '../../../checkers/wording.ts';
-import { atMost, shortestBetween, short } from '../../../checkers/rounding.ts';
+import { formatRoundedUp, shortestBetween, formatShort } from '../../../checkers/rounding.ts';
 import { exactRangeOf } from '../checks/range.ts';
 import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
-import { visibleIn } from './visible.ts';
+import { resultResolution } from './visible.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import type { Json } from '../../../core/json.ts';
-import { cut, hanging, number } from '../../view/text.ts';
+import { truncate, hangingIndent, formatSignificant } from '../../view/text.ts';
 import type { AgreementConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
 import { phaseLines } from '../../view/phase-lines.ts';
@@ -41,7 +41,7 @@ function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): 
   const value = shortestBetween(
     toNumber(range.low),
     toNumber(range.high),
-    visibleIn(nodes, config),
+    resultResolution(nodes, config),
   );
   const verdictOf = (name: string): string | undefined =>
     checks.find((check) => check.name === name)?.verdict;
@@ -55,9 +55,9 @@ function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): 
   if (verdictOf('epsilon-agreement') !== 'pass') {
     return apart === 0
       ? `${who} decided ${value}${where}`
-      : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${short(apart, 2)}${where}`;
+      : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${where}`;
   }
-  return `${who} agreed on ${value}${apart === 0 ? '' : `, to within ${atMost(apart)}`}${where}`;
+  return `${who} agreed on ${value}${apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`}${where}`;
 }
 
 /** Describes the spread of the survivors in the last round that all of them reached. */
@@ -82,7 +82,7 @@ function undecidedSentence(
   const apart = toNumber(spread(values));
   return apart === 0
     ? `No node decided, though ${after} ${who} hold the same value`
-    : `No agreement: ${after}, ${who} still differ by ${short(apart, 2)}`;
+    : `No agreement: ${after}, ${who} still differ by ${formatShort(apart, 2)}`;
 }
 
 /** `; 2 crashed and 1 lied` */
@@ -113,22 +113,22 @@ function graphLines({ graph }: AgreementResult, width: number): string[] {
     diameter === null ? 'Some nodes cannot reach all others.' : `Its diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
   const text = `The graph has ${count(edges, 'edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
-  return hanging('  graph     ', text, width);
+  return hangingIndent('  graph     ', text, width);
 }
 
 function nodeLines({ nodes, config }: AgreementResult, width: number): string[] {
   if (nodes.length > NODES_SHOWN) {
     const decided = nodes.filter(({ decision }) => decision !== null).length;
     const text = `${decided} of ${nodes.length} nodes decided. result.json lists all of them.`;
-    return hanging('  nodes     ', text, width);
+    return hangingIndent('  nodes     ', text, width);
   }
-  const apart = visibleIn(nodes, config);
+  const apart = resultResolution(nodes, config);
   const shown = (json: Json): string => valueText(json, apart);
   const idWidth = Math.max(...nodes.map(({ id }) => id.length));
   const inputWidth = Math.max(...nodes.map(({ input }) => shown(input).length));
   return nodes.flatMap((node) => {
     const title = `  ${node.id.padEnd(idWidth)}  ${shown(node.input).padStart(inputWidth)}  `;
-    return hanging(title, endOf(node, shown), width);
+    return hangingIndent(title, endOf(node, shown), width);
   });
 }
 
@@ -142,12 +142,12 @@ function endOf({ fate, decision, round }: NodeResult, shown: (json: Json) => str
 
 /** Exact values are shown in full while they are short, and else as decimals. */
 function valueText(json: Json, apart: number): string {
-  const rounded = (one: number): string => number(one, digitsFor(one, apart, DIGITS));
+  const rounded = (one: number): string => formatSignificant(one, digitsFor(one, apart, DIGITS));
   if (typeof json === 'number') return rounded(json);
   const value = typeof json === 'string' ? json : JSON.stringify(json);
   if (value.length <= VALUE_CHARS_MAX) return value;
   const exact = fromText(value);
-  return exact === undefined ? cut(value, VALUE_CHARS_MAX) : rounded(toNumber(exact));
+  return exact === undefined ? truncate(value, VALUE_CHARS_MAX) : rounded(toNumber(exact));
 }
 
 /** The lines of a run for a pipe or a file: one per step, none twice. */
@@ -190,7 +190,7 @@ export class PlainLines {
       lines.push(
         round.spread === 0
           ? `round ${round.round}: ${values} are equal`
-          : `round ${round.round}: ${values} are ${number(round.spread, 4)} apart`,
+          : `round ${round.round}: ${values} are ${formatSignificant(round.spread, 4)} apart`,
       );
       this.#nextRound += 1;
     }
@@ -214,8 +214,8 @@ export const agreementView: KindView<'agreement'> = {
       draw: (columns) => drawProgress(progress, { config, seed, columns }),
     };
   },
-  outcome: nodeLines,
+  outcomeLines: nodeLines,
   summary: agreementSentence,
   figures: agreementFigures,
-  more: graphLines,
+  extraLines: graphLines,
 };

@@ -2,27 +2,27 @@
 import { toNumber } from '../../../agreement/rational.ts';
 import type { ArithmeticName } from '../../../agreement/arithmetic.ts';
 import { exactReader, spread, epsilonOf } from '../../../agreement/spread.ts';
-import { apartOf } from '../../../core/digits.ts';
+import { smallestDistance } from '../../../core/digits.ts';
 import type { Json } from '../../../core/json.ts';
 import type { AgreementResult } from '../result.ts';
 
 /** @param inputs The inputs of the honest nodes. */
-export function visible(
+export function valueResolution(
   inputs: readonly (Json | undefined)[],
   { epsilon, arithmetic }: { readonly epsilon: Json; readonly arithmetic: ArithmeticName },
 ): number {
   const read = exactReader(arithmetic);
   const exact = inputs.flatMap((input) => read(input) ?? []);
-  return apartOf(toNumber(epsilonOf({ arithmetic, epsilon })), toNumber(spread(exact)));
+  return smallestDistance(toNumber(epsilonOf({ arithmetic, epsilon })), toNumber(spread(exact)));
 }
 
-export function visibleIn(
+export function resultResolution(
   nodes: AgreementResult['nodes'],
   config: AgreementResult['config'],
 ): number {
   if (config.experiment !== 'agreement') return 0;
   const honest = nodes.filter(({ fate }) => fate !== 'byzantine');
-  return visible(
+  return valueResolution(
     honest.map(({ input }) => input),
     config.agreement,
   );

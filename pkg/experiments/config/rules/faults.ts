@@ -3,7 +3,7 @@ import { count } from '../../../checkers/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, liarIds, nodeCount, ownNumber } from '../roster.ts';
+import { hasNode, liarIds, nodeCount, kindSetting } from '../roster.ts';
 import { noSuchNode } from './nodes.ts';
 import type { Refuse } from './rule.ts';
 
@@ -29,7 +29,7 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
 /** Also demands that at most f nodes crash or lie. Crashes of the schedule are not counted. */
 export function checkFaultBudget(experiment: Experiment, refuse: Refuse, fix = 'name fewer'): void {
   checkFaultyNodes(experiment, refuse);
-  const f = ownNumber(experiment, 'f') ?? 0;
+  const f = kindSetting(experiment, 'f') ?? 0;
   const liars = liarIds(experiment).length;
   const crashes = experiment.faults.plan?.length ?? 0;
   if (liars + crashes <= f) return;

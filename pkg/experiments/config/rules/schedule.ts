@@ -1,13 +1,13 @@
 /** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, honestCount, liarIds, nodeCount, ownNumber } from '../roster.ts';
+import { hasNode, honestCount, liarIds, nodeCount, kindSetting } from '../roster.ts';
 import {
-  concerned,
+  affectedNodes,
   isKilling,
   killEntries,
   type ScheduleEntry,
-  sizeOf,
+  selectionSize,
   triggersOf,
 } from '../schedule-entry.ts';
 import { checkTopology } from '../topology.ts';
@@ -17,7 +17,7 @@ import type { ConfigRule, Refuse } from './rule.ts';
 const SCHEDULE = 'faults.schedule';
 
 /** What every kind demands of its schedule. */
-export const anyScheduleRules: readonly ConfigRule[] = [
+export const commonScheduleRules: readonly ConfigRule[] = [
   {
     reads: [SCHEDULE],
     check(experiment, refuse) {
@@ -38,7 +38,7 @@ export const anyScheduleRules: readonly ConfigRule[] = [
       '`agreement.maxRounds`, `whenDecided` at most the number of nodes that do not lie.',
     reads: ['nodes', 'agreement.maxRounds', 'faults.liars', SCHEDULE, 'master.runMs'],
     check(experiment, refuse) {
-      const maxRounds = ownNumber(experiment, 'maxRounds');
+      const maxRounds = kindSetting(experiment, 'maxRounds');
       for (const [{ atMs, atRound, whenDecided }, path] of scheduleEntries(experiment)) {
         if (atMs !== undefined) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
         // Kinds without rounds have rules of their own on the other triggers.
@@ -75,7 +75,7 @@ export const anyScheduleRules: readonly ConfigRule[] = [
       const planned = experiment.faults.plan?.map(({ node }) => node) ?? [];
       const liars = new Set(liarIds(experiment));
       const honest = honestCount(experiment);
-      const { named } = concerned(experiment, killEntries(experiment), planned);
+      const { named } = affectedNodes(experiment, killEntries(experiment), planned);
       let left =
         honest - [...named].filter((id) => hasNode(experiment, id) && !liars.has(id)).length;
       for (const [{ fault, nodes }, path] of scheduleEntries(experiment)) {
@@ -90,7 +90,7 @@ export const anyScheduleRules: readonly ConfigRule[] = [
           }
           continue;
         }
-        const size = sizeOf(nodes, experiment);
+        const size = selectionSize(nodes, experiment);
         // The rule above reports an entry that is too large even without other crashes.
         if (size > left && size <= honest) {
           refuse(
@@ -140,9 +140,9 @@ function checkSelection(
   experiment: Experiment,
   refuse: Refuse,
 ): void {
-  const size = sizeOf(nodes, experiment);
+  const size = selectionSize(nodes, experiment);
   const honest = honestCount(experiment);
-  const hasF = ownNumber(experiment, 'f') !== undefined;
+  const hasF = kindSetting(experiment, 'f') !== undefined;
   if (fault === 'partition' && size === nodeCount(experiment)) {
     refuse(path, 'a partition of all nodes cuts no node off; leave at least one out');
   } else if (typeof nodes === 'object') {

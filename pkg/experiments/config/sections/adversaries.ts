@@ -6,7 +6,7 @@ import {
   SCHEDULER_NAMES,
 } from '../../../faults/adversaries/names.ts';
 import { LIARS, SCHEDULERS } from '../../../faults/adversaries/registry.ts';
-import { LAST_ROUND } from '../../../faults/liar.ts';
+import { DEFAULT_LAST_ROUND } from '../../../faults/liar.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema } from './values.ts';
 
@@ -65,7 +65,7 @@ export const liarsSchema = z
       .max(100_000)
       .optional()
       .meta({
-        description: `Of \`silent-after\`: the last round in which they speak. Default: ${LAST_ROUND}.`,
+        description: `Of \`silent-after\`: the last round in which they speak. Default: ${DEFAULT_LAST_ROUND}.`,
       }),
   })
   .optional()

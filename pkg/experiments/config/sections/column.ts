@@ -2,10 +2,10 @@
 import * as z from 'zod';
 
 /** A reference that reaches the validation can only come from a sweep. */
-export const UNREAD = 'a sweep reads no files; write the values here';
+export const NO_FILES_IN_SWEEP = 'a sweep reads no files; write the values here';
 
 function refuseReference(_: unknown, context: z.RefinementCtx): never {
-  context.addIssue({ code: 'custom', message: UNREAD });
+  context.addIssue({ code: 'custom', message: NO_FILES_IN_SWEEP });
   return z.NEVER;
 }
 
@@ -22,7 +22,7 @@ export const matrixSchemas = [
 ] as const;
 
 /** A list of edges. */
-export const fileSchemas = [
+export const edgeFileSchemas = [
   fileName,
   z
     .strictObject({

@@ -127,7 +127,7 @@ const listedWithoutInputs = z
   .max(NODES_MAX);
 
 /** Inputs may be left out. */
-export const freeNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
+export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
 
 /** For gossip: inputs are optional, and there may be a million nodes. */
 export const gossipNodesSchema = z
@@ -140,7 +140,7 @@ export const gossipNodesSchema = z
   .meta(about);
 
 /** The names and addresses of the nodes, without inputs. */
-export const placesSchema = z
+export const noInputsNodesSchema = z
   .union([
     counted.omit({ inputs: true }).meta({ required: [] }),
     z

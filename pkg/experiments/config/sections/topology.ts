@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { TOPOLOGIES, type ImperfectName, type TopologyName } from '../../../topology/spec.ts';
 import type { DeepReadonly } from '../common.ts';
-import { fileSchemas } from './column.ts';
+import { edgeFileSchemas } from './column.ts';
 import { NODES_MAX } from './nodes.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 import { nodeId, type NodeId } from '../../../core/ids.ts';
@@ -141,7 +141,7 @@ const forms = <S extends z.ZodType>(seed: S) =>
     z.enum(PLAIN),
     withParameters(seed),
     z.array(edgeSchema).min(1).max(EDGES_MAX),
-    ...fileSchemas,
+    ...edgeFileSchemas,
   ]);
 
 const title =

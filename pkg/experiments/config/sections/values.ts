@@ -1,7 +1,7 @@
 /** The kinds of values that several sections of an experiment file share. */
 import * as z from 'zod';
 import { rational } from '../../../agreement/arithmetic.ts';
-import { ZERO, tidied } from '../../../agreement/rational.ts';
+import { ZERO, normalizeNumberText } from '../../../agreement/rational.ts';
 import { NODE_ID_PATTERN, NODE_ID_RULE, nodeId } from '../../../core/ids.ts';
 import { HOST_NAME, HOST_NAME_RULE } from '../../../core/host-name.ts';
 import { isIp } from '../../../core/ip.ts';
@@ -13,14 +13,14 @@ const HOST_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,252}$|^::[0-9A-Fa-f:.]*$/;
 
 /** An input value. A text means something only with `arithmetic: rational`. */
 export const valueSchema = z
-  .union([z.number(), z.string().overwrite(tidied).refine(isExact)])
+  .union([z.number(), z.string().overwrite(normalizeNumberText).refine(isExact)])
   .meta({
     title: 'a number or, with arithmetic rational, a text such as "1/3"',
   });
 
 /** A value above 0. */
 export const positiveValueSchema = z
-  .union([z.number().gt(0), z.string().overwrite(tidied).refine(isPositive)])
+  .union([z.number().gt(0), z.string().overwrite(normalizeNumberText).refine(isPositive)])
   .meta({ title: 'a number above 0 or, with arithmetic rational, a text such as "1/1000"' });
 
 /** The name of a node. */

@@ -3,17 +3,17 @@
  * themselves may be far from the mean.
  */
 import { conclude, type Evidence, type Outcome } from '../../../checkers/finding.ts';
-import { atMost, short } from '../../../checkers/rounding.ts';
-import { count, whole } from '../../../checkers/wording.ts';
+import { formatRoundedUp, formatShort } from '../../../checkers/rounding.ts';
+import { count, formatInteger } from '../../../checkers/wording.ts';
 import { Random } from '../../../core/random.ts';
-import type { Decisions } from '../../../gossip/averaging/watch.ts';
+import type { DecisionSummary } from '../../../gossip/averaging/watch.ts';
 import { graphOf } from '../../../gossip/neighbours.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';
 import type { AveragingReport } from './averaging.ts';
 
 /** How far averaging on a graph converged. */
-export interface GraphConvergence extends Decisions {
+export interface GraphConvergence extends DecisionSummary {
   /** The number of parts, with no path between them, that the living nodes form. */
   readonly parts: number;
   /** After how many cycles all estimates were within the tolerance; null: never. */
@@ -99,7 +99,7 @@ function judgePace({
   const expected = first * (shares[cycle] ?? 1);
   return {
     isTooSlow: left > IMPLAUSIBLE_FACTOR * expected && left > allowed ** 2,
-    text: `After ${count(cycle, 'cycle')}, the imbalance had gone from ${short(first, 3)} to ${short(left, 3)}; theory expects ${short(expected, 3)} on this graph.`,
+    text: `After ${count(cycle, 'cycle')}, the imbalance had gone from ${formatShort(first, 3)} to ${formatShort(left, 3)}; theory expects ${formatShort(expected, 3)} on this graph.`,
   };
 }
 
@@ -115,10 +115,10 @@ function judgeEstimates({ plan, report, graph, allowed }: GraphAverageRun): Accu
     const cycles = count(graph.nearAfter ?? last, 'cycle');
     return {
       isNear: true,
-      text: `After ${cycles}, all estimates were within ${short(allowed, 3)} of ${short(settled)}.`,
+      text: `After ${cycles}, all estimates were within ${formatShort(allowed, 3)} of ${formatShort(settled)}.`,
     };
   }
-  const far = `After ${count(last, 'cycle')}, one node was still ${short(distance, 3)} away from ${short(settled)}; ${short(allowed, 3)} is allowed.`;
+  const far = `After ${count(last, 'cycle')}, one node was still ${formatShort(distance, 3)} away from ${formatShort(settled)}; ${formatShort(allowed, 3)} is allowed.`;
   const stalled =
     last >= (plan.averaging?.cycles ?? 0)
       ? 'Set a higher averaging.cycles.'
@@ -128,7 +128,7 @@ function judgeEstimates({ plan, report, graph, allowed }: GraphAverageRun): Accu
 
 function partsText({ parts }: GraphConvergence): string | undefined {
   if (parts <= 1) return undefined;
-  return `The graph has ${whole(parts)} parts with no path between them, and each has a mean of its own.`;
+  return `The graph has ${formatInteger(parts)} parts with no path between them, and each has a mean of its own.`;
 }
 
 /** Judges the decisions of nodes that stop when their estimates hardly move. Theory guarantees nothing for them. */
@@ -137,7 +137,7 @@ function judgeDecisions({ report, graph, allowed }: GraphAverageRun): Accuracy {
   if (largest === null) return { isNear: false, text: 'No node decided.' };
   const isNear = largest <= allowed;
   const sentences = [
-    `${count(decided, 'node')} decided, up to ${atMost(largest)} away from ${short(report.settled)} (median: ${short(median ?? 0, 2)}); ${short(allowed, 3)} is allowed.`,
+    `${count(decided, 'node')} decided, up to ${formatRoundedUp(largest)} away from ${formatShort(report.settled)} (median: ${formatShort(median ?? 0, 2)}); ${formatShort(allowed, 3)} is allowed.`,
     ...(undecided === 0 ? [] : [`${count(undecided, 'node')} never decided.`]),
     ...(isNear
       ? []

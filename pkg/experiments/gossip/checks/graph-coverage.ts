@@ -3,9 +3,9 @@
  * spreading the rumor.
  */
 import { conclude, type Outcome } from '../../../checkers/finding.ts';
-import { UNLIKELY } from '../../../checkers/time-left.ts';
-import { count, percent, whole } from '../../../checkers/wording.ts';
-import { chanceOfAll, type Round } from '../../../gossip/theory/hearers.ts';
+import { FALSE_ALARM_PROBABILITY } from '../../../checkers/time-left.ts';
+import { count, percent, formatInteger } from '../../../checkers/wording.ts';
+import { roundsTailBound, type MeasuredRound } from '../../../gossip/theory/hearers.ts';
 
 /** How far rumors spread on a graph. Node counts are summed over all rumors. */
 export interface GraphReach {
@@ -22,7 +22,7 @@ export interface GraphReach {
 export interface GraphRumor extends GraphReach {
   readonly id: string;
   /** The measured and expected deliveries of each round; empty if theory does not cover the run. */
-  readonly compared: readonly Round[];
+  readonly compared: readonly MeasuredRound[];
 }
 
 export function totalReach(rumors: readonly GraphRumor[]): GraphReach {
@@ -51,7 +51,7 @@ export function checkGraphCoverage(run: GraphSpread): Outcome {
   const { rumors, cut, living, excuse } = run;
   const text = reachText(run);
   const implausible = rumors.filter(
-    ({ compared }) => chanceOfAll(compared) < UNLIKELY / rumors.length,
+    ({ compared }) => roundsTailBound(compared) < FALSE_ALARM_PROBABILITY / rumors.length,
   );
   return conclude({
     violations: implausible.map(
@@ -74,10 +74,10 @@ function reachText({ rumors, living, isTimedOut, isPartitioned }: GraphSpread): 
   const { missed, cutOff } = totalReach(rumors);
   const isOne = rumors.length === 1;
   if (missed === 0) {
-    return `${isOne ? 'The rumor' : `All ${whole(rumors.length)} rumors`} reached all ${count(living, 'living node')}.`;
+    return `${isOne ? 'The rumor' : `All ${formatInteger(rumors.length)} rumors`} reached all ${count(living, 'living node')}.`;
   }
   const some = (nodes: number): string =>
-    isOne ? whole(nodes) : percent(nodes / living / rumors.length);
+    isOne ? formatInteger(nodes) : percent(nodes / living / rumors.length);
   const ended = isTimedOut ? 'before time ran out' : 'before the neighbours fell silent';
   const late = isPartitioned === true ? 'while faults kept nodes apart' : ended;
   const reasons = [

@@ -4,12 +4,12 @@
 import { EdgeCuts } from '../../../gossip/edge-cuts.ts';
 import type { RumorsPlan } from '../../../gossip/plan.ts';
 import { RumorGraph } from '../../../gossip/rumor-graph.ts';
-import type { Round } from '../../../gossip/theory/hearers.ts';
+import type { MeasuredRound } from '../../../gossip/theory/hearers.ts';
 import { isRoundBased } from '../schema.ts';
 import type { GraphRumor, GraphSpread } from './graph-coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { spreadsOf, type RumorSpread } from './spread.ts';
-import { END, Outages } from '../../outages.ts';
+import { END_OF_RUN, Outages } from '../../outages.ts';
 
 /** Timers fire a little early: by at most this share of a round. */
 const EARLY_SHARE = 0.05;
@@ -22,8 +22,9 @@ export function graphSpreadOf(history: GossipHistory, plan: RumorsPlan): GraphSp
     living: history.nodes.size - history.dead.length,
     isTimedOut: history.endsAt < Infinity && plan.mode !== 'spec',
     isPartitioned:
-      new Outages(history).parted(END) || (hasPermanentCut && plan.topology?.kind === 'complete'),
-    cut: history.cut,
+      new Outages(history).wasPartitioned(END_OF_RUN) ||
+      (hasPermanentCut && plan.topology?.kind === 'complete'),
+    cut: history.incompleteReason,
     excuse: history.clockErrors.size > 0 ? 'processes on a busy machine skip rounds' : undefined,
   };
 }
@@ -76,7 +77,7 @@ class RoundReplay {
       compared,
       rounds: hasRounds ? last - began : null,
       missed: living.length - knowing.length + paused,
-      cutOff: this.#graph.cutOff(knowing, living.length) + paused,
+      cutOff: this.#graph.countUnreachable(knowing, living.length) + paused,
       telling: hasRounds ? knowing.filter((node) => stopped[node] === Infinity).length : 0,
     };
   }
@@ -92,9 +93,9 @@ class RoundReplay {
     );
   }
 
-  #compareRounds({ heard, stopped, began, last }: RumorRounds): readonly Round[] {
-    const { hearers, isDead, isCut } = this.#graph;
-    if (hearers === undefined) return [];
+  #compareRounds({ heard, stopped, began, last }: RumorRounds): readonly MeasuredRound[] {
+    const { growth, isDead, isCut } = this.#graph;
+    if (growth === undefined) return [];
     const { roundMs, stop } = this.#plan;
     // Without feedback, a node stops just after sending the rumor; with feedback, it stops instead of sending.
     const extra = 'feedback' in stop && !stop.feedback ? 1 : 0;
@@ -103,7 +104,7 @@ class RoundReplay {
     // The rounds after the last delivery count too, so that a stalled rumor is detected.
     const end = Math.max(last, this.#roundAt(this.#history.runMs) - 1);
     const nodes = [...heard.keys()];
-    const rounds: Round[] = [];
+    const rounds: MeasuredRound[] = [];
     for (let round = began + 1; round <= end; round++) {
       if (unclear.has(round)) continue;
       this.#advance(round * roundMs);
@@ -112,7 +113,7 @@ class RoundReplay {
       const telling = nodes.filter(
         (node) => !lacks(node) && !isDead(node) && round < (stopped[node] ?? 0) + extra,
       );
-      const expectation = hearers.expect({ telling, lacking, lacks, isCut });
+      const expectation = growth.expectationOf({ telling, lacking, lacks, isCut });
       if (round > last && expectation.expected === 0) break;
       rounds.push({ ...expectation, heard: heard.filter((when) => when === round).length });
     }

@@ -6,7 +6,7 @@ import type { TraceRecord } from '../../../trace/record.ts';
 import { countOf, idOf } from '../../../checkers/fields.ts';
 import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
-import { thrownFact, type ThrownFact } from '../../user-code/errors.ts';
+import { readThrownFact, type ThrownFact } from '../../user-code/errors.ts';
 
 /** A node started a rumor. */
 interface PublishFact {
@@ -107,7 +107,7 @@ export class GossipNodeHistory extends ProcessHistory {
         return true;
       }
       case 'threw':
-        this.threw ??= thrownFact(record);
+        this.threw ??= readThrownFact(record);
         return true;
       default:
         return true;

@@ -1,7 +1,7 @@
 /** The time by which a rumor of mode `reliable` must have reached every node, and its origin must know that it has. */
 import { duration } from '../../../checkers/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../gossip/reliable/settings.ts';
-import { cutShort, neededMs } from '../../../checkers/time-left.ts';
+import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';
 import type { GossipHistory } from './history.ts';
 import type { Outages } from '../../outages.ts';
 
@@ -25,28 +25,28 @@ export class RumorDeadline {
 
   constructor(history: GossipHistory, outages: Outages) {
     this.#history = history;
-    const { reunitedAt, unimpairedSince } = outages;
+    const { lastDisruptionAt, unimpairedSince } = outages;
     this.#repairedAt = Math.max(
-      reunitedAt === 0 ? 0 : reunitedAt + REPAIR_MS,
+      lastDisruptionAt === 0 ? 0 : lastDisruptionAt + REPAIR_MS,
       unimpairedSince === 0 ? 0 : unimpairedSince + RELEARN_MS,
     );
     const { loss, delayMs = 0, ids } = history.plan;
     this.#slackMs = neededMs({
       firstMs: HOPS * delayMs,
-      againMs: RELIABLE_DEFAULTS.askMsMax,
+      retryMs: RELIABLE_DEFAULTS.askMsMax,
       // One request and its reply.
       messages: 2,
       loss,
-      things: history.rumors.length * ids.length,
+      events: history.rumors.length * ids.length,
     });
   }
 
   /** The reason why a rumor that started at this time may still be incomplete; undefined if it had enough time. */
   excuseFor(at: number): string | undefined {
     const due = Math.max(at + SPREAD_MS, this.#repairedAt) + this.#slackMs;
-    const cutReason = cutShort(this.#history, due);
+    const cutReason = lackOfTimeExcuse(this.#history, due);
     if (cutReason !== undefined) {
-      return due < Infinity && this.#history.cut === undefined
+      return due < Infinity && this.#history.incompleteReason === undefined
         ? `${cutReason}. Set gossip.settleMs: ${this.#settleMs(due)}`
         : cutReason;
     }

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
 import type { DeliverFact, GossipHistory } from './history.ts';
-import { END, Outages } from '../../outages.ts';
+import { END_OF_RUN, Outages } from '../../outages.ts';
 
 /** How one rumor spread. */
 export interface RumorSpread {
@@ -35,15 +35,17 @@ export function spreadsOf(history: GossipHistory): readonly RumorSpread[] {
     const ignorant = [...history.nodes.values()]
       .map((node) => node.id)
       .filter((node) => node !== origin && !reached.has(node))
-      .filter((node) => history.bornAt(node) <= at && !outages.absent(node, END));
+      .filter((node) => history.bornAt(node) <= at && !outages.wasAbsent(node, END_OF_RUN));
     return {
       id,
       origin,
       at,
       delivered: reached,
-      missed: ignorant.filter((node) => !outages.apart(origin, node, END)),
+      missed: ignorant.filter((node) => !outages.wereSeparated(origin, node, END_OF_RUN)),
       ignorant,
-      originFailed: outages.died(origin, { from: at, to: Infinity }) || outages.absent(origin, END),
+      originFailed:
+        outages.wasDead(origin, { from: at, to: Infinity }) ||
+        outages.wasAbsent(origin, END_OF_RUN),
       completeAt: complete?.at,
       completeWithout: complete?.without ?? new Set(),
     };

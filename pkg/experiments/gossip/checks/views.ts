@@ -61,7 +61,7 @@ export function measureViews(history: GossipHistory): ViewsReport {
     ever.add(text);
     current.set(observer, text);
     const now = { from: at, to: at };
-    const present = [...current].filter(([node]) => !outages.absent(node, now));
+    const present = [...current].filter(([node]) => !outages.wasAbsent(node, now));
     const distinct = new Set(present.map(([, seen]) => seen)).size;
     if (distinct !== overTime.at(-1)?.distinct && overTime.length < CHANGES_MAX) {
       overTime.push({ atMs: at, distinct });

@@ -1,12 +1,12 @@
 /** The figures of a crowd, which is too large to show single nodes: curves over all nodes. */
 import { count } from '../../../checkers/wording.ts';
 import { digitsFor } from '../../../core/digits.ts';
-import { expectedFactor } from '../../../gossip/theory/averaging.ts';
+import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import { expectedGrowth } from '../../../gossip/theory/growth.ts';
 import type { Figure, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline.ts';
-import { short } from '../../../checkers/rounding.ts';
-import { CURVES_MAX, leftOut, sampleOf } from '../../view/sample.ts';
+import { formatShort } from '../../../checkers/rounding.ts';
+import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
 import { crowdAverages, spreadingModelOf } from './measures.ts';
 import type { CrowdHistory } from './history.ts';
 import { imbalanceFigure } from '../view/averaging-figures.ts';
@@ -37,7 +37,7 @@ function growthFigure(history: CrowdHistory): LinesFigure {
         : `${rumors.length === 1 ? '' : 'At most '}${missed} of ${living} living nodes did not hear ${rumors.length === 1 ? 'the' : 'a'} rumor`,
     caption:
       `How many nodes know a rumor after each ${step}. Each line is a rumor. ${NOT_SHOWN}` +
-      leftOut(shown.length, rumors.length, 'rumors'),
+      samplingNote(shown.length, rumors.length, 'rumors'),
     x: { name: `${step}s since the rumor began`, counted: true },
     y: { name: 'nodes that know it', counted: true },
     series: [
@@ -65,7 +65,7 @@ function growthFigure(history: CrowdHistory): LinesFigure {
 
 function averagesFigure(history: CrowdHistory): LinesFigure {
   const { cycles, plan } = history;
-  const factor = expectedFactor(plan.averaging?.protocol ?? 'push-pull');
+  const factor = expectedVarianceFactor(plan.averaging?.protocol ?? 'push-pull');
   const variance = cycles.map((cycle) => cycle.variance);
   const first = variance[0] ?? 0;
   const report = crowdAverages(history);
@@ -74,7 +74,7 @@ function averagesFigure(history: CrowdHistory): LinesFigure {
     title:
       report === undefined
         ? 'The variance of the estimates'
-        : `All nodes come within ${short(report.distance, 2)} of ${short(report.settled, digitsFor(report.settled, report.distance, 4))}`,
+        : `All nodes come within ${formatShort(report.distance, 2)} of ${formatShort(report.settled, digitsFor(report.settled, report.distance, 4))}`,
     caption: 'How far the estimates are apart, on a logarithmic scale. ' + NOT_SHOWN,
     step: 'cycle',
     y: { name: 'variance' },

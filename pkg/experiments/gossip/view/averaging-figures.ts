@@ -1,12 +1,12 @@
 /** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
 import { percent, count } from '../../../checkers/wording.ts';
 import { exactMean } from '../../../agreement/exact-sums.ts';
-import { apartOf, digitsFor } from '../../../core/digits.ts';
-import { expectedFactor } from '../../../gossip/theory/averaging.ts';
+import { smallestDistance, digitsFor } from '../../../core/digits.ts';
+import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline.ts';
-import { short } from '../../../checkers/rounding.ts';
-import { leftOut, sampleOf } from '../../view/sample.ts';
+import { formatShort } from '../../../checkers/rounding.ts';
+import { samplingNote, sampleOf } from '../../view/sample.ts';
 import { averagingReport, type AveragingReport } from '../checks/averaging.ts';
 import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
@@ -18,7 +18,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
   if (averaging === undefined || report === undefined) return [];
   const all = [...history.nodes.values()];
   const nodes = sampleOf(all);
-  const factor = expectedFactor(averaging.protocol);
+  const factor = expectedVarianceFactor(averaging.protocol);
   const isWeighted = report.imbalance !== undefined;
   const squares = report.imbalance ?? report.variance;
   const [first = 0] = squares;
@@ -32,7 +32,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       title: titleOf(report),
       caption:
         'Each line is a node: its estimate of the mean at the end of each cycle.' +
-        leftOut(nodes.length, all.length, 'nodes'),
+        samplingNote(nodes.length, all.length, 'nodes'),
       x: { name: 'cycle', counted: true },
       y: { name: 'estimate' },
       series: nodes.map((node): Series => ({
@@ -81,7 +81,7 @@ export function imbalanceFigure(
   return declineFigure({
     title:
       nearAfter === null
-        ? `After ${count(last, 'cycle')}, one estimate is still ${short(report.distance, 2)} off`
+        ? `After ${count(last, 'cycle')}, one estimate is still ${formatShort(report.distance, 2)} off`
         : `All estimates are within the tolerance after ${count(nearAfter, 'cycle')}`,
     caption:
       'The mean square of the difference between what each node holds and its fair share, on a logarithmic scale.' +
@@ -110,11 +110,11 @@ function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
 /** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
 function titleOf({ mean, settled, bias, distance, variance, graph }: AveragingReport): string {
   if (graph?.nearAfter === null)
-    return `The nodes end up to ${short(distance + Math.abs(bias), 2)} away from the mean`;
-  const resolution = apartOf(distance, Math.sqrt(variance[0] ?? 0));
-  const format = (value: number): string => short(value, digitsFor(value, resolution, 4));
+    return `The nodes end up to ${formatShort(distance + Math.abs(bias), 2)} away from the mean`;
+  const resolution = smallestDistance(distance, Math.sqrt(variance[0] ?? 0));
+  const format = (value: number): string => formatShort(value, digitsFor(value, resolution, 4));
   if (Math.abs(bias) <= distance)
     return `All nodes come close to the mean of the inputs, ${format(mean)}`;
   const side = bias > 0 ? 'above' : 'below';
-  return `The nodes settle on ${format(settled)}, which is ${short(Math.abs(bias), 2)} ${side} the mean of the inputs`;
+  return `The nodes settle on ${format(settled)}, which is ${formatShort(Math.abs(bias), 2)} ${side} the mean of the inputs`;
 }

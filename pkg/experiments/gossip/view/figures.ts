@@ -6,7 +6,7 @@ import type { Figure, NodeEvent } from '../../../report/page.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import { messagesFigure } from '../../view/messages.ts';
 import type { PairedMessage } from '../../view/paired.ts';
-import { placesOf, rounded } from '../../view/timeline.ts';
+import { indicesById, roundPageMs } from '../../view/timeline.ts';
 import { GossipHistory } from '../checks/history.ts';
 import { crowdFigures } from '../crowd/figures.ts';
 import { CrowdHistory } from '../crowd/history.ts';
@@ -42,12 +42,12 @@ function messageFigures({ ids }: GossipPlan, records: readonly TraceRecord[]): r
 }
 
 function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): readonly NodeEvent[] {
-  const places = placesOf(ids);
+  const places = indicesById(ids);
   return records.flatMap(({ kind, node, at, id }): NodeEvent[] => {
     const subject = kind === 'gone' ? idOf(id) : node;
     const place = subject === undefined ? undefined : places.get(subject);
     if (place === undefined || (kind !== 'gone' && kind !== 'publish')) return [];
-    const atMs = rounded(at);
+    const atMs = roundPageMs(at);
     return kind === 'gone'
       ? [{ node: place, atMs, label: '', text: `${subject} dies`, role: 'crash' }]
       : [

@@ -4,10 +4,10 @@ import type { RunEvent } from '../../run-event.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import { phaseLines } from '../../view/phase-lines.ts';
 import { count, quote } from '../../../checkers/wording.ts';
-import { number } from '../../view/text.ts';
+import { formatSignificant } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
-import { isWritten } from '../../../core/sparse-steps.ts';
+import { isSampledStep } from '../../../core/sparse-steps.ts';
 
 /** The approximate number of progress lines about rumors that reached every node. */
 const PROGRESS_LINES = 10;
@@ -48,7 +48,7 @@ export class GossipLines {
 
   /** On a graph there may be a million steps. */
   #isShown(step: number): boolean {
-    return !this.#isOnGraph || isWritten(step, 1);
+    return !this.#isOnGraph || isSampledStep(step, 1);
   }
 
   #eventLines(): string[] {
@@ -71,7 +71,7 @@ export class GossipLines {
     const { cycle, range } = this.#progress;
     if (cycle <= this.#cycle || range === undefined || !this.#isShown(cycle)) return [];
     this.#cycle = cycle;
-    return [`cycle ${cycle}: the estimates are at most ${number(range, 3)} apart`];
+    return [`cycle ${cycle}: the estimates are at most ${formatSignificant(range, 3)} apart`];
   }
 }
 

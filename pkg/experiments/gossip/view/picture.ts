@@ -6,7 +6,7 @@ import colours from 'picocolors';
 import type { NodeId } from '../../../core/ids.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
-import { cut, number, wrap } from '../../view/text.ts';
+import { truncate, formatSignificant, wrap } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 
@@ -36,11 +36,11 @@ export class GossipPicture {
     const width = (columns || DEFAULT_COLUMNS) - 1;
     return [
       ...wrap(this.#head, width),
-      ...this.#rumorLines(width).map((line) => cut(line, width)),
+      ...this.#rumorLines(width).map((line) => truncate(line, width)),
       ...this.#memberLines(width),
-      ...this.#averageLines().map((line) => cut(line, width)),
-      ...this.#progress.events.slice(-EVENTS_MAX).map((text) => cut(`  ${text}`, width)),
-      colours.dim(cut(`  ${this.#status()}`, width)),
+      ...this.#averageLines().map((line) => truncate(line, width)),
+      ...this.#progress.events.slice(-EVENTS_MAX).map((text) => truncate(`  ${text}`, width)),
+      colours.dim(truncate(`  ${this.#status()}`, width)),
     ].join('\n');
   }
 
@@ -76,7 +76,7 @@ export class GossipPicture {
     if (seen === undefined) return undefined;
     const { alive, suspect, dead } = seen;
     if (!always && suspect + dead === 0) return undefined;
-    const text = cut(
+    const text = truncate(
       `  ${id.padEnd(6)} ${alive} see it alive, ${suspect} suspect it, ${dead} declared it dead`,
       width,
     );
@@ -88,7 +88,9 @@ export class GossipPicture {
     const { cycle, range } = this.#progress;
     if (this.#config.averaging === undefined || range === undefined) return [];
     const { cycles } = this.#config.averaging;
-    return [`  cycle ${cycle} of ${cycles}: the estimates are at most ${number(range, 3)} apart`];
+    return [
+      `  cycle ${cycle} of ${cycles}: the estimates are at most ${formatSignificant(range, 3)} apart`,
+    ];
   }
 
   #status(): string {

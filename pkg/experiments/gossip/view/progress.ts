@@ -4,7 +4,7 @@ import type { Json } from '../../../core/json.ts';
 import { isCrowd, nodeCount, nodePlaces } from '../../config/roster.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { deathText, faultText, timed } from '../../view/fault-text.ts';
+import { deathText, faultText, withTimestamp } from '../../view/fault-text.ts';
 import { handlerText } from '../../view/handler-text.ts';
 import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
@@ -130,7 +130,7 @@ export class GossipProgress extends RunProgress {
   }
 
   #addEvent(record: TraceRecord, text: string): void {
-    this.events.push(timed(record, text));
+    this.events.push(withTimestamp(record, text));
   }
 }
 

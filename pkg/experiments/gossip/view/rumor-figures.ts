@@ -1,9 +1,9 @@
 /** The figures of rumors: how many nodes know each rumor over time, and the tree along which it spread. */
 import { count } from '../../../checkers/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
-import { within } from '../../../checkers/rounding.ts';
-import { CURVES_MAX, leftOut, sampleOf } from '../../view/sample.ts';
-import { placesOf, rounded } from '../../view/timeline.ts';
+import { durationRoundedUp } from '../../../checkers/rounding.ts';
+import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
+import { indicesById, roundPageMs } from '../../view/timeline.ts';
 import type { GossipHistory } from '../checks/history.ts';
 import { spreadsOf, type RumorSpread } from '../checks/spread.ts';
 
@@ -40,7 +40,7 @@ export function rumorFigures(history: GossipHistory): readonly Figure[] {
 
 function timelineOf(spread: RumorSpread): RumorTimeline {
   const heard = [...spread.delivered].map(
-    ([node, { from, at }]) => [node, from, rounded(Math.max(0, at - spread.at))] as const,
+    ([node, { from, at }]) => [node, from, roundPageMs(Math.max(0, at - spread.at))] as const,
   );
   return { spread, heard: heard.toSorted((a, b) => a[2] - b[2]) };
 }
@@ -76,7 +76,7 @@ function informedFigure(
     caption:
       'How many nodes know a rumor, by the time since it started. Each line is a rumor; the bold one ' +
       `${slowest.spread.missed.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
-      leftOut(shown.length, timelines.length, 'rumors'),
+      samplingNote(shown.length, timelines.length, 'rumors'),
     x: { name: 'time since the rumor started', unit: 'ms' },
     y: { name: 'nodes that know it', counted: true },
     series: [
@@ -93,9 +93,9 @@ function titleOf(timelines: readonly RumorTimeline[]): string {
   const missing = timelines.filter(({ spread }) => spread.missed.length > 0).length;
   if (missing > 0) return `${missing} of ${timelines.length} rumors did not reach all nodes`;
   const times = timelines.map(lastMs).toSorted((a, b) => a - b);
-  const slowest = within(times.at(-1) ?? 0);
+  const slowest = durationRoundedUp(times.at(-1) ?? 0);
   if (timelines.length === 1) return `The rumor reached all nodes within ${slowest}`;
-  const half = within(times[Math.ceil(times.length / 2) - 1] ?? 0);
+  const half = durationRoundedUp(times[Math.ceil(times.length / 2) - 1] ?? 0);
   return `Half of the rumors reached all nodes within ${half}, the slowest within ${slowest}`;
 }
 
@@ -103,14 +103,14 @@ function treesFigure(
   { plan }: GossipHistory,
   { timelines, shown, slowest }: Timelines,
 ): TreesFigure {
-  const places = placesOf(plan.ids);
+  const places = indicesById(plan.ids);
   const placeOf = new Map<string, number>(places);
   return {
     kind: 'trees',
     title: `Rumor ${slowest.spread.id} needed at most ${count(depthOf(slowest), 'hop')}`,
     caption:
       'A line leads from a node to the nodes that heard the rumor from it first.' +
-      leftOut(shown.length, timelines.length, 'rumors'),
+      samplingNote(shown.length, timelines.length, 'rumors'),
     nodes: plan.ids,
     chosen: shown.indexOf(slowest),
     trees: shown.map(({ spread, heard }) => ({

@@ -3,10 +3,10 @@ import type { KindView } from '../../kind.ts';
 import { GossipLines } from './lines.ts';
 import { GossipPicture } from './picture.ts';
 import { gossipFigures } from './figures.ts';
-import { count, percent, whole } from '../../../checkers/wording.ts';
+import { count, percent, formatInteger } from '../../../checkers/wording.ts';
 import { isNodeId } from '../../../core/ids.ts';
-import { few } from '../../view/fault-text.ts';
-import { atMost, shortestBetween, duration } from '../../../checkers/rounding.ts';
+import { namesOrCount } from '../../view/fault-text.ts';
+import { formatRoundedUp, shortestBetween, duration } from '../../../checkers/rounding.ts';
 import type { AveragingReport } from '../checks/averaging.ts';
 import type {
   MembershipMeasures,
@@ -16,13 +16,13 @@ import type {
 } from '../checks/measures.ts';
 import type { GossipResult } from '../result.ts';
 import type { GraphReach } from '../checks/graph-coverage.ts';
-import { apartOf, digitsFor } from '../../../core/digits.ts';
-import { hanging, number } from '../../view/text.ts';
+import { smallestDistance, digitsFor } from '../../../core/digits.ts';
+import { hangingIndent, formatSignificant } from '../../view/text.ts';
 
 export const gossipView: KindView<'gossip'> = {
   lines: (config, seed) => new GossipLines(config, seed),
   picture: (config, seed) => new GossipPicture(config, seed),
-  outcome: gossipOutcome,
+  outcomeLines: gossipOutcome,
   summary: gossipSummary,
   figures: gossipFigures,
 };
@@ -74,7 +74,8 @@ function graphClause(
 ): string {
   const all = crowd?.nodes ?? nodes.length;
   const living = all - (crowd?.crashed ?? nodes.filter(({ fate }) => fate === 'crashed').length);
-  const some = rumors === 1 ? whole(living - missed) : percent(1 - missed / rumors / living);
+  const some =
+    rumors === 1 ? formatInteger(living - missed) : percent(1 - missed / rumors / living);
   const whom = `${missed === 0 ? 'all' : `${some} of`} ${count(living, living < all ? 'surviving node' : 'node')}`;
   const time = rounds === null ? '' : ` in ${count(Math.round(rounds), 'round')}`;
   return `${rumors === 1 ? 'the' : 'on average, a'} rumor reached ${whom}${time}`;
@@ -95,11 +96,11 @@ function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasu
     const doubt =
       gone.length === 0
         ? 'not every node is known to have noticed in time which nodes had stopped'
-        : `not every node is known to have noticed in time that ${few(gone)} had stopped`;
+        : `not every node is known to have noticed in time that ${namesOrCount(gone)} had stopped`;
     return [doubt, ...wrong].join('; ');
   }
   if (gone.length > 0) {
-    const noticed = `${few(gone)} stopped, and all other nodes noticed within ${duration(slowest)}`;
+    const noticed = `${namesOrCount(gone)} stopped, and all other nodes noticed within ${duration(slowest)}`;
     return [noticed, ...wrong].join('; ');
   }
   const [alarm = `${all} watched each other`] = wrong;
@@ -120,13 +121,14 @@ function averageClause(
   if (graph?.undecided !== undefined) {
     const { decided, largest, undecided } = graph;
     if (largest === null) return 'no node decided';
-    const rest = undecided === 0 ? '' : `; ${whole(undecided)} never did`;
-    return `${whole(decided)} of ${count(total, 'node')} decided, up to ${atMost(largest + Math.abs(bias))} away from the mean${rest}`;
+    const rest = undecided === 0 ? '' : `; ${formatInteger(undecided)} never did`;
+    return `${formatInteger(decided)} of ${count(total, 'node')} decided, up to ${formatRoundedUp(largest + Math.abs(bias))} away from the mean${rest}`;
   }
-  if (graph?.nearAfter === null) return `the nodes ended up to ${atMost(error)} away from the mean`;
+  if (graph?.nearAfter === null)
+    return `the nodes ended up to ${formatRoundedUp(error)} away from the mean`;
   const time = graph === undefined ? '' : `, in ${count(graph.nearAfter, 'cycle')}`;
   const who = ended === total ? `all ${total}` : `${ended} of ${total}`;
-  const near = error === 0 ? '' : `, with an error of at most ${atMost(error)}`;
+  const near = error === 0 ? '' : `, with an error of at most ${formatRoundedUp(error)}`;
   const value = shortestBetween(mean - error, mean + error, Math.sqrt(variance[0] ?? 0));
   return `${who} nodes computed the mean of the inputs, ${value}${near}${time}`;
 }
@@ -138,7 +140,7 @@ function gossipOutcome({ measures, config }: GossipResult, width: number): strin
     ...(rumors === undefined ? [] : rumorLines(rumors, hasUserMode(config))),
     ...(membership === undefined ? [] : memberLines(membership)),
     ...(averaging === undefined ? [] : averageLines(averaging)),
-  ].flatMap(([title, text]) => hanging(`  ${title.padEnd(10)}`, text, width));
+  ].flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
 }
 
 type Line = readonly [title: string, text: string];
@@ -163,7 +165,7 @@ function rumorLines(measures: RumorMeasures, isUserMode: boolean): Line[] {
       : [
           [
             'messages',
-            `A node received each rumor ${number(payloads, 4)} times on average (1 is the minimum). Per delivery, there were ${number(control, 3)} control messages.`,
+            `A node received each rumor ${formatSignificant(payloads, 4)} times on average (1 is the minimum). Per delivery, there were ${formatSignificant(control, 3)} control messages.`,
           ] as const,
         ]),
     ...(lastDeliveryMs === null
@@ -200,9 +202,9 @@ function theoryLines(theory: RumorTheory | null): Line[] {
   const measured =
     measuredMean === null
       ? ''
-      : `A rumor needed ${number(measuredMean, 3)} rounds to reach all nodes. `;
+      : `A rumor needed ${formatSignificant(measuredMean, 3)} rounds to reach all nodes. `;
   const most = p99 === undefined ? '' : `, and at most ${p99} in 99 % of the cases`;
-  return [['theory', `${measured}Theory expects ${number(mean, 3)} on average${most}.`]];
+  return [['theory', `${measured}Theory expects ${formatSignificant(mean, 3)} on average${most}.`]];
 }
 
 function memberLines(measures: MembershipMeasures): Line[] {
@@ -225,17 +227,18 @@ function averageLines({ mean, settled, bias, distance, variance, graph }: Averag
   const first = variance[0] ?? 0;
   const last = variance.at(-1) ?? 0;
   const cycles = Math.max(1, graph?.cycles.at(-1) ?? variance.length - 1);
-  const resolution = apartOf(distance, Math.sqrt(first));
-  const format = (value: number): string => number(value, digitsFor(value, resolution, 7));
+  const resolution = smallestDistance(distance, Math.sqrt(first));
+  const format = (value: number): string =>
+    formatSignificant(value, digitsFor(value, resolution, 7));
   const factor = first > 0 && last > 0 ? (last / first) ** (1 / cycles) : 0;
   return [
     [
       'mean',
-      `The mean of the inputs is ${format(mean)}. The nodes settled on ${format(settled)}${Math.abs(bias) <= distance ? '' : `, which is ${number(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
+      `The mean of the inputs is ${format(mean)}. The nodes settled on ${format(settled)}${Math.abs(bias) <= distance ? '' : `, which is ${formatSignificant(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
     ],
     [
       'nearness',
-      `All nodes are within ${number(distance, 3)} of that value. Each cycle reduced the variance to ${percent(factor)}.`,
+      `All nodes are within ${formatSignificant(distance, 3)} of that value. Each cycle reduced the variance to ${percent(factor)}.`,
     ],
     ...(graph === undefined || graph.decided === 0
       ? []
@@ -258,5 +261,7 @@ function timesText({ p50, p99, max }: DurationQuantiles): string {
 }
 
 function hopsText(hop: RumorMeasures['lastHop']): string {
-  return hop === null ? '' : `, over ${number(hop.mean, 3)} hops on average and ${hop.max} at most`;
+  return hop === null
+    ? ''
+    : `, over ${formatSignificant(hop.mean, 3)} hops on average and ${hop.max} at most`;
 }

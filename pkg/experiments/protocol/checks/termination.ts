@@ -7,10 +7,10 @@ import type { ProtocolHistory } from './history.ts';
 
 /** Checks `protocol.answerMs` if it is set; otherwise that the run lasted `forMs`, or that all nodes finished. */
 export function checkTermination(history: ProtocolHistory): Outcome {
-  const { honest, plan, cut } = history;
+  const { honest, plan, incompleteReason } = history;
   if (plan.answerMs !== undefined) return checkAnswers(history, plan.answerMs);
   if (plan.forMs !== undefined) {
-    const doubts = cut === undefined ? [] : [cut];
+    const doubts = incompleteReason === undefined ? [] : [incompleteReason];
     return conclude({
       violations: [],
       doubts,
@@ -52,7 +52,7 @@ export function checkTermination(history: ProtocolHistory): Outcome {
 
 /** Bounded liveness: every request is answered within `answerMs` of its arrival or of the last fault. */
 function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
-  const { honest, plan, turns, endedAt, cut } = history;
+  const { honest, plan, turns, endedAt, incompleteReason } = history;
   const lastFaultAt = Math.max(0, ...turns.map(({ at }) => at));
   const waits: number[] = [];
   const late: string[] = [];
@@ -84,7 +84,7 @@ function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
     history,
     late,
     `${count(waits.length, 'request')} ${waits.length === 1 ? 'was' : 'were'} answered, the slowest after ${duration(Math.max(0, ...waits))}.${lostText}`,
-    cut,
+    incompleteReason,
   );
 }
 
@@ -106,7 +106,7 @@ function terminationOutcome(
   confirmed: string,
   doubt?: string,
 ): Outcome {
-  const { isSimulated, dead, plan, scheduled, turns, honest, cut } = history;
+  const { isSimulated, dead, plan, scheduled, turns, honest, incompleteReason } = history;
   const lasting = scheduled.filter(({ kind }) => kind !== 'crash').length;
   const healed = turns.filter(({ turn }) => turn === 'heal').length;
   const excuses = [
@@ -120,7 +120,7 @@ function terminationOutcome(
       : ['over TCP, a slow machine can cause it. To find out, add --engine sim']),
   ];
   const [excuse] = excuses;
-  const cutText = cut === undefined ? '' : `: ${cut}`;
+  const cutText = incompleteReason === undefined ? '' : `: ${incompleteReason}`;
   return conclude({
     violations: unfinished.map((text) => `${text}${cutText}`),
     doubts: doubt === undefined ? [] : [doubt],

@@ -2,7 +2,7 @@
  * The only kind of message between gossiping nodes. Maelstrom counts messages, so a batch combines several messages of
  * the gossip engine. It may also carry its sender's digest.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { asIdSpans, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import { parseReliableMessage, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
 import { asArray, asOneOf, badShape } from '../../../wire/shape.ts';
@@ -55,12 +55,12 @@ export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch 
   };
 }
 
-function messageToJson(message: ReliableMessage): Json {
+function messageToJson(message: ReliableMessage): BigJson {
   if (message.kind === 'rumor') return { ...message, has: spansToJson(message.has) };
   if ('ids' in message) return { ...message, ids: spansToJson(message.ids) };
   return { ...message };
 }
 
-function spansToJson(spans: readonly IdSpan[]): Json {
+function spansToJson(spans: readonly IdSpan[]): BigJson {
   return spans.map(({ origin, runs }) => ({ origin, runs }));
 }

@@ -12,10 +12,10 @@ import type { Effect, Event, Fact } from '../../../core/process.ts';
 import { PUBLISH } from '../../../gossip/gossip.ts';
 import { isPayload } from '../../../gossip/payload.ts';
 import type { IdSpan } from '../../../gossip/reliable/id-spans.ts';
-import { Reliable, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
+import { ReliableGossip, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
 import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
 import { asArray, asNodeId, asRecord } from '../../../wire/shape.ts';
-import { jsonText, parseJson, type Json } from '../../json.ts';
+import { jsonText, parseJson, type BigJson } from '../../json.ts';
 import type { Node } from '../../node/node.ts';
 import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './letter.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
@@ -35,10 +35,10 @@ const RUMOR_SETTINGS: Partial<ReliableSettings> = {
 
 export class Rumors implements GossipOutbox {
   readonly #node: Node;
-  readonly #engine: Reliable;
+  readonly #engine: ReliableGossip;
   readonly #strategy: GossipStrategy;
   readonly #forwarder: RumorForwarder;
-  readonly #deliver: (payload: Json) => void;
+  readonly #deliver: (payload: BigJson) => void;
   /** The timers of the engine, each with the function that cancels it. */
   readonly #timers = new Map<string, () => void>();
   readonly #outgoing = new Map<NodeId, ReliableMessage[]>();
@@ -47,12 +47,12 @@ export class Rumors implements GossipOutbox {
   #neighbours: readonly NodeId[] = [];
 
   /** @param deliver Called once for every rumor of another node. */
-  constructor(node: Node, strategy: GossipStrategy, deliver: (payload: Json) => void) {
+  constructor(node: Node, strategy: GossipStrategy, deliver: (payload: BigJson) => void) {
     this.#node = node;
     this.#strategy = strategy;
     this.#deliver = deliver;
     this.#forwarder = strategy.start(node, this, () => this.#neighbours);
-    this.#engine = new Reliable({
+    this.#engine = new ReliableGossip({
       self: node.id,
       origin: `${node.id}.${node.incarnation}`,
       peers: node.ids,
@@ -72,7 +72,7 @@ export class Rumors implements GossipOutbox {
     node.show(() => this.view());
   }
 
-  publish(payload: Json): void {
+  publish(payload: BigJson): void {
     this.#step({ kind: 'command', name: PUBLISH, args: { payload: pack(payload) } });
   }
 
@@ -89,7 +89,7 @@ export class Rumors implements GossipOutbox {
     for (const peer of to) {
       const messages = this.#dequeue(peer);
       if (messages.length === 0 && options?.always !== true) continue;
-      if (has.length > 0) this.#engine.told(this.#node.now);
+      if (has.length > 0) this.#engine.onDigestSent(this.#node.now);
       this.#node.send(peer, gossipBatchBody({ messages, has, round: options?.round }));
     }
   }
@@ -168,11 +168,11 @@ export class Rumors implements GossipOutbox {
  * Converts a value to a payload of the gossip engine. Payloads cannot hold large integers, so such values are sent as
  * JSON text.
  */
-function pack(value: Json): Payload {
+function pack(value: BigJson): Payload {
   return isPayload(value) && !isPacked(value) ? value : { json: jsonText(value) };
 }
 
-function unpack(payload: Payload): Json {
+function unpack(payload: Payload): BigJson {
   return isPacked(payload) ? parseJson(payload['json']) : payload;
 }
 

@@ -10,7 +10,7 @@
  */
 import { murmur3 } from '../../../core/random.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { asJson } from '../../as-json.ts';
 import { asArray, asInteger, asRecord, asString } from '../../../wire/shape.ts';
 import type { Answer } from '../../node/pending-requests.ts';
@@ -29,7 +29,7 @@ const APPENDS_MAX = 100_000;
 /** A message that is forwarded to the owner of its log, and the request that waits for its offset. */
 interface ForwardedSend {
   readonly key: string;
-  readonly message: Json;
+  readonly message: BigJson;
   readonly request: Request;
 }
 
@@ -43,7 +43,7 @@ export function efficientKafkaNode(node: Node): void {
     else logs.of(asString(key, 'key')).put(asInteger(offset, 'offset'), asJson(message, 'message'));
   });
 
-  const append = (key: string, message: Json): number => {
+  const append = (key: string, message: BigJson): number => {
     const offset = logs.of(key).append(message);
     rumors.publish({ key, offset, message });
     return offset;

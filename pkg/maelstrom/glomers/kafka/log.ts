@@ -1,24 +1,24 @@
 /** A log of messages by offset, and the committed offsets. Entries never change. */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 
 /** An entry in the form in which it is polled. */
-export type KafkaEntry = readonly [offset: number, message: Json];
+export type KafkaEntry = readonly [offset: number, message: BigJson];
 
 /** The most entries of one log in a reply. The next poll continues after them. */
 export const POLL_ENTRIES_MAX = 500;
 
 export class KafkaLog {
-  readonly #messages: Json[] = [];
+  readonly #messages: BigJson[] = [];
   /** Messages that arrived before an earlier one. */
-  readonly #outOfOrder = new Map<number, Json>();
+  readonly #outOfOrder = new Map<number, BigJson>();
 
   /** @returns the offset of the new message. */
-  append(message: Json): number {
+  append(message: BigJson): number {
     return this.#messages.push(message) - 1;
   }
 
   /** Stores a message whose offset another node has assigned. It can be read once all earlier messages have arrived. */
-  put(offset: number, message: Json): void {
+  put(offset: number, message: BigJson): void {
     if (offset < this.#messages.length) return;
     this.#outOfOrder.set(offset, message);
     for (;;) {

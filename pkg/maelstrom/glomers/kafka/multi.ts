@@ -6,7 +6,7 @@
  * The costs are the reason for 5c: every request goes to the service and carries the whole list, and if
  * several nodes append at the same time, all but one have to try again.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { asArray, asInteger } from '../../../wire/shape.ts';
 import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
@@ -33,7 +33,7 @@ export function multiKafkaNode(node: Node): void {
 
   node.on('send', (body, request) => {
     const { key, message } = asSend(body);
-    const append = (log: Json | undefined): Json => [...messagesOf(log), message];
+    const append = (log: BigJson | undefined): BigJson => [...messagesOf(log), message];
     cell(`log:${key}`).update(append, (log, failure) => {
       if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'send_ok', offset: messagesOf(log).length - 1 });
@@ -57,7 +57,7 @@ export function multiKafkaNode(node: Node): void {
     const offsets = asOffsets(body);
     const commit = (key: string, done: ValueCallback): void => {
       const offset = offsets.get(key) ?? 0;
-      const raise = (committed: Json | undefined): Json | undefined =>
+      const raise = (committed: BigJson | undefined): BigJson | undefined =>
         committed !== undefined && asInteger(committed, key) >= offset ? undefined : offset;
       cell(`committed:${key}`).update(raise, done);
     };
@@ -70,7 +70,7 @@ export function multiKafkaNode(node: Node): void {
 
   node.on('list_committed_offsets', (body, request) => {
     forEachKey(asKeys(body), readCommitted, (committed, failure) => {
-      const offsets: Record<string, Json> = {};
+      const offsets: Record<string, BigJson> = {};
       for (const [key, offset] of committed) if (offset !== undefined) offsets[key] = offset;
       if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'list_committed_offsets_ok', offsets });
@@ -79,15 +79,15 @@ export function multiKafkaNode(node: Node): void {
   });
 }
 
-type ValueCallback = (value: Json | undefined, failure?: Answer) => void;
+type ValueCallback = (value: BigJson | undefined, failure?: Answer) => void;
 
 /** Starts an operation for each key at the same time, and calls back once with all values. */
 function forEachKey(
   keys: readonly string[],
   each: (key: string, done: ValueCallback) => void,
-  then: (values: ReadonlyMap<string, Json | undefined>, failure?: Answer) => void,
+  then: (values: ReadonlyMap<string, BigJson | undefined>, failure?: Answer) => void,
 ): void {
-  const values = new Map<string, Json | undefined>();
+  const values = new Map<string, BigJson | undefined>();
   const distinct = new Set(keys);
   let failed: Answer | undefined;
   if (distinct.size === 0) then(values);
@@ -107,14 +107,14 @@ function refuseAsIndefinite(node: Node, request: Request, failure: Answer): void
 }
 
 /** The messages of a log from an offset on, with their offsets. */
-function entriesFrom(log: Json | undefined, offset = 0): KafkaEntry[] {
+function entriesFrom(log: BigJson | undefined, offset = 0): KafkaEntry[] {
   const first = Math.max(0, offset);
   return messagesOf(log)
     .slice(first, first + POLL_ENTRIES_MAX)
     .map((message, index) => [first + index, message]);
 }
 
-function messagesOf(log: Json | undefined): readonly Json[] {
+function messagesOf(log: BigJson | undefined): readonly BigJson[] {
   if (log === undefined) return [];
   asArray(log, 'log', LOG_MAX);
   return Array.isArray(log) ? log : [];
@@ -132,7 +132,7 @@ class Cell {
   readonly #store: KeyValue;
   readonly #key: string;
   /** The last known value; undefined if the key does not exist. */
-  #cached: Json | undefined;
+  #cached: BigJson | undefined;
 
   constructor(store: KeyValue, key: string) {
     this.#store = store;
@@ -140,7 +140,7 @@ class Cell {
   }
 
   /** @param done Called with the value; undefined if the key does not exist. */
-  read(done: (value: Json | undefined, failure?: Answer) => void): void {
+  read(done: (value: BigJson | undefined, failure?: Answer) => void): void {
     this.#store.read(this.#key, (answer) => {
       if (!answer.ok && !isMissing(answer)) {
         done(undefined, answer);
@@ -157,8 +157,8 @@ class Cell {
    * @param done Called with the value after the change, or with the reason why it failed.
    */
   update(
-    change: (value: Json | undefined) => Json | undefined,
-    done: (value: Json | undefined, failure?: Answer) => void,
+    change: (value: BigJson | undefined) => BigJson | undefined,
+    done: (value: BigJson | undefined, failure?: Answer) => void,
     attempt = 1,
   ): void {
     const from = this.#cached;

@@ -1,11 +1,11 @@
 /** Parses the requests of the workload `kafka`. All functions throw `ERR_BAD_SHAPE`. */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { asArray, asInteger, asRecord, asString, badShape } from '../../../wire/shape.ts';
 import type { Body } from '../../message.ts';
 
 const KEYS_MAX = 100_000;
 
-export function asSend({ key, msg }: Body): { readonly key: string; readonly message: Json } {
+export function asSend({ key, msg }: Body): { readonly key: string; readonly message: BigJson } {
   if (msg === undefined) throw badShape(msg, 'msg', 'a message');
   return { key: asString(key, 'key'), message: msg };
 }

@@ -2,7 +2,7 @@
  * The checker of pn-counter and g-counter. Every final read must be the sum of all adds that certainly
  * happened and any subset of those that may have happened. Source: Maelstrom, `workload/pn_counter.clj`.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { opToJson } from './values.ts';
@@ -56,7 +56,7 @@ function mergeRanges(ranges: readonly Range[]): readonly Range[] {
   return result;
 }
 
-function contains(ranges: readonly Range[], value: Json): boolean {
+function contains(ranges: readonly Range[], value: BigJson): boolean {
   if (typeof value !== 'number' || !Number.isInteger(value)) return false;
   return ranges.some(([least, greatest]) => least <= value && value <= greatest);
 }

@@ -1,12 +1,12 @@
 /** Checks that every echo returns what was sent. Source: Maelstrom, `workload/echo.clj`. */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { jsonKeyOf, jsonObjectOf, opToJson } from './values.ts';
 
 /** A call without a reply is an error too. */
 export function checkEcho(history: OperationHistory): CheckResult {
-  const errors: Json[] = [];
+  const errors: BigJson[] = [];
   for (const { invoke, completion } of callsOf(history)) {
     const reply = completion?.type === 'ok' ? jsonObjectOf(completion.value)['echo'] : undefined;
     if (reply !== undefined && jsonKeyOf(reply) === jsonKeyOf(invoke.value)) continue;

@@ -6,7 +6,7 @@
  * `int-nonmonotonic-send`, `precommitted-read`, G0 and other cycles). They cannot occur here, as each
  * operation is one send or one poll. `garbage-read` is an addition: Jepsen's checker stops when it finds one.
  */
-import type { Json, JsonObject } from '../../json.ts';
+import type { BigJson, BigJsonObject } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import {
@@ -32,7 +32,7 @@ export function checkKafka(history: OperationHistory): CheckResult {
   const { aborted, garbage } = abortedAndGarbagePolls(ops);
   const inPoll = errorsWithinPolls(ops, orders);
   const betweenPolls = errorsBetweenPolls(history, ops, orders);
-  const errors: readonly (readonly [type: string, errors: readonly JsonObject[]])[] = [
+  const errors: readonly (readonly [type: string, errors: readonly BigJsonObject[]])[] = [
     ['G1a', aborted],
     ['duplicate', duplicateMessages(orders.values())],
     ['garbage-read', garbage],
@@ -58,18 +58,18 @@ export function checkKafka(history: OperationHistory): CheckResult {
   };
 }
 
-function summarizeErrors(errors: readonly JsonObject[]): JsonObject {
+function summarizeErrors(errors: readonly BigJsonObject[]): BigJsonObject {
   const worst = errors.toSorted((a, b) => stepSizeOf(b) - stepSizeOf(a));
   return { count: errors.length, errs: worst.slice(0, LISTED_MAX) };
 }
 
 /** How far apart the two messages of an order error are in their log; 0 for other errors. */
-function stepSizeOf({ delta }: JsonObject): number {
+function stepSizeOf({ delta }: BigJsonObject): number {
   return Math.abs(Number(delta ?? 0));
 }
 
 /** The distinct errors of indefinite sends and polls. */
-function indefiniteCauses(history: OperationHistory): readonly Json[] {
+function indefiniteCauses(history: OperationHistory): readonly BigJson[] {
   const causes = history
     .filter(({ type, f }) => type === 'info' && (f === 'send' || f === 'poll'))
     .map(({ error = null }) => [jsonKeyOf(error), error] as const);

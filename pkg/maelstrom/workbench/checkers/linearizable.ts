@@ -3,7 +3,7 @@
  * linearizability is local (Herlihy, Wing 1990, theorem 1). Source: `jepsen.tests.linearizable-register`
  * (cas-register, initially nil).
  */
-import type { Json, JsonObject } from '../../json.ts';
+import type { BigJson, BigJsonObject } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory, type Op } from '../history.ts';
 import { worstValidity, type CheckResult } from '../verdict.ts';
 import { searchRegister, type RegisterCall } from './register-search.ts';
@@ -27,7 +27,7 @@ export function checkLinearizable(history: OperationHistory): CheckResult {
 }
 
 interface KeyCalls {
-  readonly key: Json;
+  readonly key: BigJson;
   readonly calls: HistoryCall[];
 }
 
@@ -103,6 +103,6 @@ function previousOk(calls: readonly HistoryCall[], op: Op | undefined): Op | und
     .at(-1);
 }
 
-function opOrNull(op: Op | undefined): JsonObject | null {
+function opOrNull(op: Op | undefined): BigJsonObject | null {
   return op === undefined ? null : opToJson(op);
 }

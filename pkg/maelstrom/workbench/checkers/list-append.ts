@@ -22,7 +22,7 @@ import {
   type Transaction,
   KeyValueIndex,
 } from './transactions/transaction.ts';
-import { type Json, jsonText } from '../../json.ts';
+import { type BigJson, jsonText } from '../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
@@ -64,7 +64,7 @@ export function checkListAppend(
 interface Read {
   readonly transaction: Transaction;
   readonly microOp: MicroOp;
-  readonly list: readonly Json[];
+  readonly list: readonly BigJson[];
 }
 
 function readsIn(transactions: readonly Transaction[]): readonly Read[] {
@@ -148,10 +148,13 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 /** What a transaction knows of a key: the whole list, or its end. */
 interface ExpectedList {
   readonly whole: boolean;
-  readonly list: readonly Json[];
+  readonly list: readonly BigJson[];
 }
 
-function matchesExpected(list: readonly Json[], { whole, list: expected }: ExpectedList): boolean {
+function matchesExpected(
+  list: readonly BigJson[],
+  { whole, list: expected }: ExpectedList,
+): boolean {
   const from = list.length - expected.length;
   if (from < 0 || (whole && from > 0)) return false;
   return expected.every((element, i) => jsonKeyOf(element) === jsonKeyOf(list[from + i] ?? null));
@@ -202,7 +205,7 @@ function dirtyUpdates(
   const writers = writersIn(transactions);
   const cases: AnomalyCase[] = [];
   for (const { key, elements } of versions) {
-    let failed: { readonly writer: Transaction; readonly element: Json } | undefined;
+    let failed: { readonly writer: Transaction; readonly element: BigJson } | undefined;
     for (const element of elements) {
       const writer = writers.get(key, element);
       if (writer === undefined || writer.type === 'info') continue;
@@ -287,7 +290,7 @@ function readersIn(transactions: readonly Transaction[]): KeyValueIndex<readonly
 }
 
 /** The element appended directly before. An element that was never read comes after all that were read. */
-function elementBefore(versions: ListVersions | undefined, element: Json): Json {
+function elementBefore(versions: ListVersions | undefined, element: BigJson): BigJson {
   if (versions === undefined) return INITIAL;
   const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;
   return versions.elements[position - 1] ?? INITIAL;
@@ -298,17 +301,17 @@ function elementBefore(versions: ListVersions | undefined, element: Json): Json 
 
 /** The version order of one key. */
 interface ListVersions {
-  readonly key: Json;
+  readonly key: BigJson;
   /** The longest list that was read, without duplicates: the order of appends. */
-  readonly elements: readonly Json[];
+  readonly elements: readonly BigJson[];
   readonly positions: ReadonlyMap<ValueKey, number>;
   /** Two lists that were read, neither of which is a prefix of the other, if there are any. */
-  readonly incompatible: readonly [readonly Json[], readonly Json[]] | undefined;
+  readonly incompatible: readonly [readonly BigJson[], readonly BigJson[]] | undefined;
 }
 
 /** By key, for all keys with a non-empty read. */
 function listVersionsIn(transactions: readonly Transaction[]): ReadonlyMap<ValueKey, ListVersions> {
-  const read = new Map<ValueKey, { key: Json; lists: Map<string, readonly Json[]> }>();
+  const read = new Map<ValueKey, { key: BigJson; lists: Map<string, readonly BigJson[]> }>();
   for (const { microOps } of transactions) {
     for (const { isRead, key, value } of microOps) {
       const list = jsonListOf(value);
@@ -323,7 +326,7 @@ function listVersionsIn(transactions: readonly Transaction[]): ReadonlyMap<Value
   );
 }
 
-function versionsOfKey(key: Json, lists: readonly (readonly Json[])[]): ListVersions {
+function versionsOfKey(key: BigJson, lists: readonly (readonly BigJson[])[]): ListVersions {
   const byLength = lists.toSorted((a, b) => a.length - b.length);
   const positions = new Map<ValueKey, number>();
   const elements = (byLength.at(-1) ?? []).filter((element) => {
@@ -337,6 +340,6 @@ function versionsOfKey(key: Json, lists: readonly (readonly Json[])[]): ListVers
   return { key, elements, positions, incompatible };
 }
 
-function isPrefix(a: readonly Json[], b: readonly Json[]): boolean {
+function isPrefix(a: readonly BigJson[], b: readonly BigJson[]): boolean {
   return a.every((element, i) => jsonKeyOf(element) === jsonKeyOf(b[i] ?? null));
 }

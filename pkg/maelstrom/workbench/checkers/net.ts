@@ -68,14 +68,14 @@ export class NetCounter {
 export function netStats(journal: MessageJournal, history: OperationHistory): CheckResult {
   const counter = new NetCounter();
   for (const event of journal) counter.observe(event);
-  return counter.result(operationsIn(history));
+  return counter.result(countInvocations(history));
 }
 
 /**
  * The number of client invocations, including reads and final reads. Messages per operation are relative to
  * it.
  */
-export function operationsIn(history: OperationHistory): number {
+export function countInvocations(history: OperationHistory): number {
   return history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length;
 }
 

@@ -23,7 +23,7 @@ import {
   type Transaction,
   KeyValueIndex,
 } from './transactions/transaction.ts';
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { cyclicComponents } from './transactions/components.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
@@ -122,7 +122,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
   return transactions
     .filter(({ type }) => type === 'ok')
     .flatMap((transaction) => {
-      const expected = new Map<ValueKey, Json>();
+      const expected = new Map<ValueKey, BigJson>();
       for (const microOp of transaction.microOps) {
         const { isRead, key, value } = microOp;
         const before = expected.get(jsonKeyOf(key)) ?? null;
@@ -143,12 +143,12 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
 
 /** One key: its values by number, with 0 for nil, and the known direct successors of each. */
 interface RegisterVersions {
-  readonly key: Json;
-  readonly values: readonly Json[];
+  readonly key: BigJson;
+  readonly values: readonly BigJson[];
   /** For each value, the numbers of the values written by transactions that had read it. */
   readonly next: readonly ReadonlySet<number>[];
   /** Groups of values with a cyclic order, which yields no dependencies. */
-  readonly cyclic: readonly (readonly Json[])[];
+  readonly cyclic: readonly (readonly BigJson[])[];
 }
 
 /** The first reads of keys that the transaction had not written: the values that come from others. */
@@ -173,7 +173,7 @@ function externalWrites({ microOps }: Transaction): readonly MicroOp[] {
 
 function registerVersionsIn(transactions: readonly Transaction[]): readonly RegisterVersions[] {
   const keys = new Map<ValueKey, VersionGraph>();
-  const graphOf = (key: Json): VersionGraph => {
+  const graphOf = (key: BigJson): VersionGraph => {
     const graph = keys.get(jsonKeyOf(key)) ?? new VersionGraph(key);
     keys.set(jsonKeyOf(key), graph);
     return graph;
@@ -194,16 +194,16 @@ function registerVersionsIn(transactions: readonly Transaction[]): readonly Regi
 
 /** Collects the order between the values of one key. */
 class VersionGraph {
-  readonly #key: Json;
-  readonly #values: Json[] = [null];
+  readonly #key: BigJson;
+  readonly #values: BigJson[] = [null];
   readonly #numbers = new Map<ValueKey, number>([[jsonKeyOf(null), 0]]);
   readonly #next: Set<number>[] = [new Set()];
 
-  constructor(key: Json) {
+  constructor(key: BigJson) {
     this.#key = key;
   }
 
-  order(before: Json, after: Json): void {
+  order(before: BigJson, after: BigJson): void {
     const [from, to] = [this.#numberOf(before), this.#numberOf(after)];
     if (from !== to) this.#next[from]?.add(to);
   }
@@ -216,7 +216,7 @@ class VersionGraph {
     return { key: this.#key, values: this.#values, next, cyclic };
   }
 
-  #numberOf(value: Json): number {
+  #numberOf(value: BigJson): number {
     const known = this.#numbers.get(jsonKeyOf(value));
     if (known !== undefined) return known;
     this.#numbers.set(jsonKeyOf(value), this.#values.length);
@@ -303,7 +303,7 @@ function linkAll(
     readonly Transaction[] | undefined,
     readonly Transaction[] | undefined,
   ],
-  reason: EdgeReason & { readonly key: Json },
+  reason: EdgeReason & { readonly key: BigJson },
 ): void {
   for (const a of from) {
     for (const b of to) graph.link(a.number, b.number, reason);

@@ -2,7 +2,7 @@
  * The checker of broadcast and g-set: whether elements stay in a set after they were added. Source:
  * `jepsen.checker/set-full` 0.3.7, including its quirks.
  */
-import { jsonText, type Json } from '../../json.ts';
+import { jsonText, type BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
 import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
@@ -27,7 +27,7 @@ interface ElementResult {
 }
 
 interface Element {
-  readonly value: Json;
+  readonly value: BigJson;
   /** The completion of the add, or of the first read that contained the element. */
   known: Op | undefined;
   /** The latest invocation of a read that contained it. */
@@ -60,7 +60,7 @@ class SetFullChecker {
    * descend. The stack is at most as long as the number of overlapping reads, and so of clients.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
-  readonly #duplicated = new Map<ValueKey, { readonly value: Json; times: number }>();
+  readonly #duplicated = new Map<ValueKey, { readonly value: BigJson; times: number }>();
   #reads = 0;
 
   constructor(options: SetFullOptions) {
@@ -144,7 +144,7 @@ class SetFullChecker {
     this.#latest.push({ read: this.#reads, invoke });
   }
 
-  #markPresent(value: Json, invoke: Op, completion: Op): void {
+  #markPresent(value: BigJson, invoke: Op, completion: Op): void {
     const element = this.#elements.get(jsonKeyOf(value));
     if (element === undefined) return;
     element.lastAbsent = this.#lastAbsent(element);
@@ -160,7 +160,7 @@ class SetFullChecker {
     return laterOp(lastAbsent, lacking?.invoke);
   }
 
-  #countDuplicates(values: readonly Json[]): void {
+  #countDuplicates(values: readonly BigJson[]): void {
     const times = new Map<ValueKey, number>();
     for (const value of values) {
       const key = jsonKeyOf(value);
@@ -186,7 +186,7 @@ class SetFullChecker {
   }
 }
 
-function staleToJson({ element: { value, known }, lastAbsent, latencyMs }: ElementResult): Json {
+function staleToJson({ element: { value, known }, lastAbsent, latencyMs }: ElementResult): BigJson {
   return {
     element: value,
     outcome: 'stable',
@@ -202,7 +202,7 @@ function laterOp(a: Op | undefined, b: Op | undefined): Op | undefined {
 }
 
 /** The value of a read is as long as the set, so the excerpt leaves it out. */
-function opWithoutReadValue(op: Op): Json {
+function opWithoutReadValue(op: Op): BigJson {
   return opToJson(op.f === 'read' ? { ...op, value: null } : op);
 }
 
@@ -212,7 +212,7 @@ function msBetween(known: Op | undefined, last: Op | undefined): number {
   return Math.max(0, Math.floor((until - (known?.time ?? 0)) / 1e6));
 }
 
-function valuesOf(results: readonly ElementResult[]): readonly Json[] {
+function valuesOf(results: readonly ElementResult[]): readonly BigJson[] {
   return results.map(({ element }) => element.value).toSorted(compareValues);
 }
 

@@ -1,5 +1,5 @@
 /** Checks that no id was generated twice. Source: `jepsen.checker/unique-ids`. */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { compareValues, jsonKeyOf, type ValueKey, textOrJson } from './values.ts';
@@ -11,7 +11,7 @@ const LISTED_MAX = 48;
 export function checkUniqueIds(history: OperationHistory): CheckResult {
   const generates = history.filter(({ f }) => f === 'generate');
   const ids = generates.filter(({ type }) => type === 'ok').map(({ value }) => value);
-  const counts = new Map<ValueKey, { readonly id: Json; times: number }>();
+  const counts = new Map<ValueKey, { readonly id: BigJson; times: number }>();
   for (const id of ids) {
     const entry = counts.get(jsonKeyOf(id));
     if (entry === undefined) counts.set(jsonKeyOf(id), { id, times: 1 });
@@ -32,7 +32,7 @@ export function checkUniqueIds(history: OperationHistory): CheckResult {
   };
 }
 
-function rangeOf(ids: readonly Json[]): readonly Json[] {
+function rangeOf(ids: readonly BigJson[]): readonly BigJson[] {
   let [least, greatest] = [ids[0] ?? null, ids[0] ?? null];
   for (const id of ids) {
     if (compareValues(id, least) < 0) least = id;

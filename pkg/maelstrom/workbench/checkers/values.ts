@@ -3,8 +3,8 @@ import {
   compareNumbers,
   jsonText,
   type Integer,
-  type Json,
-  type JsonObject,
+  type BigJson,
+  type BigJsonObject,
   canonicalJson,
 } from '../../json.ts';
 import type { Op } from '../history.ts';
@@ -13,12 +13,12 @@ import type { Op } from '../history.ts';
 export type ValueKey = Integer | string;
 
 /** The key of a value. It does not depend on the order of an object's keys. */
-export function jsonKeyOf(value: Json): ValueKey {
+export function jsonKeyOf(value: BigJson): ValueKey {
   return isNumber(value) ? value : canonicalJson(value);
 }
 
 /** Numbers come first, ordered by size, then all other values, ordered by their text. */
-export function compareValues(a: Json, b: Json): number {
+export function compareValues(a: BigJson, b: BigJson): number {
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;
   if (isNumber(b)) return 1;
@@ -27,12 +27,12 @@ export function compareValues(a: Json, b: Json): number {
   return left < right ? -1 : 1;
 }
 
-function isNumber(value: Json): value is number | bigint {
+function isNumber(value: BigJson): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }
 
 /** An operation in the form that results contain. */
-export function opToJson(op: Op): JsonObject {
+export function opToJson(op: Op): BigJsonObject {
   const { index, process, type, f, value, time, error, final, node } = op;
   return {
     process,
@@ -48,25 +48,25 @@ export function opToJson(op: Op): JsonObject {
 }
 
 /** Formats a string without quotes, and any other value as JSON. */
-export function textOrJson(value: Json | undefined): string {
+export function textOrJson(value: BigJson | undefined): string {
   return typeof value === 'string' ? value : jsonText(value ?? null);
 }
 
 /** Formats null as Jepsen's `nil`, and any other value as JSON. */
-export function nilOrJson(value: Json): string {
+export function nilOrJson(value: BigJson): string {
   return value === null ? 'nil' : jsonText(value);
 }
 
 /** The value if it is a list, otherwise an empty list: checkers must not throw on invalid replies. */
-export function jsonListOf(value: Json | undefined): readonly Json[] {
-  return Array.isArray(value) ? (value as readonly Json[]) : [];
+export function jsonListOf(value: BigJson | undefined): readonly BigJson[] {
+  return Array.isArray(value) ? (value as readonly BigJson[]) : [];
 }
 
 /** The value if it is an object, otherwise an empty one. */
-export function jsonObjectOf(value: Json | undefined): JsonObject {
+export function jsonObjectOf(value: BigJson | undefined): BigJsonObject {
   return isObject(value) ? value : {};
 }
 
-function isObject(value: Json | undefined): value is JsonObject {
+function isObject(value: BigJson | undefined): value is BigJsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,7 +1,7 @@
 /**
  * The error of a request that got no valid reply. It is thrown into the program of the operation that sent the request.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { ERROR_KINDS, isDefinite } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';
 import { fieldText } from './fields.ts';
@@ -12,9 +12,9 @@ export class RequestFailure extends Error {
   /** Whether there was a reply that violates the protocol. */
   readonly malformed: boolean;
   /** As in histories: `['timeout']`, or `[name, code, text]`. */
-  readonly reason: Json;
+  readonly reason: BigJson;
 
-  private constructor(reason: readonly Json[], { definite = false, malformed = false } = {}) {
+  private constructor(reason: readonly BigJson[], { definite = false, malformed = false } = {}) {
     super(reason.map((part) => (typeof part === 'string' ? part : fieldText(part))).join(' '));
     this.name = 'RequestFailure';
     this.reason = reason;

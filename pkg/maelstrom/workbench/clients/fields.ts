@@ -1,11 +1,11 @@
 /** The types of fields in requests and replies, for validation and for `maelstrom doc`. */
-import { Double, isInteger, jsonText, type Json, type JsonObject } from '../../json.ts';
+import { Double, isInteger, jsonText, type BigJson, type BigJsonObject } from '../../json.ts';
 
 export interface FieldType {
   /** The name of the type in the documentation, such as `[any, ...]`. */
   readonly text: string;
   /** Returns what is wrong with a value, as a sentence without its subject; undefined if the value is valid. */
-  readonly validate: (value: Json) => string | undefined;
+  readonly validate: (value: BigJson) => string | undefined;
 }
 
 export const anyField: FieldType = { text: 'any', validate: () => undefined };
@@ -64,13 +64,13 @@ export function mapField(item: FieldType): FieldType {
   };
 }
 
-function isMap(value: Json): value is JsonObject {
+function isMap(value: BigJson): value is BigJsonObject {
   if (typeof value !== 'object' || value === null) return false;
   return !Array.isArray(value) && !(value instanceof Double);
 }
 
 function firstProblem(
-  entries: Iterable<readonly [string | number, Json]>,
+  entries: Iterable<readonly [string | number, BigJson]>,
   item: FieldType,
 ): string | undefined {
   for (const [key, value] of entries) {
@@ -83,7 +83,7 @@ function firstProblem(
 const FIELD_CHARACTERS_MAX = 80;
 
 /** A value as text, shortened if it is long. */
-export function fieldText(value: Json | undefined): string {
+export function fieldText(value: BigJson | undefined): string {
   const whole = jsonText(value) ?? 'nothing';
   return whole.length > FIELD_CHARACTERS_MAX ? `${whole.slice(0, FIELD_CHARACTERS_MAX)}...` : whole;
 }

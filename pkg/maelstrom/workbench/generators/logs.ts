@@ -3,7 +3,7 @@
  * clients. After recovery every thread reads all logs from the beginning until it has seen everything that
  * any thread has seen. Source: Jepsen's `tests/kafka.clj`.
  */
-import { maxInteger, isInteger, type Integer, type Json } from '../../json.ts';
+import { maxInteger, isInteger, type Integer, type BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import { asArray, asRecord, badShape } from '../../../wire/shape.ts';
 import type { Op } from '../history.ts';
@@ -164,7 +164,7 @@ class FinalPolls implements Generator {
 }
 
 /** The highest offset of each key in the result of a poll. Keys without messages are left out. */
-export function highestOffsets(value: Json): ReadonlyMap<string, Integer> {
+export function highestOffsets(value: BigJson): ReadonlyMap<string, Integer> {
   const highest = new Map<string, Integer>();
   for (const [key, pairs] of Object.entries(asRecord(value, 'msgs'))) {
     for (const pair of asArray(pairs ?? [], key, Infinity)) raise(highest, key, offsetOf(pair));
@@ -172,7 +172,7 @@ export function highestOffsets(value: Json): ReadonlyMap<string, Integer> {
   return highest;
 }
 
-function parseSend(value: Json): readonly [string, readonly [Integer]] {
+function parseSend(value: BigJson): readonly [string, readonly [Integer]] {
   const [key, pair] = asArray(value, 'send', 2);
   return [String(key), [offsetOf(pair)]];
 }

@@ -2,7 +2,7 @@
  * Generates transactions of reads and unique writes over a changing set of keys. Source: Elle's
  * `list-append/gen` and `rw-register/gen`.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
@@ -83,7 +83,7 @@ export class ActiveKeys {
 /** Returns a function that draws transactions of 1 to `maxTxnLength` steps. */
 export function transactionSource(options: TransactionOptions, random: Random): () => Invocation {
   const keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
-  const microOperation = (): Json => {
+  const microOperation = (): BigJson => {
     const { key, value } = keys.drawStep();
     return value === undefined ? ['r', key, null] : [options.write, key, value];
   };

@@ -4,7 +4,7 @@
  * working network. The time between two actions of a fault is uniform in [0, 2 x interval]. Source: Jepsen,
  * `nemesis/combined.clj`.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
@@ -32,7 +32,7 @@ interface NemesisOptions {
   readonly network: Network;
   readonly control: NodeControl;
   /** Called for each action, with its name (`start-partition`, `stop-kill`, ...) and its effect. */
-  readonly observe: (f: string, value: Json) => void;
+  readonly observe: (f: string, value: BigJson) => void;
 }
 
 /** The share of messages between nodes that are lost or duplicated while that fault is active. */
@@ -84,7 +84,7 @@ export class Nemesis {
     this.#options.observe(`start-${fault}`, this.#inject(fault, random));
   }
 
-  #inject(fault: FaultName, random: Random): Json {
+  #inject(fault: FaultName, random: Random): BigJson {
     const { nodes, network, control } = this.#options;
     switch (fault) {
       case 'partition': {
@@ -106,12 +106,12 @@ export class Nemesis {
     }
   }
 
-  #cut(fault: FaultName, grudges: Grudges): Json {
+  #cut(fault: FaultName, grudges: Grudges): BigJson {
     this.#options.network.cut(fault, grudges);
     return Object.fromEntries([...grudges].map(([node, blocked]) => [node, [...blocked]]));
   }
 
-  #applyToTargets(fault: FaultName, random: Random, apply: (node: string) => void): Json {
+  #applyToTargets(fault: FaultName, random: Random, apply: (node: string) => void): BigJson {
     const target = oneOf(NEMESIS_TARGETS, random);
     const nodes = chooseTargets(target, this.#options.nodes, random);
     for (const node of nodes) apply(node);

@@ -1,5 +1,5 @@
 /** A message in transit in the network of a run, and its shortened form for storage. */
-import { jsonText, type Json } from '../../json.ts';
+import { jsonText, type BigJson } from '../../json.ts';
 import { type AnyMessage, isClient } from '../../message.ts';
 
 /** The original line of a message that a node has written. */
@@ -65,7 +65,7 @@ function excerptOf(message: AnyMessage, text: () => string): string {
   return jsonText({ src: src.slice(0, FIELD_MAX), dest, body: { type: omitIfLong(body.type) } });
 }
 
-function omitIfLong(value: Json | undefined): Json {
+function omitIfLong(value: BigJson | undefined): BigJson {
   const text = jsonText(value ?? null);
   return text.length <= FIELD_MAX ? (value ?? null) : `... ${text.length} characters`;
 }
@@ -83,10 +83,10 @@ function truncateLists(message: AnyMessage): AnyMessage {
 }
 
 /** A shortened list. Its last entry states how much is missing. */
-function truncateList(list: readonly Json[], max: number): readonly Json[] {
+function truncateList(list: readonly BigJson[], max: number): readonly BigJson[] {
   return [...list.slice(0, max), `... ${list.length - max} more`];
 }
 
-function isLonger(value: Json | undefined, max: number): value is readonly Json[] {
+function isLonger(value: BigJson | undefined, max: number): value is readonly BigJson[] {
   return Array.isArray(value) && value.length > max;
 }

@@ -1,5 +1,5 @@
 /** Abbreviates values for display: short values are shown in full, long lists by their two ends. */
-import { Double, jsonText, type Json, isJsonList } from '../../json.ts';
+import { Double, jsonText, type BigJson, isJsonList } from '../../json.ts';
 import { ellipsize } from '../../../report/markup.ts';
 
 /** Longer lists are shown by their first and last few elements. */
@@ -7,12 +7,12 @@ const WHOLE_MAX = 24;
 const ENDS = 6;
 
 /** JSON in one line of at most `max` characters. The cost does not depend on the size of the value. */
-export function abbreviateJson(value: Json, max: number): string {
+export function abbreviateJson(value: BigJson, max: number): string {
   return ellipsize(format(value, max), max);
 }
 
 /** @param budget After this many characters the rest is left out. */
-function format(value: Json, budget: number): string {
+function format(value: BigJson, budget: number): string {
   if (isJsonList(value)) return `[${joinParts(listParts(value), budget)}]`;
   if (typeof value === 'string') return jsonText(ellipsize(value, budget + 1));
   if (typeof value !== 'object' || value === null || value instanceof Double)
@@ -26,7 +26,7 @@ function format(value: Json, budget: number): string {
 
 type Part = (budget: number) => string;
 
-function listParts(list: readonly Json[]): readonly Part[] {
+function listParts(list: readonly BigJson[]): readonly Part[] {
   if (list.length <= WHOLE_MAX) return list.map(partOf);
   const hidden = ` ${list.length - 2 * ENDS} more, `;
   const [last = null, ...lasts] = list.slice(-ENDS);
@@ -37,7 +37,7 @@ function listParts(list: readonly Json[]): readonly Part[] {
   ];
 }
 
-function partOf(entry: Json): Part {
+function partOf(entry: BigJson): Part {
   return (left) => format(entry, left);
 }
 

@@ -2,7 +2,7 @@
  * Writes results and histories in a form similar to EDN, the notation of Maelstrom's own files, as people and
  * scripts search for it (`:valid? true`). It is not meant to be parsed again.
  */
-import { Double, jsonText, type Json, type JsonObject, isJsonList } from '../../json.ts';
+import { Double, jsonText, type BigJson, type BigJsonObject, isJsonList } from '../../json.ts';
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { CheckResult } from '../verdict.ts';
 
@@ -59,8 +59,8 @@ interface PrintContext {
 }
 
 /** The result of checkers that cannot fail, such as those that only draw plots. */
-const VALID: JsonObject = { 'valid?': true };
-const PERF: JsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
+const VALID: BigJsonObject = { 'valid?': true };
+const PERF: BigJsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
 
 /**
  * The results of a run as Maelstrom prints them, since scripts read them line by line. The keys that only this runner
@@ -75,16 +75,16 @@ export function printResults(results: CheckResult, longLists: LongLists = 'lines
 }
 
 /** Prints a value in several lines. Keys are keywords in their original order; numeric keys are sorted. */
-export function printEdn(value: Json, longLists: LongLists = 'filled'): string {
+export function printEdn(value: BigJson, longLists: LongLists = 'filled'): string {
   return print(value, { indent: 0, parentKey: undefined, longLists });
 }
 
 /** Like `printEdn`, but in one line. */
-export function printEdnLine(value: Json): string {
+export function printEdnLine(value: BigJson): string {
   return printInline(value, undefined);
 }
 
-function print(value: Json, context: PrintContext): string {
+function print(value: BigJson, context: PrintContext): string {
   const { indent, parentKey, longLists } = context;
   const line = printInline(value, parentKey, context.inList);
   if (indent + line.length <= COLUMNS) return line;
@@ -105,7 +105,10 @@ function print(value: Json, context: PrintContext): string {
 }
 
 /** Lines of numbers or keywords, with as many on each as fit. */
-function fillLines(list: readonly Json[], { indent, parentKey }: PrintContext): readonly string[] {
+function fillLines(
+  list: readonly BigJson[],
+  { indent, parentKey }: PrintContext,
+): readonly string[] {
   const lines = [''];
   for (const entry of list) {
     const text = printInline(entry, parentKey);
@@ -118,11 +121,11 @@ function fillLines(list: readonly Json[], { indent, parentKey }: PrintContext): 
   return lines;
 }
 
-function isScalar(value: Json): boolean {
+function isScalar(value: BigJson): boolean {
   return typeof value !== 'object' || value === null || value instanceof Double;
 }
 
-function printInline(value: Json, parentKey: string | undefined, inList?: true): string {
+function printInline(value: BigJson, parentKey: string | undefined, inList?: true): string {
   if (value === null) return 'nil';
   if (typeof value === 'string') {
     return parentKey !== undefined && KEYWORD_KEYS.has(parentKey) ? `:${value}` : jsonText(value);
@@ -151,7 +154,7 @@ function printKey(key: string, parentKey: string | undefined): string {
 }
 
 /** JavaScript puts integer keys before others, but quantiles should be in numeric order. */
-function entriesOf(map: JsonObject): readonly (readonly [string, Json])[] {
+function entriesOf(map: BigJsonObject): readonly (readonly [string, BigJson])[] {
   const entries = Object.entries(map);
   const allNumbers = entries.every(([key]) => isNumericKey(key));
   return allNumbers ? entries.toSorted(([a], [b]) => Number(a) - Number(b)) : entries;
@@ -161,7 +164,7 @@ function isNumericKey(key: string): boolean {
   return /^-?\d+(\.\d+)?$/.test(key);
 }
 
-function isMap(value: Json): value is JsonObject {
+function isMap(value: BigJson): value is BigJsonObject {
   return (
     typeof value === 'object' && value !== null && !isJsonList(value) && !(value instanceof Double)
   );

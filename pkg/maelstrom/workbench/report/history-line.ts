@@ -2,7 +2,7 @@
  * Writes an operation in the notation of Jepsen's histories, which the commands in Maelstrom's guide search for. The
  * steps of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
  */
-import { jsonText, type Json } from '../../json.ts';
+import { jsonText, type BigJson } from '../../json.ts';
 import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { Op } from '../history.ts';
 import { printEdnLine } from './edn.ts';
@@ -36,19 +36,19 @@ function valueText({ f, value }: Op): string {
   }
 }
 
-function stepText(step: Json): string {
+function stepText(step: BigJson): string {
   const [name = null, ...rest] = jsonListOf(step);
   return `[${[`:${textOrJson(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
 }
 
 /** The names of logs are strings, even if they consist of digits. */
-function logsText(logs: Json): string {
+function logsText(logs: BigJson): string {
   const entries = Object.entries(jsonObjectOf(logs));
   return `{${entries.map(([key, log]) => `${jsonText(key)} ${printEdnLine(log)}`).join(', ')}}`;
 }
 
 /** A protocol error consists of its name and its text. Its code is in `history.jsonl`. */
-function errorText(error: Json): string {
+function errorText(error: BigJson): string {
   const [name, ...more] = jsonListOf(error);
   if (name === 'timeout') return ':net-timeout';
   if (typeof name !== 'string') return printEdnLine(error);

@@ -2,11 +2,11 @@
  * A Lamport diagram: time runs down, with one line per endpoint and one arrow per message. As in Maelstrom's
  * `messages.svg`, but lost messages are drawn too, and end in a cross with the reason.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { isClient, type AnyBody, type AnyMessage } from '../../message.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';
 import { abbreviateJson } from './brief.ts';
-import { paint, withColours } from '../../../report/draw/palette.ts';
+import { paint, inlineColours } from '../../../report/draw/palette.ts';
 import { ellipsize, escape, px } from '../../../report/markup.ts';
 import { compareNames } from './names.ts';
 import { bandRoleOf, type FaultPhase } from './phases.ts';
@@ -79,7 +79,7 @@ export function messagesSvg(journal: MessageJournal, phases: readonly FaultPhase
       : '',
     '</svg>',
   ];
-  return withColours(lines.join('\n'));
+  return inlineColours(lines.join('\n'));
 }
 
 export function isInit({ type }: AnyBody): boolean {
@@ -229,11 +229,11 @@ export function bodyLabel({ type, ...rest }: AnyBody): string {
   return ellipsize([fieldLabel(type), ...fields].join(' '), LABEL_CHARS);
 }
 
-function fieldLabel(value: Json | undefined): string {
+function fieldLabel(value: BigJson | undefined): string {
   if (typeof value === 'string') return value;
   return abbreviateJson(value ?? null, LABEL_CHARS);
 }
 
-function bodyOf(body: AnyBody): Json {
+function bodyOf(body: AnyBody): BigJson {
   return Object.fromEntries(Object.entries(body).map(([key, value]) => [key, value ?? null]));
 }

@@ -1,6 +1,6 @@
 /** Builds the content of `report.html` for a run, in the types of `pkg/report/page.ts`. */
-import type { CheckLine, DrawnFate, MessagesFigure, Page } from '../../../report/page.ts';
-import { jsonText, type JsonObject } from '../../json.ts';
+import type { CheckLine, MessageFate, MessagesFigure, Page } from '../../../report/page.ts';
+import { jsonText, type BigJsonObject } from '../../json.ts';
 import { isClient } from '../../message.ts';
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { OperationHistory } from '../history.ts';
@@ -40,7 +40,7 @@ export function pageOfRun({ run, problems, nodes, seed }: PageOptions): Page {
   };
 }
 
-function successOf(results: JsonObject): string {
+function successOf(results: BigJsonObject): string {
   const { count = 0, 'ok-count': ok = 0 } = jsonObjectOf(results['stats']);
   return count === ok
     ? `All ${jsonText(count)} requests of clients were answered correctly`
@@ -78,7 +78,7 @@ const CHECK_DOCS: Readonly<Record<string, string>> = {
 };
 
 /** The details of checkers that passed. */
-const CHECK_DETAILS: Readonly<Record<string, (results: JsonObject) => string>> = {
+const CHECK_DETAILS: Readonly<Record<string, (results: BigJsonObject) => string>> = {
   stats: ({ stats }) => {
     const byF = Object.entries(jsonObjectOf(jsonObjectOf(stats)['by-f']));
     const counts = byF.map(
@@ -178,7 +178,7 @@ function messagesFigure(
   };
 }
 
-function fateOf(end: JournalEvent | undefined): DrawnFate {
+function fateOf(end: JournalEvent | undefined): MessageFate {
   if (end === undefined) return 'open';
   if (end.kind === 'recv') return 'received';
   return end.kind === 'drop' && end.reason === 'dead' ? 'lost' : 'dropped';

@@ -1,7 +1,7 @@
 /** Writes the results of a run into its folder. The file names are those of Maelstrom's store. */
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { jsonText, type JsonObject } from '../../json.ts';
+import { jsonText, type BigJsonObject } from '../../json.ts';
 import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { MessageJournal } from '../journal.ts';
@@ -19,7 +19,7 @@ import { timelineHtml } from './timeline-html.ts';
 export interface FinishedRun {
   readonly workload: string;
   /** The options of the run, for `test.json`. */
-  readonly options: JsonObject;
+  readonly options: BigJsonObject;
   readonly history: OperationHistory;
   /** The whole journal, or the beginning and the end for a long run. */
   readonly journal: MessageJournal;

@@ -2,7 +2,7 @@
 import { checkLinearizable } from '../checkers/linearizable.ts';
 import { anyField } from '../clients/fields.ts';
 import { registerGenerator } from '../generators/registers.ts';
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import { replyField, completeOk, statelessClient } from './operations.ts';
 import type { OperationProgram, Workload } from './workload.ts';
 
@@ -49,25 +49,25 @@ export const linKvWorkload: Workload = {
   check: (history) => checkLinearizable(history),
 };
 
-function* read(value: Json): OperationProgram {
+function* read(value: BigJson): OperationProgram {
   const [key] = pairOf(value);
   return completeOk([key, replyField(yield { type: 'read', key }, 'value')]);
 }
 
-function* write(value: Json): OperationProgram {
+function* write(value: BigJson): OperationProgram {
   const [key, written] = pairOf(value);
   yield { type: 'write', key, value: written };
   return completeOk(value);
 }
 
-function* cas(value: Json): OperationProgram {
+function* cas(value: BigJson): OperationProgram {
   const [key, change] = pairOf(value);
   const [from, to] = pairOf(change);
   yield { type: 'cas', key, from, to };
   return completeOk(value);
 }
 
-function pairOf(value: Json): readonly [Json, Json] {
-  const [first = null, second = null]: readonly Json[] = Array.isArray(value) ? value : [];
+function pairOf(value: BigJson): readonly [BigJson, BigJson] {
+  const [first = null, second = null]: readonly BigJson[] = Array.isArray(value) ? value : [];
   return [first, second];
 }

@@ -25,6 +25,6 @@ export const WORKLOADS: readonly Workload[] = [
   kafkaWorkload,
 ];
 
-export function workloadNamed(name: string): Workload | undefined {
+export function findWorkload(name: string): Workload | undefined {
   return WORKLOADS.find((workload) => workload.name === name);
 }

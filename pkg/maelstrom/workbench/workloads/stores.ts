@@ -7,7 +7,7 @@ import {
   mapField,
   textField,
 } from '../clients/fields.ts';
-import { type Json, maxInteger, successor, type Integer } from '../../json.ts';
+import { type BigJson, maxInteger, successor, type Integer } from '../../json.ts';
 import { replyField, completeOk } from './operations.ts';
 import type {
   OperationProgram,
@@ -106,19 +106,19 @@ class KafkaClient implements WorkloadClient {
   }
 }
 
-function* send(value: Json): OperationProgram {
-  const [key = null, msg = null]: readonly Json[] = Array.isArray(value) ? value : [];
+function* send(value: BigJson): OperationProgram {
+  const [key = null, msg = null]: readonly BigJson[] = Array.isArray(value) ? value : [];
   const reply = yield { type: 'send', key, msg };
   return completeOk([key, [replyField(reply, 'offset'), msg]]);
 }
 
 /** Ends as `info`, so that the worker replaces the client and its positions in the logs are lost. */
 // oxlint-disable-next-line require-yield
-function* crash(value: Json): OperationProgram {
+function* crash(value: BigJson): OperationProgram {
   const completed: OperationResult = { type: 'info', value };
   return completed;
 }
 
-function keysOf(value: Json): readonly string[] {
+function keysOf(value: BigJson): readonly string[] {
   return asArray(value, 'assign', Infinity).map((key) => asString(key, 'key'));
 }

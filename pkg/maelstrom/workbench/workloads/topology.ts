@@ -1,5 +1,5 @@
 /** The topologies that the workload `broadcast` proposes to the nodes. Source: Maelstrom, `workload/broadcast.clj`. */
-import { grid, line, total, tree } from '../../../topology/classic.ts';
+import { grid, line, completeGraph, tree } from '../../../topology/classic.ts';
 import type { Graph } from '../../../topology/graph.ts';
 import type { MaelstromTopology } from '../settings.ts';
 
@@ -24,7 +24,7 @@ function graphOf(name: MaelstromTopology, n: number): Graph {
     case 'grid':
       return grid(n);
     case 'total':
-      return total(n);
+      return completeGraph(n);
     case 'tree':
     case 'tree2':
       return tree(n, 2);

@@ -1,6 +1,6 @@
 /** The workloads `txn-list-append` and `txn-rw-register`: transactions over keys that hold lists or single values. */
 import { anyField, listField, tupleField } from '../clients/fields.ts';
-import { type Json, jsonText, parseJson } from '../../json.ts';
+import { type BigJson, jsonText, parseJson } from '../../json.ts';
 import { replyField, statelessClient, singleRequest } from './operations.ts';
 import type { Workload } from './workload.ts';
 import { checkListAppend } from '../checkers/list-append.ts';
@@ -63,6 +63,6 @@ function txnWorkload({ name, doc, write: verb, check }: TxnWorkloadOptions): Wor
  * Reads `1.0` in a reply as the integer 1. Maelstrom takes written values from the reply too, so it accepts a node that
  * writes all numbers with a fraction.
  */
-function doublesToIntegers(steps: Json): Json {
+function doublesToIntegers(steps: BigJson): BigJson {
   return parseJson(jsonText(steps));
 }

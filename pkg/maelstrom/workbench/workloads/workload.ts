@@ -2,7 +2,7 @@
  * The interface of workloads, each of which has a client, generators and a checker. `registry.ts` lists them. Source:
  * Maelstrom, `doc/workloads.md`.
  */
-import type { Json } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
 import type { AnyBody, Body } from '../../message.ts';
 import type { RpcDefinition } from '../clients/rpc.ts';
@@ -14,7 +14,7 @@ import type { CheckResult } from '../verdict.ts';
 /** An operation about to begin. */
 export interface Invocation {
   readonly f: string;
-  readonly value: Json;
+  readonly value: BigJson;
   readonly final?: true;
   /** For `assign`: read logs from their first message on. */
   readonly seekToBeginning?: true;
@@ -30,7 +30,7 @@ export type OperationProgram = globalThis.Generator<Body, OperationResult, AnyBo
 /** The result of an operation. `info` means that the process has to be replaced. */
 export interface OperationResult {
   readonly type: 'ok' | 'info';
-  readonly value: Json;
+  readonly value: BigJson;
 }
 
 /** A client of the workload, with its state between operations. */

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { summary, verdictLine } from '../../../../pkg/cli/view/summary.ts';
+import { runSummary, verdictLine } from '../../../../pkg/cli/view/summary.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
 import type {
@@ -70,7 +70,7 @@ const PASS: Result = {
 
 /** The lines of a summary, without colours. */
 function lines(result: Result, columns?: number, folder = 'runs/x', details = false): string[] {
-  const text = summary(result, folder, { colour: false, columns, details });
+  const text = runSummary(result, folder, { colour: false, columns, details });
   expect(stripVTControlCharacters(text)).to.equal(text);
   return text.split('\n');
 }
@@ -227,11 +227,11 @@ describe('runSummary', () => {
 
   it('colours on request, and each verdict as it deserves', () => {
     const paint = (verdict: 'pass' | 'fail' | 'unknown'): string | undefined =>
-      summary({ ...PASS, verdict }, 'x', { colour: true, columns: 80 }).split('\n')[1];
+      runSummary({ ...PASS, verdict }, 'x', { colour: true, columns: 80 }).split('\n')[1];
     expect(paint('pass')).to.include('\u001B[32m');
     expect(paint('fail')).to.include('\u001B[31m');
     expect(paint('unknown')).to.include('\u001B[33m');
-    const text = summary(PASS, 'runs/x', { colour: true, columns: undefined });
+    const text = runSummary(PASS, 'runs/x', { colour: true, columns: undefined });
     expect(stripVTControlCharacters(text).split('\n')).to.deep.equal(lines(PASS));
   });
 

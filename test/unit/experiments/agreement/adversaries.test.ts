@@ -10,7 +10,7 @@ import { toYaml } from '../../../../pkg/experiments/config/resolved.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { idsOf } from '../../../support/plans.ts';
 import { experimentOf, simulate } from '../../../support/simulate.ts';
-import { planRun, drawnBy } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun, drawsOf } from '../../../../pkg/experiments/plan-run.ts';
 
 const six = { count: 6, inputs: [3, 0, 1, 2, 9, 5] };
 
@@ -74,7 +74,7 @@ describe('the adversaries of a plan', () => {
       { node: 'n4', afterSends: 6 },
     ];
     expect(plan.setup.plan.crashes).to.deep.equal(crashes);
-    const again = loadConfig({ file: 'x.yaml', text: toYaml(config, drawnBy(plan)) });
+    const again = loadConfig({ file: 'x.yaml', text: toYaml(config, drawsOf(plan)) });
     expect(again.faults.plan).to.deep.equal(crashes);
   });
 
@@ -89,7 +89,7 @@ describe('the adversaries of a plan', () => {
       agreement: { model: 'async-byzantine', f: 1 },
       faults,
     });
-    const again = loadConfig({ file: 'x.yaml', text: toYaml(config, drawnBy(planRun(config, 1))) });
+    const again = loadConfig({ file: 'x.yaml', text: toYaml(config, drawsOf(planRun(config, 1))) });
     expect(again.faults).to.deep.include(faults);
   });
 });

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { ArithmeticName } from '../../../../pkg/agreement/arithmetic.ts';
 import type { Fact } from '../../../../pkg/core/process.ts';
 import { agreementProgram } from '../../../../pkg/experiments/agreement/node-program.ts';
-import { localFace } from '../../../../pkg/runtime/public-types.ts';
+import { asLocalServices } from '../../../../pkg/runtime/public-types.ts';
 import { SimCluster } from '../../../support/sim-cluster.ts';
 import { planOf } from '../../../support/plans.ts';
 
@@ -13,11 +13,11 @@ function told(arithmetic: ArithmeticName, ...facts: readonly Fact[]): unknown[] 
   const node = cluster.start({ ip: '127.0.0.1', port: 0 });
   const plan = planOf({ inputs: [0, 0.5, 1], arithmetic });
   const status = agreementProgram({ plan }).status();
-  for (const [name, figure] of Object.entries(status.figures)) node.expose(name, figure);
+  for (const [name, figure] of Object.entries(status.fields)) node.expose(name, figure);
   for (const fact of facts) status.observe(fact);
   const answers: unknown[] = [];
   for (const key of ['round', 'value', 'spread']) {
-    localFace(node.local).status.get(key, (error, value) => answers.push(error ?? value));
+    asLocalServices(node.local).status.get(key, (error, value) => answers.push(error ?? value));
   }
   cluster.until(() => answers.length === 3);
   return answers;

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import { AgreementMonitor } from '../../../../pkg/experiments/agreement/run-monitor.ts';
-import type { Order } from '../../../../pkg/experiments/run-monitor.ts';
+import type { MonitorCommand } from '../../../../pkg/experiments/run-monitor.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { agreementConfig } from '../../../support/config.ts';
 import { planRun } from '../../../../pkg/experiments/plan-run.ts';
@@ -10,7 +10,7 @@ import { planRun } from '../../../../pkg/experiments/plan-run.ts';
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 
 /** What all are told when the oracle names round 0. */
-const STOP_IN_0: Order = {
+const STOP_IN_0: MonitorCommand = {
   fact: { kind: 'stop', round: 0 },
   command: 'stop',
   args: { round: 0 },
@@ -55,7 +55,7 @@ describe('AgreementMonitor', () => {
     const master = monitor('rounds');
     master.observe(record(n1, { kind: 'crash' }));
     expect(master.isCrashing(n1)).to.equal(true);
-    master.back(n1);
+    master.nodeRestarted(n1);
     expect(master.isCrashing(n1)).to.equal(false);
   });
 
@@ -71,7 +71,7 @@ describe('AgreementMonitor', () => {
     const master = monitor('master');
     master.observe(record(n1, round(0, 0)));
     master.observe(record(n1, { kind: 'exhausted' }));
-    master.died(n1, false);
+    master.nodeDied(n1, false);
     expect(master.observe(record(n2, round(0, 1)))).to.deep.equal(STOP_IN_0);
     expect([...master.unfinished]).to.deep.equal([n2]);
   });

@@ -104,7 +104,7 @@ describe('the plan of broadcast', () => {
     expect([...monitor.unfinished]).to.deep.equal([n1, n2]);
     monitor.observe(answer);
     expect([...monitor.unfinished]).to.deep.equal([n2]);
-    monitor.died(n2, false);
+    monitor.nodeDied(n2, false);
     expect([...monitor.unfinished]).to.deep.equal([]);
     expect(untilThen.plannedMs).to.equal(setup.plan.forMs);
     expect(monitor.conclusion).to.not.have.property('plannedMs');

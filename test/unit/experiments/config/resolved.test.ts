@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { resolve, toYaml } from '../../../../pkg/experiments/config/resolved.ts';
+import { resolveDraws, toYaml } from '../../../../pkg/experiments/config/resolved.ts';
 import { liarIds, nodePlaces } from '../../../../pkg/experiments/config/roster.ts';
 import { type AgreementConfig, inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
 import { agreementConfig, expectIssues, SMALL } from '../../../support/config.ts';
@@ -56,7 +56,7 @@ describe('toYaml', () => {
         schedule: [],
       };
       const again = load(toYaml(config, drawn), 'other.yaml');
-      expect(again).to.deep.equal(resolve(config, drawn));
+      expect(again).to.deep.equal(resolveDraws(config, drawn));
       expect(again.seed).to.equal(7);
       expect(inputsOf(again)).to.deep.equal(drawn.inputs);
       expect(again.faults.plan).to.deep.equal(drawn.crashes);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
-import { choices, schemasAt } from '../../../../pkg/experiments/config/describe.ts';
+import { discriminatorValues, schemasAt } from '../../../../pkg/experiments/config/describe.ts';
 import { expectRefused, scheduleText, type Issue } from '../../../support/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
@@ -178,7 +178,7 @@ describe('an entry of faults.schedule', () => {
   });
 
   it('may be every fault that the engines can do', () => {
-    const kinds = choices(schemasAt(['faults', 'schedule', 0, 'fault']));
+    const kinds = discriminatorValues(schemasAt(['faults', 'schedule', 0, 'fault']));
     expect(kinds).to.deep.equal(ACTION_KINDS);
   });
 });

@@ -2,10 +2,10 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { TOPOLOGIES } from '../../../../pkg/topology/spec.ts';
 import {
-  cutOf,
+  findCut,
   agreementGraphOf,
   topologyOf,
-  wiringOf,
+  graphFieldsOf,
 } from '../../../../pkg/experiments/agreement/wiring.ts';
 import { agreementConfig, complaints, expectRefused, type Issue } from '../../../support/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
@@ -67,7 +67,7 @@ describe('agreement.topology', () => {
     const yaml = '["n1 > n3", " n2<>n3 "]';
     const config = agreementConfig({ file: 'x.yaml', text: text(yaml, { count: 3, more: LABEL }) });
     expect(agreementGraphOf(config)).to.deep.equal([[2], [2], [1]]);
-    expect(wiringOf(config).speaksTo).to.deep.equal({ n1: ['n3'], n2: ['n3'], n3: ['n2'] });
+    expect(graphFieldsOf(config).speaksTo).to.deep.equal({ n1: ['n3'], n2: ['n3'], n3: ['n2'] });
   });
 
   it('reads arrows as people draw them, and pairs', () => {
@@ -108,7 +108,7 @@ describe('agreement.topology', () => {
       text: text('complete', { count: 100, f: 33 }),
     });
     const graph = agreementGraphOf(config)!;
-    expect(cutOf(graph, 33)).to.equal('none');
-    expect(wiringOf(config).propagation).to.equal(1);
+    expect(findCut(graph, 33)).to.equal('none');
+    expect(graphFieldsOf(config).propagation).to.equal(1);
   });
 });

@@ -89,9 +89,9 @@ describe('GossipMonitor', () => {
   it('waits for nodes that will restart, but not for dead ones', () => {
     const master = twoRumors('push');
     report(master, N1, 'publish');
-    expect(master.died(N3, true)).to.equal(undefined);
+    expect(master.nodeDied(N3, true)).to.equal(undefined);
     expect(waitedFor(master)).to.deep.equal(['n2', 'n3']);
-    master.died(N3, false);
+    master.nodeDied(N3, false);
     report(master, N2, 'crash', { afterSends: 1 });
     expect(waitedFor(master)).to.deep.equal([]);
     expect(master.faulty).to.equal(1);
@@ -107,8 +107,8 @@ describe('GossipMonitor', () => {
     report(master, N1, 'publish', { id: 'n1:1' });
     report(master, N2, 'deliver', { id: 'n1:1' });
     report(master, N3, 'deliver', { id: 'n1:1' });
-    master.died(N3, true);
-    master.back(N3);
+    master.nodeDied(N3, true);
+    master.nodeRestarted(N3);
     report(master, N3, 'deliver', { id: 'n1:1' });
     report(master, N2, 'publish', { id: 'n2:1' });
     report(master, N1, 'deliver', { id: 'n2:1' });
@@ -122,7 +122,7 @@ describe('GossipMonitor', () => {
     report(master, N2, 'crash', { afterSends: 1 });
     expect(master.isCrashing(N2)).to.equal(true);
     expect(master.isCrashing(N1)).to.equal(false);
-    expect(master.back(N2)).to.equal(undefined);
+    expect(master.nodeRestarted(N2)).to.equal(undefined);
     expect(master.isCrashing(N2)).to.equal(false);
   });
 

@@ -5,8 +5,8 @@ import type { Json } from '../../../../pkg/core/json.ts';
 import { DeadNodes } from '../../../../pkg/experiments/view/dead-nodes.ts';
 import { faultText } from '../../../../pkg/experiments/view/fault-text.ts';
 import { messagesFigure } from '../../../../pkg/experiments/view/messages.ts';
-import { stepsOf } from '../../../../pkg/experiments/view/steps.ts';
-import { bandsOf, placesOf } from '../../../../pkg/experiments/view/timeline.ts';
+import { roundEventsOf } from '../../../../pkg/experiments/view/steps.ts';
+import { bandsOf, indicesById } from '../../../../pkg/experiments/view/timeline.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
 
@@ -61,11 +61,11 @@ describe('a death in the report', () => {
     const records = [...before, gone, END];
     const figure = messagesFigure(records, {
       ids,
-      events: stepsOf(ids, records),
+      events: roundEventsOf(ids, records),
       matters: () => false,
       meaning: '',
     });
-    const [band] = bandsOf(records, placesOf(ids)).filter(({ role }) => role === 'dead');
+    const [band] = bandsOf(records, indicesById(ids)).filter(({ role }) => role === 'dead');
     return [band?.from, figure?.events.find(({ role }) => role === 'crash')?.atMs];
   };
 

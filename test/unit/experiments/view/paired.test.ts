@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import {
-  heardMessages,
+  inferMessages,
   pairMessages,
   type PairedMessage,
 } from '../../../../pkg/experiments/view/paired.ts';
@@ -86,6 +86,6 @@ describe('inferMessages', () => {
         },
         9,
       );
-    expect(linesOf(heardMessages(records))).to.deep.equal(['n2>n1 2..9']);
+    expect(linesOf(inferMessages(records))).to.deep.equal(['n2>n1 2..9']);
   });
 });

@@ -2,7 +2,7 @@ import { count } from '../../../../pkg/checkers/wording.ts';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { cut, number, wrap } from '../../../../pkg/experiments/view/text.ts';
+import { truncate, formatSignificant, wrap } from '../../../../pkg/experiments/view/text.ts';
 
 describe('formatSignificant', () => {
   const cases: readonly [value: number, want: string][] = [
@@ -25,12 +25,12 @@ describe('formatSignificant', () => {
     [Number.NaN, 'NaN'],
   ];
   for (const [value, want] of cases) {
-    it(`writes ${value} as ${want}`, () => expect(number(value)).to.equal(want));
+    it(`writes ${value} as ${want}`, () => expect(formatSignificant(value)).to.equal(want));
   }
 
   it('gives as many digits as are asked for', () => {
-    expect(number(0.123_456_789, 4)).to.equal('0.1235');
-    expect(number(123_456.789, 4)).to.equal('123500');
+    expect(formatSignificant(0.123_456_789, 4)).to.equal('0.1235');
+    expect(formatSignificant(123_456.789, 4)).to.equal('123500');
   });
 });
 
@@ -75,9 +75,9 @@ describe('wrap', () => {
 
 describe('truncate', () => {
   it('marks what it cuts off, and keeps to one line', () => {
-    expect(cut('  just fits', 11)).to.equal('  just fits');
-    expect(cut('  too long', 9)).to.equal('  too lo…');
-    expect(cut('a\n  b\nc', 80)).to.equal('a b c');
-    expect(cut('abc', 0)).to.equal('…');
+    expect(truncate('  just fits', 11)).to.equal('  just fits');
+    expect(truncate('  too long', 9)).to.equal('  too lo…');
+    expect(truncate('a\n  b\nc', 80)).to.equal('a b c');
+    expect(truncate('abc', 0)).to.equal('…');
   });
 });

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
 import { MassTable } from '../../../../pkg/gossip/averaging/mass-table.ts';
-import { Averaging, type AveragingMode } from '../../../../pkg/gossip/averaging/averaging.ts';
+import { GossipAveraging, type AveragingMode } from '../../../../pkg/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
@@ -11,7 +11,7 @@ import {
 import { Stepper, factsIn, sendsIn } from '../../../support/step.ts';
 
 function averaging(mode: AveragingMode, self = 'n1', value = 8) {
-  const process = new Averaging({
+  const process = new GossipAveraging({
     mode,
     self: nodeId(self),
     value,
@@ -75,7 +75,7 @@ describe('Averaging', () => {
   });
 
   it('goes on halving for ever without coming to 0 / 0', () => {
-    const process = new Averaging({
+    const process = new GossipAveraging({
       mode: 'push-sum',
       self: nodeId('n1'),
       value: 8,
@@ -91,7 +91,7 @@ describe('Averaging', () => {
   });
 
   it('has nobody to speak to when it is alone', () => {
-    const alone = new Averaging({
+    const alone = new GossipAveraging({
       mode: 'push-sum',
       self: nodeId('n1'),
       value: 3,
@@ -108,8 +108,8 @@ describe('Averaging', () => {
 
   it('shares table with others without a word', () => {
     const table = new MassTable(1);
-    const make = (self: string, value: number): Averaging =>
-      new Averaging({
+    const make = (self: string, value: number): GossipAveraging =>
+      new GossipAveraging({
         mode: 'push-pull',
         self: nodeId(self),
         value,

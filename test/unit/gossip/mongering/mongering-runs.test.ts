@@ -1,6 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { Mongering, parseMongeringMessage } from '../../../../pkg/gossip/mongering/mongering.ts';
+import {
+  RumorMongering,
+  parseMongeringMessage,
+} from '../../../../pkg/gossip/mongering/mongering.ts';
 import { GossipRig } from '../../../support/gossip.ts';
 
 const MODES = ['push', 'pull', 'push-pull'] as const;
@@ -17,7 +20,8 @@ describe('Mongering among simulated nodes', () => {
           n: 20,
           seed: 5,
           fanOut: { kind: 'fixed', peers: 2 },
-          make: (options) => new Mongering({ ...options, mode, stop, roundMs: 20, roundsMax: 15 }),
+          make: (options) =>
+            new RumorMongering({ ...options, mode, stop, roundMs: 20, roundsMax: 15 }),
           parse: parseMongeringMessage,
         });
         const rumors = rig.ids.slice(0, 5).map((id) => rig.publish(id));

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
 import {
-  Mongering,
+  RumorMongering,
   parseMongeringMessage,
   type MongeringMessage,
 } from '../../../../pkg/gossip/mongering/mongering.ts';
@@ -16,7 +16,7 @@ const ROUND_MS = 100;
 
 function mongering(settings: Partial<MongeringOptions> = {}): Stepper<MongeringMessage> {
   return new Stepper(
-    new Mongering({
+    new RumorMongering({
       self: IDS[0]!,
       origin: 'n1',
       peers: IDS,

@@ -2,14 +2,18 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
-import { Spec, parseSpecMessage, type SpecMessage } from '../../../../pkg/gossip/mongering/spec.ts';
+import {
+  SpecGossip,
+  parseSpecMessage,
+  type SpecMessage,
+} from '../../../../pkg/gossip/mongering/spec.ts';
 import { payloadBytes } from '../../../../pkg/gossip/payload.ts';
 import { Stepper, factsIn, sendsIn } from '../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);
 
-function spec(peers = 2): { node: Stepper<SpecMessage>; process: Spec } {
-  const process = new Spec({
+function spec(peers = 2): { node: Stepper<SpecMessage>; process: SpecGossip } {
+  const process = new SpecGossip({
     self: IDS[0]!,
     origin: 'n1.7',
     peers: IDS,

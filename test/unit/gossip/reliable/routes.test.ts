@@ -6,7 +6,7 @@ import { millis } from '../../../../pkg/core/ids.ts';
 import { CounterSet, SeenIds } from '../../../../pkg/gossip/reliable/seen.ts';
 import { namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
 import {
-  Reliable,
+  ReliableGossip,
   parseReliableMessage,
   type ReliableMessage,
 } from '../../../../pkg/gossip/reliable/reliable.ts';
@@ -57,7 +57,7 @@ const line = (settings: object = {}): GossipRig<ReliableMessage> =>
     seed: 1,
     parse: parseReliableMessage,
     make: (options) =>
-      new Reliable({
+      new ReliableGossip({
         ...options,
         settings: { receipts: false, lazyPeers: 0, syncMs: Infinity, ...settings },
         routes: (_, from) => {
@@ -74,7 +74,7 @@ const compared = (tells: boolean): number => {
   for (let i = 0; i < 40; i++) {
     rig.runFor(25);
     for (const { process } of rig.nodes.values()) {
-      if (tells && process instanceof Reliable) process.told(millis(rig.now));
+      if (tells && process instanceof ReliableGossip) process.onDigestSent(millis(rig.now));
     }
   }
   return rig.count('sync');

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { Random } from '../../../../pkg/core/random.ts';
 import type { AveragingProtocol } from '../../../../pkg/gossip/plan.ts';
 import { expectedShares } from '../../../../pkg/gossip/theory/averaging-on-graph.ts';
-import { expectedFactor } from '../../../../pkg/gossip/theory/averaging.ts';
+import { expectedVarianceFactor } from '../../../../pkg/gossip/theory/averaging.ts';
 import { buildTopology } from '../../../../pkg/topology/build.ts';
 import type { TopologySpec } from '../../../../pkg/topology/spec.ts';
 
@@ -49,7 +49,7 @@ describe('expectedShares', () => {
     for (const protocol of ['push-sum', 'push-pull'] as const) {
       const found = shares(protocol, { kind: 'complete' }, 150);
       const factor = ((found[20] ?? 0) / (found[5] ?? 1)) ** (1 / 15);
-      expect(factor).to.be.closeTo(expectedFactor(protocol), 0.01);
+      expect(factor).to.be.closeTo(expectedVarianceFactor(protocol), 0.01);
     }
   });
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { binomial, meanOf, tailBound } from '../../../../pkg/gossip/theory/distribution.ts';
-import { infectAndDie } from '../../../../pkg/gossip/theory/infect-and-die.ts';
+import { infectAndDieReach } from '../../../../pkg/gossip/theory/infect-and-die.ts';
 
 /** The distribution of the sum of so many draws, by definition. */
 function sumOf(distribution: readonly number[], times: number): number[] {
@@ -52,7 +52,7 @@ describe('the bound on the tail of a sum', () => {
   });
 
   it('is near the exact probability of a skewed distribution', () => {
-    const { nodes } = infectAndDie({ n: 10, fanOut: 3, loss: 0 });
+    const { nodes } = infectAndDieReach({ n: 10, fanOut: 3, loss: 0 });
     expect(tailBound(nodes, 1, 4)).within(nodes[4]!, 100 * nodes[4]!);
     expect(tailBound(nodes, 10, 40)).below(1e-30);
   });

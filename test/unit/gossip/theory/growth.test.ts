@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { binomial, meanOf } from '../../../../pkg/gossip/theory/distribution.ts';
 import {
-  chanceOf,
+  growthTailBound,
   hearingProbability,
   expectedGrowth,
   expectedRounds,
@@ -10,8 +10,8 @@ import {
   type MeasuredStep,
   type SpreadingModel,
 } from '../../../../pkg/gossip/theory/growth.ts';
-import { infectAndDie } from '../../../../pkg/gossip/theory/infect-and-die.ts';
-import { roundsToAll } from '../../../../pkg/gossip/theory/rounds.ts';
+import { infectAndDieReach } from '../../../../pkg/gossip/theory/infect-and-die.ts';
+import { roundsToInformAll } from '../../../../pkg/gossip/theory/rounds.ts';
 
 const SPEC: SpreadingModel = { mode: 'spec', n: 300, fanOut: 6, loss: 0.1 };
 
@@ -22,7 +22,7 @@ const steps = (...heard: readonly number[]): MeasuredStep[] =>
 describe('the growth of a rumor, step by step', () => {
   it('ends where the exact theory of spec does', () => {
     for (const fanOut of [4, 6, 8]) {
-      const { coverage } = infectAndDie({ ...SPEC, fanOut });
+      const { coverage } = infectAndDieReach({ ...SPEC, fanOut });
       const growth = expectedGrowth({ ...SPEC, fanOut }, SPEC.n);
       expect(growth.at(-1)! / SPEC.n, `fan-out ${fanOut}`).to.be.closeTo(coverage, 0.003);
     }
@@ -31,7 +31,7 @@ describe('the growth of a rumor, step by step', () => {
   it('takes as many rounds as the exact theory says, to less than one', () => {
     for (const mode of ['push', 'pull', 'push-pull'] as const) {
       for (const loss of [0, 0.2]) {
-        const exact = meanOf(roundsToAll({ mode, n: 300, loss }));
+        const exact = meanOf(roundsToInformAll({ mode, n: 300, loss }));
         const rounds = expectedRounds({ mode, n: 300, loss, fanOut: 1 }, 300);
         expect(rounds, `${mode}, loss ${loss}`).to.be.closeTo(exact, 1);
       }
@@ -64,9 +64,9 @@ describe('the growth of a rumor, step by step', () => {
   it('finds many small deviations to the same side unlikely, and to both sides not', () => {
     const mean = 299 * hearingProbability(SPEC, 20);
     const [more, less] = [Math.round(mean + 12), Math.round(mean - 12)];
-    expect(chanceOf(SPEC, steps(more))).to.be.above(0.1);
-    expect(chanceOf(SPEC, steps(...Array<number>(20).fill(more)))).to.be.below(1e-6);
+    expect(growthTailBound(SPEC, steps(more))).to.be.above(0.1);
+    expect(growthTailBound(SPEC, steps(...Array<number>(20).fill(more)))).to.be.below(1e-6);
     const both = Array.from({ length: 20 }, (_, i) => (i % 2 === 0 ? more : less));
-    expect(chanceOf(SPEC, steps(...both))).to.be.above(0.1);
+    expect(growthTailBound(SPEC, steps(...both))).to.be.above(0.1);
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Flight } from '../../../../pkg/lab/play/flights.ts';
-import { play, type Played, type PlayOptions } from '../../../../pkg/lab/play/play.ts';
+import { play, type PlayedRun, type PlayOptions } from '../../../../pkg/lab/play/play.ts';
 import { experimentOf } from '../../../support/simulate.ts';
 
 const EXPERIMENT = experimentOf({
@@ -10,11 +10,11 @@ const EXPERIMENT = experimentOf({
   network: { delayMs: { min: 5, max: 50 } },
 });
 
-const run = (hurried: PlayOptions['hurried'] = []): Promise<Played> =>
+const run = (hurried: PlayOptions['hurried'] = []): Promise<PlayedRun> =>
   play(EXPERIMENT, { seed: 1, hurried });
 
 /** The messages in flight after a step. */
-const waitingAt = ({ flights }: Played, atMs: number): readonly Flight[] =>
+const waitingAt = ({ flights }: PlayedRun, atMs: number): readonly Flight[] =>
   flights.filter(({ sentMs, receivedMs }) => sentMs <= atMs && (receivedMs ?? Infinity) > atMs);
 
 describe('messages on their way', () => {

@@ -6,7 +6,7 @@ import { AGREEMENT_CHECKS } from '../../../../pkg/experiments/agreement/checks/r
 import { AgreementHistory } from '../../../../pkg/experiments/agreement/checks/history.ts';
 import { MASTER, nodeId } from '../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../pkg/core/json.ts';
-import { explain } from '../../../../pkg/experiments/agreement/search/explain.ts';
+import { explainFinding } from '../../../../pkg/experiments/agreement/search/explain.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { experiment } from '../../../support/search.ts';
 import { planRun } from '../../../../pkg/experiments/plan-run.ts';
@@ -47,7 +47,7 @@ function explained(check: string, ...facts: readonly Told[]): string {
   const history = historyOf(facts);
   const finding = findingsOf(AGREEMENT_CHECKS, history).find(({ name }) => name === check);
   if (finding?.verdict !== 'fail') throw new Error(`${check} does not fail`);
-  return explain(history, finding);
+  return explainFinding(history, finding);
 }
 
 /** Of two that decide 0.125 and 0.875, while n3 tells one of them 0.02 and the other this. */
@@ -116,7 +116,7 @@ describe('explain', () => {
   it('repeats the finding where there is nothing to add', () => {
     for (const name of ['integrity', 'termination']) {
       const finding = { name, verdict: 'fail', detail: 'n1 decided twice.' } as const;
-      expect(explain(historyOf([]), finding)).to.equal(finding.detail);
+      expect(explainFinding(historyOf([]), finding)).to.equal(finding.detail);
     }
   });
 });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Message } from '../../../../pkg/maelstrom/message.ts';
-import { jsonText, type Json } from '../../../../pkg/maelstrom/json.ts';
+import { jsonText, type BigJson } from '../../../../pkg/maelstrom/json.ts';
 import { jsonListOf, jsonObjectOf } from '../../../../pkg/maelstrom/workbench/checkers/values.ts';
 import { parseNodeLine } from '../../../../pkg/maelstrom/workbench/node-line.ts';
 import { blame } from '../../../../pkg/maelstrom/workbench/report/blame.ts';
@@ -152,7 +152,7 @@ function judged(workload: string, program: NodeProgram) {
 }
 
 /** As many languages write a whole number that is no integer: `12.0`. */
-function double(value: Json): string {
+function double(value: BigJson): string {
   return value === null ? 'null' : `${jsonText(value)}.0`;
 }
 
@@ -178,7 +178,7 @@ describe('a whole number with a fraction', () => {
   });
 
   it('is another element than the integer', () => {
-    const seen: Json[] = [];
+    const seen: BigJson[] = [];
     const program = answering(({ type, element = null }) => {
       if (type === 'add') seen.push(element);
       return `"type":"${type}_ok"${type === 'read' ? `,"value":[${seen.map(double).join()}]` : ''}`;
@@ -189,12 +189,14 @@ describe('a whole number with a fraction', () => {
   });
 
   it('may be written in transactions, as Maelstrom takes both writes and reads from the reply', () => {
-    const values = new Map<Json, Json>();
+    const values = new Map<BigJson, BigJson>();
     const program = answering(({ txn }) => {
-      const steps = (txn as readonly (readonly [string, Json, Json])[]).map(([f, key, value]) => {
-        if (f === 'w') values.set(key, value);
-        return `["${f}",${double(key)},${double(values.get(key) ?? null)}]`;
-      });
+      const steps = (txn as readonly (readonly [string, BigJson, BigJson])[]).map(
+        ([f, key, value]) => {
+          if (f === 'w') values.set(key, value);
+          return `["${f}",${double(key)},${double(values.get(key) ?? null)}]`;
+        },
+      );
       return `"type":"txn_ok","txn":[${steps.join()}]`;
     });
     const { valid, told } = judged('txn-rw-register', program);
@@ -246,13 +248,13 @@ describe('a reply to a client', () => {
 });
 
 /** A right store of registers or lists, but for how it answers. */
-function store(answer: (step: readonly Json[], value: Json) => Json): NodeProgram {
-  const values = new Map<Json, Json>();
+function store(answer: (step: readonly BigJson[], value: BigJson) => BigJson): NodeProgram {
+  const values = new Map<BigJson, BigJson>();
   return (node) => (message) => {
-    const txn = (message.body['txn'] as readonly (readonly Json[])[]).map((step) => {
+    const txn = (message.body['txn'] as readonly (readonly BigJson[])[]).map((step) => {
       const [f, key = null, value = null] = step;
       const before = values.get(key) ?? null;
-      if (f === 'append') values.set(key, [...((before ?? []) as readonly Json[]), value]);
+      if (f === 'append') values.set(key, [...((before ?? []) as readonly BigJson[]), value]);
       if (f === 'w') values.set(key, value);
       return f === 'r' ? answer(step, before) : step;
     });

@@ -1,11 +1,11 @@
 /** The errors of the workload `kafka` that concern whole logs. Source: `jepsen.tests.kafka`. */
-import type { Integer, Json, JsonObject } from '../../../json.ts';
+import type { Integer, BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
 import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
 
 /** Different messages at the same offset. */
-export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly JsonObject[] {
+export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
   return [...orders].flatMap(({ key, slots }) =>
     slots.flatMap(({ offset, messages }, index) =>
       messages.length > 1 ? [{ key, offset, index, values: messages }] : [],
@@ -14,9 +14,9 @@ export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly JsonOb
 }
 
 /** The same message at different offsets. */
-export function duplicateMessages(orders: Iterable<LogOrder>): readonly JsonObject[] {
+export function duplicateMessages(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
   return [...orders].flatMap(({ key, slots }) => {
-    const offsets = new Map<ValueKey, { readonly value: Json; readonly at: Integer[] }>();
+    const offsets = new Map<ValueKey, { readonly value: BigJson; readonly at: Integer[] }>();
     for (const { offset, messages } of slots) {
       for (const value of messages) {
         const entry = offsets.get(jsonKeyOf(value)) ?? { value, at: [] };
@@ -32,11 +32,11 @@ export function duplicateMessages(orders: Iterable<LogOrder>): readonly JsonObje
 
 /** Polled messages whose send certainly failed (`aborted`), or that were never sent (`garbage`). */
 export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
-  readonly aborted: readonly JsonObject[];
-  readonly garbage: readonly JsonObject[];
+  readonly aborted: readonly BigJsonObject[];
+  readonly garbage: readonly BigJsonObject[];
 } {
-  const aborted: JsonObject[] = [];
-  const garbage: JsonObject[] = [];
+  const aborted: BigJsonObject[] = [];
+  const garbage: BigJsonObject[] = [];
   for (const poll of polls) {
     for (const [key, entries] of poll.logs) {
       for (const { offset, message: value } of entries) {
@@ -57,10 +57,10 @@ export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
 export function lostWrites(
   ops: LogOps,
   orders: ReadonlyMap<string, LogOrder>,
-): readonly JsonObject[] {
+): readonly BigJsonObject[] {
   return [...orders.values()].flatMap(({ key, slots }) => {
     const first = new Map<ValueKey, number>();
-    const last = new Map<ValueKey, { readonly message: Json; readonly index: number }>();
+    const last = new Map<ValueKey, { readonly message: BigJson; readonly index: number }>();
     for (const [index, { messages }] of slots.entries()) {
       for (const message of messages) {
         if (!first.has(jsonKeyOf(message))) first.set(jsonKeyOf(message), index);
@@ -88,8 +88,8 @@ function furthestRead(
   { polls }: LogOps,
   key: string,
   indices: ReadonlyMap<ValueKey, number>,
-): { readonly index: number; readonly poll: Poll; readonly message: Json } | undefined {
-  let furthest: { index: number; poll: Poll; message: Json } | undefined;
+): { readonly index: number; readonly poll: Poll; readonly message: BigJson } | undefined {
+  let furthest: { index: number; poll: Poll; message: BigJson } | undefined;
   for (const poll of polls) {
     for (const { message } of poll.logs.get(key) ?? []) {
       const index = indices.get(jsonKeyOf(message));
@@ -104,8 +104,8 @@ function furthestRead(
 const LISTED_MAX = 32;
 
 /** Acknowledged messages that no poll has returned by the end; undefined if there are none. */
-export function unseenMessages({ sends, wasRead }: LogOps): JsonObject | undefined {
-  const unseen = new Map<string, Json[]>();
+export function unseenMessages({ sends, wasRead }: LogOps): BigJsonObject | undefined {
+  const unseen = new Map<string, BigJson[]>();
   for (const { op, key, message } of sends) {
     if (op.type !== 'ok' || wasRead(key, message)) continue;
     const messages = unseen.get(key) ?? [];

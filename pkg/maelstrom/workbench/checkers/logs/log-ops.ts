@@ -1,5 +1,5 @@
 /** The sends and polls of a history, prepared for the checks of logs. Source: `jepsen.tests.kafka`. */
-import { isInteger, type Integer, type Json } from '../../../json.ts';
+import { isInteger, type Integer, type BigJson } from '../../../json.ts';
 import type { OperationHistory, Op, ProcessId } from '../../history.ts';
 import {
   jsonKeyOf,
@@ -14,7 +14,7 @@ import {
 export interface LogSend {
   readonly op: Op;
   readonly key: string;
-  readonly message: Json;
+  readonly message: BigJson;
   readonly offset: Integer | undefined;
 }
 
@@ -26,15 +26,15 @@ export interface Poll {
 
 export interface LogEntry {
   readonly offset: Integer;
-  readonly message: Json;
+  readonly message: BigJson;
 }
 
 export interface LogOps {
   readonly sends: readonly LogSend[];
   readonly polls: readonly Poll[];
-  readonly findSend: (key: string, message: Json) => LogSend | undefined;
+  readonly findSend: (key: string, message: BigJson) => LogSend | undefined;
   /** Whether any poll returned the message. */
-  readonly wasRead: (key: string, message: Json) => boolean;
+  readonly wasRead: (key: string, message: BigJson) => boolean;
 }
 
 export function logOpsOf(history: OperationHistory): LogOps {
@@ -79,12 +79,12 @@ function pollOf(op: Op): Poll {
   return { op, logs: new Map(logs) };
 }
 
-function entryOf(pair: Json): readonly LogEntry[] {
+function entryOf(pair: BigJson): readonly LogEntry[] {
   const [offset, message = null] = jsonListOf(pair);
   return isInteger(offset) ? [{ offset, message }] : [];
 }
 
-function messageKeyOf(key: string, message: Json): ValueKey {
+function messageKeyOf(key: string, message: BigJson): ValueKey {
   return `${key} ${jsonKeyOf(message)}`;
 }
 
@@ -92,7 +92,7 @@ function messageKeyOf(key: string, message: Json): ValueKey {
 const CONTEXT_ENTRIES = 3;
 
 /** An excerpt of a poll: one key, and the entries around a message. */
-export function pollExcerpt({ op, logs }: Poll, key: string, message: Json): Json {
+export function pollExcerpt({ op, logs }: Poll, key: string, message: BigJson): BigJson {
   const entries = logs.get(key) ?? [];
   const at = entries.findIndex((entry) => jsonKeyOf(entry.message) === jsonKeyOf(message));
   const excerpt = entries.slice(

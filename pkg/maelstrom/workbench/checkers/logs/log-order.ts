@@ -2,7 +2,7 @@
  * The order of messages in each log, as far as sends and polls reveal it. Source:
  * `jepsen.tests.kafka/version-orders`.
  */
-import { compareNumbers, type Integer, type Json } from '../../../json.ts';
+import { compareNumbers, type Integer, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, type ValueKey } from '../values.ts';
 import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 
@@ -13,20 +13,20 @@ import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 export interface LogOrder {
   readonly key: string;
   /** For each index, the offset and all messages reported there. There should be only one. */
-  readonly slots: readonly { readonly offset: Integer; readonly messages: readonly Json[] }[];
+  readonly slots: readonly { readonly offset: Integer; readonly messages: readonly BigJson[] }[];
   /** The index of a message; the last one if it has several. */
-  readonly indexOf: (message: Json) => number | undefined;
+  readonly indexOf: (message: BigJson) => number | undefined;
   /** The message at an index. */
-  readonly messageAt: (index: number) => Json;
+  readonly messageAt: (index: number) => BigJson;
 }
 
 /** Computed from all acknowledged and all polled messages. */
 export function logOrdersOf(ops: LogOps): ReadonlyMap<string, LogOrder> {
-  const logs = new Map<string, Map<Integer, Map<ValueKey, Json>>>();
+  const logs = new Map<string, Map<Integer, Map<ValueKey, BigJson>>>();
   const record = (key: string, { offset, message }: LogEntry): void => {
-    const log = logs.get(key) ?? new Map<Integer, Map<ValueKey, Json>>();
+    const log = logs.get(key) ?? new Map<Integer, Map<ValueKey, BigJson>>();
     logs.set(key, log);
-    const messages = log.get(offset) ?? new Map<ValueKey, Json>();
+    const messages = log.get(offset) ?? new Map<ValueKey, BigJson>();
     log.set(offset, messages);
     messages.set(jsonKeyOf(message), message);
   };
@@ -40,11 +40,11 @@ export function logOrdersOf(ops: LogOps): ReadonlyMap<string, LogOrder> {
   return new Map([...logs].map(([key, log]) => [key, orderOf(key, log)]));
 }
 
-function orderOf(key: string, log: ReadonlyMap<Integer, ReadonlyMap<ValueKey, Json>>): LogOrder {
+function orderOf(key: string, log: ReadonlyMap<Integer, ReadonlyMap<ValueKey, BigJson>>): LogOrder {
   const slots = [...log]
     .toSorted(([a], [b]) => compareNumbers(a, b))
     .map(([offset, messages]) => ({ offset, messages: [...messages.values()] }));
-  const messageAt = (index: number): Json => slots[index]?.messages[0] ?? null;
+  const messageAt = (index: number): BigJson => slots[index]?.messages[0] ?? null;
   const indices = new Map(slots.map((_, index) => [jsonKeyOf(messageAt(index)), index] as const));
   return { key, slots, indexOf: (message) => indices.get(jsonKeyOf(message)), messageAt };
 }

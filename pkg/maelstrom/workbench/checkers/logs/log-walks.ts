@@ -2,7 +2,7 @@
  * Checks that each client reads and writes the logs without going back and without skipping messages. Source:
  * `jepsen.tests.kafka`, `int-poll-skip`, `poll-skip`, `nonmonotonic-poll`, `nonmonotonic-send`.
  */
-import type { Json, JsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import type { OperationHistory, Op } from '../../history.ts';
 import { jsonListOf, opToJson } from '../values.ts';
 import { opsByProcess, pollExcerpt, type LogOps, type Poll, type LogSend } from './log-ops.ts';
@@ -10,8 +10,8 @@ import type { LogOrder } from './log-order.ts';
 
 /** Steps that skip messages, and steps that do not go forward. */
 interface OrderErrors {
-  readonly skips: readonly JsonObject[];
-  readonly nonmonotonic: readonly JsonObject[];
+  readonly skips: readonly BigJsonObject[];
+  readonly nonmonotonic: readonly BigJsonObject[];
 }
 
 type Orders = ReadonlyMap<string, LogOrder>;
@@ -74,7 +74,7 @@ export function nonmonotonicSends(
   history: OperationHistory,
   { sends }: LogOps,
   orders: Orders,
-): readonly JsonObject[] {
+): readonly BigJsonObject[] {
   const checker = new OrderChecker(orders);
   const sendOf = new Map(sends.map((send) => [send.op, send] as const));
   for (const ops of opsByProcess(history)) {
@@ -85,7 +85,7 @@ export function nonmonotonicSends(
       if (send === undefined || op.type === 'fail') continue;
       const before = last.get(send.key);
       if (before !== undefined) {
-        const evidence = (): JsonObject => ({ ops: [opToJson(before.op), opToJson(op)] });
+        const evidence = (): BigJsonObject => ({ ops: [opToJson(before.op), opToJson(op)] });
         checker.checkStep(send.key, before.message, send.message, evidence);
       }
       last.set(send.key, send);
@@ -95,8 +95,8 @@ export function nonmonotonicSends(
 }
 
 class OrderChecker implements OrderErrors {
-  readonly skips: JsonObject[] = [];
-  readonly nonmonotonic: JsonObject[] = [];
+  readonly skips: BigJsonObject[] = [];
+  readonly nonmonotonic: BigJsonObject[] = [];
   readonly #orders: Orders;
 
   constructor(orders: Orders) {
@@ -104,7 +104,7 @@ class OrderChecker implements OrderErrors {
   }
 
   /** Checks a step between two messages of a log. Messages without a known index are ignored. */
-  checkStep(key: string, from: Json, to: Json, evidence: () => JsonObject): void {
+  checkStep(key: string, from: BigJson, to: BigJson, evidence: () => BigJsonObject): void {
     const order = this.#orders.get(key);
     const [before, after] = [order?.indexOf(from), order?.indexOf(to)];
     if (order === undefined || before === undefined || after === undefined) return;

@@ -1,5 +1,5 @@
 /** A lower bound for how far polls were behind. Source: `jepsen.tests.kafka/realtime-lag`. */
-import { maxInteger, type Integer, type JsonObject } from '../../../json.ts';
+import { maxInteger, type Integer, type BigJsonObject } from '../../../json.ts';
 import { callsOf, type OperationHistory, type ProcessId } from '../../history.ts';
 import { jsonListOf } from '../values.ts';
 import type { LogEntry, LogOps } from './log-ops.ts';
@@ -14,11 +14,11 @@ interface KnownOffset {
  * The poll that was furthest behind. Its lag is how long, in seconds, the first offset that its process has not read
  * had been known to exist when the poll began. All fields are 0 if no poll was behind.
  */
-export function worstRealtimeLag(history: OperationHistory, ops: LogOps): JsonObject {
+export function worstRealtimeLag(history: OperationHistory, ops: LogOps): BigJsonObject {
   const known = knownOffsets(ops);
   const polls = new Map(ops.polls.map((poll) => [poll.op.index, poll] as const));
   const positions = new Map<ProcessId, Map<string, Integer>>();
-  let worst: JsonObject = { time: 0, lag: 0 };
+  let worst: BigJsonObject = { time: 0, lag: 0 };
   let worstNs = 0;
   const byEnd = callsOf(history).toSorted(
     (a, b) => (a.completion?.index ?? Infinity) - (b.completion?.index ?? Infinity),

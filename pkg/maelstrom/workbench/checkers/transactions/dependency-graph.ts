@@ -2,7 +2,7 @@
  * The dependencies between transactions, with reasons: Adya's direct serialization graph, extended by the
  * orders of processes and of real time (A. Adya, "Weak Consistency", 1999, section 3.1).
  */
-import type { Json } from '../../../json.ts';
+import type { BigJson } from '../../../json.ts';
 
 /**
  * The relation of an edge from T1 to T2. `ww`: T2 overwrote what T1 wrote. `wr`: T2 read what T1 wrote. `rw`:
@@ -13,11 +13,11 @@ export type Relation = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 /** The relation of an edge, and the versions that cause it. `process` and `realtime` edges have no versions. */
 export interface EdgeReason {
   readonly relation: Relation;
-  readonly key?: Json;
+  readonly key?: BigJson;
   /** The version that T1 wrote or read; null: the initial one. */
-  readonly value?: Json;
+  readonly value?: BigJson;
   /** The version that T2 wrote, for `ww` and `rw`. */
-  readonly next?: Json;
+  readonly next?: BigJson;
 }
 
 /** The edges from each node, by target node and relation. Only the first reason is stored. */

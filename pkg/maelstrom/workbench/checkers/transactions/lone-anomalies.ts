@@ -1,11 +1,11 @@
 /** Anomalies of both lists and registers that can be detected without a graph. Source: `elle.txn`. */
-import type { Json, JsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
 import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
 
 /** One case of an anomaly: the data for the result, and its explanation in words. */
 export interface AnomalyCase {
-  readonly details: JsonObject;
+  readonly details: BigJsonObject;
   readonly explanation: string;
 }
 
@@ -14,7 +14,7 @@ export interface AnomalyCase {
  * lost. Source: `elle.txn/lost-update-cases`; Adya's H-lu.
  */
 export function lostUpdates(transactions: readonly Transaction[]): readonly AnomalyCase[] {
-  const updates = new KeyValueIndex<{ key: Json; value: Json; by: Transaction[] }>();
+  const updates = new KeyValueIndex<{ key: BigJson; value: BigJson; by: Transaction[] }>();
   for (const transaction of transactions) {
     if (transaction.type !== 'ok') continue;
     for (const { key, value } of readsBeforeWrites(transaction)) {
@@ -79,7 +79,7 @@ export function unexpectedSteps(transactions: readonly Transaction[]): readonly 
   });
 }
 
-function functionOfStep(step: Json | undefined): ValueKey {
+function functionOfStep(step: BigJson | undefined): ValueKey {
   return jsonKeyOf(jsonListOf(step)[0] ?? null);
 }
 
@@ -88,7 +88,7 @@ export function readCase(
   transaction: Transaction,
   { key, value }: MicroOp,
   explanation: string,
-  more: JsonObject = {},
+  more: BigJsonObject = {},
 ): AnomalyCase {
   return {
     details: { op: opToJson(transaction.op), mop: ['r', key, value], ...more },

@@ -2,7 +2,7 @@
  * The result of a check of transactions: anomalies by name, with a description of each cycle. Also adds process
  * order and real-time order to the graph.
  */
-import type { Json, JsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import type { CheckResult } from '../../verdict.ts';
 import { opToJson } from '../values.ts';
 import type { Anomaly } from './anomalies.ts';
@@ -67,13 +67,13 @@ export function transactionResult(
 function anomaliesToJson(
   types: readonly Anomaly[],
   anomalies: ReadonlyMap<Anomaly, readonly AnomalyCase[]>,
-): JsonObject {
+): BigJsonObject {
   return Object.fromEntries(
     types.map((type) => [
       type,
       (anomalies.get(type) ?? [])
         .slice(0, CASES_MAX)
-        .map(({ details, explanation }): Json => ({ explanation, ...details })),
+        .map(({ details, explanation }): BigJson => ({ explanation, ...details })),
     ]),
   );
 }

@@ -1,14 +1,14 @@
 /** Transactions in the form that the checkers use: the parsed `txn` operations of a history. */
-import type { Json } from '../../../json.ts';
+import type { BigJson } from '../../../json.ts';
 import { callsOf, type OperationHistory, type Op } from '../../history.ts';
 import { jsonKeyOf, jsonListOf, type ValueKey } from '../values.ts';
 
 /** One step of a transaction. A write is `append` or `w`. */
 export interface MicroOp {
   readonly isRead: boolean;
-  readonly key: Json;
+  readonly key: BigJson;
   /** The value written or read; null if the read has no reply. */
-  readonly value: Json;
+  readonly value: BigJson;
 }
 
 export interface Transaction {
@@ -22,7 +22,7 @@ export interface Transaction {
   readonly invoked: number;
   readonly completed: number | undefined;
   /** The steps in the request. */
-  readonly requested: readonly Json[];
+  readonly requested: readonly BigJson[];
   readonly microOps: readonly MicroOp[];
 }
 
@@ -42,7 +42,7 @@ export function transactionsOf(history: OperationHistory): readonly Transaction[
 }
 
 /** Written values are taken from the request, and read values from the reply. */
-function parseMicroOp(requested: Json, answered: Json | undefined): MicroOp {
+function parseMicroOp(requested: BigJson, answered: BigJson | undefined): MicroOp {
   const [f, key = null, written = null] = jsonListOf(requested);
   const [, , read = null] = jsonListOf(answered);
   return { isRead: f === 'r', key, value: f === 'r' ? read : written };
@@ -52,11 +52,11 @@ function parseMicroOp(requested: Json, answered: Json | undefined): MicroOp {
 export class KeyValueIndex<T> {
   readonly #keys = new Map<ValueKey, Map<ValueKey, T>>();
 
-  get(key: Json, value: Json): T | undefined {
+  get(key: BigJson, value: BigJson): T | undefined {
     return this.#keys.get(jsonKeyOf(key))?.get(jsonKeyOf(value));
   }
 
-  set(key: Json, value: Json, entry: T): void {
+  set(key: BigJson, value: BigJson, entry: T): void {
     const values = this.#keys.get(jsonKeyOf(key)) ?? new Map<ValueKey, T>();
     this.#keys.set(jsonKeyOf(key), values);
     values.set(jsonKeyOf(value), entry);
@@ -84,7 +84,7 @@ export function intermediateWritesIn(
 ): KeyValueIndex<Transaction> {
   const intermediate = new KeyValueIndex<Transaction>();
   for (const transaction of transactions) {
-    const last = new Map<ValueKey, Json>();
+    const last = new Map<ValueKey, BigJson>();
     for (const { isRead, key, value } of transaction.microOps) {
       if (isRead) continue;
       const overwritten = last.get(jsonKeyOf(key));

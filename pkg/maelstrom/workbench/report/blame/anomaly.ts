@@ -1,5 +1,5 @@
 /** For transactions: describes the worst anomaly, with the transactions that cause it. */
-import type { JsonObject } from '../../../json.ts';
+import type { BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
@@ -78,7 +78,7 @@ function severityRank(name: string): number {
 }
 
 /** The positions of the transactions in a case, without duplicates. */
-function indicesIn(found: JsonObject): readonly number[] {
+function indicesIn(found: BigJsonObject): readonly number[] {
   const quoted = [
     ...jsonListOf(found['cycle']),
     ...jsonListOf(found['txns']),

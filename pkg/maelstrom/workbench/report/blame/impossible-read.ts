@@ -1,5 +1,5 @@
 /** For registers: the operation that cannot be linearized, and the writes that it contradicts. */
-import type { Json, JsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import {
   jsonKeyOf,
   jsonListOf,
@@ -72,7 +72,7 @@ export function explainImpossibleOperation(context: BlameContext): Explanation |
   };
 }
 
-function describeClaim(f: string, key: Json, found: Json): string {
+function describeClaim(f: string, key: BigJson, found: BigJson): string {
   const register = `key ${nilOrJson(key)}`;
   return f === 'read'
     ? `${register} is ${nilOrJson(found)}`
@@ -81,7 +81,7 @@ function describeClaim(f: string, key: Json, found: Json): string {
 
 /** Another sentence that explains the contradiction, or an empty text. */
 function describeContradiction(
-  found: Json,
+  found: BigJson,
   writer: HistoryCall | undefined,
   overwriter: HistoryCall | undefined,
 ): string {
@@ -106,7 +106,7 @@ function hasFailed({ completion }: HistoryCall): boolean {
 }
 
 /** Whether the operation is a write or a cas that sets the register to this value. */
-function writesValue({ invoke }: HistoryCall, value: Json): boolean {
+function writesValue({ invoke }: HistoryCall, value: BigJson): boolean {
   const [, argument = null] = jsonListOf(invoke.value);
   if (invoke.f === 'write') return jsonKeyOf(argument) === jsonKeyOf(value);
   return invoke.f === 'cas' && jsonKeyOf(jsonListOf(argument)[1] ?? null) === jsonKeyOf(value);
@@ -127,7 +127,7 @@ function staleMessagesSection(
   journal: MessageJournal,
   { invoke, completion }: HistoryCall,
   overwriter: HistoryCall | undefined,
-  found: Json,
+  found: BigJson,
 ): readonly string[] {
   const [from, until] = [overwriter?.invoke.time ?? Infinity, completion?.time ?? 0];
   const received = fatesOf(
@@ -144,7 +144,7 @@ function staleMessagesSection(
   ];
 }
 
-function concurrentSection(result: JsonObject): readonly string[] {
+function concurrentSection(result: BigJsonObject): readonly string[] {
   const concurrent = jsonListOf(result['concurrent']).slice(0, CONCURRENT_MAX).map(jsonObjectOf);
   if (concurrent.length === 0) return [];
   return [
@@ -156,6 +156,6 @@ function concurrentSection(result: JsonObject): readonly string[] {
   ];
 }
 
-function indexOf(op: Json | undefined): number {
+function indexOf(op: BigJson | undefined): number {
   return Number(jsonObjectOf(op)['index'] ?? Infinity);
 }

@@ -1,5 +1,5 @@
 /** For kafka: describes the worst error, with the operations that show it. */
-import { jsonText, type Json, type JsonObject } from '../../../json.ts';
+import { jsonText, type BigJson, type BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { countText, joinWithAnd } from '../names.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
@@ -7,7 +7,7 @@ import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 /** The worst first. Each entry describes one type of error, with the fields of the checker. */
 const DESCRIBERS: readonly (readonly [
   type: string,
-  tell: (error: JsonObject, context: BlameContext) => string,
+  tell: (error: BigJsonObject, context: BlameContext) => string,
 ])[] = [
   [
     'inconsistent-offsets',
@@ -99,7 +99,7 @@ function explainUnseen({ history, results }: BlameContext): Explanation | undefi
   };
 }
 
-function describeOperations(error: JsonObject, { history }: BlameContext): readonly string[] {
+function describeOperations(error: BigJsonObject, { history }: BlameContext): readonly string[] {
   const quoted = [
     error['writer'],
     error['max-read'],
@@ -115,19 +115,19 @@ function describeOperations(error: JsonObject, { history }: BlameContext): reado
   });
 }
 
-function describeWriter(error: JsonObject, { history }: BlameContext): string {
+function describeWriter(error: BigJsonObject, { history }: BlameContext): string {
   const writer = history[Number(jsonObjectOf(error['writer'])['index'] ?? -1)];
   return writer?.node === undefined ? '' : ` by ${writer.node}`;
 }
 
-function describePair(error: JsonObject): string {
+function describePair(error: BigJsonObject): string {
   return jsonListOf(error['values']).map(format).join(' to ');
 }
 
-function describeSkipped(error: JsonObject): string {
+function describeSkipped(error: BigJsonObject): string {
   return joinWithAnd(jsonListOf(error['skipped']).slice(0, 5).map(format));
 }
 
-function format(value: Json | undefined): string {
+function format(value: BigJson | undefined): string {
   return jsonText(value ?? null);
 }

@@ -1,5 +1,5 @@
 /** For broadcast and g-set: which value was lost, which nodes lack it, and where it stopped spreading. */
-import { Double, jsonText, type Json } from '../../../json.ts';
+import { Double, jsonText, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf } from '../../checkers/values.ts';
 import type { Op } from '../../history.ts';
 import { compareNames, countText, joinWithAnd } from '../names.ts';
@@ -100,12 +100,12 @@ function lastReads(history: BlameContext['history']): readonly Op[] {
   return [...last.values()].toSorted((a, b) => compareNames(a.node ?? '', b.node ?? ''));
 }
 
-function readContains({ value }: Op, element: Json): boolean {
+function readContains({ value }: Op, element: BigJson): boolean {
   return jsonListOf(value).some((other) => jsonKeyOf(other) === jsonKeyOf(element));
 }
 
 /** A sentence if the node has the value, but writes it with a fraction (`12.0` for 12); otherwise undefined. */
-function describeDouble({ node, value }: Op, element: Json): string | undefined {
+function describeDouble({ node, value }: Op, element: BigJson): string | undefined {
   if (typeof element !== 'number') return undefined;
   const double = String(new Double(element));
   const found = jsonListOf(value).some(

@@ -2,7 +2,7 @@
  * Explains the errors that any workload can have: nodes that exited, sent invalid messages, did not reply, or failed
  * too often.
  */
-import type { Json, JsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { callsOf } from '../../history.ts';
 import type { MessageJournal, JournalEvent } from '../../journal.ts';
@@ -24,7 +24,7 @@ const CONTEXT_MESSAGES = 6;
  * A node that ended by itself, or could not be started: the error of the run, and the node's last messages.
  */
 export function explainBrokenRun(
-  error: Json | undefined,
+  error: BigJson | undefined,
   journal: MessageJournal,
 ): Explanation | undefined {
   if (typeof error !== 'string') return undefined;
@@ -44,10 +44,10 @@ export function explainBrokenRun(
 }
 
 /** Protocol violations by node, as the runner has recorded them. */
-export function explainOddities(nodes: Json | undefined): readonly Explanation[] {
+export function explainOddities(nodes: BigJson | undefined): readonly Explanation[] {
   return Object.entries(jsonObjectOf(nodes)).flatMap(([node, kinds]) =>
     Object.entries(jsonObjectOf(kinds)).map(([kind, found]): Explanation => {
-      const { count: number, first }: JsonObject = jsonObjectOf(found);
+      const { count: number, first }: BigJsonObject = jsonObjectOf(found);
       return {
         sentence: `${node}: ${kind.replaceAll('-', ' ')}, ${countText(Number(number), 'time')}; the first: ${textOrJson(jsonListOf(first)[0])}`,
         evidence: jsonListOf(first)
@@ -96,7 +96,7 @@ function sentAfter(journal: MessageJournal, node: string, end: JournalEvent): re
 
 /** Explains a function (`f`) of which no call succeeded. */
 export function explainStats(
-  stats: JsonObject,
+  stats: BigJsonObject,
   { history }: BlameContext,
 ): Explanation | undefined {
   const failed = Object.entries(jsonObjectOf(stats['by-f'])).find(
@@ -117,7 +117,7 @@ export function explainStats(
 
 /** Explains that too many operations failed. */
 export function explainAvailability(
-  availability: JsonObject,
+  availability: BigJsonObject,
   { history }: BlameContext,
 ): Explanation | undefined {
   if (availability['valid?'] !== false) return undefined;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { GossipHistory } from '../../../../../pkg/experiments/gossip/checks/history.ts';
-import { END, Outages } from '../../../../../pkg/experiments/outages.ts';
+import { END_OF_RUN, Outages } from '../../../../../pkg/experiments/outages.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { Trace } from '../../../../support/records.ts';
@@ -32,11 +32,11 @@ describe('troubles', () => {
       [20, 30, true],
       [21, 30, false],
     ] as const) {
-      expect(paused.absent(N1, span(from, to)), `${from} to ${to}`).to.equal(want);
+      expect(paused.wasAbsent(N1, span(from, to)), `${from} to ${to}`).to.equal(want);
     }
-    expect(paused.absent(N2, span(15))).to.equal(false);
-    expect(paused.died(N1, span(15))).to.equal(false);
-    expect(paused.absent(N1, END)).to.equal(false);
+    expect(paused.wasAbsent(N2, span(15))).to.equal(false);
+    expect(paused.wasDead(N1, span(15))).to.equal(false);
+    expect(paused.wasAbsent(N1, END_OF_RUN)).to.equal(false);
   });
 
   it('last together as long as two that are alike do', () => {
@@ -46,8 +46,8 @@ describe('troubles', () => {
       ['heal', 'pause', ['n1'], 20],
       ['heal', 'pause', ['n1'], 35],
     );
-    expect(twice.absent(N1, span(30))).to.equal(true);
-    expect(twice.absent(N1, span(36))).to.equal(false);
+    expect(twice.wasAbsent(N1, span(30))).to.equal(true);
+    expect(twice.wasAbsent(N1, span(36))).to.equal(false);
   });
 
   it('are not healed by what heals another one', () => {
@@ -56,20 +56,20 @@ describe('troubles', () => {
       ['heal', 'partition', ['n1'], 20],
       ['heal', 'pause', ['n1', 'n2'], 20],
     );
-    expect(cut.apart(N1, N3, END)).to.equal(true);
-    expect(cut.apart(N1, N2, END), 'on the same side').to.equal(false);
-    expect(cut.parted(END)).to.equal(true);
-    expect(cut.absent(N1, END)).to.equal(false);
+    expect(cut.wereSeparated(N1, N3, END_OF_RUN)).to.equal(true);
+    expect(cut.wereSeparated(N1, N2, END_OF_RUN), 'on the same side').to.equal(false);
+    expect(cut.wasPartitioned(END_OF_RUN)).to.equal(true);
+    expect(cut.wasAbsent(N1, END_OF_RUN)).to.equal(false);
   });
 
   it('impair nodes that burn, and those whose messages are lost or late', () => {
     for (const kind of ['burn', 'loss', 'delay', 'reorder']) {
       const slow = troubles(['begin', kind, ['n1'], 10], ['heal', kind, ['n1'], 20]);
-      expect(slow.impaired(N1, span(15)), kind).to.equal(true);
-      expect(slow.impaired(N1, span(21)), kind).to.equal(false);
-      expect(slow.absent(N1, span(15)), kind).to.equal(false);
+      expect(slow.wasImpaired(N1, span(15)), kind).to.equal(true);
+      expect(slow.wasImpaired(N1, span(21)), kind).to.equal(false);
+      expect(slow.wasAbsent(N1, span(15)), kind).to.equal(false);
     }
-    expect(troubles(['begin', 'pause', ['n1'], 10]).impaired(N1, span(15))).to.equal(false);
+    expect(troubles(['begin', 'pause', ['n1'], 10]).wasImpaired(N1, span(15))).to.equal(false);
   });
 
   it('are deaths until a new process is back, and crashes of the plan for ever', () => {
@@ -79,11 +79,11 @@ describe('troubles', () => {
       .add('n2', 'crash', { afterSends: 3 }, 12)
       .add('master', 'gone', { id: 'n3', planned: false, cause: 'x' }, 30);
     const dead = new Outages(GossipHistory.of(plan, trace.records));
-    expect(dead.died(N1, span(15))).to.equal(true);
-    expect(dead.died(N1, span(21))).to.equal(false);
-    expect(dead.absent(N2, span(11))).to.equal(false);
-    expect(dead.absent(N2, END)).to.equal(true);
-    expect(dead.died(N3, END)).to.equal(true);
+    expect(dead.wasDead(N1, span(15))).to.equal(true);
+    expect(dead.wasDead(N1, span(21))).to.equal(false);
+    expect(dead.wasAbsent(N2, span(11))).to.equal(false);
+    expect(dead.wasAbsent(N2, END_OF_RUN)).to.equal(true);
+    expect(dead.wasDead(N3, END_OF_RUN)).to.equal(true);
     expect(dead.absences.map(({ id, from, to }) => [id, from, to])).to.deep.equal([
       [N1, 10, 20],
       [N2, 12, Infinity],

@@ -7,7 +7,7 @@ import type {
   RumorMeasures,
   RumorTheory,
 } from '../../../../../pkg/experiments/gossip/checks/measures.ts';
-import { summary } from '../../../../../pkg/cli/view/summary.ts';
+import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
 import type { GossipResult } from '../../../../../pkg/experiments/gossip/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
@@ -46,7 +46,7 @@ const RESULT: GossipResult = {
 
 /** The lines of a summary about what was measured. */
 function lines(measures: GossipMeasures, columns?: number): string[] {
-  const text = summary({ ...RESULT, measures }, 'runs/x', {
+  const text = runSummary({ ...RESULT, measures }, 'runs/x', {
     colour: false,
     columns,
     details: true,
@@ -76,7 +76,7 @@ describe('the summary of gossip', () => {
   it('follows the verdict and the checks', () => {
     const options = { colour: false, columns: undefined, details: true };
     const measures = { rumors: RUMORS };
-    const [verdict = '', checks = '', figures = ''] = summary(
+    const [verdict = '', checks = '', figures = ''] = runSummary(
       { ...RESULT, measures },
       'runs/x',
       options,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { assert, integer, property } from 'fast-check';
 import { describe, it } from 'mocha';
-import type { Json, JsonObject } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJson, BigJsonObject } from '../../../../../pkg/maelstrom/json.ts';
 import { Random } from '../../../../../pkg/core/random.ts';
 import { checkKafka } from '../../../../../pkg/maelstrom/workbench/checkers/kafka.ts';
 import { historyOf, sequence, type Step } from '../../../../support/histories.ts';
@@ -139,7 +139,7 @@ describe('kafka', () => {
 
   it('quotes who lost what, and the poll that was already behind it', () => {
     const result = checkKafka(historyOf(steps('0 send k 1 0', '0 send k 2 1', '1 poll k 1:2')));
-    const [lost] = (result['lost-write'] as unknown as { errs: readonly JsonObject[] }).errs;
+    const [lost] = (result['lost-write'] as unknown as { errs: readonly BigJsonObject[] }).errs;
     expect(lost).to.deep.include({ key: 'k', value: 1, index: 0, 'max-read-index': 1 });
     expect(lost?.['writer']).to.deep.include({ value: ['k', [0, 1]] });
     expect(lost?.['max-read']).to.deep.include({ value: { k: [[1, 2]] } });
@@ -177,7 +177,7 @@ describe('kafka', () => {
 
 /** Two producers and two followers of one log, which read to the end. */
 function rightLog(random: Random): readonly Step[] {
-  const log: Json[] = [];
+  const log: BigJson[] = [];
   const place = [0, 0];
   const all: Step[] = [];
   for (let i = 0; i < 20; i += 1) {
@@ -210,6 +210,6 @@ function mutate(history: readonly Step[], random: Random): readonly Step[] | und
   return history.with(at, { ...step, value: { k: entries } });
 }
 
-function entriesOf(value: Json | undefined): readonly Json[] {
-  return (value as { k?: readonly Json[] } | null)?.k ?? [];
+function entriesOf(value: BigJson | undefined): readonly BigJson[] {
+  return (value as { k?: readonly BigJson[] } | null)?.k ?? [];
 }

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { JsonObject } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJsonObject } from '../../../../../pkg/maelstrom/json.ts';
 import { checkLinearizable } from '../../../../../pkg/maelstrom/workbench/checkers/linearizable.ts';
 import { historyOf, sequence, type Step } from '../../../../support/histories.ts';
 
@@ -85,7 +85,7 @@ describe('linearizable', () => {
     ]);
     const result = checkLinearizable(history);
     expect(result['failures']).to.deep.equal(['k']);
-    const { k } = result['results'] as Readonly<Record<string, JsonObject>>;
+    const { k } = result['results'] as Readonly<Record<string, BigJsonObject>>;
     expect(k?.['op']).to.include({ process: 1, f: 'read' });
     expect(k?.['could-hold']).to.have.members([1, 4]);
     expect(k?.['previous-ok']).to.include({ process: 0, f: 'write' });

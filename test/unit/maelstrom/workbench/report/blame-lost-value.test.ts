@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Json } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 import type { OperationHistory } from '../../../../../pkg/maelstrom/workbench/history.ts';
 import { call, expectEvidence, linesFor, storyOf } from '../../../../support/blame.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
 import { historyOf } from '../../../../support/histories.ts';
 import { message } from '../../../../support/journals.ts';
 
-function broadcastOf17(readAtN1: Json): OperationHistory {
+function broadcastOf17(readAtN1: BigJson): OperationHistory {
   return historyOf([
     ...call('n0', 'broadcast', [100, 102], [17, 17]),
     ...call('n0', 'read', [900, 901], [null, [17]], { final: true }),

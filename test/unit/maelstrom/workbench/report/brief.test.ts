@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Json } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 import { abbreviateJson } from '../../../../../pkg/maelstrom/workbench/report/brief.ts';
 
 describe('a brief value', () => {
-  const cases: readonly (readonly [value: Json, max: number, text: string])[] = [
+  const cases: readonly (readonly [value: BigJson, max: number, text: string])[] = [
     [null, 10, 'null'],
     [{ a: [1, 'x'], b: true }, 40, '{"a":[1,"x"],"b":true}'],
     [Array.from({ length: 100 }, (_, i) => i), 80, '[0,1,2,3,4,5, 88 more, 94,95,96,97,98,99]'],

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { printEdn, printEdnLine } from '../../../../../pkg/maelstrom/workbench/report/edn.ts';
-import type { Json } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 
 describe('EDN', () => {
-  const lines: readonly (readonly [value: Json, text: string])[] = [
+  const lines: readonly (readonly [value: BigJson, text: string])[] = [
     [null, 'nil'],
     [{ 'valid?': true, lost: [1, 2] }, '{:valid? true, :lost (1 2)}'],
     [{ acceptable: [[1, 2]], range: [1, 2] }, '{:acceptable ([1 2]), :range [1 2]}'],

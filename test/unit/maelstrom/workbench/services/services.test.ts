@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Json } from '../../../../../pkg/maelstrom/json.ts';
+import type { BigJson } from '../../../../../pkg/maelstrom/json.ts';
 import { Random } from '../../../../../pkg/core/random.ts';
 import type { Body } from '../../../../../pkg/maelstrom/message.ts';
 import {
@@ -14,9 +14,9 @@ function service(name: string, seed = 1): WorkbenchService {
   return found;
 }
 
-const read = (key: Json): Body => ({ type: 'read', key });
-const write = (key: Json, value: Json): Body => ({ type: 'write', key, value });
-const cas = (key: Json, from: Json, to: Json, more = {}): Body => ({
+const read = (key: BigJson): Body => ({ type: 'read', key });
+const write = (key: BigJson, value: BigJson): Body => ({ type: 'write', key, value });
+const cas = (key: BigJson, from: BigJson, to: BigJson, more = {}): Body => ({
   type: 'cas',
   key,
   from,
@@ -25,7 +25,7 @@ const cas = (key: Json, from: Json, to: Json, more = {}): Body => ({
 });
 
 /** What one client is told by a service whose answers do not depend on chance yet. */
-const TABLE: readonly (readonly [Body, Json])[] = [
+const TABLE: readonly (readonly [Body, BigJson])[] = [
   [read('x'), 20],
   [cas('x', 1, 2), 20],
   [write('x', 1), { type: 'write_ok' }],
@@ -44,7 +44,7 @@ const TABLE: readonly (readonly [Body, Json])[] = [
 ];
 
 /** A reply, or its code when it is an error. */
-function told(reply: Body): Json {
+function told(reply: Body): BigJson {
   return reply.type === 'error' ? (reply['code'] ?? null) : JSON.parse(JSON.stringify(reply));
 }
 
