@@ -2,10 +2,11 @@
  * The resolved parameters of a run of approximate agreement. The lab gives them to every node and writes them
  * into the first record of the trace, and the checkers use them.
  */
+
 import type { CrashPoint } from '../core/crash-point.ts';
 import type { Millis, NodeId } from '../core/ids.ts';
 import type { ValueJson } from './arithmetic.ts';
-import type { DelphiSpec } from './delphi/grid.ts';
+import type { DelphiSpec } from './engines/delphi-grid.ts';
 import { fromText, type Rational } from './rational.ts';
 
 /** The algorithm, named after its timing and failure model. It determines what a node waits for and trims. */
@@ -136,4 +137,19 @@ export interface AgreementPlan {
   readonly crashes: readonly CrashPoint[];
   /** Present when the experiment intentionally runs outside its model: the reason. No guarantee holds. */
   readonly outsideModel?: string;
+}
+
+/** Which nodes exchange values: all of them, or the neighbours in the plan's graph. */
+type PlanTopology = Pick<AgreementPlan, 'ids' | 'speaksTo'>;
+
+/** The nodes to which `self` sends its values. */
+export function receiversOf(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
+  return speaksTo === undefined ? ids.filter((id) => id !== self) : (speaksTo[self] ?? []);
+}
+
+/** The nodes whose values `self` receives, in the order of `ids`. O(n + edges). */
+export function sendersOf(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
+  return ids.filter((id) =>
+    speaksTo === undefined ? id !== self : speaksTo[id]?.includes(self) === true,
+  );
 }

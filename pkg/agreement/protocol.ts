@@ -1,21 +1,39 @@
 /** The entry point of this folder: the process of an honest node, and the messages that it accepts. */
+
 import type { NodeId } from '../core/ids.ts';
 import type { Explorable } from '../core/process.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
 import { withArithmetic } from './arithmetic.ts';
-import { AsyncEngine } from './async-engine.ts';
-import { BINARY_SHAPE, BinaryEngine, parseBinaryMessage } from './binary/engine.ts';
-import { DELPHI_SHAPE, DelphiEngine, parseDelphiMessage } from './delphi/engine.ts';
-import { GRADECAST_SHAPE, GradecastEngine, parseGradecastMessage } from './gradecast/engine.ts';
-import type { AgreementMessage } from './message.ts';
+import { AsyncEngine, SyncEngine } from './engines/value-engine.ts';
+import {
+  BINARY_SHAPE,
+  BinaryEngine,
+  parseBinaryMessage,
+  type BinaryMessage,
+} from './engines/binary.ts';
+import {
+  DELPHI_SHAPE,
+  DelphiEngine,
+  parseDelphiMessage,
+  type DelphiMessage,
+} from './engines/delphi.ts';
+import {
+  GRADECAST_SHAPE,
+  GradecastEngine,
+  parseGradecastMessage,
+  type GradecastMessage,
+} from './engines/gradecast.ts';
 import type { Memory } from './memory.ts';
 import type { OwnRule } from './own-rule.ts';
 import type { AgreementPlan, Model } from './plan.ts';
-import type { EngineOptions } from './round-engine.ts';
-import { SyncEngine } from './sync-engine.ts';
-import { parseValueMessage, VALUE_SHAPE } from './value-message.ts';
-import { WitnessEngine } from './witness/engine.ts';
-import { parseWitnessMessage, WITNESS_SHAPE } from './witness/message.ts';
+import type { EngineOptions } from './engines/round-engine.ts';
+import { parseValueMessage, VALUE_SHAPE, type ValueMessage } from './engines/value-message.ts';
+import {
+  WitnessEngine,
+  parseWitnessMessage,
+  WITNESS_SHAPE,
+  type WitnessMessage,
+} from './engines/witness.ts';
 
 /** The engine and the message parser of an algorithm. */
 interface Protocol {
@@ -93,3 +111,7 @@ export function agreementProcess(
     PROTOCOLS[plan.model].create({ self, plan, arithmetic, memory, ownRule }),
   );
 }
+
+/** The messages of all agreement algorithms. */
+export type AgreementMessage =
+  ValueMessage | WitnessMessage | GradecastMessage | BinaryMessage | DelphiMessage;

@@ -174,3 +174,19 @@ function gcd(a: bigint, b: bigint): bigint {
   while (y !== 0n) [x, y] = [y, x % y];
   return x;
 }
+
+/**
+ * The sum of doubles, computed exactly and rounded once, to the nearest double. A plain sum of 1e16, 1, -1e16 and 1
+ * is 1, as the first 1 is lost; here it is 2. The order of the values does not matter, and nothing overflows on the way.
+ * @returns 0 for an empty list; NaN when a value is not finite. O(length).
+ */
+export function exactSum(values: readonly number[]): number {
+  if (!values.every(Number.isFinite)) return Number.NaN;
+  return toNumber(sum(values.map(fromNumber)));
+}
+
+/** NaN for an empty list, and when a value is not finite. O(length). */
+export function exactMean(values: readonly number[]): number {
+  if (values.length === 0 || !values.every(Number.isFinite)) return Number.NaN;
+  return toNumber(div(sum(values.map(fromNumber)), fraction(BigInt(values.length))));
+}

@@ -5,13 +5,23 @@
  *
  * Source: Dolev, Lynch, Pinter, Stark, Weihl 1986 (`select`); Welch and Lynch 1988 (`midpoint`).
  */
+
 import { invariant } from '../core/errors.ts';
 import { ALGORITHMS } from './algorithms/registry.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { reduce, selectEvery } from './multiset.ts';
-import { isAverage, type AverageName, type AgreementSetting } from './plan.ts';
+import {
+  isAverage,
+  type AverageName,
+  type AgreementSetting,
+  settingOfPlan,
+  type AgreementPlan,
+} from './plan.ts';
 import { applyNeighbourRule } from './neighbour-rules.ts';
 import { applyOwnRule, type OwnRule } from './own-rule.ts';
+import type { NodeId } from '../core/ids.ts';
+import { meanOfAcceptable, fcaSpreadBound } from './fca.ts';
+import type { ReceivedValue } from './inbox.ts';
 
 /** A way to average the values that are left after trimming. */
 interface AveragingRule {
@@ -131,4 +141,38 @@ function at<V>(values: readonly V[], index: number): V {
   const value = values[index];
   invariant(value !== undefined, `no value at ${index} of ${values.length}`);
   return value;
+}
+
+/** What a node has received by the end of a round. The fact `round` records it, so the integrity check can recompute the step. */
+interface RoundInput<V> {
+  readonly self: NodeId;
+  /** The round that ends. */
+  readonly round: number;
+  /** In any order; at least one value. */
+  readonly heard: readonly ReceivedValue<V>[];
+}
+
+/**
+ * The node's next value, by the algorithm and the rule of the plan.
+ * @param ownRule The function behind `rule: own`.
+ * @throws {InvariantError} when `heard` is empty.
+ */
+export function deriveNextValue<V>(
+  arithmetic: Arithmetic<V>,
+  plan: AgreementPlan,
+  { self, round, heard }: RoundInput<V>,
+  ownRule?: OwnRule,
+): V {
+  // The neighbour rules treat the node's own value separately. The order of the others makes no difference.
+  const ownFirst = heard.toSorted(([a], [b]) => Number(b === self) - Number(a === self));
+  const values = ownFirst.map(([, value]) => value);
+  const [own] = values;
+  invariant(own !== undefined, 'a round ended without values');
+  const setting = settingOfPlan(plan);
+  if (plan.model === 'sync-fca') {
+    const near = setting.n - setting.f;
+    return meanOfAcceptable(arithmetic, own, values, { near, bound: fcaSpreadBound(plan, round) });
+  }
+  const estimating = plan.stop === 'local' && round === 0;
+  return nextValue(arithmetic, setting, values, estimating, ownRule);
 }

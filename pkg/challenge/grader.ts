@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Verdict } from '../checkers/finding.ts';
+import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
 import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
 

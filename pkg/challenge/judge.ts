@@ -1,7 +1,7 @@
 /** Searches each world of a challenge for a run in which a program breaks a promise. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Finding, Verdict } from '../checkers/finding.ts';
+import type { Finding, Verdict } from '../checkers/check.ts';
 import { ConfigError, LabError } from '../core/errors.ts';
 import { configOf } from '../experiments/config/load.ts';
 import { assertPlannable } from '../lab/run.ts';

@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from '../trace/record.ts';
-import { countOf, idOf, objectOf, peerCountsOf, tallyOf } from './fields.ts';
+import { countOf, idOf, objectOf, peerCountsOf, tallyOf } from './record-fields.ts';
 
 /** The message counts of a node, from its `counts` record. */
 export interface CountsFact {

@@ -3,7 +3,7 @@
  * After a run that ended in order, `sent = received + lostToCrash + lostToSevered + droppedByFault`.
  */
 import type { NodeId } from '../core/ids.ts';
-import { countOf } from './fields.ts';
+import { countOf } from './record-fields.ts';
 import type { CountsFact, ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 

@@ -6,14 +6,13 @@ import type { DistributionConfig } from '../runtime/distribution-config.ts';
 import { createDistribution } from '../runtime/distribution.ts';
 import { codePort } from '../runtime/compile.ts';
 import { asNodeInfo } from '../services/node-info.ts';
-import { asRecord } from '../wire/shape.ts';
+import { asRecord } from '../wire/schema.ts';
 import { isCallable } from '../wire/values/callable.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { deserialize, serialize } from '../wire/values/serialize.ts';
-import { withSecretOption } from './by-hand.ts';
-import { withExitCode, listenForInterrupt } from './command.ts';
+import { withSecretOption } from './manual-start.ts';
+import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
-import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 

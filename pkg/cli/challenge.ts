@@ -18,7 +18,7 @@ import {
 } from '../challenge/judge.ts';
 import { storyOf } from '../challenge/story.ts';
 import { count } from '../checkers/wording.ts';
-import { nodeCount } from '../experiments/config/roster.ts';
+import { nodeCount } from '../experiments/config/nodes.ts';
 import { suggest } from '../experiments/config/suggest.ts';
 import { wrap } from '../experiments/view/text.ts';
 import { shellWord } from '../lab/launch/shell.ts';
@@ -26,14 +26,13 @@ import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
 import { minimalYaml } from '../lab/search/minimal-yaml.ts';
 import { packageFile } from '../runtime/files.ts';
-import { withExitCode } from './command.ts';
+import { withExitCode, UsageError } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
-import { publishReport } from './report.ts';
-import { UsageError } from './usage-error.ts';
-import { labelledLine, VERDICT_MARKS, verdictText } from './view/ending.ts';
+import { publishReport } from './publish-report.ts';
+import { labelledLine, VERDICT_MARKS, verdictText } from './view/verdict-lines.ts';
 
 const WIDTH = 100;
 

@@ -4,7 +4,7 @@
  */
 import { readSecret } from '../lab/launch/secret.ts';
 import { createDistribution, type Distribution } from '../runtime/distribution.ts';
-import { asRecord } from '../wire/shape.ts';
+import { asRecord } from '../wire/schema.ts';
 
 /** The address of a program that sets no `global.nodeConfig`. */
 const DEFAULT_ADDRESS = { ip: '127.0.0.1', port: 8080 };

@@ -1,5 +1,5 @@
 /** The exit codes of every command, part of the contract with scripts. */
-import type { Verdict } from '../checkers/finding.ts';
+import type { Verdict } from '../checkers/check.ts';
 
 export const EXIT = {
   pass: 0,

@@ -9,12 +9,11 @@ import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
 import { loadChallengeByName, demandWholeNumber } from './challenge.ts';
-import { withExitCode, listenForInterrupt } from './command.ts';
+import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
-import { UsageError } from './usage-error.ts';
-import { labelledLine } from './view/ending.ts';
+import { labelledLine } from './view/verdict-lines.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 

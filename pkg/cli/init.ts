@@ -3,13 +3,12 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { packageFile } from '../runtime/files.ts';
-import { withExitCode } from './command.ts';
+import { withExitCode, UsageError } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { protocolFiles, PYTHON_MODULE, type NewFile } from './init-protocol.ts';
 import { commandText } from './invocation.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
-import { UsageError } from './usage-error.ts';
 
 /** The file name used in the examples of the documentation. */
 const DEFAULT_FILE = 'config.yaml';

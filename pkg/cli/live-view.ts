@@ -14,11 +14,11 @@ import { packPage } from '../report/pack.ts';
 import type { Page } from '../report/page.ts';
 import { packageFile } from '../runtime/files.ts';
 import type { TraceRecord } from '../trace/record.ts';
-import { openInBrowser } from './open.ts';
+import { openInBrowser } from './open-browser.ts';
 import { sendError, sendPage, servePages, type PageServer } from './page-server.ts';
-import { applyFaultRequest, parseFaultRequest } from '../lab/fault-order.ts';
+import { applyFaultRequest, parseFaultRequest } from '../lab/injected-faults.ts';
 import type { ExperimentConfig, Result } from '../experiments/experiment.ts';
-import { drawsOf, planRun } from '../experiments/plan-run.ts';
+import { drawsOf, planRun } from '../experiments/planner.ts';
 
 /** The minimum time between two snapshots. Records from different nodes arrive up to 200 ms late. */
 const REFRESH_MS = 250;

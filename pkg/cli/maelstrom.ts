@@ -1,8 +1,7 @@
 /** `maelstrom`: runs nodes of the Gossip Glomers challenges, in any language, and judges them. */
-import { withExitCode } from './command.ts';
+import { withExitCode, UsageError } from './command.ts';
 import { suggest } from '../experiments/config/suggest.ts';
 import { createParser } from './parser.ts';
-import { UsageError } from './usage-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 

@@ -13,7 +13,7 @@ import {
 } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
-import { demandFixedPort, demandTcp, withSecretOption } from './by-hand.ts';
+import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('master');

@@ -1,14 +1,13 @@
 /** `node`: one node of an experiment, started by hand, on any host that reaches the master. */
 import { isNodeId } from '../core/ids.ts';
-import { nodePlaces } from '../experiments/config/roster.ts';
+import { nodePlaces } from '../experiments/config/nodes.ts';
 import { readSecret } from '../lab/launch/secret.ts';
 import { streamLog } from '../runtime/log.ts';
 import { joinRun } from '../lab/node/by-hand.ts';
 import { runBareNode, isBareNodeCommand } from './bare-node.ts';
-import { demandFixedPort, demandTcp, withSecretOption } from './by-hand.ts';
-import { withExitCode, listenForInterrupt } from './command.ts';
+import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
+import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
-import { UsageError } from './usage-error.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';

@@ -1,8 +1,9 @@
 /** The parser of all command lines: it rejects mistakes that yargs silently accepts. */
-import yargs, { type Argv } from 'yargs';
+import yargs from 'yargs';
+import type { Argv } from 'yargs';
 import { suggest } from '../experiments/config/suggest.ts';
-import { UsageError } from './usage-error.ts';
-import { packageVersion } from '../runtime/version.ts';
+import { UsageError } from './command.ts';
+import { packageVersion } from '../runtime/files.ts';
 import { knownWidth } from './view/terminal.ts';
 
 type Arguments = Readonly<Record<string, unknown>>;

@@ -1,17 +1,16 @@
 /** What `run` and `master` share: run the experiment, show its progress, and report the result. */
 import type { Engine } from '../lab/engine.ts';
-import { openMasterLog } from '../lab/master-log.ts';
+import { openMasterLog, type RunFolder } from '../lab/run-folder.ts';
 import { drawSeed, runExperiment } from '../lab/run.ts';
-import type { RunFolder } from '../lab/run-folder.ts';
 import { listenForInterrupt } from './command.ts';
 import type { OutputArguments } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import type { Page } from '../report/page.ts';
 import { displayPath } from './invocation.ts';
-import { publishReport } from './report.ts';
+import { publishReport } from './publish-report.ts';
 import { hasColour, terminalWidth } from './view/terminal.ts';
 import { LiveView } from './live-view.ts';
-import { createProgressView } from './view/view.ts';
+import { createProgressView } from './view/progress.ts';
 import { repeatCommandText, runSummary, verdictLine } from './view/summary.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
 

@@ -5,7 +5,7 @@ import { isAverage } from '../agreement/plan.ts';
 import { AVERAGING_RULES } from '../agreement/rules.ts';
 import { ADVERSARIES } from '../faults/adversaries/registry.ts';
 import { TOPOLOGIES } from '../topology/spec.ts';
-import { KIND_LIST } from './kinds.ts';
+import { KIND_LIST } from './kind-lookup.ts';
 
 export interface CatalogueEntry {
   readonly name: string;

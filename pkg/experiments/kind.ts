@@ -12,7 +12,7 @@ import type { TraceRecord } from '../trace/record.ts';
 import type { Check } from '../checkers/check.ts';
 import type { ConfigRule } from './config/rules/rule.ts';
 import type { PlanContext, RunSetup } from './plan.ts';
-import type { KindReport } from './result-head.ts';
+import type { KindReport } from './common-result.ts';
 import type { RunEvent } from './run-event.ts';
 import type { RunMonitor } from './run-monitor.ts';
 import type { KindSearch } from './search/kind-search.ts';

@@ -3,9 +3,9 @@
  * and the verdicts alone. Within a version, fields may be added but are never renamed.
  */
 import type { TraceRecord } from '../trace/record.ts';
-import { kindOf } from './kinds.ts';
+import { kindOf } from './kind-lookup.ts';
 import type { RunPlan, RunSetup } from './plan.ts';
-import type { KindReport, RunEnding, Versions } from './result-head.ts';
+import type { KindReport, RunEnding, Versions } from './common-result.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName, Result } from './experiment.ts';
 
 export interface ResultParts {

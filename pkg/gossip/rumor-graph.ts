@@ -3,12 +3,12 @@
  * and how fast theory expects it to grow.
  */
 import { inNeighbours, type Graph } from '../topology/graph.ts';
-import { reachableFrom } from '../topology/reach.ts';
+import { reachableFrom } from '../topology/reachability.ts';
 import type { EdgeCuts } from './edge-cuts.ts';
 import { fanOutOf } from './fan-out.ts';
 import { graphOf } from './neighbours.ts';
 import { type RumorsPlan, ROUNDS_MAX } from './plan.ts';
-import { GraphGrowth } from './theory/hearers.ts';
+import { GraphGrowth } from './theory/growth-on-graph.ts';
 
 interface RumorGraphOptions {
   readonly plan: RumorsPlan;

@@ -1,5 +1,6 @@
 /** The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`. */
-import { appendFileSync, mkdirSync, realpathSync, rmSync } from 'node:fs';
+
+import { appendFileSync, mkdirSync, realpathSync, rmSync, createWriteStream } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { LabError, errorText } from '../core/errors.ts';
 import {
@@ -13,6 +14,7 @@ import {
 import { folderName } from '../experiments/config/folder-name.ts';
 import { outputKindIn, type OutputKind } from './report/stored-folder.ts';
 import type { Result } from '../experiments/experiment.ts';
+import { streamLog, type Log } from '../runtime/log.ts';
 
 interface RunFolderOptions {
   /** The experiment file, which must not be overwritten. */
@@ -157,4 +159,25 @@ function writeAtomically(file: string, text: string): void {
 
 function cannotWrite(path: string, cause: unknown): LabError {
   return new LabError('ERR_RUN_FOLDER', `cannot write ${path}: ${errorText(cause)}`, { cause });
+}
+
+/** Writes `logs/master.log` in the folder of a run. */
+interface MasterLog {
+  readonly write: Log;
+  /** Resolves when the file is closed. */
+  readonly end: () => Promise<void>;
+}
+
+export function openMasterLog({ logs }: RunFolder): MasterLog {
+  const stream = createWriteStream(join(logs, 'master.log'));
+  // Failing to write the log does not end the run.
+  stream.on('error', () => undefined);
+  const closed = new Promise<void>((resolve) => void stream.once('close', resolve));
+  return {
+    write: streamLog('master', stream),
+    end: () => {
+      stream.end();
+      return closed;
+    },
+  };
 }

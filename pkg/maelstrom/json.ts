@@ -5,6 +5,10 @@
  * doubles, as in Maelstrom.
  */
 
+import { LEVELS_READ_MAX, isArray, isPlainObject } from '../wire/values/plain.ts';
+import { badShape } from '../wire/schema.ts';
+import { isRecord } from '../core/json.ts';
+
 /** Like `Json` of `core/json.ts`, but an integer may be a `bigint`. */
 export type BigJson =
   | null
@@ -41,6 +45,11 @@ export class Double {
   toJSON(): bigint {
     return BigInt(this.#value);
   }
+}
+
+/** Whether a parsed value is a JSON object. A `Double` is an object only to JavaScript. */
+export function isJsonObject(value: unknown): value is BigJsonObject {
+  return isRecord(value) && !(value instanceof Double);
 }
 
 /** Only a text with this many digits in a row can contain an unsafe integer. */
@@ -196,4 +205,25 @@ function markingReplacer(
   const original = this[key];
   if (original instanceof Double || typeof value === 'bigint') return `${MARK}${String(original)}`;
   return typeof value === 'string' && value.startsWith(MARK) ? `${MARK}${value}` : value;
+}
+
+/**
+ * Validates a value that a node stores and forwards without looking into it.
+ * @throws {LabError} `ERR_BAD_SHAPE`, also when it is nested more deeply than the readers of the codec support.
+ */
+export function asJson(value: unknown, path: string): BigJson {
+  if (!isJsonAtLevel(value, 0)) throw badShape(value, path, 'data of JSON');
+  return value;
+}
+
+function isJsonAtLevel(value: unknown, level: number): value is BigJson {
+  if (value === null) return true;
+  if (typeof value !== 'object') {
+    return ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
+  }
+  if (level >= LEVELS_READ_MAX) return false;
+  if (isArray(value)) return value.every((item) => isJsonAtLevel(item, level + 1));
+  return (
+    isPlainObject(value) && Object.values(value).every((item) => isJsonAtLevel(item, level + 1))
+  );
 }

@@ -11,7 +11,7 @@ import { isBody, type Message } from './message.ts';
 import { envelope, type Envelope } from './node/envelope.ts';
 import { Node, type Program } from './node/node.ts';
 import { parseInit } from './node/parse-message.ts';
-import type { RoutedMessage } from './workbench/network/envelope.ts';
+import type { RoutedMessage } from './workbench/network/routed-message.ts';
 import type { TaskScheduler } from './workbench/scheduler.ts';
 import { Session } from './workbench/session.ts';
 import type { NodePort } from './workbench/session-events.ts';

@@ -6,7 +6,7 @@ import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { murmur3, type Random } from '../core/random.ts';
 import type { MemberStatus } from './message.ts';
-import { isLiving } from './record.ts';
+import { isLiving } from './claims.ts';
 
 /** At this size no new members are accepted. */
 export const MEMBERS_MAX = 16_384;

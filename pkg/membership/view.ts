@@ -17,7 +17,7 @@ import {
   isLiving,
   suspectClaim,
   type ClaimReaction,
-} from './record.ts';
+} from './claims.ts';
 import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
 import { Suspicion, type SuspicionTimes } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';

@@ -19,10 +19,18 @@ import { Buffer } from 'node:buffer';
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import { anything, object, string, type Schema } from '../wire/schema.ts';
-import { asInteger, asNodeId, asRecord, asString } from '../wire/shape.ts';
-import type { UnknownRecord } from '../wire/shape.ts';
+import {
+  anything,
+  object,
+  string,
+  type Schema,
+  asInteger,
+  asNodeId,
+  asRecord,
+  asString,
+} from '../wire/schema.ts';
 import type { SecurityMode } from './security-mode.ts';
+import type { UnknownRecord } from '../core/json.ts';
 
 const MAGIC = 'murmuration';
 const VERSION = 2;

@@ -5,7 +5,7 @@ import { isCallable } from '../wire/values/callable.ts';
 import { deserialize } from '../wire/values/serialize.ts';
 import type { Invitation } from './invitation.ts';
 import type { Log } from './log.ts';
-import { createDistributionApi } from './node-face.ts';
+import { createDistributionApi } from './node-api.ts';
 import { TcpNode, serverOf } from './tcp-node.ts';
 
 /** How often a node checks whether the process that started it is alive. */

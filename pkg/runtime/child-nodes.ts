@@ -11,7 +11,7 @@ import {
   type Launcher,
   type ProcessEnd,
   type Signal,
-} from './children.ts';
+} from './launcher.ts';
 import { pickClusterSettings, type ClusterSettings } from './cluster.ts';
 import type { Log } from './log.ts';
 

@@ -2,9 +2,18 @@
  * Locates files of the package that the program starts or reads. They are resolved through `imports` in
  * `package.json`, so that the same name works in a single module and in a bundle.
  */
+
 import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
+import { asRecord, asString } from '../wire/schema.ts';
 
 /** @param name `#lib/...`, `#cmd/...`, or any other entry of `imports`. */
 export function packageFile(name: `#${string}`): string {
   return fileURLToPath(import.meta.resolve(name));
+}
+
+/** As `--version` prints it. */
+export function packageVersion(): string {
+  const text = readFileSync(packageFile('#package.json'), 'utf8');
+  return asString(asRecord(JSON.parse(text), 'package')['version'], 'version');
 }

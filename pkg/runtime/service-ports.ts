@@ -2,13 +2,13 @@
 import { randomInt } from 'node:crypto';
 import { millis } from '../core/ids.ts';
 import { Random } from '../core/random.ts';
-import type { PeerIds } from '../services/identities.ts';
+import type { PeerIds } from '../services/peer-ids.ts';
 import type { NodeServices } from '../services/node-services.ts';
 import type { MembershipPort, ServicePorts } from '../services/ports.ts';
 import { codePort } from './compile.ts';
 import { digest } from './digest.ts';
-import { createDistributionApi } from './node-face.ts';
-import type { PeerTable } from './peers.ts';
+import { createDistributionApi } from './node-api.ts';
+import type { PeerTable } from './peer-table.ts';
 import type { TcpNodeOptions } from './tcp-node-options.ts';
 
 /** The exclusive upper bound of random epochs and seeds. */

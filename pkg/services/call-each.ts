@@ -1,6 +1,6 @@
 /** Calls the same method on several nodes, and collects their answers. */
 import type { Group } from './groups.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from './method.ts';
 import type { ServiceProcess } from './service-process.ts';
 import type { CallRequest } from './call-request.ts';
 

@@ -1,10 +1,11 @@
 /** A request to call a method on a node, and its parser for the arguments of `comm.send` and `gossip.send`. */
 import type { Millis } from '../core/ids.ts';
-import { asArray, asRecord, asString, type UnknownRecord } from '../wire/shape.ts';
+import { asArray, asRecord, asString } from '../wire/schema.ts';
 import { GID_MAX } from './groups.ts';
 import { SERVICE_NAME_MAX, type CallTarget } from './message.ts';
 import type { NodeInfo } from './node-info.ts';
-import { asDurationMs } from './wait.ts';
+import { asDurationMs } from './duration.ts';
+import type { UnknownRecord } from '../core/json.ts';
 
 const ARGS_MAX = 1000;
 

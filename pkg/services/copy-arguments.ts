@@ -3,9 +3,9 @@
  * the caller may have changed the arguments.
  */
 import { isArray, isPlainObject } from '../wire/values/plain.ts';
-import type { ArgumentBundler } from './dependencies.ts';
-import type { Method, Methods } from './reply.ts';
-import type { UnknownRecord } from '../wire/shape.ts';
+import type { ArgumentBundler } from './argument-bundler.ts';
+import type { Method, Methods } from './method.ts';
+import { type UnknownRecord, isRecord } from '../core/json.ts';
 
 type ArgumentCopier = NonNullable<Method['copyArguments']>;
 
@@ -52,10 +52,6 @@ function copyRemote(remote: unknown): unknown {
   if (!isRecord(remote)) return remote;
   const { node } = remote;
   return isRecord(node) ? { ...remote, node: { ...node } } : { ...remote };
-}
-
-function isRecord(value: unknown): value is UnknownRecord {
-  return typeof value === 'object' && value !== null && !isArray(value);
 }
 
 /** @param copies The objects copied so far, as structures may be cyclic. */

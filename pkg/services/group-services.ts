@@ -1,19 +1,19 @@
 /** The services of a group: each calls all of its members. */
 import { callEach } from './call-each.ts';
 import { type Groups, ALL } from './groups.ts';
-import { type Methods, type Reply, type Method, tryOrReply } from './reply.ts';
+import { type Methods, type Reply, type Method, tryOrReply } from './method.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
-import { asString } from '../wire/shape.ts';
+import { asString } from '../wire/schema.ts';
 import type { PeriodicTasks } from './periodic.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import { type Millis, millis } from '../core/ids.ts';
 import type { CallTarget } from './message.ts';
-import type { UpdateLog } from './notes.ts';
-import type { ArgumentBundler } from './dependencies.ts';
+import type { UpdateLog } from './update-log.ts';
+import type { ArgumentBundler } from './argument-bundler.ts';
 import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
 import type { ServicePorts } from './ports.ts';
-import type { Spawner } from './local/spawner.ts';
+import type { Spawner } from './spawner.ts';
 import { asCallRequest, type CallRequest } from './call-request.ts';
 
 /** What every service of a group needs. */
@@ -113,7 +113,7 @@ interface UpdateRequest {
 }
 
 /**
- * Sends an update to all nodes of a group, and logs it for those that miss it: see `notes.ts`.
+ * Sends an update to all nodes of a group, and logs it for those that miss it: see `update-log.ts`.
  * @throws {LabError} what `callAll` throws.
  */
 function broadcastUpdate(

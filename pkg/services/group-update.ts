@@ -1,6 +1,5 @@
-/** The entries of the log of group updates (`notes.ts`), their summaries, and the parsers of both. */
-import { anything, object, type TypeOf } from '../wire/schema.ts';
-import { asArray, asOneOf, asString } from '../wire/shape.ts';
+/** The entries of the log of group updates (`update-log.ts`), their summaries, and the parsers of both. */
+import { anything, object, type TypeOf, asArray, asOneOf, asString } from '../wire/schema.ts';
 import { updateStampFields } from './message.ts';
 
 /** How many updates a log keeps, and so the most in one message. Beyond that, the oldest are dropped. */

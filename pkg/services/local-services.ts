@@ -1,14 +1,14 @@
 /** The services `comm`, `gossip`, `routes` and `status` of a single node. */
-import { asString, asRecord } from '../wire/shape.ts';
+import { asString, asRecord } from '../wire/schema.ts';
 import type { PeriodicTasks } from './periodic.ts';
-import type { Methods } from './reply.ts';
+import type { Methods } from './method.ts';
 import type { GroupRumors } from './rumors/rumors.ts';
 import { LabError } from '../core/errors.ts';
 import type { Routes } from './routes.ts';
 import { nidOf, sidOf, asNodeInfo } from './node-info.ts';
 import type { ServicePorts } from './ports.ts';
 import type { ServiceProcess } from './service-process.ts';
-import type { Spawner } from './local/spawner.ts';
+import type { Spawner } from './spawner.ts';
 import { SERVICE_NAME_MAX } from './message.ts';
 import { asCallRequest } from './call-request.ts';
 

@@ -1,8 +1,8 @@
 /** Nodes as the services identify them: by the address at which they listen. */
 import { isNodeId, nodeId, type NodeId } from '../core/ids.ts';
 import { isIp } from '../core/ip.ts';
-import type { JsonObject } from '../core/json.ts';
-import { asInteger, asRecord, asString, type UnknownRecord } from '../wire/shape.ts';
+import type { UnknownRecord, JsonObject } from '../core/json.ts';
+import { asInteger, asRecord, asString } from '../wire/schema.ts';
 
 /** A node. Further fields are kept, for example the `id` that the lab gave it. */
 export interface NodeInfo {

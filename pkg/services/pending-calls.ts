@@ -7,7 +7,7 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { RequestTable } from '../core/request-table.ts';
 import type { CallTarget } from './message.ts';
 import { addressText, type NodeInfo } from './node-info.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from './method.ts';
 
 interface PendingCall {
   readonly node: NodeInfo;

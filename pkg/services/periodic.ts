@@ -2,10 +2,10 @@
 import { LabError } from '../core/errors.ts';
 import type { Millis } from '../core/ids.ts';
 import { isFailure } from './call-each.ts';
-import { asError, type Reply } from './reply.ts';
+import { asError, type Reply } from './method.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import type { ServiceProcess } from './service-process.ts';
-import { asDurationMs } from './wait.ts';
+import { asDurationMs } from './duration.ts';
 import { callUserFunction } from './user-functions.ts';
 
 export class PeriodicTasks {

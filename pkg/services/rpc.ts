@@ -5,10 +5,10 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
-import { asInteger, asRecord } from '../wire/shape.ts';
+import { asInteger, asRecord } from '../wire/schema.ts';
 import type { CallTarget } from './message.ts';
 import { asNodeInfo, contactInfoOf, type KeyOf, type NodeInfo } from './node-info.ts';
-import type { ApiAdapter, Method, Methods, Reply } from './reply.ts';
+import type { ApiAdapter, Method, Methods, Reply } from './method.ts';
 import type { Callable } from '../wire/values/callable.ts';
 import { callUserFunction } from './user-functions.ts';
 

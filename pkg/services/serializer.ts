@@ -3,7 +3,7 @@ import { LabError, errorCode, errorText, invariant } from '../core/errors.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { packCopy } from '../wire/values/pack.ts';
 import { unpack } from '../wire/values/unpack.ts';
-import { asAnswerError, asError, type Reply } from './reply.ts';
+import { asAnswerError, asError, type Reply } from './method.ts';
 
 /** Arguments together with their serialized form at the time of the call. */
 class ArgumentSnapshot extends Array<unknown> {

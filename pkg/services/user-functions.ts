@@ -3,7 +3,7 @@
  * return value, so a function's source is inspected to find out whether it uses its callback.
  */
 import { isCallable, type Callable } from '../wire/values/callable.ts';
-import { asAnswerError, asError, replyOnce, type Reply } from './reply.ts';
+import { asAnswerError, asError, replyOnce, type Reply } from './method.ts';
 
 /**
  * Calls a user-defined function with its arguments and a callback. Instead of using the callback, the function may

@@ -7,7 +7,7 @@
  * of IABC). Each function explains why its condition is a search for closed groups. Here a node
  * "hears" its in-neighbours.
  */
-import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bits.ts';
+import { membersOf, setOf, subsets, bitCount, firstBits, lowestBit } from './bit-sets.ts';
 import { type Graph, inNeighbours } from './graph.ts';
 
 /**

@@ -6,10 +6,9 @@
  *
  * Source: Vaidya, Tseng, Liang 2012, definitions 2 and 3, lemma 2.
  */
-import { bitCount, firstBits, lowestBit, setOf, subsets } from './bits.ts';
+import { bitCount, firstBits, lowestBit, setOf, subsets } from './bit-sets.ts';
 import { DECIDABLE_NODES_MAX } from './conditions.ts';
-import { inNeighbours, type Graph } from './graph.ts';
-import { leastInDegree } from './properties.ts';
+import { inNeighbours, type Graph, leastInDegree } from './graph.ts';
 
 /**
  * The number of rounds after which one part has propagated to the other, for every choice of at most f liars

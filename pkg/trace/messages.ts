@@ -3,7 +3,7 @@
  * Records are read one by one, and only messages in flight are kept.
  */
 import { isNodeId, type NodeId } from '../core/ids.ts';
-import type { Json, JsonObject } from '../core/json.ts';
+import { isRecord, type JsonObject } from '../core/json.ts';
 import type { TraceRecord } from './record.ts';
 
 /** `lost`: its sender or receiver died, or had a link closed. `open`: in flight when the run ended. */
@@ -138,9 +138,5 @@ const EMPTY_BODY: JsonObject = {};
 
 /** The body of the message in a record; empty if there is none. */
 export function bodyOf({ body }: TraceRecord): JsonObject {
-  return isObject(body) ? body : EMPTY_BODY;
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isRecord(body) ? body : EMPTY_BODY;
 }

@@ -6,6 +6,7 @@ import { LabError } from '../core/errors.ts';
 import { isNodeId } from '../core/ids.ts';
 import { LineSplitter } from '../core/line-splitter.ts';
 import type { TraceRecord } from './record.ts';
+import { isRecord } from '../core/json.ts';
 
 const CHUNK_BYTES = 1_048_576;
 
@@ -54,19 +55,13 @@ function parse(line: string): TraceRecord | undefined {
   } catch {
     return undefined;
   }
-  return isRecord(data) ? data : undefined;
+  return isTraceRecord(data) ? data : undefined;
 }
 
-function isRecord(data: unknown): data is TraceRecord {
-  if (typeof data !== 'object' || data === null) return false;
+function isTraceRecord(data: unknown): data is TraceRecord {
+  if (!isRecord(data)) return false;
+  const { node, seq, at, kind } = data;
   return (
-    'node' in data &&
-    isNodeId(data.node) &&
-    'seq' in data &&
-    typeof data.seq === 'number' &&
-    'at' in data &&
-    typeof data.at === 'number' &&
-    'kind' in data &&
-    typeof data.kind === 'string'
+    isNodeId(node) && typeof seq === 'number' && typeof at === 'number' && typeof kind === 'string'
   );
 }

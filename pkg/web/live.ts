@@ -1,10 +1,10 @@
 /** The page of a run in progress (`--ui`): the same figures as in its report, and buttons that inject faults. */
 import type { Page } from '../report/page.ts';
-import { unpackPageData } from './data.ts';
+import { unpackPageData } from './embedded-data.ts';
 import { button, element } from './dom.ts';
 import { figureView, type FigureView } from './figure-view.ts';
 import { installPalette, showPage } from './page-view.ts';
-import { enableTooltips } from './tips.ts';
+import { enableTooltips } from './tooltips.ts';
 
 const FAULTS: readonly (readonly [fault: string, text: string, explanation: string])[] = [
   ['crash', 'Crash', 'Crash the chosen nodes'],

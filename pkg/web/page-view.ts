@@ -3,7 +3,7 @@ import { paletteCss } from '../report/draw/palette.ts';
 import type { Page } from '../report/page.ts';
 import { element } from './dom.ts';
 import { FiguresView } from './figures-view.ts';
-import { enableTooltips } from './tips.ts';
+import { enableTooltips } from './tooltips.ts';
 import { checksView, headerView } from './verdict.ts';
 
 export function showPage(root: HTMLElement, page: Page): void {

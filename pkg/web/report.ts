@@ -1,5 +1,5 @@
 /** The script of `report.html`, the page of a finished run, sweep or search. */
-import { readEmbeddedPage } from './data.ts';
+import { readEmbeddedPage } from './embedded-data.ts';
 import { installPalette, showPage } from './page-view.ts';
 
 async function show(): Promise<void> {

@@ -1,6 +1,6 @@
 /** Parses JSON text that comes from another process. */
-import type { Json, JsonObject } from '../core/json.ts';
-import { badShape } from './shape.ts';
+import { isRecord, type Json, type JsonObject } from '../core/json.ts';
+import { badShape } from './schema.ts';
 
 /**
  * @param path The name of the value in error messages.
@@ -8,7 +8,7 @@ import { badShape } from './shape.ts';
  */
 export function parseJsonObject(text: unknown, path: string): JsonObject {
   const value = parseJson(text, path);
-  if (isObject(value)) return value;
+  if (isRecord(value)) return value;
   throw badShape(value, path, 'an object');
 }
 
@@ -19,8 +19,4 @@ function parseJson(text: unknown, path: string): Json {
     // Reported below, like a value that is not a string.
   }
   throw badShape(text, path, 'a text of JSON');
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

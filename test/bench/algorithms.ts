@@ -16,7 +16,7 @@ import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts'
 import { experimentOf, simulate } from '../support/simulate.ts';
 import { runLab, type LabRun } from './lab.ts';
 import { median, type Benchmark, type Row } from './measure.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 const SIZES = [4, 16, 64, 160];
 

@@ -7,7 +7,7 @@ import { loadConfig } from '../../pkg/experiments/config/load.ts';
 import { Master } from '../../pkg/lab/master/master.ts';
 import { alternate, comparison, type Benchmark, type Row } from './measure.ts';
 import { forkScript, said } from './processes.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 const NODES = 16;
 const FAULTY = 5;

@@ -5,11 +5,11 @@ import {
   branchesFor,
   experimentJsonSchema,
   type SchemaNode,
-} from '../../pkg/experiments/config/describe.ts';
+} from '../../pkg/experiments/config/schema.ts';
 import { valueText } from '../../pkg/experiments/config/problem.ts';
 import type { ConfigRule } from '../../pkg/experiments/config/rules/rule.ts';
 import { TIME_MS_MAX } from '../../pkg/experiments/config/sections/values.ts';
-import { KIND_LIST, KIND_NAMES, KINDS } from '../../pkg/experiments/kinds.ts';
+import { KIND_LIST, KIND_NAMES, KINDS } from '../../pkg/experiments/kind-lookup.ts';
 
 const HEADER = `# The experiment file
 

@@ -6,11 +6,17 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { rational } from '../../pkg/agreement/arithmetic.ts';
-import { AVERAGES } from '../../pkg/agreement/plan.ts';
-import type { AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { ONE, ZERO, compare, max, sub, toText } from '../../pkg/agreement/rational.ts';
-import type { Rational } from '../../pkg/agreement/rational.ts';
-import { worstCaseSpread } from '../../pkg/agreement/rounds.ts';
+import { AVERAGES, type AgreementSetting } from '../../pkg/agreement/plan.ts';
+import {
+  ONE,
+  ZERO,
+  compare,
+  max,
+  sub,
+  toText,
+  type Rational,
+} from '../../pkg/agreement/rational.ts';
+import { worstCaseSpread } from '../../pkg/agreement/bounds/contraction.ts';
 import { nextValue } from '../../pkg/agreement/rules.ts';
 import { setting } from '../support/settings.ts';
 

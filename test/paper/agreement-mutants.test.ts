@@ -9,8 +9,8 @@ import { reduce, selectEvery } from '../../pkg/agreement/multiset.ts';
 import type { AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { compare } from '../../pkg/agreement/rational.ts';
 import { selectStepOf, trimOf } from '../../pkg/agreement/rules.ts';
-import { builtInNextValue, worstRound } from '../../pkg/agreement/worst-round.ts';
-import type { NextValue } from '../../pkg/agreement/worst-round.ts';
+import { builtInNextValue, worstRound } from '../../pkg/agreement/bounds/worst-round.ts';
+import type { NextValue } from '../../pkg/agreement/bounds/worst-round.ts';
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/settings.ts';
 
 /** How a rule goes wrong: from the setting and what a correct node would average. */

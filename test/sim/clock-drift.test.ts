@@ -4,7 +4,7 @@ import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { agreementConfig } from '../support/config.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 const NODES = 'nodes: {count: 5, inputs: [0, 1, 0.5, 0.25, 0.75]}';
 

@@ -1,7 +1,6 @@
-import type { AgreementMessage } from '../../pkg/agreement/message.ts';
+import { type AgreementMessage, agreementProcess } from '../../pkg/agreement/protocol.ts';
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import type { ValueMessage } from '../../pkg/agreement/value-message.ts';
-import { agreementProcess } from '../../pkg/agreement/protocol.ts';
+import type { ValueMessage } from '../../pkg/agreement/engines/value-message.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event, Fact } from '../../pkg/core/process.ts';

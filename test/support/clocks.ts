@@ -2,13 +2,13 @@
 import type { ClocksPlan } from '../../pkg/agreement/clocks/plan.ts';
 import { ClocksHistory } from '../../pkg/experiments/clocks/history.ts';
 import { judgeClocks } from '../../pkg/experiments/clocks/checks.ts';
-import type { Judgement } from '../../pkg/checkers/finding.ts';
+import type { Judgement } from '../../pkg/checkers/check.ts';
 import { nodeId } from '../../pkg/core/ids.ts';
 import { loadConfig, type LoadOptions } from '../../pkg/experiments/config/load.ts';
 import type { ClocksConfig } from '../../pkg/experiments/clocks/schema.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 export interface ClockRun {
   readonly plan: ClocksPlan;

@@ -3,7 +3,7 @@
  * the right node, number and setting is the promise.
  */
 import { expect } from 'chai';
-import type { Finding } from '../../pkg/checkers/finding.ts';
+import type { Finding } from '../../pkg/checkers/check.ts';
 
 /** A name, a setting, a code or a quoted value as it stands; or a number, in whichever unit it is told. */
 export type Fact = string | number;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { it } from 'mocha';
 import { GossipHistory } from '../../pkg/experiments/gossip/checks/history.ts';
 import { judgeGossip } from '../../pkg/experiments/gossip/checks/registry.ts';
-import type { Finding, Verdict } from '../../pkg/checkers/finding.ts';
+import type { Finding, Verdict } from '../../pkg/checkers/check.ts';
 import type { GossipPlan } from '../../pkg/gossip/plan.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { detailsOf, expectTold, type Fact } from './facts.ts';

@@ -1,5 +1,5 @@
 /**
- * All that can happen to what two nodes believe of a third, the subject, by the rules of `record.ts`: every
+ * All that can happen to what two nodes believe of a third, the subject, by the rules of `claims.ts`: every
  * reachable state, with incarnations up to a bound.
  *
  * A claim ever made may arrive at anybody at any time, any number of times, or never: `said` is the set of
@@ -18,7 +18,7 @@ import {
   suspectClaim,
   type MemberClaim,
   type MemberState,
-} from '../../pkg/membership/record.ts';
+} from '../../pkg/membership/claims.ts';
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 

@@ -8,7 +8,7 @@ import { runExperiment, type RunReport } from '../../pkg/lab/run.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import type { ExperimentConfig, ExperimentPlan } from '../../pkg/experiments/experiment.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 const LEFT = ['trace.jsonl', 'config.yaml', 'result.json'];
 

@@ -1,6 +1,6 @@
 /** Liars of a test, each with what it has heard. */
 import { float, type Arithmetic } from '../../pkg/agreement/arithmetic.ts';
-import type { AgreementMessage } from '../../pkg/agreement/message.ts';
+import type { AgreementMessage } from '../../pkg/agreement/protocol.ts';
 import type { Model } from '../../pkg/agreement/plan.ts';
 import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import { Random } from '../../pkg/core/random.ts';

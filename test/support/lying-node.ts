@@ -1,6 +1,6 @@
 /** A node that lies around an honest half which follows a script. */
 import { float, rational, type ValueJson } from '../../pkg/agreement/arithmetic.ts';
-import type { ValueMessage } from '../../pkg/agreement/value-message.ts';
+import type { ValueMessage } from '../../pkg/agreement/engines/value-message.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Effect, Event, Process } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';

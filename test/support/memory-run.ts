@@ -4,11 +4,10 @@
  */
 import { expect } from 'chai';
 import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
-import { byzantineNodesOf } from '../../pkg/agreement/deceivers.ts';
-import type { AgreementMessage } from '../../pkg/agreement/message.ts';
+import { byzantineNodesOf } from '../../pkg/agreement/bounds/resilience.ts';
+import { type AgreementMessage, agreementProcess } from '../../pkg/agreement/protocol.ts';
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { agreementProcess } from '../../pkg/agreement/protocol.ts';
-import { STOP_COMMAND } from '../../pkg/agreement/round-engine.ts';
+import { STOP_COMMAND } from '../../pkg/agreement/engines/round-engine.ts';
 import { MASTER, millis, type Millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Process } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';

@@ -1,11 +1,10 @@
 /** Nodes that do one thing wrong. Each must be caught by a check, end to end. */
 import { float } from '../../pkg/agreement/arithmetic.ts';
-import { AsyncEngine } from '../../pkg/agreement/async-engine.ts';
-import type { EngineOptions } from '../../pkg/agreement/round-engine.ts';
+import { AsyncEngine, SyncEngine } from '../../pkg/agreement/engines/value-engine.ts';
+import type { EngineOptions } from '../../pkg/agreement/engines/round-engine.ts';
 import type { ReceivedValue } from '../../pkg/agreement/inbox.ts';
-import type { AgreementMessage } from '../../pkg/agreement/message.ts';
+import type { AgreementMessage } from '../../pkg/agreement/protocol.ts';
 import type { AgreementPlan, AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { SyncEngine } from '../../pkg/agreement/sync-engine.ts';
 import type { NodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event, Fact, Process } from '../../pkg/core/process.ts';

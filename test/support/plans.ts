@@ -1,7 +1,7 @@
 /** Plans for tests: whole ones from the few fields that a test is about. */
 import { withArithmetic, type ArithmeticName } from '../../pkg/agreement/arithmetic.ts';
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { roundsToReach } from '../../pkg/agreement/rounds.ts';
+import { roundsToReach } from '../../pkg/agreement/bounds/contraction.ts';
 import { spread } from '../../pkg/agreement/spread.ts';
 import { millis, nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Random } from '../../pkg/core/random.ts';

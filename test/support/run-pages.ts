@@ -5,7 +5,7 @@ import type { Figure, LinesFigure, MessagesFigure, Page } from '../../pkg/report
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { simulateResult } from './simulate-result.ts';
 import type { ExperimentConfig, ExperimentPlan, Result } from '../../pkg/experiments/experiment.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 export interface Shown {
   readonly page: Page;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { it } from 'mocha';
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
 import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
-import type { Finding, Verdict } from '../../pkg/checkers/finding.ts';
+import type { Finding, Verdict } from '../../pkg/checkers/check.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Random } from '../../pkg/core/random.ts';
 import type { LinkRule } from '../../pkg/faults/link-rules.ts';

@@ -2,7 +2,7 @@
 import type { Model, RuleName, AgreementSetting } from '../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare } from '../../pkg/agreement/rational.ts';
 import type { Rational } from '../../pkg/agreement/rational.ts';
-import { maxTolerableFaults } from '../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults } from '../../pkg/agreement/bounds/resilience.ts';
 
 export function setting(model: Model, rule: RuleName, n: number, f: number): AgreementSetting {
   return { model, rule, n, f };

@@ -3,7 +3,7 @@ import type { GossipPlan } from '../../pkg/gossip/plan.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { gossipConfig } from './config.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 export interface SimulatedGossip {
   readonly plan: GossipPlan;

@@ -3,7 +3,7 @@ import { buildResult } from '../../pkg/experiments/result.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import type { ExperimentConfig, Result } from '../../pkg/experiments/experiment.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 export async function simulateResult(
   config: ExperimentConfig,

@@ -1,6 +1,6 @@
 /** Experiments of agreement in the simulator, for tests and benchmarks: from a configuration to a verdict. */
 import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import type { Judgement } from '../../pkg/checkers/finding.ts';
+import type { Judgement } from '../../pkg/checkers/check.ts';
 import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
 import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
 import type { RunOutcome } from '../../pkg/lab/engine.ts';
@@ -8,7 +8,7 @@ import type { RunPlan } from '../../pkg/experiments/plan.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { agreementConfig } from './config.ts';
-import { planRun } from '../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../pkg/experiments/planner.ts';
 
 export interface Simulated {
   readonly plan: RunPlan<AgreementPlan>;

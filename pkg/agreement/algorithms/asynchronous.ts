@@ -1,6 +1,6 @@
 /** The algorithms that make no timing assumptions, with their guarantees. */
 import { allToAll, type Algorithm } from './algorithm.ts';
-import { steadyFactor } from '../crash-round.ts';
+import { steadyFactor } from './factors.ts';
 import { HALF, ONE } from '../rational.ts';
 
 /** Asynchronous rounds that use the first n - f values; nodes may crash. */
@@ -156,7 +156,7 @@ export const asyncDelphi: Algorithm = {
       'Values may leave the range of the honest inputs, by at most their spread or `rho0`, whichever is larger.',
       'The honest inputs must be at most `delta` apart.',
       'The weights halve their distance in every round; the values need not come closer in each.',
-      '`stop: rounds` takes four rounds more than the code of the authors; `pkg/agreement/delphi/grid.ts` explains why.',
+      '`stop: rounds` takes four rounds more than the code of the authors; `pkg/agreement/engines/delphi-grid.ts` explains why.',
     ],
   },
 };

@@ -1,5 +1,5 @@
 /** The algorithms whose rounds end by the clock, with their guarantees. */
-import { crashRatios, gradecastRatios, steadyFactor, worstCrashRound } from '../crash-round.ts';
+import { crashRatios, gradecastRatios, steadyFactor, worstCrashRound } from './factors.ts';
 import type { AgreementSetting, FaultMix } from '../plan.ts';
 import { HALF, ONE, ZERO, fraction, type Rational } from '../rational.ts';
 import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';

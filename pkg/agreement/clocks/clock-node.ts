@@ -14,13 +14,15 @@
  *
  * Source: Welch and Lynch 1988.
  */
+
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import { Inbox } from '../inbox.ts';
-import type { ClockMessage } from './message.ts';
-import { faultTolerantMidpoint } from './midpoint.ts';
 import { roundTime, type ClocksPlan } from './plan.ts';
+import { invariant } from '../../core/errors.ts';
+import { reduce } from '../multiset.ts';
+import { tryParse, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
 
 /** The first timer fires when the clock shows T^r, the second when the wait W is over. */
 const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
@@ -115,3 +117,34 @@ export class ClockNode implements Process<ClockMessage> {
     this.#effects.push({ kind: 'setTimer', timer, afterMs: millis(ms) });
   }
 }
+
+/**
+ * The fault-tolerant midpoint: drops the f lowest and the f highest estimates, and returns the midpoint of the
+ * rest.
+ *
+ * Let all but f of n > 3f estimates have an error of at most x. Then the result lies within x of the range of
+ * the true values. The results of two nodes differ by at most half of that range plus 2x: at least one true
+ * value is neither below the remaining range of one node nor above that of the other.
+ *
+ * Source: Welch and Lynch, "A new fault-tolerant algorithm for clock synchronization" (Information and
+ * Computation 77, 1988), mid(reduce(ARR)).
+ *
+ * @param estimates In any order, more than 2f of them.
+ */
+export function faultTolerantMidpoint(estimates: readonly number[], f: number): number {
+  const kept = reduce(
+    estimates.toSorted((a, b) => a - b),
+    f,
+  );
+  const [lowest, highest] = [kept[0], kept.at(-1)];
+  invariant(
+    lowest !== undefined && highest !== undefined,
+    'the midpoint needs more than 2f estimates',
+  );
+  return (lowest + highest) / 2;
+}
+
+/** "My clock shows the time of `round` now." What counts is the time of its arrival. */
+const clockMessage = messages({ tick: { round: asInteger } });
+export type ClockMessage = TypeOf<typeof clockMessage>;
+export const parseClockMessage = tryParse(clockMessage);

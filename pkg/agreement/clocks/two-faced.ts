@@ -7,8 +7,7 @@
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Fact, Process } from '../../core/process.ts';
-import { ClockNode } from './clock-node.ts';
-import type { ClockMessage } from './message.ts';
+import { ClockNode, type ClockMessage } from './clock-node.ts';
 import { roundTime, type ClocksPlan } from './plan.ts';
 
 const [EARLY_TIMER, LATE_TIMER] = ['early', 'late'];

@@ -1,6 +1,6 @@
 /** How a node computes its next point from the received ones, and how fast the nodes converge. */
+
 import { invariant } from '../../core/errors.ts';
-import { rational } from '../arithmetic.ts';
 import { ZERO, compare, fraction, mul, type Rational } from '../rational.ts';
 import type { VectorsPlan } from './plan.ts';
 import {
@@ -14,6 +14,7 @@ import {
   type Point,
 } from './point.ts';
 import { safePoints } from './radon.ts';
+import { exactValue } from '../spread.ts';
 
 /** Where all points stay: in the convex hull of the inputs, or only in the box around them. */
 export type VectorValidity = 'hull' | 'box';
@@ -187,10 +188,32 @@ export function snappingMargin({
 
 /** The largest power of 2 that is at most epsilon / 256. */
 function gridStep(epsilon: VectorsPlan['epsilon']): Rational {
-  const most = mul(rational.parse(epsilon) ?? ZERO, fraction(1n, 256n));
+  const most = mul(exactValue('rational', epsilon), fraction(1n, 256n));
   invariant(compare(most, ZERO) > 0, 'epsilon is above 0');
   let [n, d] = [1n, 1n];
   while (n * most.d <= most.n * d) n *= 2n;
   while (n * most.d > most.n * d) d *= 2n;
   return fraction(n, d);
+}
+
+/**
+ * The smallest R with size * factor^R <= epsilon, with all three squared.
+ * @param sizeSquared The squared size of the inputs, as the rule measures it.
+ * @param epsilon Above 0; not squared.
+ * @returns undefined when R is above `maxRounds`.
+ */
+export function vectorRounds(
+  { rule, f }: { readonly rule: VectorRuleName; readonly f: number },
+  sizeSquared: Rational,
+  epsilon: Rational,
+  maxRounds: number,
+): number | undefined {
+  const factor = vectorFactorSquared(rule, f);
+  const goal = mul(epsilon, epsilon);
+  let reached = sizeSquared;
+  for (let rounds = 0; rounds <= maxRounds; rounds++) {
+    if (compare(reached, goal) <= 0) return rounds;
+    reached = mul(reached, factor);
+  }
+  return undefined;
 }

@@ -9,14 +9,16 @@
  *
  * Facts: `round` {round, value, heard: [[from, point], ...]}, `decide` {round, value}.
  */
+
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import { Inbox, type ReceivedValue } from '../inbox.ts';
-import type { PointMessage } from './message.ts';
 import { dimensionOf, type VectorsPlan } from './plan.ts';
-import { parsePoint, pointToJson, type Point } from './point.ts';
+import { parsePoint, pointToJson, type Point, DIMENSIONS } from './point.ts';
 import { nextPoint } from './rules.ts';
+import { tryParse, list, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
+import { aValue } from '../engines/value-message.ts';
 
 export class VectorNode implements Process<PointMessage> {
   readonly #self: NodeId;
@@ -90,3 +92,10 @@ export class VectorNode implements Process<PointMessage> {
     for (const to of this.#peers) this.#effects.push({ kind: 'send', to, body });
   }
 }
+
+/** The sender's point at the start of `round`. Round 0 starts with the inputs. */
+const pointMessage = messages({
+  point: { round: asInteger, point: list(aValue, DIMENSIONS.max) },
+});
+export type PointMessage = TypeOf<typeof pointMessage>;
+export const parsePointMessage = tryParse(pointMessage);

@@ -3,16 +3,16 @@ import { jsonText, type BigJson } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { listenForInterrupt } from '../command.ts';
+import { listenForInterrupt, UsageError } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isHelpOrVersion } from '../parser.ts';
-import { UsageError } from '../usage-error.ts';
-import { plainTable } from '../table.ts';
+import { plainTable } from '../view/table.ts';
 import { GLOMERS_CHALLENGES, type GlomersChallenge } from './challenges.ts';
 import { parseOptions, TEST_OPTIONS, positionalArgumentNotes, splitArguments } from './options.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
-import { runAndStoreTest, problemLines, displayPath } from './perform.ts';
+import { runAndStoreTest, problemLines } from './perform.ts';
 import { testSettingsOf } from './settings.ts';
+import { displayPath } from '../invocation.ts';
 
 const USAGE = `$0 <number>|all [--bin <program>] [-- arguments of the program]
 

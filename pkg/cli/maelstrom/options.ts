@@ -8,7 +8,7 @@ import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
 import { createParser } from '../parser.ts';
-import { UsageError } from '../usage-error.ts';
+import { UsageError } from '../command.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
 
 const TEXT = { type: 'string', requiresArg: true } as const;

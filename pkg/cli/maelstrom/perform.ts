@@ -2,13 +2,12 @@
 import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
-import { lowRateWarning } from '../../maelstrom/workbench/report/pace.ts';
+import { lowRateWarning } from '../../maelstrom/workbench/report/rate-warning.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { StoreFolder } from '../../maelstrom/workbench/store.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
 import { SessionProgress } from './progress.ts';
-import { relative } from 'node:path';
 
 interface StoredTestOptions {
   readonly settings: TestSettings;
@@ -74,7 +73,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     folder.linkLatest();
     const problems = blame(workload.name, history, journal, results);
     const [{ tryWriteReport }, { pageOfRun }] = await Promise.all([
-      import('../report.ts'),
+      import('../publish-report.ts'),
       import('../../maelstrom/workbench/report/page.ts'),
     ]);
     const report = await tryWriteReport(folder.path, () =>
@@ -96,12 +95,6 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
 export function problemLines({ results, problems }: StoredTest): readonly string[] {
   if (problems.length === 0) return [];
   return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...problems, ''];
-}
-
-/** A path as the user would type it: relative if it is inside the current folder. */
-export function displayPath(path: string): string {
-  const relativePath = relative(process.cwd(), path);
-  return relativePath === '' || relativePath.startsWith('..') ? path : relativePath;
 }
 
 /** The settings in the form of `test.json`. */

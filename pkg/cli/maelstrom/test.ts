@@ -4,10 +4,9 @@ import { findExecutable } from '../../maelstrom/workbench/processes/executable.t
 import { JEPSEN_VERDICTS } from '../../maelstrom/workbench/report/jepsen-log.ts';
 import { printResults } from '../../maelstrom/workbench/report/edn.ts';
 import type { CheckResult, Validity } from '../../maelstrom/workbench/verdict.ts';
-import { listenForInterrupt } from '../command.ts';
+import { listenForInterrupt, UsageError } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isHelpOrVersion } from '../parser.ts';
-import { UsageError } from '../usage-error.ts';
 import {
   parseOptions,
   TEST_OPTIONS,
@@ -15,9 +14,10 @@ import {
   splitArguments,
   positionalArgumentNotes,
 } from './options.ts';
-import { runAndStoreTest, type StoredTest, problemLines, displayPath } from './perform.ts';
+import { runAndStoreTest, type StoredTest, problemLines } from './perform.ts';
 import { testSettingsOf, integerOption } from './settings.ts';
-import { countText } from '../../maelstrom/workbench/report/names.ts';
+import { countText } from '../../maelstrom/workbench/report/wording.ts';
+import { displayPath } from '../invocation.ts';
 
 const USAGE = `$0 -w <workload> --bin <program> [-- arguments of the program]
 

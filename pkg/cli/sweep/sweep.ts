@@ -11,7 +11,7 @@ import { SweepJournal, type SweepRun } from '../../lab/sweep/journal.ts';
 import { FolderLock } from '../../lab/sweep/lock.ts';
 import { sweepCsv } from '../../lab/sweep/csv.ts';
 import { mergeSweep } from '../../lab/sweep/merge.ts';
-import { countRuns, type SweepPlan } from '../../lab/sweep/planned.ts';
+import { countRuns, type SweepPlan } from '../../lab/sweep/plan.ts';
 import {
   reportSweep,
   sweepJson,
@@ -22,15 +22,15 @@ import { runSweep } from '../../lab/sweep/run-sweep.ts';
 import { tcpEngine } from '../../lab/tcp-engine.ts';
 import { listenForInterrupt } from '../command.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
-import { packageVersion } from '../../runtime/version.ts';
+import { packageVersion } from '../../runtime/files.ts';
 import { freshSecret } from '../../runtime/secret.ts';
 import { drawSeed } from '../../lab/run.ts';
 import { EXIT } from '../exit-codes.ts';
 import { displayPath, commandText, launchOptionText } from '../invocation.ts';
-import { publishReport } from '../report.ts';
-import { shardFrom, type ShardArguments } from '../part-options.ts';
-import { createStatusLine } from '../search/status-line.ts';
-import { verdictText } from '../view/ending.ts';
+import { publishReport } from '../publish-report.ts';
+import { shardFrom, type ShardArguments } from '../shard-options.ts';
+import { createStatusLine } from '../view/status-line.ts';
+import { verdictText } from '../view/verdict-lines.ts';
 import { hasColour } from '../view/terminal.ts';
 import { sweepPage } from './page.ts';
 import { sweepSentence, sweepSummary } from './table.ts';

@@ -8,8 +8,8 @@ import type { AdversaryPlan, SchedulerPlan } from '../../faults/adversaries/plan
 import { LIARS } from '../../faults/adversaries/registry.ts';
 import { type AgreementConfig, schedulerConfigOf } from './schema.ts';
 import { cutBy, DECIDABLE_NODES_MAX } from '../../topology/conditions.ts';
-import { nodeIds } from '../config/roster.ts';
-import { agreementGraphOf } from './wiring.ts';
+import { nodeIds } from '../config/nodes.ts';
+import { agreementGraphOf } from './graph.ts';
 
 /** Which nodes deceive which, and how. Nothing is random: the configuration and the inputs determine the plan. */
 export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): AdversaryPlan {

@@ -2,14 +2,17 @@
  * Model checking of agreement: runs the real state machines under every order of deliveries and every crash, and
  * judges each state with the checks of a run.
  */
-import type { AgreementMessage } from '../../agreement/message.ts';
+import {
+  type AgreementMessage,
+  agreementProcess,
+  isSynchronous,
+} from '../../agreement/protocol.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
-import { agreementProcess, isSynchronous } from '../../agreement/protocol.ts';
 import { AGREEMENT_CHECKS } from './checks/registry.ts';
 import type { Check } from '../../checkers/check.ts';
 import { AgreementHistory } from './checks/history.ts';
 import { LabError } from '../../core/errors.ts';
-import { exploredTraceOf } from '../explored.ts';
+import { exploredTraceOf } from '../explored-trace.ts';
 import type { RunSetup } from '../plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';

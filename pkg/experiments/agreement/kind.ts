@@ -4,7 +4,7 @@ import type { Kind } from '../kind.ts';
 import { adversaryPlan } from './adversaries.ts';
 import { AGREEMENT_CHECKS } from './checks/registry.ts';
 import { exploreAgreement } from './explore.ts';
-import { outsideModel, AGREEMENT_RULES } from './rules.ts';
+import { outsideModel, AGREEMENT_RULES } from './rules/registry.ts';
 import { agreementPlan } from './plan.ts';
 import { reportAgreement, type AgreementResult } from './result.ts';
 import { AgreementMonitor } from './run-monitor.ts';
@@ -19,7 +19,7 @@ import {
 import { agreementSearch } from './search/search.ts';
 import { agreementView } from './view/view.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
-import type { AgreementMessage } from '../../agreement/message.ts';
+import type { AgreementMessage } from '../../agreement/protocol.ts';
 
 /** The name of the file that replaces the user's file in a run folder. */
 const RULE_FILE = 'rule.js';

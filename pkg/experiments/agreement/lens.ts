@@ -1,8 +1,13 @@
 /** The lenses through which liars read and rewrite messages of agreement, one for each family of messages. */
-import type { Arithmetic } from '../../agreement/arithmetic.ts';
-import { float, fromExact, nearestValue, rational } from '../../agreement/arithmetic.ts';
-import { DelphiGrid, type DelphiSpec } from '../../agreement/delphi/grid.ts';
-import type { AgreementMessage } from '../../agreement/message.ts';
+import {
+  type Arithmetic,
+  float,
+  fromExact,
+  nearestValue,
+  rational,
+} from '../../agreement/arithmetic.ts';
+import { DelphiGrid, type DelphiSpec } from '../../agreement/engines/delphi-grid.ts';
+import type { AgreementMessage } from '../../agreement/protocol.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Model } from '../../agreement/plan.ts';
 import { add, sub, toNumber, toText } from '../../agreement/rational.ts';

@@ -2,14 +2,18 @@
  * How many rounds theory proves to be enough for an experiment. The rules of the file, the plan and the search all
  * ask here, so they cannot disagree.
  */
-import { DelphiGrid } from '../../agreement/delphi/grid.ts';
-import { provenGraphRate, roundsAtRate, type GraphRate } from '../../agreement/graph-pace.ts';
+import { DelphiGrid } from '../../agreement/engines/delphi-grid.ts';
+import {
+  provenGraphRate,
+  roundsAtRate,
+  type GraphRate,
+} from '../../agreement/bounds/graph-rate.ts';
 import { fraction, max, type Rational } from '../../agreement/rational.ts';
-import { targetSpread, roundsToReach } from '../../agreement/rounds.ts';
+import { targetSpread, roundsToReach } from '../../agreement/bounds/contraction.ts';
 import { epsilonOf, spreadOf } from '../../agreement/spread.ts';
-import { nodeIds } from '../config/roster.ts';
+import { nodeIds } from '../config/nodes.ts';
 import { type AgreementExperiment, inputBounds, settingOf } from './schema.ts';
-import { graphFieldsOf } from './wiring.ts';
+import { graphFieldsOf } from './graph.ts';
 
 /** The highest `agreement.maxRounds` that the schema accepts. */
 const ROUNDS_MAX = 100_000;

@@ -1,6 +1,6 @@
 /** The schema of an agreement experiment. Its `agreement` section gives the problem, the model and the rule. */
 import * as z from 'zod';
-import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/sections/common.ts';
 import { faultsSchema } from '../config/sections/faults.ts';
 import { agreementNetworkSchema } from '../config/sections/network.ts';
 import { nodesSchema, NODES_MAX } from '../config/sections/nodes.ts';
@@ -8,7 +8,7 @@ import { traceSchema } from '../config/sections/run.ts';
 import { sweepSchema } from '../config/sections/sweep.ts';
 import { schedulerOf } from '../../faults/adversaries/plan.ts';
 import { HOLD_MS } from '../config/sections/adversaries.ts';
-import { type Inputs, nodeCount } from '../config/roster.ts';
+import { type Inputs, nodeCount } from '../config/nodes.ts';
 import { rational, type ValueJson } from '../../agreement/arithmetic.ts';
 import { type AgreementSetting, MODELS, RULES, STOPS } from '../../agreement/plan.ts';
 import { ONE, ZERO, compare, normalizeNumberText } from '../../agreement/rational.ts';

@@ -3,7 +3,7 @@ import type { OwnRule, RuleContext } from '../../agreement/own-rule.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import { LabError } from '../../core/errors.ts';
 import { TimeLimitError, findLoopLine, runWithTimeLimit } from '../../protocol/loop-guard.ts';
-import { userCodeTimeouts } from '../../protocol/patience.ts';
+import { userCodeTimeouts } from '../../protocol/timeouts.ts';
 import { Realm, type ThrownError } from '../../protocol/realm.ts';
 
 /** The rule did not give a number. The message says where, and for which values. */

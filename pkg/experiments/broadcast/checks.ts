@@ -6,14 +6,20 @@
 import { duration } from '../../checkers/rounding.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
-import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
+import {
+  conclude,
+  type Outcome,
+  worstOf,
+  type Judgement,
+  findingsOf,
+  type Check,
+} from '../../checkers/check.ts';
 import { END_OF_RUN, Outages } from '../outages.ts';
 import { lackOfTimeExcuse, neededMs } from '../../checkers/time-left.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { count, names } from '../../checkers/wording.ts';
 import { type BroadcastHistory, type BroadcastNodeHistory, broadcastMeasures } from './history.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
-import { findingsOf, type Check } from '../../checkers/check.ts';
 
 /** Without losses, a value reaches all nodes within this time plus a few hops, even after a fault. */
 const REPAIR_MS = 8000;

@@ -10,7 +10,7 @@ import type { Effect, Event, Explorable } from '../../core/process.ts';
 import { Random } from '../../core/random.ts';
 import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
-import { isPayload } from '../../gossip/payload.ts';
+import { isPayload } from '../../gossip/rumor.ts';
 import { envelope, type Envelope } from '../../maelstrom/node/envelope.ts';
 import {
   exploreStates,

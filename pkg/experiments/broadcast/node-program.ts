@@ -2,9 +2,8 @@
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
 import { parseEnvelope } from '../../maelstrom/node/envelope.ts';
-import { badShape } from '../../wire/shape.ts';
-import type { NodeProgram } from '../node-program.ts';
-import { deliveryStatus } from '../node-status.ts';
+import { badShape } from '../../wire/schema.ts';
+import { type NodeProgram, deliveryStatus } from '../node-program.ts';
 import type { RunSetup } from '../plan.ts';
 
 export function broadcastProgram({ plan }: RunSetup<BroadcastPlan>): NodeProgram {

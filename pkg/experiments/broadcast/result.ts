@@ -9,7 +9,7 @@ import {
   type FaultResult,
   type KindReport,
   type CommonResult,
-} from '../result-head.ts';
+} from '../common-result.ts';
 
 export interface BroadcastResult extends CommonResult {
   readonly experiment: 'broadcast';

@@ -1,5 +1,5 @@
 /** The rules that span several fields of a broadcast experiment. */
-import { hasNode } from '../config/roster.ts';
+import { hasNode } from '../config/nodes.ts';
 import { noSuchNode } from '../config/rules/nodes.ts';
 import type { ConfigRule } from '../config/rules/rule.ts';
 import { checkTimedSchedule } from '../config/rules/schedule.ts';

@@ -3,7 +3,7 @@
  * values travel.
  */
 import * as z from 'zod';
-import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/sections/common.ts';
 import { gossipFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
 import { optionalInputsNodesSchema } from '../config/sections/nodes.ts';

@@ -3,18 +3,18 @@
  * how long.
  */
 import { count } from '../../checkers/wording.ts';
-import { nodePlaces } from '../config/roster.ts';
+import { nodeCount } from '../config/nodes.ts';
 import type { BroadcastConfig } from './schema.ts';
-import { LineProgressView } from '../view/step-lines.ts';
+import { LineProgressView } from '../view/line-progress.ts';
 import { duration } from '../../checkers/rounding.ts';
 import type { BroadcastResult } from './result.ts';
 import { hangingIndent, formatSignificant } from '../view/text.ts';
-import { objectOf } from '../../checkers/fields.ts';
+import { objectOf } from '../../checkers/record-fields.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { Figure, LinesFigure, TableFigure } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { namesOrCount } from '../view/fault-text.ts';
-import { messagesFigure } from '../view/messages.ts';
+import { messagesFigure } from '../view/messages-figure.ts';
 import { samplingNote, sampleOf } from '../view/sample.ts';
 import { bandsOf, indicesById, roundPageMs } from '../view/timeline.ts';
 import {
@@ -41,7 +41,7 @@ export const broadcastView: KindView<'broadcast'> = {
 
 export function broadcastProgress(config: BroadcastConfig, seed: number): LineProgressView {
   const { variant, rate, loadMs } = config.broadcast;
-  const nodes = count(nodePlaces(config).length, 'node');
+  const nodes = count(nodeCount(config), 'node');
   const step = Math.max(1, Math.ceil((rate * loadMs) / 1000 / PROGRESS_LINES));
   let answers = 0;
   return new LineProgressView({

@@ -2,9 +2,16 @@
  * The checks of clock synchronization, in display order. Clocks must stay close without stopping or racing
  * ahead. Each round must start on time, use correct estimates and follow the rule.
  */
-import { failuresText, toleratedText } from '../../checkers/failures.ts';
+import { failuresText, toleratedText } from '../../checkers/failure-text.ts';
 import { duration, formatShort } from '../../checkers/rounding.ts';
-import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
+import {
+  conclude,
+  type Outcome,
+  worstOf,
+  type Judgement,
+  findingsOf,
+  type Check,
+} from '../../checkers/check.ts';
 import { count } from '../../checkers/wording.ts';
 import {
   SLACK_MS,
@@ -14,11 +21,10 @@ import {
   type Adjustment,
   type ClockNodeHistory,
 } from './history.ts';
-import { faultTolerantMidpoint } from '../../agreement/clocks/midpoint.ts';
+import { faultTolerantMidpoint } from '../../agreement/clocks/clock-node.ts';
 import { roundTime } from '../../agreement/clocks/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
-import { findingsOf, type Check } from '../../checkers/check.ts';
 
 /** The tolerance for floating-point rounding, in ms. Clock arithmetic is otherwise exact. */
 const ROUNDING_MS = 1e-6;

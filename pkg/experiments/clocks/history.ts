@@ -7,7 +7,7 @@ import { roundBounds, type RoundBound } from '../../agreement/clocks/bounds.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { countOf, heardOf } from '../../checkers/fields.ts';
+import { countOf, heardOf } from '../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 

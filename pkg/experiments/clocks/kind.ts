@@ -1,7 +1,7 @@
 /** The experiment kind for clock synchronization, with its search support and its plan, drawn from the seed. */
 import { conditionsBroken, outsideModelLabel } from '../config/rules/rule.ts';
 import type { Kind } from '../kind.ts';
-import { LastFactMonitor } from '../last-fact-monitor.ts';
+import { LastFactMonitor } from '../run-monitor.ts';
 import { CLOCKS_CHECKS, judgeClocks } from './checks.ts';
 import { reportClocks, type ClocksResult } from './result.ts';
 import { CLOCKS_RULES } from './rules.ts';
@@ -14,12 +14,11 @@ import {
 } from './schema.ts';
 import { clocksView } from './view.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
-import type { ClockMessage } from '../../agreement/clocks/message.ts';
+import type { ClockMessage } from '../../agreement/clocks/clock-node.ts';
 import { requiredWaitMs, type ClockSetting, steadyBound } from '../../agreement/clocks/bounds.ts';
 import { compareNodeIds } from '../../core/ids.ts';
-import { liarIds } from '../config/roster.ts';
-import { listedOrDrawnCrashes } from '../crashes.ts';
-import type { PlanContext } from '../plan.ts';
+import { liarIds } from '../config/nodes.ts';
+import { listedOrDrawnCrashes, type PlanContext } from '../plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
 import type { Metrics, KindSearch } from '../search/kind-search.ts';

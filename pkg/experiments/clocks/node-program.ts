@@ -1,11 +1,9 @@
 /** The node program of clock synchronization: an honest clock, or a two-faced clock for a liar. */
-import { ClockNode } from '../../agreement/clocks/clock-node.ts';
-import { parseClockMessage } from '../../agreement/clocks/message.ts';
+import { ClockNode, parseClockMessage } from '../../agreement/clocks/clock-node.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import { TwoFacedClock } from '../../agreement/clocks/two-faced.ts';
-import { badShape } from '../../wire/shape.ts';
-import type { NodeProgram } from '../node-program.ts';
-import { roundStatus } from '../node-status.ts';
+import { badShape } from '../../wire/schema.ts';
+import { type NodeProgram, roundStatus } from '../node-program.ts';
 import type { RunSetup } from '../plan.ts';
 
 export function clocksProgram({ plan }: RunSetup<ClocksPlan>): NodeProgram {

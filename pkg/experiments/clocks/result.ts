@@ -6,7 +6,7 @@ import { judgeClocks } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { FaultResult, KindReport, CommonResult } from '../result-head.ts';
+import type { FaultResult, KindReport, CommonResult } from '../common-result.ts';
 
 export interface ClocksResult extends CommonResult {
   readonly experiment: 'clocks';

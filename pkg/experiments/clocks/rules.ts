@@ -1,7 +1,7 @@
 /** The rules that span several fields of an experiment on clock synchronization. */
 import { requiredPeriodMs, roundBounds } from '../../agreement/clocks/bounds.ts';
 import { count } from '../../checkers/wording.ts';
-import { liarIds, nodeCount, nodeIds } from '../config/roster.ts';
+import { liarIds, nodeCount, nodeIds } from '../config/nodes.ts';
 import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';

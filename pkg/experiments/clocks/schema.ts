@@ -3,7 +3,7 @@
  * far apart the clocks are and how they are synchronized.
  */
 import * as z from 'zod';
-import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/sections/common.ts';
 import { clocksFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
 import { noInputsNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';

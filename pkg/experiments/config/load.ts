@@ -2,14 +2,14 @@
 import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../../core/errors.ts';
 import { parseExperiment } from './parse.ts';
-import { readColumn } from './column.ts';
-import { readEdges } from './edges.ts';
+import { readColumn } from './tables/column.ts';
+import { readEdges } from './tables/edges.ts';
 import { folderName } from './folder-name.ts';
-import { readMatrix } from './matrix.ts';
+import { readMatrix } from './tables/matrix.ts';
 import type { Overrides } from './overrides.ts';
 import { pathText, type Path, type Problem } from './problem.ts';
-import { kindOf } from '../kinds.ts';
-import { readTextFile } from './source.ts';
+import { kindOf } from '../kind-lookup.ts';
+import { readTextFile } from './text-file.ts';
 import { parseYaml } from './yaml-source.ts';
 import type { ExperimentConfig, KindName } from '../experiment.ts';
 

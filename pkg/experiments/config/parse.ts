@@ -6,10 +6,10 @@
 import { ConfigError, type ConfigIssue } from '../../core/errors.ts';
 import { isLoopback } from '../../core/ip.ts';
 import type { ExperimentConfig } from '../experiment.ts';
-import { KIND_LIST } from '../kinds.ts';
-import { branches, knownKeys, schemasAt } from './describe.ts';
+import { KIND_LIST } from '../kind-lookup.ts';
+import { branches, knownKeys, schemasAt } from './schema.ts';
 import { LongNumber } from './exact-numbers.ts';
-import { inlineTables, type Tables } from './inline.ts';
+import { inlineTables, type Tables } from './tables/inline.ts';
 import { applyOverrides, type Override, type Overrides } from './overrides.ts';
 import {
   isMapping,
@@ -21,7 +21,7 @@ import {
   type Path,
   type Problem,
 } from './problem.ts';
-import { PER_NODE_LISTS } from './roster.ts';
+import { PER_NODE_LISTS } from './nodes.ts';
 import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { topologyProblem } from '../../topology/build.ts';
 import type { Edge, TopologySpec } from '../../topology/spec.ts';
 import type { Path } from './problem.ts';
-import { nodeCount, nodeIds } from './roster.ts';
+import { nodeCount, nodeIds } from './nodes.ts';
 import { abbreviateIds } from './rules/nodes.ts';
 import type { Refuse } from './rules/rule.ts';
 import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';

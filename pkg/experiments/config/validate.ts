@@ -11,13 +11,13 @@ import {
   COMBINATIONS_MAX,
   type Combination,
 } from './combinations.ts';
-import { problemsOf } from './issues.ts';
+import { problemsOf } from './schema-problems.ts';
 import { typeText, pathText, type Problem, valueText, valueAt } from './problem.ts';
-import { PER_NODE_LISTS } from './roster.ts';
+import { PER_NODE_LISTS } from './nodes.ts';
 import { checkRule, type ConfigRule, type FieldName } from './rules/rule.ts';
 import { sweptPathProblems } from './rules/sweep.ts';
-import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kinds.ts';
-import { experimentSchema } from './describe.ts';
+import { KIND_LIST, KIND_NAMES, KINDS, kindOf } from '../kind-lookup.ts';
+import { experimentSchema } from './schema.ts';
 import type { Experiment, KindName } from '../experiment.ts';
 import { isRecord, type UnknownRecord } from '../../core/json.ts';
 

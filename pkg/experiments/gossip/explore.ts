@@ -18,11 +18,11 @@ import {
   type ExploreLimits,
   type ReachedState,
 } from '../../sim/explore/explorer.ts';
-import { exploredTraceOf } from '../explored.ts';
+import { exploredTraceOf } from '../explored-trace.ts';
 import type { RunSetup } from '../plan.ts';
 import { checkExactlyOnce } from './checks/delivery.ts';
 import { GossipHistory } from './checks/history.ts';
-import { spreadsOf } from './checks/spread.ts';
+import { spreadsOf } from './checks/rumor-spread.ts';
 
 /**
  * Lets as many nodes crash as `faults.plan` lists, at any moment.

@@ -5,7 +5,7 @@ import { inputRules, nodeRules } from '../config/rules/nodes.ts';
 import type { Kind } from '../kind.ts';
 import { GOSSIP_CHECKS } from './checks/registry.ts';
 import { exploreGossip } from './explore.ts';
-import { withAbsoluteModePath, modeFilesOf, withModeCode } from './own-mode.ts';
+import { withAbsoluteModePath, modeFilesOf, withModeCode } from './user-mode.ts';
 import { gossipPlan } from './plan.ts';
 import { reportGossip, type GossipResult } from './result.ts';
 import { gossipRules } from './rules.ts';

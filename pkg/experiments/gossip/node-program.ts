@@ -3,9 +3,8 @@ import { GossipProcess } from '../../gossip/node/gossip-node.ts';
 import { parseGossipNodeMessage } from '../../gossip/node/message.ts';
 import type { OwnModeFactory } from '../../gossip/node/rumors.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
-import { badShape } from '../../wire/shape.ts';
-import type { NodeProgram, ProcessContext } from '../node-program.ts';
-import { deliveryStatus } from '../node-status.ts';
+import { badShape } from '../../wire/schema.ts';
+import { type NodeProgram, type ProcessContext, deliveryStatus } from '../node-program.ts';
 import type { RunSetup } from '../plan.ts';
 
 export async function gossipProgram({ plan }: RunSetup<GossipPlan>): Promise<NodeProgram> {
@@ -35,7 +34,7 @@ interface UserModeSupport extends Required<Pick<NodeProgram, 'runGuarded'>> {
 
 /** Loads the support for a user's mode on demand, so that nodes with a built-in mode start faster. */
 async function loadUserModeSupport(): Promise<UserModeSupport> {
-  const { UserModeProcess } = await import('./own-spreading.ts');
+  const { UserModeProcess } = await import('./user-mode-process.ts');
   const { runGuarded } = await import('../../protocol/loop-guard.ts');
   return {
     runGuarded,

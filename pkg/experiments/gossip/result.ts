@@ -2,9 +2,9 @@
 import { GossipHistory, type GossipNodeHistory } from './checks/history.ts';
 import { judgeGossip } from './checks/registry.ts';
 import { gossipMeasures, type GossipMeasures } from './checks/measures.ts';
-import { spreadsOf } from './checks/spread.ts';
+import { spreadsOf } from './checks/rumor-spread.ts';
 import { CrowdHistory } from './crowd/history.ts';
-import { reportCrowd, type CrowdResult } from './crowd/report.ts';
+import { reportCrowd, type CrowdResult } from './crowd/result.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
@@ -14,7 +14,7 @@ import {
   type FaultResult,
   type KindReport,
   type CommonResult,
-} from '../result-head.ts';
+} from '../common-result.ts';
 
 const RUMORS_SHOWN = 1000;
 

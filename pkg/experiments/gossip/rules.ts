@@ -1,7 +1,7 @@
 /** The rules that span several fields of a gossip experiment, including the limits on crowds. */
 import { MEMBERSHIP_DEFAULTS } from '../../membership/settings.ts';
 import type { Path } from '../config/problem.ts';
-import { hasNode, inputsIfAny, isCrowd } from '../config/roster.ts';
+import { hasNode, inputsIfAny, isCrowd } from '../config/nodes.ts';
 import { noSuchNode } from '../config/rules/nodes.ts';
 import type { ConfigRule, FieldName, Refuse } from '../config/rules/rule.ts';
 import { checkBeforeEnd, checkTimedSchedule, scheduleEntries } from '../config/rules/schedule.ts';

@@ -1,6 +1,6 @@
 /** The schema of a gossip experiment, with its `gossip`, `membership` and `averaging` sections. */
 import * as z from 'zod';
-import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/sections/common.ts';
 import { gossipFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
 import { gossipNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';

@@ -1,6 +1,6 @@
 /** Support for seed search, shrinking and sweeps of gossip. */
 import { trafficOf } from '../../checkers/traffic.ts';
-import { nodePlaces } from '../config/roster.ts';
+import { nodeCount } from '../config/nodes.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
 import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
@@ -9,7 +9,7 @@ import { judgeGossip } from './checks/registry.ts';
 import { gossipMeasures, type GossipMeasures } from './checks/measures.ts';
 import { judgeCrowd } from './crowd/checks.ts';
 import { CrowdHistory } from './crowd/history.ts';
-import { crowdMeasures } from './crowd/report.ts';
+import { crowdMeasures } from './crowd/result.ts';
 import type { GossipConfig } from './schema.ts';
 
 export const gossipSearch: KindSearch<'gossip'> = {
@@ -54,7 +54,7 @@ export const gossipSearch: KindSearch<'gossip'> = {
   shrinking: () => ({
     reductions: reductionsWith([fewerSections, fewerRumors]),
     // A single node has no peers, so it would fail for different reasons.
-    admits: (config) => nodePlaces(config).length > 1,
+    admits: (config) => nodeCount(config) > 1,
   }),
   essentialFields: ['gossip.mode'],
 };

@@ -1,6 +1,6 @@
 /** Plans the client requests of a user's protocol: those that the file lists, and those that `protocol.load` draws. */
 import type { NodeId } from '../../core/ids.ts';
-import { toPlainData } from '../../protocol/plain.ts';
+import { toPlainData } from '../../protocol/plain-data.ts';
 import type { PlannedRequest } from '../../protocol/plan.ts';
 import type { ProtocolConfig } from './schema.ts';
 import type { Json } from '../../core/json.ts';

@@ -1,5 +1,5 @@
 /** The rules that span several fields of an experiment with a user's protocol. */
-import { hasNode } from '../config/roster.ts';
+import { hasNode } from '../config/nodes.ts';
 import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { inputRules, nodeRules, noSuchNode } from '../config/rules/nodes.ts';

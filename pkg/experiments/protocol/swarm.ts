@@ -3,7 +3,7 @@ import { pick, type Random } from '../../core/random.ts';
 import type { Swarm } from '../search/kind-search.ts';
 import { unmetNeed } from './needs.ts';
 import type { ProtocolConfig } from './schema.ts';
-import { nodeCount } from '../config/roster.ts';
+import { nodeCount } from '../config/nodes.ts';
 
 const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 }, { mean: 15 }];
 

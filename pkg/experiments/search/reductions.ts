@@ -2,10 +2,10 @@
  * The reductions that shrinking tries for every kind, around the kind's own: fewer and simpler faults, fewer
  * nodes with a smaller f, fewer, smaller and shorter schedule entries, and other seeds.
  */
-import { liarIds, kindSetting } from '../config/roster.ts';
+import { nodeIds, liarIds, kindSetting } from '../config/nodes.ts';
 import { delayBounds } from '../delays.ts';
 import type { AnyExperiment, KindName } from '../experiment.ts';
-import { nodeIdsOf, restrictToNodes, nodesOfEntry, withNodes } from './subset.ts';
+import { restrictToNodes, nodesOfEntry, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
@@ -90,7 +90,7 @@ function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void>
 
 /** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
 function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
-  const ids = nodeIdsOf(config);
+  const ids = nodeIds(config);
   const f = kindSetting(config, 'f') ?? 0;
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < ids.length; from += size) {
@@ -103,7 +103,7 @@ function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
 
 /** A smaller f among the same nodes. */
 function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
-  const keep = new Set(nodeIdsOf(config));
+  const keep = new Set(nodeIds(config));
   const current = kindSetting(config, 'f') ?? 0;
   for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }

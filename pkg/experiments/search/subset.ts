@@ -1,8 +1,15 @@
 /** Removes and renames the nodes of an experiment, which is the core of shrinking. */
 import { nodeId, type NodeId } from '../../core/ids.ts';
-import { asRecord } from '../../wire/shape.ts';
+import { asRecord } from '../../wire/schema.ts';
 import { valueAt } from '../config/problem.ts';
-import { inputsIfAny, liarIds, nodePlaces, kindSetting, PER_NODE_LISTS } from '../config/roster.ts';
+import {
+  nodeIds,
+  inputsIfAny,
+  liarIds,
+  nodePlaces,
+  kindSetting,
+  PER_NODE_LISTS,
+} from '../config/nodes.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
 import type { AnyExperiment } from '../experiment.ts';
@@ -37,9 +44,7 @@ export function renumberNodes<C extends AnyExperiment>(config: C): C;
 export function renumberNodes(config: AnyExperiment): object {
   const { nodes } = config;
   if ('count' in nodes) return config;
-  const names = new Map(
-    nodeIdsOf(config).map((id, index) => [id, nodeId(`n${index + 1}`)] as const),
-  );
+  const names = new Map(nodeIds(config).map((id, index) => [id, nodeId(`n${index + 1}`)] as const));
   const rename = (id: NodeId): NodeId => names.get(id) ?? id;
   const { liars, plan, schedule } = { liars: undefined, ...config.faults };
   return {
@@ -70,11 +75,6 @@ export function withNodeCount(config: AnyExperiment): object {
     ...config,
     nodes: { count, ...(inputs !== undefined && { inputs }), ip: first.ip },
   };
-}
-
-/** The ids in the order of the file. */
-export function nodeIdsOf(config: AnyExperiment): readonly NodeId[] {
-  return nodePlaces(config).map(({ id }) => id);
 }
 
 /**
@@ -118,7 +118,7 @@ function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undef
   const { network } = config;
   const { delayMs } = network;
   if (typeof delayMs === 'number' || !('regions' in delayMs)) return network;
-  const nodes = [...regionsOf(delayMs, nodeIdsOf(config))].flatMap(([id, region]) => {
+  const nodes = [...regionsOf(delayMs, nodeIds(config))].flatMap(([id, region]) => {
     const name = rename(id);
     return name === undefined ? [] : [[name, region] as const];
   });
@@ -132,7 +132,7 @@ function ownSection(
   f: number | undefined,
 ): object {
   const { experiment: name } = config;
-  const ids = nodeIdsOf(config);
+  const ids = nodeIds(config);
   const lists = PER_NODE_LISTS.flatMap(([section, field]) => {
     const list = section === name ? valueAt(config, [section, field]) : undefined;
     if (!Array.isArray(list)) return [];

@@ -1,9 +1,9 @@
 /** The check `no-errors` and the `threw` records that it reads, for every kind that runs user code. */
 import { duration } from '../../checkers/rounding.ts';
-import { conclude, type Outcome } from '../../checkers/finding.ts';
+import { conclude, type Outcome } from '../../checkers/check.ts';
 import { count } from '../../checkers/wording.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { asRecord, asString } from '../../wire/shape.ts';
+import { asRecord, asString } from '../../wire/schema.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
 /** What the check needs to know about a node that ran a user's handlers. */

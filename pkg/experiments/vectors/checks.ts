@@ -2,10 +2,9 @@
  * The checks of vector agreement, in display order. Every survivor decides once, in round R, on a valid point
  * within epsilon of the others. Each round applies the rule to what was sent and brings the points closer.
  */
-import { failuresText, toleratedText } from '../../checkers/failures.ts';
+import { failuresText, toleratedText } from '../../checkers/failure-text.ts';
 import { formatShort } from '../../checkers/rounding.ts';
 import { compare, mul, toNumber, ZERO, add, sub, toText, max } from '../../agreement/rational.ts';
-import { rational } from '../../agreement/arithmetic.ts';
 import {
   diameterSquared,
   boxOf,
@@ -13,7 +12,14 @@ import {
   comparePoints,
   parsePoint,
 } from '../../agreement/vectors/point.ts';
-import { conclude, type Outcome, worstOf, type Judgement } from '../../checkers/finding.ts';
+import {
+  conclude,
+  type Outcome,
+  worstOf,
+  type Judgement,
+  findingsOf,
+  type Check,
+} from '../../checkers/check.ts';
 import { count, formatExact, interval, names, percent } from '../../checkers/wording.ts';
 import type { VectorsHistory, VectorNodeHistory } from './history.ts';
 import { type VectorsPlan, dimensionOf } from '../../agreement/vectors/plan.ts';
@@ -26,7 +32,6 @@ import {
 import { hullProof } from './hull.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
-import { findingsOf, type Check } from '../../checkers/check.ts';
 
 export const VECTORS_CHECKS: readonly Check<VectorsHistory>[] = [
   {
@@ -180,7 +185,7 @@ function boxViolation(inputs: readonly Point[], value: Point): string | undefine
 
 /** Epsilon-agreement in Euclidean distance. Squares are compared, so the test is exact. */
 function checkVectorAgreement(history: VectorsHistory): Outcome {
-  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
+  const { epsilon } = history;
   const { decisions } = history;
   const squared = diameterSquared(decisions.map(({ value }) => value));
   const distance = formatShort(Math.sqrt(toNumber(squared)), 3);
@@ -308,7 +313,7 @@ function checkVectorBudget(history: VectorsHistory): Outcome {
 function checkVectorContraction(history: VectorsHistory): Outcome {
   const { plan } = history;
   const { sizeSquared, snaps } = VECTOR_RULES[plan.rule];
-  const epsilon = rational.parse(plan.epsilon) ?? ZERO;
+  const { epsilon } = history;
   // On a grid, points that are already within epsilon need not come closer.
   const near = snaps ? mul(epsilon, epsilon) : ZERO;
   const factor = vectorFactorSquared(plan.rule, plan.f);

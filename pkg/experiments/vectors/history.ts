@@ -3,10 +3,12 @@ import { dimensionOf, type VectorsPlan } from '../../agreement/vectors/plan.ts';
 import { parsePoint, parsePoints, type Point } from '../../agreement/vectors/point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { countOf, heardOf } from '../../checkers/fields.ts';
+import { countOf, heardOf } from '../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 import { count, names } from '../../checkers/wording.ts';
+import type { Rational } from '../../agreement/rational.ts';
+import { exactValue } from '../../agreement/spread.ts';
 
 interface PointRound {
   readonly value: Point;
@@ -46,12 +48,14 @@ export class VectorNodeHistory extends ProcessHistory {
 
 export class VectorsHistory extends RunHistory<VectorNodeHistory> {
   readonly plan: VectorsPlan;
+  readonly epsilon: Rational;
   /** The inputs of all honest nodes, crashed ones included. */
   readonly inputs: readonly Point[];
 
   constructor(plan: VectorsPlan) {
     super(plan.ids.map((id) => new VectorNodeHistory(id, dimensionOf(plan))));
     this.plan = plan;
+    this.epsilon = exactValue('rational', plan.epsilon);
     this.inputs = parsePoints(
       this.honest.map(({ id }) => plan.inputs[id]),
       dimensionOf(plan),

@@ -1,7 +1,7 @@
 /** The experiment kind for agreement on a point, with its search support and its plan, drawn from the seed. */
 import { conditionsBroken, outsideModelLabel } from '../config/rules/rule.ts';
 import type { Kind } from '../kind.ts';
-import { LastFactMonitor } from '../last-fact-monitor.ts';
+import { LastFactMonitor } from '../run-monitor.ts';
 import { VECTORS_CHECKS, judgeVectors } from './checks.ts';
 import { reportVectors, type VectorsResult } from './result.ts';
 import { VECTORS_RULES } from './rules.ts';
@@ -13,22 +13,20 @@ import {
 } from './schema.ts';
 import { vectorsView } from './view.ts';
 import { type VectorsPlan, dimensionOf } from '../../agreement/vectors/plan.ts';
-import type { PointMessage } from '../../agreement/vectors/message.ts';
-import { rational } from '../../agreement/arithmetic.ts';
-import { ZERO, compare, mul, toNumber } from '../../agreement/rational.ts';
+import type { PointMessage } from '../../agreement/vectors/vector-node.ts';
+import { compare, mul, toNumber } from '../../agreement/rational.ts';
 import { parsePoints, type PointJson, diameterSquared } from '../../agreement/vectors/point.ts';
-import { vectorRounds } from '../../agreement/vectors/rounds.ts';
-import { VECTOR_RULES } from '../../agreement/vectors/rules.ts';
+import { vectorRounds, VECTOR_RULES } from '../../agreement/vectors/rules.ts';
 import { invariant } from '../../core/errors.ts';
 import { compareNodeIds } from '../../core/ids.ts';
-import { liarIds } from '../config/roster.ts';
-import { listedOrDrawnCrashes } from '../crashes.ts';
-import type { PlanContext } from '../plan.ts';
+import { liarIds } from '../config/nodes.ts';
+import { listedOrDrawnCrashes, type PlanContext } from '../plan.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
 import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
 import { VectorsHistory } from './history.ts';
+import { exactValue } from '../../agreement/spread.ts';
 
 declare module '../experiment.ts' {
   interface KindTypes {
@@ -101,7 +99,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const inputs = drawPoints(config, context);
   const points = parsePoints(Object.values(inputs), dimensionOf({ inputs }));
   const size = VECTOR_RULES[rule].sizeSquared(points);
-  const rounds = vectorRounds({ rule, f }, size, rational.parse(epsilon) ?? ZERO, maxRounds);
+  const rounds = vectorRounds({ rule, f }, size, exactValue('rational', epsilon), maxRounds);
   invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
   const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
   const liars = liarIds(config);
@@ -141,7 +139,7 @@ function drawPoints(
 }
 
 function metricsOfRun(history: VectorsHistory): Metrics {
-  const epsilon = rational.parse(history.plan.epsilon) ?? ZERO;
+  const { epsilon } = history;
   const diameters = Array.from({ length: history.roundCount }, (_, round) =>
     diameterSquared(history.pointsIn(round)),
   );
@@ -161,10 +159,7 @@ function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
   if ('uniform' in inputs) return;
   for (const [index, point] of inputs.entries()) {
     const origin = point.map(() => 0);
-    const whole = point.map((value) => {
-      const exact = rational.parse(value);
-      return exact === undefined ? 0 : Math.round(toNumber(exact));
-    });
+    const whole = point.map((value) => Math.round(toNumber(exactValue('rational', value))));
     for (const simple of [origin, whole]) {
       if (isSame(simple, point)) break;
       yield { ...config, vectors: { ...vectors, inputs: inputs.with(index, simple) } };
@@ -179,10 +174,9 @@ function isSame(a: PointJson, b: PointJson): boolean {
 /** A larger epsilon needs fewer rounds. */
 function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
   const { vectors } = config;
-  const current = rational.parse(vectors.epsilon);
+  const current = exactValue('rational', vectors.epsilon);
   for (const epsilon of [0.5, 0.1, 0.01]) {
-    const larger = rational.parse(epsilon);
-    if (current === undefined || larger === undefined || compare(larger, current) <= 0) return;
+    if (compare(exactValue('rational', epsilon), current) <= 0) return;
     yield { ...config, vectors: { ...vectors, epsilon } };
   }
 }

@@ -2,10 +2,9 @@
 import { fraction, fromNumber, mul, sub, type Rational } from '../../agreement/rational.ts';
 import { exactValue } from '../../agreement/spread.ts';
 import { parsePoints } from '../../agreement/vectors/point.ts';
-import { vectorRounds } from '../../agreement/vectors/rounds.ts';
-import { VECTOR_RULES } from '../../agreement/vectors/rules.ts';
+import { vectorRounds, VECTOR_RULES } from '../../agreement/vectors/rules.ts';
 import { count } from '../../checkers/wording.ts';
-import { nodeCount } from '../config/roster.ts';
+import { nodeCount } from '../config/nodes.ts';
 import { checkFaultBudget } from '../config/rules/faults.ts';
 import { networkRules } from '../config/rules/network.ts';
 import { nodeRules } from '../config/rules/nodes.ts';

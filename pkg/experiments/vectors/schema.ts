@@ -1,6 +1,6 @@
 /** The schema of a vectors experiment. Its `vectors` section gives the points and how the nodes agree on them. */
 import * as z from 'zod';
-import { commonFields, commonSections, type DeepReadonly } from '../config/common.ts';
+import { commonFields, commonSections, type DeepReadonly } from '../config/sections/common.ts';
 import { vectorsFaultsSchema } from '../config/sections/faults.ts';
 import { networkSchema } from '../config/sections/network.ts';
 import { noInputsNodesSchema, NODES_MAX } from '../config/sections/nodes.ts';

@@ -2,7 +2,7 @@
  * Tracks which nodes are dead during a run, for progress texts. Other nodes may report a death before the master
  * notices it.
  */
-import { idOf, idsOf, objectOf } from '../../checkers/fields.ts';
+import { idOf, idsOf, objectOf } from '../../checkers/record-fields.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 

@@ -1,7 +1,10 @@
 /** The phases of a run of any kind, from the first node that joins to the end: as state, and as progress lines. */
+
 import type { TraceRecord } from '../../trace/record.ts';
 import type { RunEvent } from '../run-event.ts';
 import { DeadNodes } from './dead-nodes.ts';
+import { count } from '../../checkers/wording.ts';
+import { truncate } from './text.ts';
 
 /** Tracks the phase of a run and its dead nodes. Subclasses read the records of their own kind. */
 export abstract class RunProgress {
@@ -36,4 +39,27 @@ export abstract class RunProgress {
   }
 
   protected abstract record(record: TraceRecord): void;
+}
+
+/** The progress lines for a change of phase, which are the same for all kinds. */
+export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>): string[] {
+  switch (event.kind) {
+    case 'listening':
+      return [
+        `the master is listening on ${event.ip}:${event.port} and waits for ${count(event.of, 'node')}`,
+      ];
+    case 'joined':
+      return event.count === event.of ? [`${allNodesHave(event.of)} joined`] : [];
+    case 'connected':
+      return event.count === event.of ? [`${allNodesHave(event.of)} connected to all others`] : [];
+    case 'running':
+      return ['the experiment begins'];
+    case 'ending':
+      return [truncate(`the run ended because ${event.cause}`, Infinity)];
+  }
+}
+
+/** `all 3 nodes have` */
+function allNodesHave(nodes: number): string {
+  return nodes === 1 ? 'the node has' : `all ${nodes} nodes have`;
 }

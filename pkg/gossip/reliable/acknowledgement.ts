@@ -9,9 +9,9 @@
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
-import { AckTracker } from './receipts.ts';
+import { AckTracker } from './ack-tracker.ts';
 import type { Repair } from './repair.ts';
-import type { ReliableContext } from './shared.ts';
+import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
 /** How often the origin checks, within `askMs`, whether a request for acks is due. */

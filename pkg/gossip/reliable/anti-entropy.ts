@@ -14,7 +14,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { Repair } from './repair.ts';
-import type { ReliableContext } from './shared.ts';
+import type { ReliableContext } from './context.ts';
 import type { Checksum } from './store.ts';
 
 /** The random share of the time between two comparisons. */

@@ -13,7 +13,7 @@ import type { AntiEntropy } from './anti-entropy.ts';
 import type { TreeBroadcast } from './broadcast.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { Repair } from './repair.ts';
-import type { ReliableContext } from './shared.ts';
+import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
 /** At most this many rumors are processed together. */

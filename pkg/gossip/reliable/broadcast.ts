@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { LruMap } from './lru.ts';
 import type { IdSpan } from './id-spans.ts';
 import type { ReliableMessage } from './message.ts';
-import type { ReliableContext } from './shared.ts';
+import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
 export class TreeBroadcast {

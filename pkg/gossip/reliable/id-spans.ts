@@ -3,7 +3,7 @@
  * wire always have this form, with one entry per origin. (That is not checked: if a peer sends several entries
  * for an origin, some may be ignored.)
  */
-import { badShape, asArray } from '../../wire/shape.ts';
+import { badShape, asArray } from '../../wire/schema.ts';
 import { COUNTER_MAX, isOrigin, type RumorName } from '../rumor.ts';
 
 export interface IdSpan {

@@ -14,7 +14,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
-import { DelayEstimate } from './delay-estimate.ts';
+import { DelayEstimate } from './delays.ts';
 import type { ReliableSettings } from './settings.ts';
 
 type MissingSettings = Pick<

@@ -1,9 +1,8 @@
 /** The participants that this node knows, and which of them it contacts on its own initiative. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
-import { fanOutOf } from '../fan-out.ts';
+import { fanOutOf, samplePeers } from '../fan-out.ts';
 import type { GossipOptions } from '../gossip.ts';
-import { samplePeers } from '../sample.ts';
 
 /** Caches each list of participants as a set. The nodes of a simulation share one list, and so one set. */
 const MEMBER_SETS = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();

@@ -9,7 +9,7 @@ import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import type { TreeBroadcast } from './broadcast.ts';
 import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
 import { MissingRumors, type Announcement } from './missing.ts';
-import type { ReliableContext } from './shared.ts';
+import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
 
 /** The wait for a large payload grows by 1 ms per this many bytes: 10 MB/s. */

@@ -4,15 +4,15 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { LabError, errorText } from '../../core/errors.ts';
-import { nodePlaces } from '../../experiments/config/roster.ts';
+import { nodeIds } from '../../experiments/config/nodes.ts';
 import { makeFolder } from '../../trace/folder.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { copyUserFiles } from '../needed-files.ts';
+import { copyUserFiles } from '../user-files.ts';
 import { assertOwnFolder } from '../run-folder.ts';
 import { writeSecret } from './secret.ts';
 import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
-import { planRun } from '../../experiments/plan-run.ts';
+import { planRun } from '../../experiments/planner.ts';
 
 /** The least time to wait for nodes to join, as a person starts them one by one. */
 const BY_HAND_JOIN_MS = 600_000;
@@ -37,7 +37,7 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
   const path = resolve(folder);
   // The files that the run needs do not depend on the seed.
   const plan = planRun(fixed, fixed.seed ?? 0);
-  const ids = nodePlaces(fixed).map(({ id }) => id);
+  const ids = nodeIds(fixed);
   try {
     assertOwnFolder(path, { mark: 'master.sh', source });
     makeFolder(path);

@@ -3,7 +3,7 @@
  * launched node exits, the link to a node stays down, or a node stops answering heartbeats (`heartbeat.ts`).
  */
 import type { NodeId } from '../../core/ids.ts';
-import { describeProcessEnd, type ProcessEnd } from '../../runtime/children.ts';
+import { describeProcessEnd, type ProcessEnd } from '../../runtime/launcher.ts';
 import { idList } from '../id-list.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import { Heartbeat } from './heartbeat.ts';

@@ -1,7 +1,7 @@
 /** Carries out the faults of the schedule, with signals to launched processes and messages to nodes. */
 import type { NodeId } from '../../core/ids.ts';
 import type { LinkFault } from '../../faults/link-switch.ts';
-import type { Signal } from '../../runtime/children.ts';
+import type { Signal } from '../../runtime/launcher.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
 import type { RunContext } from './run-context.ts';
 

@@ -1,7 +1,7 @@
 /** The options of a run's master. */
 import { devNull } from 'node:os';
 import { join } from 'node:path';
-import type { NodePlace } from '../../experiments/config/roster.ts';
+import type { NodePlace } from '../../experiments/config/nodes.ts';
 import type { RunSetup } from '../../experiments/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';

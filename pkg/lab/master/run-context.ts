@@ -1,21 +1,21 @@
 /** What the parts of the master share during a run: its network node, the nodes, the monitor and the trace. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
-import { monitorOf } from '../../experiments/kinds.ts';
+import { monitorOf } from '../../experiments/kind-lookup.ts';
 import type { MonitorCommand, RunMonitor } from '../../experiments/run-monitor.ts';
 import { WallClock } from '../../net/wall-clock.ts';
-import type { ProcessEnd } from '../../runtime/children.ts';
+import type { ProcessEnd } from '../../runtime/launcher.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
 import { TcpNode } from '../../runtime/tcp-node.ts';
 import type { NodeInfo } from '../../services/node-info.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { Recorder } from '../../trace/recorder.ts';
-import { asNodeId } from '../../wire/shape.ts';
+import { asNodeId } from '../../wire/schema.ts';
 import type { ToNode } from '../control/messages.ts';
 import { NodeGroup, type NodeGroupEvents } from './node-group.ts';
 import { NodeTable } from './node-table.ts';
 import { filesOf, type MasterOptions } from './options.ts';
 import { RunHosts } from './run-hosts.ts';
-import { WaitSet } from './waiting.ts';
+import { WaitSet } from './wait-set.ts';
 
 /** What the network and the launcher report about nodes. */
 interface NodeEvents extends NodeGroupEvents {

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';
 import { isIp, isLoopback } from '../../core/ip.ts';
-import type { NodePlace } from '../../experiments/config/roster.ts';
+import type { NodePlace } from '../../experiments/config/nodes.ts';
 import { ANY_ADDRESS } from '../../net/listen-host.ts';
 import { Hosts } from '../../runtime/hosts/hosts.ts';
 import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';

@@ -9,7 +9,7 @@ import type { Fact } from '../../core/process.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { Recorder } from '../../trace/recorder.ts';
 import type { Resume } from '../control/messages.ts';
-import { asRecord, asString } from '../../wire/shape.ts';
+import { asRecord, asString } from '../../wire/schema.ts';
 
 interface JournalOptions {
   readonly id: NodeId;

@@ -1,7 +1,7 @@
 /** The messages in flight during a simulated run. In the debugger, the user can choose which one arrives next. */
 import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { formatInline } from './briefly.ts';
+import { formatInline } from './inline-format.ts';
 import type { Steps } from './steps.ts';
 
 export interface Flight {

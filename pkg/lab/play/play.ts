@@ -9,7 +9,7 @@ import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
 import type { ExperimentConfig, Result } from '../../experiments/experiment.ts';
-import { drawsOf, planRun } from '../../experiments/plan-run.ts';
+import { drawsOf, planRun } from '../../experiments/planner.ts';
 
 export interface PlayOptions {
   readonly seed: number;

@@ -10,13 +10,13 @@ import type { Stage } from './stage.ts';
 import type { Steps } from './steps.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
-import { maxTolerableFaults, checkResilience } from '../../agreement/resilience.ts';
+import { maxTolerableFaults, checkResilience } from '../../agreement/bounds/resilience.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../checkers/wording.ts';
 import { settingOf } from '../../experiments/agreement/schema.ts';
-import { liarIds, nodeCount, kindSetting } from '../../experiments/config/roster.ts';
+import { liarIds, nodeCount, kindSetting } from '../../experiments/config/nodes.ts';
 import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
-import { outsideModelOf } from '../../experiments/kinds.ts';
+import { outsideModelOf } from '../../experiments/kind-lookup.ts';
 
 /** Everything that the page shows of a run. */
 export interface PlayScene {

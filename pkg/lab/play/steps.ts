@@ -5,8 +5,8 @@
 import type { Effect, Event } from '../../core/process.ts';
 import type { ExperimentMessage } from '../../experiments/node-program.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { PendingStep, StepInterceptor } from '../sim/watched.ts';
-import { formatInline, abbreviate } from './briefly.ts';
+import type { PendingStep, StepInterceptor } from '../sim/step-interceptor.ts';
+import { formatInline, abbreviate } from './inline-format.ts';
 import { idList } from '../id-list.ts';
 
 export interface DebugStep {

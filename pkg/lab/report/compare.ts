@@ -6,6 +6,7 @@ import { validate } from '../../experiments/config/validate.ts';
 import type { Metrics } from '../../experiments/search/kind-search.ts';
 import { figuresOfStored } from './judge.ts';
 import type { StoredRun } from './stored-run.ts';
+import { isRecord } from '../../core/json.ts';
 
 export interface Difference {
   readonly name: string;
@@ -69,7 +70,7 @@ function settingsOf({ result: { config } }: StoredRun): Fields {
 
 /** Lists, such as the inputs, are single settings. */
 function flatten(value: unknown, path: string): (readonly [string, unknown])[] {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return [[path, value]];
+  if (!isRecord(value)) return [[path, value]];
   return Object.entries(value).flatMap(([name, field]) =>
     flatten(field, path === '' ? name : `${path}.${name}`),
   );

@@ -1,7 +1,7 @@
 /** Judges a stored run with the current version, running the user's code in this process. */
 import { pageOf } from '../../experiments/page.ts';
 import type { Page } from '../../report/page.ts';
-import { kindOf } from '../../experiments/kinds.ts';
+import { kindOf } from '../../experiments/kind-lookup.ts';
 import { reportOf, summaryOf } from '../../experiments/result.ts';
 import type { RunSetup } from '../../experiments/plan.ts';
 import type { Metrics } from '../../experiments/search/kind-search.ts';

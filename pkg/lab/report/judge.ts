@@ -1,5 +1,5 @@
 /** Judges a stored run with the current version, even if its folder is untrusted. */
-import { worstOf } from '../../checkers/finding.ts';
+import { worstOf } from '../../checkers/check.ts';
 import type { Metrics } from '../../experiments/search/kind-search.ts';
 import type { Page } from '../../report/page.ts';
 import { queryInIsolation } from './isolated.ts';

@@ -1,11 +1,11 @@
 /** Reads a stored run from its folder. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding } from '../../checkers/finding.ts';
+import type { Finding } from '../../checkers/check.ts';
 import { LabError, errorText } from '../../core/errors.ts';
 import { digestOf } from '../../experiments/user-code/bundle.ts';
 import { valueAt } from '../../experiments/config/problem.ts';
-import { KIND_NAMES, kindOf } from '../../experiments/kinds.ts';
+import { KIND_NAMES, kindOf } from '../../experiments/kind-lookup.ts';
 import type { RunSetup } from '../../experiments/plan.ts';
 import { LIAR_NAMES } from '../../faults/adversaries/names.ts';
 import { exists } from '../../trace/folder.ts';

@@ -6,7 +6,7 @@
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
  */
 import { fromText, toNumber } from '../../agreement/rational.ts';
-import { idOf, idsOf, objectOf } from '../../checkers/fields.ts';
+import { idOf, idsOf, objectOf } from '../../checkers/record-fields.ts';
 import { quote } from '../../checkers/wording.ts';
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';

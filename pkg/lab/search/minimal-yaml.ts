@@ -1,8 +1,9 @@
 /** Formats an experiment as minimal YAML, without the settings that equal their defaults. */
 import { Document, isScalar, visit } from 'yaml';
 import { validate } from '../../experiments/config/validate.ts';
-import { kindOf } from '../../experiments/kinds.ts';
+import { kindOf } from '../../experiments/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import { isRecord } from '../../core/json.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;
 
@@ -25,15 +26,15 @@ export function minimalYaml(config: ExperimentConfig): string {
     const section = data[name];
     if (Array.isArray(section)) {
       const brief = section.map((entry: unknown) =>
-        isMapping(entry) ? withoutAddress(entry) : entry,
+        isRecord(entry) ? withoutAddress(entry) : entry,
       );
       attempt({ ...data, [name]: brief });
     }
-    if (!isMapping(section)) continue;
+    if (!isRecord(section)) continue;
     for (const key of Object.keys(section)) {
       if (search.essentialFields.includes(`${name}.${key}`)) continue;
       const now = data[name];
-      if (isMapping(now)) attempt({ ...data, [name]: without(now, key) });
+      if (isRecord(now)) attempt({ ...data, [name]: without(now, key) });
     }
   }
   const document = new Document(data);
@@ -58,8 +59,4 @@ function withoutAddress(node: Mapping): Mapping {
 
 function without(mapping: Mapping, key: string): Mapping {
   return Object.fromEntries(Object.entries(mapping).filter(([other]) => other !== key));
-}
-
-function isMapping(data: unknown): data is Mapping {
-  return typeof data === 'object' && data !== null && !Array.isArray(data);
 }

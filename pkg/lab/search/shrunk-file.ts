@@ -2,9 +2,9 @@
  * The text of `shrunk.yaml`: the smallest failing experiment, below a comment on the violation and how to replay
  * it.
  */
-import { nodeCount } from '../../experiments/config/roster.ts';
+import { nodeCount } from '../../experiments/config/nodes.ts';
 import { validate } from '../../experiments/config/validate.ts';
-import { outsideModelOf } from '../../experiments/kinds.ts';
+import { outsideModelOf } from '../../experiments/kind-lookup.ts';
 import { minimalYaml } from './minimal-yaml.ts';
 import { OTHER_SEEDS, type Counterexample } from './minimize.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';

@@ -1,5 +1,5 @@
 /** `sweep.csv`: the outcome of a sweep as a table, one line per combination. */
-import { metricsOf } from '../../experiments/kinds.ts';
+import { metricsOf } from '../../experiments/kind-lookup.ts';
 import { csvLine } from '../csv.ts';
 import type { Metric } from '../../experiments/search/kind-search.ts';
 import type { CellReport, SweepReport } from './report.ts';

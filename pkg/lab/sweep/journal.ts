@@ -4,10 +4,10 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import * as z from 'zod';
-import type { Verdict } from '../../checkers/finding.ts';
+import type { Verdict } from '../../checkers/check.ts';
 import { ConfigError, LabError } from '../../core/errors.ts';
 import { valueAt } from '../../experiments/config/problem.ts';
-import { metricsOf } from '../../experiments/kinds.ts';
+import { metricsOf } from '../../experiments/kind-lookup.ts';
 import { replaceFile } from '../../trace/folder.ts';
 import type { Metric, Metrics } from '../../experiments/search/kind-search.ts';
 import { isSameExperiment } from '../same-experiment.ts';

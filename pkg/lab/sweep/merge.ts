@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { collectParts } from '../shard-results.ts';
 import { readSweepPart, type SweepRun } from './journal.ts';
-import { missingRuns, type SweepPlan } from './planned.ts';
+import { missingRuns, type SweepPlan } from './plan.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 
 /**

@@ -1,13 +1,13 @@
 /** The outcome of a sweep: `sweep.json`, one entry per combination. */
-import type { Verdict } from '../../checkers/finding.ts';
+import type { Verdict } from '../../checkers/check.ts';
 import type { SweptValue } from '../../experiments/config/combinations.ts';
-import { metricsOf, outsideModelOf } from '../../experiments/kinds.ts';
-import type { Versions } from '../../experiments/result-head.ts';
+import { metricsOf, outsideModelOf } from '../../experiments/kind-lookup.ts';
+import type { Versions } from '../../experiments/common-result.ts';
 import { UNSHARDED, shardField, type Shard } from '../shard.ts';
 import type { SweepCell, SweepCells } from './expand.ts';
 import { intervalOfShare, type Interval } from './intervals.ts';
 import type { SweepRun } from './journal.ts';
-import { countRuns } from './planned.ts';
+import { countRuns } from './plan.ts';
 import { summarize, type Summary } from './stats.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
 

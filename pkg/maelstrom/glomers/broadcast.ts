@@ -5,10 +5,10 @@
  * The challenges 3a to 3e differ in how values travel: see the strategies in `gossip/`.
  */
 import type { BigJson } from '../json.ts';
-import { badShape } from '../../wire/shape.ts';
+import { badShape } from '../../wire/schema.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { GossipStrategy } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/strategy.ts';
 
 export function broadcastNode(strategy: GossipStrategy): Program {
   return (node) => {

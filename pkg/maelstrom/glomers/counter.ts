@@ -7,10 +7,10 @@
  * Additions within a short time are combined into one rumor, so a thousand additions per second do not cause
  * a thousand rumors.
  */
-import { asInteger } from '../../wire/shape.ts';
+import { asInteger } from '../../wire/schema.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { GossipStrategy } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/strategy.ts';
 
 /** Additions within this many ms are combined. */
 const COMBINE_MS = 20;

@@ -5,10 +5,10 @@
  * arrive. So the set converges without any coordination.
  */
 import { jsonText, type BigJson } from '../json.ts';
-import { badShape } from '../../wire/shape.ts';
+import { badShape } from '../../wire/schema.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import type { GossipStrategy } from './gossip/way.ts';
+import type { GossipStrategy } from './gossip/strategy.ts';
 
 export function gSetNode(strategy: GossipStrategy): Program {
   return (node) => {

@@ -3,8 +3,13 @@ import type { Program } from '../node/node.ts';
 import { broadcastNode } from './broadcast.ts';
 import { counterNode } from './counter.ts';
 import { echoNode } from './echo.ts';
-import { hubStrategy } from './gossip/rounds.ts';
-import { directStrategy, floodStrategy, topologyStrategy, treeStrategy } from './gossip/ways.ts';
+import { hubStrategy } from './gossip/hub-strategy.ts';
+import {
+  directStrategy,
+  floodStrategy,
+  topologyStrategy,
+  treeStrategy,
+} from './gossip/push-strategies.ts';
 import { gSetNode } from './g-set.ts';
 import { efficientKafkaNode } from './kafka/efficient.ts';
 import { multiKafkaNode } from './kafka/multi.ts';

@@ -14,12 +14,11 @@
  * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing that
  * requires agreement, and so a majority.
  */
-import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/shape.ts';
-import { asJson } from '../as-json.ts';
-import { jsonText, type BigJson } from '../json.ts';
+import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/schema.ts';
+import { asJson, jsonText, type BigJson } from '../json.ts';
 import type { Node } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
-import { directStrategy } from './gossip/ways.ts';
+import { directStrategy } from './gossip/push-strategies.ts';
 
 /** The timestamp of a write, ordered by clock and then by node. */
 interface Timestamp {

@@ -2,8 +2,9 @@
 import { parseJson } from '../json.ts';
 import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { asInteger, asNodeId, asRecord, badShape, asString } from '../../wire/shape.ts';
+import { asInteger, asNodeId, asRecord, badShape, asString } from '../../wire/schema.ts';
 import type { Body } from '../message.ts';
+import { isRecord } from '../../core/json.ts';
 
 export interface IncomingLine {
   readonly src: NodeId;
@@ -47,5 +48,5 @@ function parseLine(line: string): unknown {
 
 /** The value comes from the JSON parser, so any object will do. The caller checks `type` and the ids. */
 function isBody(value: unknown): value is Body {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isRecord(value);
 }

@@ -1,5 +1,5 @@
 /** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
-import { Double, parseWithDoubles, type BigJson } from '../json.ts';
+import { isJsonObject, parseWithDoubles, type BigJson } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
 
@@ -29,7 +29,8 @@ export function parseNodeLine(text: string): NodeLine {
     }
     return malformed(text, `is no JSON (${errorText(error)}); print diagnostics to stderr`);
   }
-  if (!isObject(value)) return malformed(text, 'is no object: expected {"src", "dest", "body"}');
+  if (!isJsonObject(value))
+    return malformed(text, 'is no object: expected {"src", "dest", "body"}');
   const extra = Object.keys(value).find((key) => !KEYS.has(key));
   if (extra !== undefined) {
     return malformed(text, `has the key "${extra}": only src, dest and body (and id) belong there`);
@@ -41,7 +42,7 @@ export function parseNodeLine(text: string): NodeLine {
   if (body === undefined || body === null) {
     return { kind: 'message', message: { src, dest, body: {} }, text: undefined };
   }
-  if (!isObject(body)) return malformed(text, 'has a body that is no object');
+  if (!isJsonObject(body)) return malformed(text, 'has a body that is no object');
   const canForward = value['id'] === undefined && text.startsWith('{');
   return { kind: 'message', message: { src, dest, body }, text: canForward ? text : undefined };
 }
@@ -68,12 +69,4 @@ function escapeControls(text: string): string {
     /\p{Cc}/gu,
     (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
-}
-
-type JsonRecord = Readonly<Record<string, BigJson>>;
-
-/** The result of JSON.parse is JSON. */
-function isObject(value: unknown): value is JsonRecord {
-  if (typeof value !== 'object' || value === null) return false;
-  return !Array.isArray(value) && !(value instanceof Double);
 }

@@ -1,6 +1,6 @@
 /** The interfaces of a session: to the programs of its nodes, and to its observers. */
 import type { JournalEvent } from './journal.ts';
-import type { RoutedMessage } from './network/envelope.ts';
+import type { RoutedMessage } from './network/routed-message.ts';
 import type { Oddity } from './oddities.ts';
 
 /** Controls the programs of the nodes, which are child processes or objects in virtual time. */

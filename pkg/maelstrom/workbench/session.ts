@@ -10,7 +10,7 @@ import { RpcClient, type RpcAnswer } from './clients/rpc-client.ts';
 import { type RpcDefinition, validateReply } from './clients/rpc.ts';
 import { HistoryWriter } from './history-writer.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
-import type { RoutedMessage } from './network/envelope.ts';
+import type { RoutedMessage } from './network/routed-message.ts';
 import { Network, QUEUE_MAX } from './network/network.ts';
 import { MessageRecorder } from './network/message-recorder.ts';
 import { parseNodeLine, quoteUnfinished } from './node-line.ts';

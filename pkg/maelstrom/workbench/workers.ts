@@ -5,13 +5,13 @@
 import type { BigJson } from '../json.ts';
 import type { Random } from '../../core/random.ts';
 import type { AnyBody, Body } from '../message.ts';
-import { RequestFailure } from './clients/failure.ts';
+import { RequestFailure } from './clients/request-failure.ts';
 import type { RpcAnswer, RpcClient } from './clients/rpc-client.ts';
 import { validateReply } from './clients/rpc.ts';
 import { isWait, type Generator, type NextAction } from './generators/generator.ts';
 import type { HistoryWriter } from './history-writer.ts';
 import type { Op } from './history.ts';
-import type { RoutedMessage } from './network/envelope.ts';
+import type { RoutedMessage } from './network/routed-message.ts';
 import type { Oddity } from './oddities.ts';
 import type { Cancel, TaskScheduler } from './scheduler.ts';
 import type { TestSettings } from './settings.ts';

@@ -3,7 +3,7 @@ import { ellipsize, px } from '../markup.ts';
 import type { Band } from '../page.ts';
 import type { PlotArea } from './curve.ts';
 import { labelSvg, withTooltip } from './drawing.ts';
-import { BAND_OPACITY } from './key.ts';
+import { BAND_OPACITY } from './legend.ts';
 import { paint } from './palette.ts';
 import { textWidth } from './text.ts';
 

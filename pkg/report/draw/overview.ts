@@ -4,10 +4,10 @@
 import { px } from '../markup.ts';
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Drawing } from './drawing.ts';
-import { BAND_OPACITY } from './key.ts';
+import { BAND_OPACITY } from './legend.ts';
 import { paint } from './palette.ts';
 import { linearScale } from './scale.ts';
-import { diagramFrameOf, type MessageViewport } from './scene.ts';
+import { diagramFrameOf, type MessageViewport } from './message-layout.ts';
 
 const HEIGHT_PX = 44;
 const BAR_PX = 2;

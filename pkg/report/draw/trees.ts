@@ -3,7 +3,7 @@ import { px } from '../markup.ts';
 import type { TreesFigure } from '../page.ts';
 import { X_AXIS_PX, xAxisSvg } from './axes.ts';
 import { labelSvg, withTooltip, type Drawing } from './drawing.ts';
-import { shapeSvg } from './look.ts';
+import { shapeSvg } from './styles.ts';
 import { paint } from './palette.ts';
 import { linearScale } from './scale.ts';
 import { textWidth, timeText, timeUnit } from './text.ts';

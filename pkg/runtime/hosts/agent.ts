@@ -21,7 +21,7 @@ import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { errorCode } from '../../core/errors.ts';
-import { LocalLauncher, type Child } from '../children.ts';
+import { LocalLauncher, type Child } from '../launcher.ts';
 import { parseInvitation } from '../invitation.ts';
 import { Watchdog } from '../watchdog.ts';
 import { AGENT_IDLE_MS, encodeAgentLine, type FromAgent, type ToAgent } from './messages.ts';

@@ -4,7 +4,7 @@
  * that others can read, because invitations contain the secret of the run.
  */
 import type { Invitation } from '../invitation.ts';
-import type { Signal } from '../children.ts';
+import type { Signal } from '../launcher.ts';
 
 /** The files that a node needs, its program first. Their content is compressed (gzip, base64). */
 export type ProgramFiles = readonly (readonly [name: string, packed: string])[];

@@ -1,8 +1,15 @@
 /** A gossip message between the services of two nodes, with its group and its protocol. */
 import { parseSpecMessage, type SpecMessage } from '../../gossip/mongering/spec.ts';
 import { parseReliableMessage, type ReliableMessage } from '../../gossip/reliable/reliable.ts';
-import { anything, oneOf, optional, string, type MessageOf } from '../../wire/schema.ts';
-import { asInteger, badShape } from '../../wire/shape.ts';
+import {
+  anything,
+  oneOf,
+  optional,
+  string,
+  type MessageOf,
+  asInteger,
+  badShape,
+} from '../../wire/schema.ts';
 import { GID_MAX } from '../groups.ts';
 
 /** `reliable` reaches all nodes that are not cut off; `spec` is exactly the protocol of the handout. */
@@ -20,7 +27,7 @@ export const gossipFields = {
   sentAt: optional(asInteger),
   body: anything,
 };
-type GossipEnvelope = MessageOf<{ gossipMessageFields: typeof gossipFields }>;
+type GossipEnvelope = MessageOf<{ gossip: typeof gossipFields }>;
 
 export interface GossipMessage extends GossipEnvelope {
   readonly body: GroupRumorMessage;

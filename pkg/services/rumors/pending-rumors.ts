@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { RumorId } from '../../gossip/rumor.ts';
-import type { AnswerCollector } from './answers.ts';
+import type { AnswerCollector } from './answer-collector.ts';
 
 export interface PendingRumor {
   readonly gid: string;

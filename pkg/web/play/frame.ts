@@ -1,8 +1,8 @@
 /** What the ring and graph drawings share to show one moment of a run: messages in flight, faults and circles. */
-import { formatValueLabel } from '../../lab/play/held-text.ts';
+import { formatValueLabel } from '../../lab/play/value-label.ts';
 import type { StageNode } from '../../lab/play/stage.ts';
 import { labelSvg, withTooltip } from '../../report/draw/drawing.ts';
-import { shapeSvg } from '../../report/draw/look.ts';
+import { shapeSvg } from '../../report/draw/styles.ts';
 import { paint, type Colour } from '../../report/draw/palette.ts';
 import { px } from '../../report/markup.ts';
 import type { MessagesFigure } from '../../report/page.ts';

@@ -1,9 +1,9 @@
 /** Draws gossip on a graph at one moment: nodes coloured by what they know, edges, messages and a legend. */
-import { formatValueLabel } from '../../lab/play/held-text.ts';
+import { formatValueLabel } from '../../lab/play/value-label.ts';
 import type { Stage, StageNode } from '../../lab/play/stage.ts';
 import { withTooltip, type Drawing } from '../../report/draw/drawing.ts';
-import { legendDrawing, type LegendEntry } from '../../report/draw/key.ts';
-import { shapeSvg } from '../../report/draw/look.ts';
+import { legendDrawing, type LegendEntry } from '../../report/draw/legend.ts';
+import { shapeSvg } from '../../report/draw/styles.ts';
 import { paint } from '../../report/draw/palette.ts';
 import { px } from '../../report/markup.ts';
 import type { MessagesFigure } from '../../report/page.ts';

@@ -2,7 +2,7 @@
 import type { PlayedRun } from '../../lab/play/play.ts';
 import { layoutOf, type Layout } from '../../topology/layout.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
-import { planRun } from '../../experiments/plan-run.ts';
+import { planRun } from '../../experiments/planner.ts';
 
 export interface GraphStage extends Layout {
   /** For each node: when it decided, or when it stopped spreading each rumor. */

@@ -5,7 +5,7 @@
 import { digitsFor } from '../../core/digits.ts';
 import type { DebugStep } from '../../lab/play/steps.ts';
 import { element } from '../dom.ts';
-import { formatInline } from '../../lab/play/briefly.ts';
+import { formatInline } from '../../lab/play/inline-format.ts';
 
 /** `before` and `after` are the states of the node around the step. */
 export function stepDetail(

@@ -5,7 +5,7 @@ import { play } from '../../lab/play/play.ts';
 import { playSceneOf } from '../../lab/play/scene.ts';
 import { playgroundConfigOf, PLAYGROUND_SEED } from '../simulate.ts';
 import { applyChoice, controlsOf } from './controls.ts';
-import { setYamlValue } from './edit.ts';
+import { setYamlValue } from './yaml-edit.ts';
 import { graphStageOf } from './graph-stage.ts';
 import type { WorkerReply, WorkerRequest } from './simulator.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';

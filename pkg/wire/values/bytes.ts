@@ -5,7 +5,7 @@
  */
 import type { Json } from '../../core/json.ts';
 import { isArray, makeMarker } from './plain.ts';
-import { badValueError, type ValuePath } from './place.ts';
+import { badValueError, type ValuePath } from './value-path.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 

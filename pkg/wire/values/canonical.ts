@@ -8,7 +8,7 @@
  */
 import type { Json } from '../../core/json.ts';
 import { assembleParts, keyAt, toPairs, partsOf, type NamedParts, type Parts } from './parts.ts';
-import { ROOT_PATH, unencodableError, type ValuePath } from './place.ts';
+import { ROOT_PATH, unencodableError, type ValuePath } from './value-path.ts';
 import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 

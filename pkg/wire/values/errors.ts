@@ -2,7 +2,7 @@
  * Packs and unpacks errors. The built-in classes are preserved; any other subclass becomes an Error with the same
  * name. The cause, the stack and own enumerable properties (`code`, `errno`) are kept.
  */
-import { badValueError, type ValuePath } from './place.ts';
+import { badValueError, type ValuePath } from './value-path.ts';
 
 /** The name and value of a property. */
 export type PropertyEntry = readonly [key: string, value: unknown];

@@ -1,14 +1,14 @@
 /**
  * Converts rich values to plain data (`plain.ts`). `unpack` is the inverse.
  *
- * A value that is already plain is only copied (`draft.ts`). Otherwise every object is split into its parts once,
+ * A value that is already plain is only copied (`plain-copier.ts`). Otherwise every object is split into its parts once,
  * breadth first. An object that is shared, circular or nested too deeply goes into a table and is replaced by its
  * index. So identity within one value is preserved, and no depth overflows the stack.
  *
  * docs/services.md lists what is preserved and what is lost.
  */
 import type { Json } from '../../core/json.ts';
-import { PlainCopier, isPlain } from './draft.ts';
+import { PlainCopier, isPlain } from './plain-copier.ts';
 import type { ValueOptions } from './options.ts';
 import {
   assembleParts,
@@ -18,7 +18,7 @@ import {
   type Parts,
   type PartsOptions,
 } from './parts.ts';
-import { ROOT_PATH, type ValuePath } from './place.ts';
+import { ROOT_PATH, type ValuePath } from './value-path.ts';
 import { LEVELS_MAX, makeMarker } from './plain.ts';
 import { packPrimitive } from './primitives.ts';
 

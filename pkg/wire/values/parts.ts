@@ -28,7 +28,7 @@ import { isCallable } from './callable.ts';
 import { entriesOfError, type PropertyEntry } from './errors.ts';
 import { packFunction } from './functions.ts';
 import type { ValueOptions } from './options.ts';
-import { unencodableError, type ValuePath } from './place.ts';
+import { unencodableError, type ValuePath } from './value-path.ts';
 import { isArray, isPlainKey, makeMarker } from './plain.ts';
 import { packText } from './primitives.ts';
 

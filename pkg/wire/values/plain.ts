@@ -5,8 +5,7 @@
  * `parts.ts` lists the kinds.
  */
 /// <reference lib="es2024.string" />
-import type { Json, JsonObject } from '../../core/json.ts';
-import type { UnknownRecord } from '../shape.ts';
+import type { UnknownRecord, Json, JsonObject } from '../../core/json.ts';
 
 /** The key that makes an object a marker. An ordinary object with this key is itself packed as a marker. */
 export const MARKER_KEY = '$';

@@ -1,7 +1,7 @@
 /** Packs and unpacks the primitives that plain data cannot hold. */
 import type { Json } from '../../core/json.ts';
 import { MARKER_KEY, isPlainPrimitive, makeMarker } from './plain.ts';
-import { badValueError, unencodableError, type ValuePath } from './place.ts';
+import { badValueError, unencodableError, type ValuePath } from './value-path.ts';
 
 const SPECIAL_NUMBERS: ReadonlyMap<unknown, number> = new Map([
   ['NaN', NaN],

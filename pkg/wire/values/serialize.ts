@@ -2,7 +2,7 @@
 import { errorText } from '../../core/errors.ts';
 import type { ValueOptions } from './options.ts';
 import { packCopy } from './pack.ts';
-import { ROOT_PATH, badValueError } from './place.ts';
+import { ROOT_PATH, badValueError } from './value-path.ts';
 import { unpack } from './unpack.ts';
 
 /** @throws {LabError} what `packCopy` throws. */

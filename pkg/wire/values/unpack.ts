@@ -9,10 +9,10 @@ import { unpackBytes } from './bytes.ts';
 import { createEmptyError, setErrorProperty } from './errors.ts';
 import { unpackNative, unpackSource, unpackStub } from './functions.ts';
 import type { ValueOptions } from './options.ts';
-import { ROOT_PATH, badValueError, type ValuePath } from './place.ts';
+import { ROOT_PATH, badValueError, type ValuePath } from './value-path.ts';
 import { LEVELS_READ_MAX, MARKER_KEY, isArray, isPlainObject } from './plain.ts';
 import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
-import type { UnknownRecord } from '../shape.ts';
+import type { UnknownRecord } from '../../core/json.ts';
 
 /**
  * @param plain Never modified. If it contains no marker, it is also the result.
@@ -60,7 +60,7 @@ class Unpacker {
   }
 
   unpack(plain: unknown): unknown {
-    if (!isRecord(plain) || plain[MARKER_KEY] !== 'graph') return this.#read(plain, ROOT_PATH);
+    if (!isPlainRecord(plain) || plain[MARKER_KEY] !== 'graph') return this.#read(plain, ROOT_PATH);
     const table = asArray(plain['v'], ROOT_PATH);
     if (table.length === 0) throw badValueError(ROOT_PATH, 'an empty table');
     const shells = table.map((item, key) => this.#createShell(item, { parent: ROOT_PATH, key }));
@@ -87,7 +87,7 @@ class Unpacker {
       const items: unknown[] = [];
       return { value: items, fill: () => this.#readEach(plain, path, (item) => items.push(item)) };
     }
-    if (!isRecord(plain)) throw badValueError(path, 'this is not plain data');
+    if (!isPlainRecord(plain)) throw badValueError(path, 'this is not plain data');
     if (Object.hasOwn(plain, MARKER_KEY))
       return this.#markerShell(plain[MARKER_KEY], plain['v'], path);
     return this.#objectShell({}, Object.entries(plain), path);
@@ -227,7 +227,7 @@ function asArray(value: unknown, path: ValuePath): readonly unknown[] {
   return value;
 }
 
-function isRecord(value: unknown): value is UnknownRecord {
+function isPlainRecord(value: unknown): value is UnknownRecord {
   return typeof value === 'object' && value !== null && isPlainObject(value);
 }
 

@@ -1,5 +1,5 @@
 /** `docs/adversaries.md`: all adversaries, and what each achieves against each algorithm. */
-import type { GraphRate } from '../../../pkg/agreement/graph-pace.ts';
+import type { GraphRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
 import { compare, toNumber, toText } from '../../../pkg/agreement/rational.ts';
 import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';

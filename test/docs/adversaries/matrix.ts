@@ -3,15 +3,15 @@
  * never exceed what is proven, which the check `contraction` of each run demands.
  */
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import type { GraphRate } from '../../../pkg/agreement/graph-pace.ts';
+import type { GraphRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
 import type { Model, AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/agreement/rational.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
-import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/experiments/agreement/usable.ts';
+import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/experiments/agreement/usable-adversaries.ts';
 import { measure, paceOf } from './measure.ts';
 import { exactExperiment, worstInputs } from './worst-case.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 /** What adversaries are measured against. */
 export interface Column {

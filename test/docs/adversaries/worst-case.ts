@@ -29,7 +29,7 @@ export function worstInputs(setting: AgreementSetting): readonly number[] {
  * and afterwards each is where its values were, so that the next round is as bad.
  *
  * - mean and midpoint: the sound nodes are low, the faulty ones high. Low: 0. High: f/n, and 1/2.
- * - select: with q, r and both cases of `selectCrashFactor` (`agreement/crash-round.ts`).
+ * - select: with q, r and both cases of `selectCrashFactor` (`agreement/algorithms/factors.ts`).
  *   2/(q + 1): (q - 1)f sound and one faulty node are low. Low: s + 1 <= qf values, q selected, all 0. High:
  *   s + f - 1 > qf values, q + 1 selected, of them q - 1 times 0.
  *   1/q or 1/(q + 1): one faulty node alone is low. Low: s + 1 values, one 0 among those selected. High: 1.

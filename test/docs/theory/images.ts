@@ -1,9 +1,9 @@
 /** The images of `docs/theory.md`: guarantees compared, and a simulated run beside what is proven of it. */
 import { fileURLToPath } from 'node:url';
-import { lowerBoundRatio } from '../../../pkg/agreement/lower-bound.ts';
+import { lowerBoundRatio } from '../../../pkg/agreement/bounds/lower-bound.ts';
 import type { AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ZERO, toNumber } from '../../../pkg/agreement/rational.ts';
-import { worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
+import { worstCaseSpread } from '../../../pkg/agreement/bounds/contraction.ts';
 import { invariant } from '../../../pkg/core/errors.ts';
 import { reportClocks } from '../../../pkg/experiments/clocks/result.ts';
 import { loadConfig } from '../../../pkg/experiments/config/load.ts';
@@ -11,7 +11,7 @@ import type { RunPlan } from '../../../pkg/experiments/plan.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { curvesSvg, type Curve } from './plot.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 const SEED = 7;
 const CLOCKS = new URL('../../../../examples/clocks.yaml', import.meta.url);
@@ -29,9 +29,7 @@ function guaranteesSvg(): string {
   const rounds = [0, 1, 2, 3, 4, 5, 6, 7, 8];
   const curve = (name: string, setting: Pick<AgreementSetting, 'model' | 'rule'>): Curve => ({
     name,
-    values: rounds.map((round) =>
-      toNumber(worstCaseSpread({ ...setting, n, f }, round) ?? ZERO),
-    ),
+    values: rounds.map((round) => toNumber(worstCaseSpread({ ...setting, n, f }, round) ?? ZERO)),
   });
   const setting: AgreementSetting = { model: 'sync-byzantine', rule: 'select', n, f };
   return curvesSvg(
@@ -43,7 +41,10 @@ function guaranteesSvg(): string {
       curve('select', setting),
       curve('midpoint', { ...setting, rule: 'midpoint' }),
       curve('sync-gradecast', { model: 'sync-gradecast', rule: 'mean' }),
-      { name: 'lower bound', values: rounds.map((round) => toNumber(lowerBoundRatio(setting, round))) },
+      {
+        name: 'lower bound',
+        values: rounds.map((round) => toNumber(lowerBoundRatio(setting, round))),
+      },
     ],
   );
 }

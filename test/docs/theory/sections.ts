@@ -1,14 +1,13 @@
 /** The parts of `docs/theory.md` that follow from registries and formulas in `pkg`. */
 import type { Algorithm } from '../../../pkg/agreement/algorithms/algorithm.ts';
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
+import { provenFactor, roundsToReach } from '../../../pkg/agreement/bounds/contraction.ts';
+import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/bounds/lower-bound.ts';
 import type { RuleName, AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, fraction, toNumber, toText } from '../../../pkg/agreement/rational.ts';
-import { checkResilience } from '../../../pkg/agreement/resilience.ts';
-import { roundsToReach } from '../../../pkg/agreement/rounds.ts';
-import { vectorRounds } from '../../../pkg/agreement/vectors/rounds.ts';
+import { checkResilience } from '../../../pkg/agreement/bounds/resilience.ts';
 import {
+  vectorRounds,
   VECTOR_RULES,
   VECTOR_RULE_NAMES,
   type VectorRule,
@@ -51,7 +50,11 @@ function modelsTable(): string {
       '`stop: local`',
     ],
     Object.values(ALGORITHMS).map((algorithm: Algorithm) => {
-      const setting: AgreementSetting = { model: algorithm.model, rule: algorithm.rules[0], ...SIZE };
+      const setting: AgreementSetting = {
+        model: algorithm.model,
+        rule: algorithm.rules[0],
+        ...SIZE,
+      };
       const { rule: condition } = checkResilience(setting, 'rounds');
       const enough = algorithm.rules.flatMap(
         (rule) => roundsToReach({ ...setting, rule }, ONE, THOUSANDTH, ROUNDS_MAX) ?? [],

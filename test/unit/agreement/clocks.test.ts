@@ -10,9 +10,12 @@ import {
   steadyBound,
   type ClockSetting,
 } from '../../../pkg/agreement/clocks/bounds.ts';
-import { ClockNode } from '../../../pkg/agreement/clocks/clock-node.ts';
-import { parseClockMessage, type ClockMessage } from '../../../pkg/agreement/clocks/message.ts';
-import { faultTolerantMidpoint } from '../../../pkg/agreement/clocks/midpoint.ts';
+import {
+  ClockNode,
+  parseClockMessage,
+  type ClockMessage,
+  faultTolerantMidpoint,
+} from '../../../pkg/agreement/clocks/clock-node.ts';
 import { TwoFacedClock } from '../../../pkg/agreement/clocks/two-faced.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Fact } from '../../../pkg/core/process.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { crashRoundFactor } from '../../../pkg/agreement/crash-round.ts';
+import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
+import { crashRoundFactor } from '../../../pkg/agreement/algorithms/factors.ts';
 import { AVERAGES } from '../../../pkg/agreement/plan.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import type { Model, RuleName } from '../../../pkg/agreement/plan.ts';

@@ -1,7 +1,7 @@
 /** Whole runs in memory, on networks and under adversaries of all kinds: every check must pass. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { provenFactor } from '../../../pkg/agreement/contraction.ts';
+import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
 import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
 import { div } from '../../../pkg/agreement/rational.ts';
 import { AgreementHistory } from '../../../pkg/experiments/agreement/checks/history.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { exactMean, exactSum } from '../../../pkg/agreement/exact-sums.ts';
+import { exactMean, exactSum } from '../../../pkg/agreement/rational.ts';
 
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 

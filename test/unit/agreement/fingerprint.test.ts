@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { ValueMessage } from '../../../pkg/agreement/value-message.ts';
+import type { ValueMessage } from '../../../pkg/agreement/engines/value-message.ts';
 import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
 import { agreementProcess } from '../../../pkg/agreement/protocol.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { provenGraphRate, roundsAtRate } from '../../../pkg/agreement/graph-pace.ts';
+import { provenGraphRate, roundsAtRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
 import { ONE, compare, fraction, mul, toText } from '../../../pkg/agreement/rational.ts';
 import type { TopologySpec } from '../../../pkg/topology/spec.ts';
 import { wiring } from '../../support/graphs.ts';

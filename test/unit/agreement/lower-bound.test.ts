@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/lower-bound.ts';
+import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/bounds/lower-bound.ts';
 import { MODELS, type AgreementSetting } from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, compare, fraction, toText } from '../../../pkg/agreement/rational.ts';
-import { maxTolerableFaults } from '../../../pkg/agreement/resilience.ts';
-import { roundsToReach, worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
+import { maxTolerableFaults } from '../../../pkg/agreement/bounds/resilience.ts';
+import { roundsToReach, worstCaseSpread } from '../../../pkg/agreement/bounds/contraction.ts';
 import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';
 

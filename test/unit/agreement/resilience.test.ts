@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { STOPS } from '../../../pkg/agreement/plan.ts';
 import type { Model, StopKind } from '../../../pkg/agreement/plan.ts';
-import { maxTolerableFaults, checkResilience } from '../../../pkg/agreement/resilience.ts';
+import { maxTolerableFaults, checkResilience } from '../../../pkg/agreement/bounds/resilience.ts';
 import { quorumOf, trimOf } from '../../../pkg/agreement/rules.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import { expectTold, tells } from '../../support/facts.ts';

@@ -1,10 +1,18 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { provenFactor } from '../../../pkg/agreement/contraction.ts';
-import { AVERAGES } from '../../../pkg/agreement/plan.ts';
-import type { Model, RuleName, AgreementSetting } from '../../../pkg/agreement/plan.ts';
+import {
+  provenFactor,
+  targetSpread,
+  roundsToReach,
+  worstCaseSpread,
+} from '../../../pkg/agreement/bounds/contraction.ts';
+import {
+  AVERAGES,
+  type Model,
+  type RuleName,
+  type AgreementSetting,
+} from '../../../pkg/agreement/plan.ts';
 import { ONE, ZERO, fraction, fromText, toText } from '../../../pkg/agreement/rational.ts';
-import { targetSpread, roundsToReach, worstCaseSpread } from '../../../pkg/agreement/rounds.ts';
 
 const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementSetting => ({
   model,

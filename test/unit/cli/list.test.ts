@@ -4,7 +4,7 @@ import { MODELS } from '../../../pkg/agreement/plan.ts';
 import { main as run } from '../../../pkg/cli/run.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/experiments/catalogue.ts';
-import { KIND_NAMES } from '../../../pkg/experiments/kinds.ts';
+import { KIND_NAMES } from '../../../pkg/experiments/kind-lookup.ts';
 import { captured } from '../../support/capture.ts';
 import { expectTold } from '../../support/facts.ts';
 

@@ -2,7 +2,7 @@ import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { main } from '../../../pkg/cli/report/command.ts';
+import { main } from '../../../pkg/cli/report.ts';
 import { captured, type Captured } from '../../support/capture.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';

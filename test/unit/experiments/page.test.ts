@@ -8,7 +8,7 @@ import { expectTold, tells } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
 import { expectSound, figureOf } from '../../support/run-pages.ts';
 import type { ExperimentConfig, Result } from '../../../pkg/experiments/experiment.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 const agreement = (...sets: string[]): ExperimentConfig =>
   agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } });

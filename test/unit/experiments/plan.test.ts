@@ -4,7 +4,7 @@ import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
 import type { RunPlan } from '../../../pkg/experiments/plan.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 /** The plan of the smallest experiment with some fields changed. */
 function planned(sets: readonly string[] = [], seed = 7, text = SMALL): RunPlan<AgreementPlan> {

@@ -9,7 +9,7 @@ import { buildResult } from '../../../pkg/experiments/result.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 function planned(...sets: string[]): RunPlan<AgreementPlan> {
   return planRun(agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } }), 7);

@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { maxTolerableFaults } from '../../../pkg/agreement/resilience.ts';
-import { outsideModel } from '../../../pkg/experiments/agreement/rules.ts';
+import { maxTolerableFaults } from '../../../pkg/agreement/bounds/resilience.ts';
+import { outsideModel } from '../../../pkg/experiments/agreement/rules/registry.ts';
 import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
 import { resolveDraws, toYaml } from '../../../pkg/experiments/config/resolved.ts';
 import { validate } from '../../../pkg/experiments/config/validate.ts';
 import { permanentlyFaultyNodes } from '../../../pkg/experiments/schedule.ts';
 import { agreementConfig } from '../../support/config.ts';
-import { drawsOf, planRun } from '../../../pkg/experiments/plan-run.ts';
+import { drawsOf, planRun } from '../../../pkg/experiments/planner.ts';
 
 const someIds = fc.uniqueArray(
   fc.integer({ min: 1, max: 9 }).map((i) => `n${i}`),

@@ -5,7 +5,7 @@ import { Random } from '../../../pkg/core/random.ts';
 import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
 import { resolveSchedule } from '../../../pkg/experiments/schedule.ts';
 import { agreementConfig } from '../../support/config.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 interface Given {
   readonly nodes?: number;

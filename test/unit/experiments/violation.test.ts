@@ -4,7 +4,7 @@ import { violationIn } from '../../../pkg/experiments/violation.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
-import { planRun } from '../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../pkg/experiments/planner.ts';
 
 const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 7).setup;
 

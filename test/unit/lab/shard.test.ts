@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import { seedsOf } from '../../../pkg/lab/search/merge.ts';
 import { parseShard, type Shard } from '../../../pkg/lab/shard.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
-import { plannedRuns, type PlannedRun } from '../../../pkg/lab/sweep/planned.ts';
+import { plannedRuns, type PlannedRun } from '../../../pkg/lab/sweep/plan.ts';
 import { experiment } from '../../support/search.ts';
 
 const { cells: CELLS } = expandSweep(

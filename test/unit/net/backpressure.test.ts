@@ -6,7 +6,7 @@ import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Host } from '../../../pkg/host/host.ts';
 import { isPreferredDialer } from '../../../pkg/net/dialer.ts';
 import { WallClock } from '../../../pkg/net/wall-clock.ts';
-import { asInteger, asRecord } from '../../../pkg/wire/shape.ts';
+import { asInteger, asRecord } from '../../../pkg/wire/schema.ts';
 import { TestNode, closeNodes } from '../../support/test-node.ts';
 
 interface Token {

@@ -3,8 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { Random } from '../../../pkg/core/random.ts';
 import { buildTopology, topologyProblem } from '../../../pkg/topology/build.ts';
-import { inNeighbours } from '../../../pkg/topology/graph.ts';
-import { diameter, leastInDegree } from '../../../pkg/topology/properties.ts';
+import { inNeighbours, diameter, leastInDegree } from '../../../pkg/topology/graph.ts';
 import type { TopologySpec } from '../../../pkg/topology/spec.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 

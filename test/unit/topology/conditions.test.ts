@@ -7,10 +7,9 @@ import {
   iabcCut,
   robustness,
   robustnessCut,
+  type Cut,
 } from '../../../pkg/topology/conditions.ts';
-import type { Cut } from '../../../pkg/topology/conditions.ts';
-import { inNeighbours, type Graph } from '../../../pkg/topology/graph.ts';
-import { leastInDegree } from '../../../pkg/topology/properties.ts';
+import { inNeighbours, type Graph, leastInDegree } from '../../../pkg/topology/graph.ts';
 import { bearsByzantine, isRobust } from '../../support/brute-force-graphs.ts';
 
 /** The chord network that is to tolerate f faults. */

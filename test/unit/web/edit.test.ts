@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parse } from 'yaml';
-import { setYamlValue } from '../../../pkg/web/play/edit.ts';
+import { setYamlValue } from '../../../pkg/web/play/yaml-edit.ts';
 import { STARTERS } from '../../../pkg/web/play/starters.ts';
 
 const TEXT = `# What it shows.

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import * as shape from '../../../pkg/wire/shape.ts';
+import * as shape from '../../../pkg/wire/schema.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { failure } from '../../support/values.ts';
 

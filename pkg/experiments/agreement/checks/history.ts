@@ -1,11 +1,17 @@
 /** Reads the trace of an agreement run into what each node held, received and decided. All checks use this. */
-import { byzantineNodesOf } from '../../../agreement/deceivers.ts';
-import type { Weights } from '../../../agreement/delphi/grid.ts';
+import { byzantineNodesOf } from '../../../agreement/bounds/resilience.ts';
+import type { Weights } from '../../../agreement/engines/delphi-grid.ts';
 import type { AgreementPlan } from '../../../agreement/plan.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { countOf, heardOf, idsOf, weightsOf, type HeardJson } from '../../../checkers/fields.ts';
+import {
+  countOf,
+  heardOf,
+  idsOf,
+  weightsOf,
+  type HeardJson,
+} from '../../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
 import { epsilonOf, exactReader } from '../../../agreement/spread.ts';

@@ -4,7 +4,7 @@
  * value is the output that they give. And, for `contraction`: before round r no two honest nodes differ by
  * more than 2^-r.
  *
- * Source: `agreement/delphi/grid.ts`, `agreement/binary/echo-round.ts`.
+ * Source: `agreement/engines/delphi-grid.ts`, `agreement/binary/echo-round.ts`.
  */
 import { nearestValue, withArithmetic } from '../../../agreement/arithmetic.ts';
 import {
@@ -12,7 +12,7 @@ import {
   meanWeight,
   type Checkpoint,
   type Weights,
-} from '../../../agreement/delphi/grid.ts';
+} from '../../../agreement/engines/delphi-grid.ts';
 import { ZERO, compare, fraction, toText, type Rational } from '../../../agreement/rational.ts';
 import { spread } from '../../../agreement/spread.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from './history.ts';

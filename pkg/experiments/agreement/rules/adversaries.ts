@@ -1,11 +1,11 @@
 /** Rules on the strategies of liars and schedulers, and on the crash ladder. */
 import { schedulerOf } from '../../../faults/adversaries/plan.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
-import { hasNode, honestIds, nodeCount } from '../../config/roster.ts';
+import { hasNode, honestIds, nodeCount } from '../../config/nodes.ts';
 import { noSuchNode } from '../../config/rules/nodes.ts';
 import type { ConfigRule } from '../../config/rules/rule.ts';
 import { type AgreementExperiment, schedulerConfigOf } from '../schema.ts';
-import { whyLiarUnusable, whySchedulerUnusable } from '../usable.ts';
+import { whyLiarUnusable, whySchedulerUnusable } from '../usable-adversaries.ts';
 
 /** The strategies of liars and schedulers that treat the high and the low side differently. */
 const SIDED: readonly string[] = [

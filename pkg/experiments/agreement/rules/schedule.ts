@@ -2,7 +2,7 @@
 import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { isSynchronous } from '../../../agreement/protocol.ts';
 import { REORDER_MS } from '../../../faults/link-switch.ts';
-import { liarIds, nodeCount } from '../../config/roster.ts';
+import { liarIds, nodeCount } from '../../config/nodes.ts';
 import type { ConfigRule } from '../../config/rules/rule.ts';
 import { scheduleEntries } from '../../config/rules/schedule.ts';
 import {

@@ -3,14 +3,14 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { LiarStrategy } from '../../../faults/adversaries/adversary.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
 import { DECIDABLE_NODES_MAX, robustnessCut, type Cut } from '../../../topology/conditions.ts';
-import { leastInDegree } from '../../../topology/properties.ts';
-import { liarIds, nodeIds } from '../../config/roster.ts';
+import { leastInDegree } from '../../../topology/graph.ts';
+import { liarIds, nodeIds } from '../../config/nodes.ts';
 import { abbreviateIds } from '../../config/rules/nodes.ts';
 import type { ConfigRule } from '../../config/rules/rule.ts';
 import { checkTopology } from '../../config/topology.ts';
 import { fixedRounds, inputSpread, provenRounds } from '../rounds.ts';
 import type { AgreementExperiment } from '../schema.ts';
-import { findCut, agreementGraphOf } from '../wiring.ts';
+import { findCut, agreementGraphOf } from '../graph.ts';
 import { misplacedTexts } from './numbers.ts';
 
 const FIELD = ['agreement', 'topology'];

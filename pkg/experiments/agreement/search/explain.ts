@@ -4,7 +4,7 @@
  */
 import { compare, sub, type Rational } from '../../../agreement/rational.ts';
 import { spread } from '../../../agreement/spread.ts';
-import type { Finding } from '../../../checkers/finding.ts';
+import type { Finding } from '../../../checkers/check.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from '../checks/history.ts';
 import { roundsTable } from '../checks/rounds-table.ts';
 import { names, quote, formatExact } from '../../../checkers/wording.ts';

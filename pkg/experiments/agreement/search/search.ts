@@ -1,10 +1,10 @@
 /** What searches and sweeps need of agreement: the metrics of a run, and how to draw and shrink experiments. */
 import type { KindSearch, Metrics, Follower } from '../../search/kind-search.ts';
-import { agreementShrinking } from './simpler.ts';
+import { agreementShrinking } from './shrinking.ts';
 import { agreementSwarm } from './swarm.ts';
 import type { AgreementPlan } from '../../../agreement/plan.ts';
-import { countOf, objectOf } from '../../../checkers/fields.ts';
-import type { Finding, Judgement } from '../../../checkers/finding.ts';
+import { countOf, objectOf } from '../../../checkers/record-fields.ts';
+import type { Finding, Judgement } from '../../../checkers/check.ts';
 import { trafficOf } from '../../../checkers/traffic.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import type { RunSetup } from '../../plan.ts';

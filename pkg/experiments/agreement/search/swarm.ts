@@ -8,9 +8,9 @@
 import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { MODELS, type Model } from '../../../agreement/plan.ts';
 import { isSynchronous } from '../../../agreement/protocol.ts';
-import { maxTolerableFaults } from '../../../agreement/resilience.ts';
+import { maxTolerableFaults } from '../../../agreement/bounds/resilience.ts';
 import { type Random, pick } from '../../../core/random.ts';
-import { usableLiars } from '../usable.ts';
+import { usableLiars } from '../usable-adversaries.ts';
 import { type AgreementExperiment, type AgreementConfig, settingOf } from '../schema.ts';
 import type { Swarm } from '../../search/kind-search.ts';
 import { guaranteedRounds } from '../rounds.ts';

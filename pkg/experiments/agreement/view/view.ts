@@ -3,7 +3,7 @@
  * graph.
  */
 import type { KindView } from '../../kind.ts';
-import { drawProgress } from './draw.ts';
+import { drawProgress } from './picture.ts';
 import { AgreementProgress, headline } from './progress.ts';
 import { agreementFigures } from './figures.ts';
 import { compare, toNumber, type Rational, fromText } from '../../../agreement/rational.ts';
@@ -12,13 +12,13 @@ import { count } from '../../../checkers/wording.ts';
 import { formatRoundedUp, shortestBetween, formatShort } from '../../../checkers/rounding.ts';
 import { exactRangeOf } from '../checks/range.ts';
 import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
-import { resultResolution } from './visible.ts';
+import { resultResolution } from './resolution.ts';
 import { digitsFor } from '../../../core/digits.ts';
 import type { Json } from '../../../core/json.ts';
 import { truncate, hangingIndent, formatSignificant } from '../../view/text.ts';
 import type { AgreementConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
-import { phaseLines } from '../../view/phase-lines.ts';
+import { phaseLines } from '../../view/run-progress.ts';
 
 /** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
 function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): string {

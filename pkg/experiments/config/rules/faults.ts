@@ -3,7 +3,7 @@ import { count } from '../../../checkers/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, liarIds, nodeCount, kindSetting } from '../roster.ts';
+import { hasNode, liarIds, nodeCount, kindSetting } from '../nodes.ts';
 import { noSuchNode } from './nodes.ts';
 import type { Refuse } from './rule.ts';
 

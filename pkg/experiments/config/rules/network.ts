@@ -1,6 +1,6 @@
 /** Rules on the network that hold in every model. */
 import { isLoopback } from '../../../core/ip.ts';
-import { nodeIds } from '../roster.ts';
+import { nodeIds } from '../nodes.ts';
 import { noSuchNode } from './nodes.ts';
 import { checkBounds, type ConfigRule } from './rule.ts';
 

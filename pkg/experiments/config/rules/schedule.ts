@@ -1,7 +1,7 @@
 /** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, honestCount, liarIds, nodeCount, kindSetting } from '../roster.ts';
+import { hasNode, honestCount, liarIds, nodeCount, kindSetting } from '../nodes.ts';
 import {
   affectedNodes,
   isKilling,

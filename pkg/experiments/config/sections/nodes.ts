@@ -1,6 +1,6 @@
 /** The section `nodes`: their names, addresses and inputs. */
 import * as z from 'zod';
-import { columnSchemas } from './column.ts';
+import { columnSchemas } from './table-reference.ts';
 import {
   hostNameSchema,
   hostSchema,
@@ -13,7 +13,7 @@ import {
 /** Most nodes of one experiment, if each has records and links of its own. */
 export const NODES_MAX = 1000;
 
-/** Most nodes of simulated gossip, where they are only counted (`roster.ts`, `isCrowd`). */
+/** Most nodes of simulated gossip, where they are only counted (`nodes.ts`, `isCrowd`). */
 export const CROWD_MAX = 1_000_000;
 
 const PORTS = /^\d{1,5}-\d{1,5}$/;

@@ -19,7 +19,7 @@ export const traceSchema = z
   .prefault({})
   .meta(about);
 
-/** For gossip, where the simulator can count nodes instead of following each (`roster.ts`, `isCrowd`). */
+/** For gossip, where the simulator can count nodes instead of following each (`nodes.ts`, `isCrowd`). */
 export const gossipTraceSchema = z
   .strictObject({
     level: z

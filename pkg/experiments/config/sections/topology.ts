@@ -1,8 +1,8 @@
 /** The `topology` fields: which nodes can send to which. */
 import * as z from 'zod';
 import { TOPOLOGIES, type ImperfectName, type TopologyName } from '../../../topology/spec.ts';
-import type { DeepReadonly } from '../common.ts';
-import { edgeFileSchemas } from './column.ts';
+import type { DeepReadonly } from './common.ts';
+import { edgeFileSchemas } from './table-reference.ts';
 import { NODES_MAX } from './nodes.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 import { nodeId, type NodeId } from '../../../core/ids.ts';

@@ -2,11 +2,11 @@
  * The check `average` on a graph: estimates must converge at the pace that theory expects. Nodes that stop by
  * themselves may be far from the mean.
  */
-import { conclude, type Evidence, type Outcome } from '../../../checkers/finding.ts';
+import { conclude, type Evidence, type Outcome } from '../../../checkers/check.ts';
 import { formatRoundedUp, formatShort } from '../../../checkers/rounding.ts';
 import { count, formatInteger } from '../../../checkers/wording.ts';
 import { Random } from '../../../core/random.ts';
-import type { DecisionSummary } from '../../../gossip/averaging/watch.ts';
+import type { DecisionSummary } from '../../../gossip/averaging/monitor.ts';
 import { graphOf } from '../../../gossip/neighbours.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';

@@ -2,10 +2,10 @@
  * The check `coverage` on a graph: each round must inform as many nodes as theory expects, given the nodes that were
  * spreading the rumor.
  */
-import { conclude, type Outcome } from '../../../checkers/finding.ts';
+import { conclude, type Outcome } from '../../../checkers/check.ts';
 import { FALSE_ALARM_PROBABILITY } from '../../../checkers/time-left.ts';
 import { count, percent, formatInteger } from '../../../checkers/wording.ts';
-import { roundsTailBound, type MeasuredRound } from '../../../gossip/theory/hearers.ts';
+import { roundsTailBound, type MeasuredRound } from '../../../gossip/theory/growth-on-graph.ts';
 
 /** How far rumors spread on a graph. Node counts are summed over all rumors. */
 export interface GraphReach {

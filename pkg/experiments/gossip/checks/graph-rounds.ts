@@ -4,11 +4,11 @@
 import { EdgeCuts } from '../../../gossip/edge-cuts.ts';
 import type { RumorsPlan } from '../../../gossip/plan.ts';
 import { RumorGraph } from '../../../gossip/rumor-graph.ts';
-import type { MeasuredRound } from '../../../gossip/theory/hearers.ts';
+import type { MeasuredRound } from '../../../gossip/theory/growth-on-graph.ts';
 import { isRoundBased } from '../schema.ts';
 import type { GraphRumor, GraphSpread } from './graph-coverage.ts';
 import type { GossipHistory } from './history.ts';
-import { spreadsOf, type RumorSpread } from './spread.ts';
+import { spreadsOf, type RumorSpread } from './rumor-spread.ts';
 import { END_OF_RUN, Outages } from '../../outages.ts';
 
 /** Timers fire a little early: by at most this share of a round. */

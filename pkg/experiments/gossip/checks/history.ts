@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { countOf, idOf } from '../../../checkers/fields.ts';
+import { countOf, idOf } from '../../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
 import { readThrownFact, type ThrownFact } from '../../user-code/errors.ts';

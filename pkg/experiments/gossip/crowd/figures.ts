@@ -4,7 +4,7 @@ import { digitsFor } from '../../../core/digits.ts';
 import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import { expectedGrowth } from '../../../gossip/theory/growth.ts';
 import type { Figure, LinesFigure } from '../../../report/page.ts';
-import { declineFigure } from '../../view/decline.ts';
+import { declineFigure } from '../../view/decline-figure.ts';
 import { formatShort } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
 import { crowdAverages, spreadingModelOf } from './measures.ts';

@@ -1,10 +1,10 @@
 /** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
 import { percent, count } from '../../../checkers/wording.ts';
-import { exactMean } from '../../../agreement/exact-sums.ts';
+import { exactMean } from '../../../agreement/rational.ts';
 import { smallestDistance, digitsFor } from '../../../core/digits.ts';
 import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
-import { declineFigure } from '../../view/decline.ts';
+import { declineFigure } from '../../view/decline-figure.ts';
 import { formatShort } from '../../../checkers/rounding.ts';
 import { samplingNote, sampleOf } from '../../view/sample.ts';
 import { averagingReport, type AveragingReport } from '../checks/averaging.ts';

@@ -1,11 +1,11 @@
 /** The figures of a gossip run: those of rumors, membership and averaging, and then the messages. */
-import { idOf, objectOf } from '../../../checkers/fields.ts';
+import { idOf, objectOf } from '../../../checkers/record-fields.ts';
 import { quote } from '../../../checkers/wording.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { Figure, NodeEvent } from '../../../report/page.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { messagesFigure } from '../../view/messages.ts';
-import type { PairedMessage } from '../../view/paired.ts';
+import { messagesFigure } from '../../view/messages-figure.ts';
+import type { PairedMessage } from '../../view/paired-messages.ts';
 import { indicesById, roundPageMs } from '../../view/timeline.ts';
 import { GossipHistory } from '../checks/history.ts';
 import { crowdFigures } from '../crowd/figures.ts';

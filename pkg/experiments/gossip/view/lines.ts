@@ -2,12 +2,12 @@
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { phaseLines } from '../../view/phase-lines.ts';
+import { phaseLines } from '../../view/run-progress.ts';
 import { count, quote } from '../../../checkers/wording.ts';
 import { formatSignificant } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
-import { isSampledStep } from '../../../core/sparse-steps.ts';
+import { isSampledStep } from '../../../core/step-sampling.ts';
 
 /** The approximate number of progress lines about rumors that reached every node. */
 const PROGRESS_LINES = 10;

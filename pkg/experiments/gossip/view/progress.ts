@@ -1,11 +1,10 @@
 /** The state of a gossip run in progress, shared by the plain lines and the terminal picture. */
 import { isNodeId, type NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
-import { isCrowd, nodeCount, nodePlaces } from '../../config/roster.ts';
+import { nodeIds, isCrowd, nodeCount } from '../../config/nodes.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { deathText, faultText, withTimestamp } from '../../view/fault-text.ts';
-import { handlerText } from '../../view/handler-text.ts';
+import { deathText, faultText, withTimestamp, handlerText } from '../../view/fault-text.ts';
 import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
 
@@ -39,7 +38,7 @@ export class GossipProgress extends RunProgress {
 
   constructor(config: GossipConfig) {
     super();
-    this.ids = isCrowd(config) ? [] : nodePlaces(config).map(({ id }) => id);
+    this.ids = isCrowd(config) ? [] : nodeIds(config);
     this.of = nodeCount(config);
   }
 

@@ -5,7 +5,7 @@ import { durationRoundedUp } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
 import { indicesById, roundPageMs } from '../../view/timeline.ts';
 import type { GossipHistory } from '../checks/history.ts';
-import { spreadsOf, type RumorSpread } from '../checks/spread.ts';
+import { spreadsOf, type RumorSpread } from '../checks/rumor-spread.ts';
 
 /** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
 const POINTS_MAX = 50_000;

@@ -1,7 +1,7 @@
 /** The check `linearizable` for the requests of clients. Each key is a separate register that starts as null. */
 import { duration } from '../../../checkers/rounding.ts';
-import { objectOf } from '../../../checkers/fields.ts';
-import { conclude, type Outcome } from '../../../checkers/finding.ts';
+import { objectOf } from '../../../checkers/record-fields.ts';
+import { conclude, type Outcome } from '../../../checkers/check.ts';
 import { count } from '../../../checkers/wording.ts';
 import type { Json } from '../../../core/json.ts';
 import { Numbering } from '../../../maelstrom/workbench/checkers/numbering.ts';

@@ -1,12 +1,12 @@
 /** The check `termination` of a user's protocol: surviving nodes decide, or answer their requests in time. */
 import { duration } from '../../../checkers/rounding.ts';
-import { conclude, type Outcome } from '../../../checkers/finding.ts';
+import { conclude, type Outcome } from '../../../checkers/check.ts';
 import { count, names } from '../../../checkers/wording.ts';
 import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
 
 /** Checks `protocol.answerMs` if it is set; otherwise that the run lasted `forMs`, or that all nodes finished. */
-export function checkTermination(history: ProtocolHistory): Outcome {
+export function checkProtocolTermination(history: ProtocolHistory): Outcome {
   const { honest, plan, incompleteReason } = history;
   if (plan.answerMs !== undefined) return checkAnswers(history, plan.answerMs);
   if (plan.forMs !== undefined) {

@@ -6,8 +6,8 @@
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import type { Node } from '../../node/node.ts';
-import type { GossipBatch } from './letter.ts';
-import type { GossipOutbox } from './way.ts';
+import type { GossipBatch } from './batch.ts';
+import type { GossipOutbox } from './strategy.ts';
 
 /** A rumor that a node has had for this long has reached all other reachable nodes. */
 const PROPAGATION_MS = 1000;

@@ -10,15 +10,15 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Json as Payload, JsonObject } from '../../../core/json.ts';
 import type { Effect, Event, Fact } from '../../../core/process.ts';
 import { PUBLISH } from '../../../gossip/gossip.ts';
-import { isPayload } from '../../../gossip/payload.ts';
+import { isPayload } from '../../../gossip/rumor.ts';
 import type { IdSpan } from '../../../gossip/reliable/id-spans.ts';
 import { ReliableGossip, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
 import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
-import { asArray, asNodeId, asRecord } from '../../../wire/shape.ts';
+import { asArray, asNodeId, asRecord } from '../../../wire/schema.ts';
 import { jsonText, parseJson, type BigJson } from '../../json.ts';
 import type { Node } from '../../node/node.ts';
-import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './letter.ts';
-import type { GossipOutbox, RumorForwarder, GossipStrategy } from './way.ts';
+import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './batch.ts';
+import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
 /** The common settings of all strategies: small payloads, a slow network, and a test that may last for hours. */
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {

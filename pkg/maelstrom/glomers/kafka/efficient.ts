@@ -10,14 +10,13 @@
  */
 import { murmur3 } from '../../../core/random.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { BigJson } from '../../json.ts';
-import { asJson } from '../../as-json.ts';
-import { asArray, asInteger, asRecord, asString } from '../../../wire/shape.ts';
+import { type BigJson, asJson } from '../../json.ts';
+import { asArray, asInteger, asRecord, asString } from '../../../wire/schema.ts';
 import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
 import { Rumors } from '../gossip/rumors.ts';
-import { directStrategy } from '../gossip/ways.ts';
+import { directStrategy } from '../gossip/push-strategies.ts';
 import { CommittedOffsets, KafkaLogs } from './log.ts';
 import { asKeys, asOffsets, asSend, asOffsetMap } from './requests.ts';
 

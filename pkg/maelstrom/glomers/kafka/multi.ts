@@ -7,7 +7,7 @@
  * several nodes append at the same time, all but one have to try again.
  */
 import type { BigJson } from '../../json.ts';
-import { asArray, asInteger } from '../../../wire/shape.ts';
+import { asArray, asInteger } from '../../../wire/schema.ts';
 import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';

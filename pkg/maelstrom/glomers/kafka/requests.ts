@@ -1,6 +1,6 @@
 /** Parses the requests of the workload `kafka`. All functions throw `ERR_BAD_SHAPE`. */
 import type { BigJson } from '../../json.ts';
-import { asArray, asInteger, asRecord, asString, badShape } from '../../../wire/shape.ts';
+import { asArray, asInteger, asRecord, asString, badShape } from '../../../wire/schema.ts';
 import type { Body } from '../../message.ts';
 
 const KEYS_MAX = 100_000;

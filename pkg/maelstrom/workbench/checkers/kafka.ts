@@ -18,7 +18,7 @@ import {
 } from './logs/log-errors.ts';
 import { logOpsOf } from './logs/log-ops.ts';
 import { logOrdersOf } from './logs/log-order.ts';
-import { nonmonotonicSends, errorsBetweenPolls, errorsWithinPolls } from './logs/log-walks.ts';
+import { nonmonotonicSends, errorsBetweenPolls, errorsWithinPolls } from './logs/order-errors.ts';
 import { worstRealtimeLag } from './logs/realtime-lag.ts';
 import { jsonKeyOf } from './values.ts';
 

@@ -12,7 +12,7 @@ import {
   type AnomalyCase,
   transactionName,
   readCase,
-} from './transactions/lone-anomalies.ts';
+} from './transactions/non-cycle-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
 import {
   transactionsOf,

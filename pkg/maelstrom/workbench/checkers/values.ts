@@ -1,5 +1,6 @@
 /** Equality, order and formatting of the values in histories, which may be any JSON. */
 import {
+  isJsonObject,
   compareNumbers,
   jsonText,
   type Integer,
@@ -64,9 +65,5 @@ export function jsonListOf(value: BigJson | undefined): readonly BigJson[] {
 
 /** The value if it is an object, otherwise an empty one. */
 export function jsonObjectOf(value: BigJson | undefined): BigJsonObject {
-  return isObject(value) ? value : {};
-}
-
-function isObject(value: BigJson | undefined): value is BigJsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isJsonObject(value) ? value : {};
 }

@@ -1,5 +1,5 @@
 /** The types of fields in requests and replies, for validation and for `maelstrom doc`. */
-import { Double, isInteger, jsonText, type BigJson, type BigJsonObject } from '../../json.ts';
+import { isJsonObject, Double, isInteger, jsonText, type BigJson } from '../../json.ts';
 
 export interface FieldType {
   /** The name of the type in the documentation, such as `[any, ...]`. */
@@ -56,17 +56,12 @@ export function mapField(item: FieldType): FieldType {
   return {
     text: `{key: ${item.text}, ...}`,
     validate: (value) => {
-      if (!isMap(value)) {
+      if (!isJsonObject(value)) {
         return `is no object: ${fieldText(value)}`;
       }
       return firstProblem(Object.entries(value), item);
     },
   };
-}
-
-function isMap(value: BigJson): value is BigJsonObject {
-  if (typeof value !== 'object' || value === null) return false;
-  return !Array.isArray(value) && !(value instanceof Double);
 }
 
 function firstProblem(

@@ -3,10 +3,10 @@
  * not answer the current request are reported and dropped. Source: Maelstrom, `client.clj`.
  */
 import type { Body } from '../../message.ts';
-import type { RoutedMessage } from '../network/envelope.ts';
+import type { RoutedMessage } from '../network/routed-message.ts';
 import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
-import { RequestFailure } from './failure.ts';
+import { RequestFailure } from './request-failure.ts';
 import { fieldText } from './fields.ts';
 import type { Oddity } from '../oddities.ts';
 

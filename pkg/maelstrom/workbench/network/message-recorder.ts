@@ -5,7 +5,7 @@
 import { NetCounter } from '../checkers/net.ts';
 import type { MessageJournal, JournalEvent, DropReason } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
-import type { RoutedMessage } from './envelope.ts';
+import type { RoutedMessage } from './routed-message.ts';
 import { parseWithDoubles } from '../../json.ts';
 import type { AnyMessage } from '../../message.ts';
 

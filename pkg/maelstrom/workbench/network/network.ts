@@ -12,7 +12,7 @@ import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';
 import { PriorityQueue } from '../../../core/priority-queue.ts';
 import type { TaskScheduler } from '../scheduler.ts';
-import { RoutedMessage, type SourceLine } from './envelope.ts';
+import { RoutedMessage, type SourceLine } from './routed-message.ts';
 import { drawLatency, type Latency } from './latency.ts';
 import type { MessageRecorder } from './message-recorder.ts';
 import type { DropReason } from '../journal.ts';

@@ -6,7 +6,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { errorCode } from '../../../core/errors.ts';
 import { LineSplitter } from '../../../core/line-splitter.ts';
-import type { RoutedMessage } from '../network/envelope.ts';
+import type { RoutedMessage } from '../network/routed-message.ts';
 import { LINE_MAX } from '../node-line.ts';
 
 interface NodeProcessOptions {

@@ -5,7 +5,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawn, type ChildProcess } from 'node:child_process';
-import type { RoutedMessage } from '../network/envelope.ts';
+import type { RoutedMessage } from '../network/routed-message.ts';
 import type { NodePort } from '../session-events.ts';
 import { NodeProcess } from './node-process.ts';
 

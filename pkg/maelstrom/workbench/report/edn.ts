@@ -2,7 +2,14 @@
  * Writes results and histories in a form similar to EDN, the notation of Maelstrom's own files, as people and
  * scripts search for it (`:valid? true`). It is not meant to be parsed again.
  */
-import { Double, jsonText, type BigJson, type BigJsonObject, isJsonList } from '../../json.ts';
+import {
+  isJsonObject,
+  Double,
+  jsonText,
+  type BigJson,
+  type BigJsonObject,
+  isJsonList,
+} from '../../json.ts';
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { CheckResult } from '../verdict.ts';
 
@@ -95,7 +102,7 @@ function print(value: BigJson, context: PrintContext): string {
     const lines = fills ? fillLines(value, inner) : value.map((entry) => print(entry, inner));
     return `${open}${lines.join(`\n${' '.repeat(inner.indent)}`)}${close}`;
   }
-  if (!isMap(value)) return line;
+  if (!isJsonObject(value)) return line;
   const entries = entriesOf(value).map(([key, entry]) => {
     const name = printKey(key, parentKey);
     const column = indent + 2 + name.length;
@@ -137,7 +144,7 @@ function printInline(value: BigJson, parentKey: string | undefined, inList?: tru
     const [open, close] = bracketsOf(parentKey, inList);
     return `${open}${value.map((entry) => printInline(entry, parentKey, true)).join(' ')}${close}`;
   }
-  if (!isMap(value)) return String(value);
+  if (!isJsonObject(value)) return String(value);
   const entries = entriesOf(value);
   return `{${entries.map(([key, entry]) => `${printKey(key, parentKey)} ${printInline(entry, key)}`).join(', ')}}`;
 }
@@ -162,10 +169,4 @@ function entriesOf(map: BigJsonObject): readonly (readonly [string, BigJson])[] 
 
 function isNumericKey(key: string): boolean {
   return /^-?\d+(\.\d+)?$/.test(key);
-}
-
-function isMap(value: BigJson): value is BigJsonObject {
-  return (
-    typeof value === 'object' && value !== null && !isJsonList(value) && !(value instanceof Double)
-  );
 }

@@ -5,10 +5,10 @@
 import type { BigJson } from '../../json.ts';
 import { isClient, type AnyBody, type AnyMessage } from '../../message.ts';
 import type { MessageJournal, JournalEvent } from '../journal.ts';
-import { abbreviateJson } from './brief.ts';
+import { abbreviateJson } from './abbreviate.ts';
 import { paint, inlineColours } from '../../../report/draw/palette.ts';
 import { ellipsize, escape, px } from '../../../report/markup.ts';
-import { compareNames } from './names.ts';
+import { compareNames } from './wording.ts';
 import { bandRoleOf, type FaultPhase } from './phases.ts';
 
 /** The most messages that are drawn: the first ones. A longer picture would not help. */

@@ -1,7 +1,7 @@
 /** All operations by process, with time running down, like Jepsen's `timeline.html`. */
 import { jsonText } from '../../json.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
-import { abbreviateJson } from './brief.ts';
+import { abbreviateJson } from './abbreviate.ts';
 import { ellipsize, escape, escapeAttribute, px } from '../../../report/markup.ts';
 import { paint, paletteCss } from '../../../report/draw/palette.ts';
 import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';

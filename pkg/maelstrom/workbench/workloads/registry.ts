@@ -7,7 +7,7 @@ import {
   gSetWorkload,
   uniqueIdsWorkload,
 } from './basic.ts';
-import { kafkaWorkload } from './stores.ts';
+import { kafkaWorkload } from './kafka.ts';
 import { linKvWorkload } from './lin-kv.ts';
 import { listAppendWorkload, rwRegisterWorkload } from './txn.ts';
 import type { Workload } from './workload.ts';

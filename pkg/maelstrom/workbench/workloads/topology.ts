@@ -1,5 +1,5 @@
 /** The topologies that the workload `broadcast` proposes to the nodes. Source: Maelstrom, `workload/broadcast.clj`. */
-import { grid, line, completeGraph, tree } from '../../../topology/classic.ts';
+import { grid, line, completeGraph, tree } from '../../../topology/maelstrom-graphs.ts';
 import type { Graph } from '../../../topology/graph.ts';
 import type { MaelstromTopology } from '../settings.ts';
 

@@ -4,13 +4,13 @@ import { ZERO, fromText, max, toText } from '../../../../pkg/agreement/rational.
 import { splitInputs } from '../../../docs/adversaries/worst-case.ts';
 import { reportAgreement } from '../../../../pkg/experiments/agreement/result.ts';
 import { sidesOf } from '../../../../pkg/experiments/agreement/adversaries.ts';
-import { usableLiars } from '../../../../pkg/experiments/agreement/usable.ts';
+import { usableLiars } from '../../../../pkg/experiments/agreement/usable-adversaries.ts';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
 import { toYaml } from '../../../../pkg/experiments/config/resolved.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { idsOf } from '../../../support/plans.ts';
 import { experimentOf, simulate } from '../../../support/simulate.ts';
-import { planRun, drawsOf } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun, drawsOf } from '../../../../pkg/experiments/planner.ts';
 
 const six = { count: 6, inputs: [3, 0, 1, 2, 9, 5] };
 

@@ -6,7 +6,7 @@ import type { Json } from '../../../../pkg/core/json.ts';
 import { Oracle } from '../../../../pkg/experiments/agreement/run-monitor.ts';
 import { agreementConfig, SMALL } from '../../../support/config.ts';
 import { Trace } from '../../../support/records.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 const PLAN: AgreementPlan = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 1).setup.plan;
 

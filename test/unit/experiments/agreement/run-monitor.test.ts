@@ -5,7 +5,7 @@ import { AgreementMonitor } from '../../../../pkg/experiments/agreement/run-moni
 import type { MonitorCommand } from '../../../../pkg/experiments/run-monitor.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { agreementConfig } from '../../../support/config.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 

@@ -9,7 +9,7 @@ import { expectTold, type Fact } from '../../../support/facts.ts';
 import { expectLines } from '../../../support/run-events.ts';
 import { broadcastConfig, simulateBroadcast } from '../../../support/simulate-broadcast.ts';
 import { didYouMean, PROGRESS } from '../../../support/texts.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 const SMALL = {
   nodes: { count: 5 },

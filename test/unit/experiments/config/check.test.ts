@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ALGORITHMS } from '../../../../pkg/agreement/algorithms/registry.ts';
-import { KIND_LIST } from '../../../../pkg/experiments/kinds.ts';
+import { KIND_LIST } from '../../../../pkg/experiments/kind-lookup.ts';
 import { checkConfig } from '../../../../pkg/experiments/config/validate.ts';
 import {
   agreementConfig,

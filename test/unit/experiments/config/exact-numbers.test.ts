@@ -5,7 +5,7 @@ import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
 import { agreementConfig, expectRefused } from '../../../support/config.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
 import { inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 const agreement = (inputs: string, arithmetic: string): string =>
   `experiment: agreement

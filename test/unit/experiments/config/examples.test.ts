@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { outsideModel } from '../../../../pkg/experiments/agreement/rules.ts';
-import { knownKeys } from '../../../../pkg/experiments/config/describe.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { outsideModel } from '../../../../pkg/experiments/agreement/rules/registry.ts';
+import { knownKeys } from '../../../../pkg/experiments/config/schema.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 const EXAMPLES = yamlIn('examples');
 /** Experiments that must fail, for the search to find. */

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { resolveDraws, toYaml } from '../../../../pkg/experiments/config/resolved.ts';
-import { liarIds, nodePlaces } from '../../../../pkg/experiments/config/roster.ts';
+import { liarIds, nodePlaces } from '../../../../pkg/experiments/config/nodes.ts';
 import { type AgreementConfig, inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
 import { agreementConfig, expectIssues, SMALL } from '../../../support/config.ts';
 

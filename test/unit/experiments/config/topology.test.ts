@@ -6,7 +6,7 @@ import {
   agreementGraphOf,
   topologyOf,
   graphFieldsOf,
-} from '../../../../pkg/experiments/agreement/wiring.ts';
+} from '../../../../pkg/experiments/agreement/graph.ts';
 import { agreementConfig, complaints, expectRefused, type Issue } from '../../../support/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 

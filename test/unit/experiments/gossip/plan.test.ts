@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { GossipPlan } from '../../../../pkg/gossip/plan.ts';
 import type { RunPlan } from '../../../../pkg/experiments/plan.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/config.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 /** The run of the smallest experiment of gossip with some fields changed. */
 function run(

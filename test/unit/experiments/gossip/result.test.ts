@@ -6,7 +6,7 @@ import { buildResult } from '../../../../pkg/experiments/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { Trace } from '../../../support/records.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 /** The result of an experiment with this trace, as a script reads it. */
 function result(trace: Trace, text = SMALL_GOSSIP, ...sets: string[]): GossipResult {

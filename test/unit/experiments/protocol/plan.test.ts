@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 function plansOf(schedule: string): ReturnType<typeof planRun>[] {
   const text = `

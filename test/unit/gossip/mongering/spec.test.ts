@@ -7,7 +7,7 @@ import {
   parseSpecMessage,
   type SpecMessage,
 } from '../../../../pkg/gossip/mongering/spec.ts';
-import { payloadBytes } from '../../../../pkg/gossip/payload.ts';
+import { payloadBytes } from '../../../../pkg/gossip/rumor.ts';
 import { Stepper, factsIn, sendsIn } from '../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);

@@ -9,7 +9,7 @@ import type { JsonObject } from '../../../../pkg/core/json.ts';
 import { explainFinding } from '../../../../pkg/experiments/agreement/search/explain.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { experiment } from '../../../support/search.ts';
-import { planRun } from '../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../pkg/experiments/planner.ts';
 
 type Told = readonly [node: string, fact: JsonObject & { readonly kind: string }];
 

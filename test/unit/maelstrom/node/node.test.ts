@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { Answer } from '../../../../pkg/maelstrom/node/pending-requests.ts';
 import type { Node } from '../../../../pkg/maelstrom/node/node.ts';
 import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
-import { asInteger } from '../../../../pkg/wire/shape.ts';
+import { asInteger } from '../../../../pkg/wire/schema.ts';
 import { LoneNode } from '../../../support/maelstrom.ts';
 
 describe('a node of a challenge', () => {

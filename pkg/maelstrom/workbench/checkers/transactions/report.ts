@@ -8,7 +8,7 @@ import { opToJson } from '../values.ts';
 import type { Anomaly } from './anomalies.ts';
 import { findCycles, type FoundCycle } from './cycles.ts';
 import type { DependencyGraph, EdgeReason } from './dependency-graph.ts';
-import { transactionName, type AnomalyCase } from './lone-anomalies.ts';
+import { transactionName, type AnomalyCase } from './non-cycle-anomalies.ts';
 import { isForbidden, violatedModels } from './models.ts';
 import type { Transaction } from './transaction.ts';
 

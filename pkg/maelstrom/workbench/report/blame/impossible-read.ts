@@ -9,7 +9,7 @@ import {
 } from '../../checkers/values.ts';
 import { callsOf, type HistoryCall } from '../../history.ts';
 import type { MessageJournal } from '../../journal.ts';
-import { joinWithAnd } from '../names.ts';
+import { joinWithAnd } from '../wording.ts';
 import {
   bodyContains,
   fatesOf,

@@ -1,7 +1,7 @@
 /** For kafka: describes the worst error, with the operations that show it. */
 import { jsonText, type BigJson, type BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
-import { countText, joinWithAnd } from '../names.ts';
+import { countText, joinWithAnd } from '../wording.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /** The worst first. Each entry describes one type of error, with the fields of the checker. */

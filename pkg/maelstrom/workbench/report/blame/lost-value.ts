@@ -2,7 +2,7 @@
 import { Double, jsonText, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf } from '../../checkers/values.ts';
 import type { Op } from '../../history.ts';
-import { compareNames, countText, joinWithAnd } from '../names.ts';
+import { compareNames, countText, joinWithAnd } from '../wording.ts';
 import {
   bodyContains,
   fatesOf,

@@ -6,7 +6,7 @@ import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { callsOf } from '../../history.ts';
 import type { MessageJournal, JournalEvent } from '../../journal.ts';
-import { countText } from '../names.ts';
+import { countText } from '../wording.ts';
 import {
   exchangeOf,
   quoteCall,

@@ -5,7 +5,7 @@ import { END_OF_RUN, Outages } from '../../../../../pkg/experiments/outages.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { Trace } from '../../../../support/records.ts';
-import { planRun } from '../../../../../pkg/experiments/plan-run.ts';
+import { planRun } from '../../../../../pkg/experiments/planner.ts';
 
 const [N1, N2, N3] = ['n1', 'n2', 'n3'].map(nodeId) as [never, never, never];
 

@@ -5,7 +5,7 @@ import { Random } from '../../../../../pkg/core/random.ts';
 import { parseJson } from '../../../../../pkg/maelstrom/json.ts';
 import type { Message } from '../../../../../pkg/maelstrom/message.ts';
 import type { JournalEvent } from '../../../../../pkg/maelstrom/workbench/journal.ts';
-import { RoutedMessage } from '../../../../../pkg/maelstrom/workbench/network/envelope.ts';
+import { RoutedMessage } from '../../../../../pkg/maelstrom/workbench/network/routed-message.ts';
 import {
   drawLatency,
   type Latency,

@@ -1,0 +1,65 @@
+/** Shows the progress of a run: redrawn in place on a terminal, and line by line in files and pipes. */
+import { createLogUpdate } from 'log-update';
+import type { RunLines, RunPicture } from '../../experiments/kind.ts';
+import { kindOf } from '../../experiments/kind-lookup.ts';
+import type { RunEvent } from '../../experiments/run-event.ts';
+import { canRedraw } from './terminal.ts';
+import type { ExperimentConfig, KindName } from '../../experiments/experiment.ts';
+
+interface ProgressView {
+  observe(event: RunEvent): void;
+  /** Leaves the last output on the screen. May be called more than once. */
+  end(): void;
+}
+
+interface ProgressViewOptions {
+  readonly config: ExperimentConfig;
+  readonly seed: number;
+  readonly out: NodeJS.WriteStream;
+  readonly quiet: boolean;
+}
+
+/** The redraw interval: short enough to look smooth, and long enough not to slow the run. */
+const REDRAW_MS = 60;
+
+export function createProgressView(options: ProgressViewOptions): ProgressView {
+  if (options.quiet) return { observe: () => undefined, end: () => undefined };
+  return canRedraw(options.out) ? redrawnView(options) : lineByLineView(options);
+}
+
+function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {
+  const lines = linesOf(config, seed);
+  out.write(lines.head());
+  return {
+    observe: (event) => {
+      for (const line of lines.observe(event)) out.write(`${line}\n`);
+    },
+    end: () => undefined,
+  };
+}
+
+function linesOf<K extends KindName>(config: ExperimentConfig<K>, seed: number): RunLines {
+  return kindOf<K>(config).view.lines(config, seed);
+}
+
+function pictureOf<K extends KindName>(config: ExperimentConfig<K>, seed: number): RunPicture {
+  return kindOf<K>(config).view.picture(config, seed);
+}
+
+function redrawnView({ config, seed, out }: ProgressViewOptions): ProgressView {
+  const picture = pictureOf(config, seed);
+  const update = createLogUpdate(out);
+  const draw = (): void => update(picture.draw(out.columns));
+  const timer = setInterval(draw, REDRAW_MS);
+  let ended = false;
+  return {
+    observe: (event) => picture.observe(event),
+    end: () => {
+      if (ended) return;
+      ended = true;
+      clearInterval(timer);
+      draw();
+      update.done();
+    },
+  };
+}

@@ -1,0 +1,38 @@
+/** A progress line: redrawn in place on a terminal, and printed at intervals to files and pipes. */
+import { createLogUpdate } from 'log-update';
+import { canRedraw } from './terminal.ts';
+
+export interface StatusLine {
+  show(text: string): void;
+  /** Leaves the last text on the screen. */
+  end(): void;
+}
+
+/** The minimum time between two updates. It is long for files, where each update adds a line. */
+const REDRAW_MS = { terminal: 100, file: 5000 };
+
+export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {
+  if (quiet) return { show: () => undefined, end: () => undefined };
+  const isLive = canRedraw(out);
+  const update = isLive ? createLogUpdate(out) : undefined;
+  const intervalMs = isLive ? REDRAW_MS.terminal : REDRAW_MS.file;
+  let last = performance.now();
+  let pending: string | undefined;
+  const write = (): void => {
+    if (pending === undefined) return;
+    if (update === undefined) out.write(`${pending}\n`);
+    else update(pending);
+    pending = undefined;
+    last = performance.now();
+  };
+  return {
+    show: (text) => {
+      pending = text;
+      if (performance.now() - last >= intervalMs) write();
+    },
+    end: () => {
+      write();
+      update?.done();
+    },
+  };
+}

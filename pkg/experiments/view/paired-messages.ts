@@ -1,0 +1,105 @@
+/** Reconstructs the messages of a run from its trace, by pairing each send with its receipt. */
+import { countOf, heardOf } from '../../checkers/record-fields.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+
+export type PairedMessage = Omit<TracedMessage, 'id'>;
+
+/** Some or all messages of a run, in order of sending. */
+export interface PairedMessages {
+  readonly shown: readonly PairedMessage[];
+  /** The number of messages in the whole run, and how many of them were dropped by faults. */
+  readonly sent: number;
+  readonly dropped: number;
+}
+
+/** The part of a run's messages that is wanted. */
+interface MessageRange {
+  /** The range starts with the first message sent at or after this time. */
+  readonly fromMs: number;
+  /** The most messages to read. If fewer follow `fromMs`, the range starts earlier. */
+  readonly max: number;
+}
+
+/** Pairs the message records that `trace.level: full` adds. Messages outside the range take no memory. */
+export function pairMessages(
+  records: readonly TraceRecord[],
+  { fromMs, max }: MessageRange,
+): PairedMessages {
+  let [sent, dropped, start] = [0, 0, Infinity];
+  for (const record of records) {
+    const copies = copiesIn(record);
+    if (copies > 0 && record.at >= fromMs) start = Math.min(start, sent);
+    if (record.kind === 'drop') dropped += 1;
+    sent += copies;
+  }
+  const begin = Math.max(0, Math.min(start, sent - max));
+  const shown: PairedMessage[] = [];
+  const reader = new MessageReader((message) => {
+    const { sentMs, receivedMs, fate } = message;
+    // The clocks of nodes differ, so a message may seem to arrive before it was sent.
+    const at = fate === 'received' ? Math.max(sentMs, receivedMs ?? sentMs) : null;
+    shown.push({ ...message, receivedMs: at });
+  });
+  let position = 0;
+  for (const record of records) {
+    const copies = copiesIn(record);
+    position += copies;
+    const isWanted = copies === 0 || (position > begin && position <= begin + max);
+    if (isWanted && record.kind !== 'receive') reader.observe(record);
+  }
+  for (const record of records) if (reader.awaits(record)) reader.observe(record);
+  reader.end();
+  return { shown: shown.toSorted((a, b) => a.sentMs - b.sentMs), sent, dropped };
+}
+
+/** How many sent messages a record stands for. */
+function copiesIn({ kind, copies }: TraceRecord): number {
+  if (kind === 'drop') return 1;
+  return kind !== 'send' ? 0 : typeof copies === 'number' ? copies : 1;
+}
+
+/**
+ * Infers messages from a trace without message records: a value that a node used was sent when its sender began that
+ * round.
+ * @param recordKind The kind of record whose field `heard` lists the used values. A `round` record lists those of the
+ *   previous round, an `adjust` record those of its own.
+ */
+export function inferMessages(
+  records: readonly TraceRecord[],
+  recordKind: 'round' | 'adjust' = 'round',
+): readonly PairedMessage[] {
+  /** By node: when each of its rounds began. */
+  const roundStarts = new Map<NodeId, number[]>();
+  /** By round: when the first node began it. This stands in for liars that do not record their rounds. */
+  const earliestStarts: number[] = [];
+  for (const { kind, node, at } of records) {
+    if (kind !== 'round') continue;
+    const times = roundStarts.get(node) ?? [];
+    roundStarts.set(node, times);
+    const round = times.push(at) - 1;
+    earliestStarts[round] = Math.min(at, earliestStarts[round] ?? at);
+  }
+  const messages: PairedMessage[] = [];
+  for (const record of records) {
+    const number = countOf(record['round']);
+    if (record.kind !== recordKind || number === undefined) continue;
+    const round = recordKind === 'round' ? number - 1 : number;
+    for (const [from, value] of heardOf(record['heard']) ?? []) {
+      const times = roundStarts.get(from) ?? earliestStarts;
+      // A node stops sending once it decides: its last value counts for later rounds.
+      const sentMs = times[Math.min(round, times.length - 1)];
+      if (from === record.node || sentMs === undefined) continue;
+      messages.push({
+        from,
+        to: record.node,
+        sentMs: Math.min(sentMs, record.at),
+        receivedMs: record.at,
+        fate: 'received',
+        body: { kind: 'value', round, value },
+      });
+    }
+  }
+  return messages.toSorted((a, b) => a.sentMs - b.sentMs);
+}

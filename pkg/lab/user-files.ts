@@ -1,0 +1,16 @@
+/** Copies the user's files that a run needs, such as the code of a protocol, beside its experiment file. */
+import { kindOf } from '../experiments/kind-lookup.ts';
+import type { RunPlan } from '../experiments/plan.ts';
+import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiments/experiment.ts';
+
+/** @returns the experiment with its paths pointing to the copies. */
+export function copyUserFiles<K extends KindName>(
+  config: ExperimentConfig<K>,
+  { setup }: RunPlan<ExperimentPlan<K>>,
+  write: (name: string, text: string) => void,
+): ExperimentConfig<K> {
+  const needed = kindOf<K>(config).userCodeFilesOf?.(setup.plan);
+  if (needed === undefined) return config;
+  for (const [name, text] of Object.entries(needed.files)) write(name, text);
+  return needed.withLocalPaths(config);
+}

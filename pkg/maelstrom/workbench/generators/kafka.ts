@@ -1,0 +1,188 @@
+/**
+ * Generates operations on logs: sends and polls in about equal shares, occasional new assignments, and crashes of
+ * clients. After recovery every thread reads all logs from the beginning until it has seen everything that
+ * any thread has seen. Source: Jepsen's `tests/kafka.clj`.
+ */
+import { maxInteger, isInteger, type Integer, type BigJson } from '../../json.ts';
+import type { Random } from '../../../core/random.ts';
+import { asArray, asRecord, badShape } from '../../../wire/schema.ts';
+import type { Op } from '../history.ts';
+import type { Invocation, WorkloadPlan } from '../workloads/workload.ts';
+import type { Generator, NextAction, WorkerThread } from './generator.ts';
+import { ActiveKeys } from './transactions.ts';
+
+interface LogGeneratorOptions {
+  readonly keyCount: number;
+  readonly maxWritesPerKey: number;
+}
+
+/** The share of operations that assign another log. */
+const ASSIGN_CHANCE = 1 / 64;
+/** The share of assignments that also assign the logs with unpolled messages. */
+const UNPOLLED_CHANCE = 1 / 3;
+/** The mean time between two crashes of one client, in milliseconds. */
+const CRASH_EVERY_MS = 30_000;
+/** The time limit of the final polls, as messages may be lost for good, and the interval between them. */
+const FINAL_MS = 10_000;
+const FINAL_POLL_EVERY_MS = 200;
+
+export function kafkaPlan(options: LogGeneratorOptions, random: Random): WorkloadPlan {
+  const logs = new LogProgress();
+  const main = new LogOperations(options, random, logs);
+  return { main, final: new FinalPolls(logs) };
+}
+
+/** For each log, the highest known offset and the highest polled offset. */
+class LogProgress {
+  readonly keys = new Set<string>();
+  readonly known = new Map<string, Integer>();
+  readonly polled = new Map<string, Integer>();
+
+  observe({ type, f, value }: Op): void {
+    if (type !== 'ok') return;
+    if (f === 'send') {
+      const [key, [offset]] = parseSend(value);
+      raise(this.known, key, offset);
+    } else if (f === 'poll') {
+      for (const [key, offset] of highestOffsets(value)) {
+        raise(this.known, key, offset);
+        raise(this.polled, key, offset);
+      }
+    }
+  }
+
+  unpolledKeys(): readonly string[] {
+    return [...this.known.keys()].filter(
+      (key) => (this.polled.get(key) ?? -Infinity) < (this.known.get(key) ?? 0),
+    );
+  }
+}
+
+class LogOperations implements Generator {
+  readonly #keys: ActiveKeys;
+  readonly #random: Random;
+  readonly #logs: LogProgress;
+  readonly #crashAtMs = new Map<number, number>();
+
+  constructor(
+    { keyCount, maxWritesPerKey }: LogGeneratorOptions,
+    random: Random,
+    logs: LogProgress,
+  ) {
+    this.#keys = new ActiveKeys(keyCount, maxWritesPerKey, random);
+    this.#random = random;
+    this.#logs = logs;
+  }
+
+  next({ index, nowMs }: WorkerThread): Invocation {
+    const crashAtMs = this.#crashAtMs.get(index) ?? this.#drawCrash(index, nowMs);
+    if (nowMs >= crashAtMs) {
+      this.#drawCrash(index, nowMs);
+      return { f: 'crash', value: null };
+    }
+    if (this.#random.chance(ASSIGN_CHANCE)) return this.#assign();
+    const { key, value } = this.#keys.drawStep();
+    if (value === undefined) return { f: 'poll', value: null };
+    this.#logs.keys.add(String(key));
+    return { f: 'send', value: [String(key), value] };
+  }
+
+  observe(op: Op): void {
+    this.#logs.observe(op);
+  }
+
+  /** Usually assigns a single log, so that polls are as long as in Maelstrom, and message counts are comparable. */
+  #assign(): Invocation {
+    const key = String(this.#keys.draw());
+    const unpolled = this.#random.chance(UNPOLLED_CHANCE) ? this.#logs.unpolledKeys() : [];
+    return { f: 'assign', value: [...new Set([key, ...unpolled])] };
+  }
+
+  #drawCrash(index: number, nowMs: number): number {
+    const at = nowMs + this.#random.uniform(0, 2 * CRASH_EVERY_MS);
+    this.#crashAtMs.set(index, at);
+    return at;
+  }
+}
+
+/** The progress of one thread in the final phase. */
+interface FinalReader {
+  assigned: boolean;
+  pollAtMs: number;
+  readonly process: number;
+  readonly seen: Map<string, Integer>;
+}
+
+class FinalPolls implements Generator {
+  readonly #logs: LogProgress;
+  readonly #readers = new Map<number, FinalReader>();
+  readonly #crashed = new Set<number>();
+  #endMs: number | undefined;
+
+  constructor(logs: LogProgress) {
+    this.#logs = logs;
+  }
+
+  next({ index, process, nowMs }: WorkerThread): NextAction {
+    this.#endMs ??= nowMs + FINAL_MS;
+    if (nowMs >= this.#endMs) return undefined;
+    // Only a restarted client may return to the beginning. For any other, the checker would report a nonmonotonic poll.
+    if (!this.#crashed.has(index)) {
+      this.#crashed.add(index);
+      return { f: 'crash', value: null, final: true };
+    }
+    const reader = this.#reader(index, process);
+    if (!reader.assigned) {
+      reader.assigned = true;
+      return { f: 'assign', value: [...this.#logs.keys], seekToBeginning: true, final: true };
+    }
+    if (this.#hasSeenAll(reader)) return undefined;
+    if (nowMs < reader.pollAtMs) return { waitUntilMs: reader.pollAtMs };
+    reader.pollAtMs = nowMs + FINAL_POLL_EVERY_MS;
+    return { f: 'poll', value: null, final: true };
+  }
+
+  observe(op: Op): void {
+    this.#logs.observe(op);
+    const reader = [...this.#readers.values()].find(({ process }) => process === op.process);
+    if (reader === undefined || op.type !== 'ok' || op.f !== 'poll') return;
+    for (const [key, offset] of highestOffsets(op.value)) raise(reader.seen, key, offset);
+  }
+
+  /** The state of a thread. It starts over when the process is replaced, as the new client has no assignment. */
+  #reader(index: number, process: number): FinalReader {
+    const found = this.#readers.get(index);
+    if (found?.process === process) return found;
+    const fresh = { assigned: false, pollAtMs: 0, process, seen: new Map<string, Integer>() };
+    this.#readers.set(index, fresh);
+    return fresh;
+  }
+
+  #hasSeenAll({ seen }: FinalReader): boolean {
+    return [...this.#logs.known].every(([key, known]) => (seen.get(key) ?? -Infinity) >= known);
+  }
+}
+
+/** The highest offset of each key in the result of a poll. Keys without messages are left out. */
+export function highestOffsets(value: BigJson): ReadonlyMap<string, Integer> {
+  const highest = new Map<string, Integer>();
+  for (const [key, pairs] of Object.entries(asRecord(value, 'msgs'))) {
+    for (const pair of asArray(pairs ?? [], key, Infinity)) raise(highest, key, offsetOf(pair));
+  }
+  return highest;
+}
+
+function parseSend(value: BigJson): readonly [string, readonly [Integer]] {
+  const [key, pair] = asArray(value, 'send', 2);
+  return [String(key), [offsetOf(pair)]];
+}
+
+function offsetOf(pair: unknown): Integer {
+  const [offset] = asArray(pair, 'pair', 2);
+  if (!isInteger(offset)) throw badShape(offset, 'offset', 'a whole number');
+  return offset;
+}
+
+function raise(numbers: Map<string, Integer>, key: string, to: Integer): void {
+  numbers.set(key, maxInteger(numbers.get(key) ?? to, to));
+}

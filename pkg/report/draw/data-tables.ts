@@ -1,0 +1,179 @@
+/** The data of a figure as tables: a text alternative for screen readers, and a source of exact numbers. */
+import { escape } from '../markup.ts';
+import type {
+  LinesFigure,
+  MessagesFigure,
+  SpansFigure,
+  TableFigure,
+  TreesFigure,
+  Figure,
+} from '../page.ts';
+import { axisTitle } from './axes.ts';
+import type { MessageViewport } from './message-layout.ts';
+import { numberText } from './text.ts';
+
+export type DataTable = Pick<TableFigure, 'columns' | 'rows'> & { readonly name: string };
+
+/** With more series than this, the table has one row per point instead of one column per series. */
+const SERIES_COLUMNS_MAX = 40;
+
+/** More rows than this are slow to open, and too many to read. */
+const ROWS_MAX = 500;
+
+/** @param view For a message diagram, restricts the tables of events and messages to this time range. */
+export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly DataTable[] {
+  switch (figure.kind) {
+    case 'lines':
+      return [
+        ...(figure.panels?.map(({ name, series }) => ({
+          ...seriesTable({ ...figure, series }),
+          name,
+        })) ?? [seriesTable(figure)]),
+        ...markTables(figure),
+      ];
+    case 'messages':
+      return [trafficTable(figure), ...eventTables(figure, view), messageTable(figure, view)];
+    case 'trees':
+      return [treeTable(figure)];
+    case 'spans':
+      return [spanTable(figure)];
+    case 'table':
+      return [{ name: figure.title, columns: figure.columns, rows: figure.rows }];
+  }
+}
+
+/** Renders a table as HTML. @param exact Whether numbers keep all their digits. */
+export function tableHtml({ name, columns, rows }: DataTable, exact = true): string {
+  const classes = columns.map((_, i) =>
+    rows.every((row) => typeof row[i] !== 'string') ? ' class="number"' : '',
+  );
+  const cell = (value: string | number | null | undefined): string => {
+    if (typeof value === 'number') return exact ? String(value) : numberText(value);
+    return escape(value ?? '');
+  };
+  const more = rows.length - ROWS_MAX;
+  return [
+    `<table>${name === '' ? '' : `<caption>${escape(name)}</caption>`}<thead><tr>`,
+    ...columns.map((column, i) => `<th scope="col"${classes[i] ?? ''}>${escape(column)}</th>`),
+    '</tr></thead><tbody>',
+    ...rows
+      .slice(0, ROWS_MAX)
+      .map(
+        (row) => `<tr>${row.map((v, i) => `<td${classes[i] ?? ''}>${cell(v)}</td>`).join('')}</tr>`,
+      ),
+    '</tbody></table>',
+    more > 0 ? `<p>${more.toLocaleString('en')} more rows are left out here.</p>` : '',
+  ].join('');
+}
+
+function seriesTable({ title, x, y, series }: LinesFigure): DataTable {
+  const xs = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
+  const points = series.reduce((sum, one) => sum + one.points.length, 0);
+  // Curves with different x values would leave most of a common table empty.
+  if (series.length > SERIES_COLUMNS_MAX || xs.length * series.length > 3 * points) {
+    return {
+      name: title,
+      columns: ['curve', axisTitle(x), axisTitle(y)],
+      rows: series.flatMap(({ name, points: own }) =>
+        own.map(([at, value]) => [name, at, value] as const),
+      ),
+    };
+  }
+  const values = series.map((one) => new Map(one.points));
+  return {
+    name: title,
+    columns: [axisTitle(x), ...series.map(({ name }) => name)],
+    rows: xs
+      .toSorted((a, b) => a - b)
+      .map((at) => [at, ...values.map((own) => own.get(at) ?? null)]),
+  };
+}
+
+function markTables({ marks: all = [], x, y }: LinesFigure): readonly DataTable[] {
+  if (all.length === 0) return [];
+  const rows = all.map((mark) => [mark.x, mark.y, mark.text]);
+  return [{ name: 'Marks', columns: [axisTitle(x), axisTitle(y), 'what'], rows }];
+}
+
+function trafficTable({ nodes, messages: all }: MessagesFigure): DataTable {
+  const counts = nodes.map(() => ({ sent: 0, received: 0, lost: 0 }));
+  for (const [i, from] of all.from.entries()) {
+    const sender = counts[from];
+    const receiver = counts[all.to[i] ?? -1];
+    const arrived = all.fate[i] === 'received';
+    if (sender !== undefined) {
+      sender.sent += 1;
+      if (!arrived) sender.lost += 1;
+    }
+    if (receiver !== undefined && arrived) receiver.received += 1;
+  }
+  return {
+    name: 'Messages of each node',
+    columns: ['node', 'sent', 'received', 'sent, but never arrived'],
+    rows: counts.map(({ sent, received, lost }, i) => [nodes[i]?.id ?? '', sent, received, lost]),
+  };
+}
+
+function eventTables(
+  { nodes, events: all }: MessagesFigure,
+  view?: MessageViewport,
+): readonly DataTable[] {
+  const rows = all
+    .filter(({ atMs }) => isInView(atMs, view))
+    .map(({ atMs, node, text }) => [atMs, nodes[node]?.id ?? '', text]);
+  return rows.length === 0
+    ? []
+    : [{ name: 'What happened', columns: ['time (ms)', 'node', 'what'], rows }];
+}
+
+function isInView(atMs: number, view: MessageViewport | undefined): boolean {
+  return view === undefined || (atMs >= view.fromMs && atMs <= view.untilMs);
+}
+
+function messageTable({ nodes, messages: all }: MessagesFigure, view?: MessageViewport): DataTable {
+  return {
+    name: view === undefined ? 'Messages' : 'Messages in view',
+    columns: ['sent (ms)', 'from', 'to', 'message', 'received (ms)', 'fate'],
+    rows: all.sentMs.flatMap((sent, i) =>
+      isInView(sent, view)
+        ? [
+            [
+              sent,
+              nodes[all.from[i] ?? 0]?.id ?? '',
+              nodes[all.to[i] ?? 0]?.id ?? '',
+              all.texts[all.text[i] ?? 0] ?? '',
+              all.receivedMs[i] ?? null,
+              all.fate[i] ?? '',
+            ],
+          ]
+        : [],
+    ),
+  };
+}
+
+function treeTable({ title, nodes, trees: all }: TreesFigure): DataTable {
+  const nameOf = (node: number): string => nodes[node] ?? '';
+  return {
+    name: title,
+    columns: ['rumor', 'node', 'heard it from', 'after (ms)'],
+    rows: all.flatMap(({ name, root, edges }) => [
+      [name, nameOf(root), null, 0],
+      ...edges.map(([node, from, afterMs]) => [name, nameOf(node), nameOf(from), afterMs]),
+    ]),
+  };
+}
+
+function spanTable({ title, groups }: SpansFigure): DataTable {
+  return {
+    name: title,
+    columns: ['node', 'state', 'as seen by', 'from (ms)', 'until (ms)'],
+    rows: groups.flatMap((group) => [
+      ...group.bands.map(({ from, until, text }) => [group.name, text, 'in fact', from, until]),
+      ...group.rows.flatMap((row) =>
+        row.spans.map(({ state, fromMs, untilMs }) => {
+          return [group.name, state, row.name, fromMs, untilMs];
+        }),
+      ),
+    ]),
+  };
+}

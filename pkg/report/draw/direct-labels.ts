@@ -1,0 +1,110 @@
+/** Direct labels: the names of curves beside their ends, so that readers need no legend. */
+import type { Series } from '../page.ts';
+import { labelSvg, type Rectangle } from './drawing.ts';
+import { dodgePx, roleStyleOf } from './styles.ts';
+import { paint } from './palette.ts';
+import { domainLength, type Scale } from './scale.ts';
+import { numberText, textWidth } from './text.ts';
+
+/** Above this number of curves, labels would clutter the chart. */
+export const DIRECT_LABELS_MAX = 14;
+const GAP_PX = 16;
+/** How much wider bold text is than regular text. */
+const BOLD_WIDTH_FACTOR = 1.14;
+/** Labels that would take a larger share of the chart's width are replaced by a legend. */
+const WIDTH_SHARE_MAX = 0.24;
+
+interface DirectLabel {
+  readonly text: string;
+  readonly ink: string;
+  readonly at: number;
+  /** Where the curve ends, on the x axis. */
+  readonly end: number;
+  readonly offsetPx: number;
+}
+
+interface DirectLabels {
+  readonly side: 'left' | 'right';
+  readonly width: number;
+  readonly labels: readonly DirectLabel[];
+}
+
+interface DirectLabelOptions {
+  readonly width: number;
+  /** Whether a label on the left also shows the first value of its curve. */
+  readonly withValues: boolean;
+}
+
+/**
+ * Places the labels on the side where they have to be moved least to avoid overlap.
+ * @returns undefined if there are no curves or too many, or if the labels are too wide.
+ */
+export function placeDirectLabels(
+  series: readonly Series[],
+  y: Scale,
+  { width, withValues }: DirectLabelOptions,
+): DirectLabels | undefined {
+  if (series.length === 0 || series.length > DIRECT_LABELS_MAX) return undefined;
+  const [bottom, top] = y.pixels;
+  const resolution = domainLength(y);
+  const sides = (['right', 'left'] as const).map((side) => {
+    const ends = series.flatMap((one) => {
+      const { name, role, variant, stepped, points } = one;
+      const known = points.filter(([, value]) => value !== null && Number.isFinite(y(value)));
+      const [end, value] = (side === 'left' ? known[0] : known.at(-1)) ?? [];
+      if (end === undefined || typeof value !== 'number') return [];
+      const isInput = withValues && side === 'left' && stepped !== true && role !== 'compared';
+      const text = isInput ? `${name}  ${numberText(value, resolution)}` : name;
+      const ink = paint(role === 'correct' ? 'ink' : roleStyleOf(role, variant).colour);
+      return [{ text, ink, end, offsetPx: dodgePx(one), wanted: y(value) }];
+    });
+    const wanted = ends.map((end) => end.wanted);
+    const placed = separateLabels(wanted, GAP_PX, [top, bottom]);
+    return {
+      side,
+      width: Math.max(0, ...ends.map(({ text }) => BOLD_WIDTH_FACTOR * textWidth(text))),
+      moved: placed.reduce((sum, at, i) => sum + Math.abs(at - (wanted[i] ?? at)), 0),
+      labels: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
+    };
+  });
+  const [best] = sides.toSorted((a, b) => a.moved - b.moved);
+  return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
+}
+
+export function directLabelsSvg(
+  { side, labels }: DirectLabels,
+  x: Scale,
+  { left }: Rectangle,
+): string {
+  return labels
+    .map(({ text, ink, at, end, offsetPx }) =>
+      side === 'left'
+        ? labelSvg(text, [left - 10, at + 4], { anchor: 'end', ink, bold: true })
+        : labelSvg(text, [x(end) + offsetPx + 10, at + 4], { ink, bold: true, halo: true }),
+    )
+    .join('');
+}
+
+/**
+ * Moves labels apart until they are at least `gap` from each other, within the given bounds if they fit.
+ * @param wanted The preferred positions, in any order.
+ * @returns the final positions, in the same order.
+ */
+export function separateLabels(
+  wanted: readonly number[],
+  gap: number,
+  [low, high]: readonly [low: number, high: number],
+): readonly number[] {
+  const order = wanted.map((at, index) => ({ at, index })).toSorted((a, b) => a.at - b.at);
+  let free = low;
+  for (const label of order) {
+    label.at = Math.max(free, label.at);
+    free = label.at + gap;
+  }
+  let last = high;
+  for (const label of order.toReversed()) {
+    label.at = Math.min(last, label.at);
+    last = label.at - gap;
+  }
+  return order.toSorted((a, b) => a.index - b.index).map(({ at }) => at);
+}

@@ -1,0 +1,65 @@
+/** The legend of a figure: swatches with labels, wrapped into as many rows as the width requires. */
+import type { Band, BandRole } from '../page.ts';
+import { labelSvg, type Drawing } from './drawing.ts';
+import { strokeAttributes, type LineStyle } from './styles.ts';
+import { paint, type Colour } from './palette.ts';
+import { textWidth } from './text.ts';
+
+export interface LegendEntry {
+  /** Draws a swatch of 24 by 12 pixels. The point is the middle of its left edge. */
+  readonly swatch: (x: number, y: number) => string;
+  readonly text: string;
+}
+
+const SWATCH_PX = 24;
+const GAP_PX = 18;
+const ROW_PX = 20;
+
+export function legendDrawing(entries: readonly LegendEntry[], width: number): Drawing {
+  let x = 0;
+  let row = 0;
+  const parts: string[] = [];
+  for (const { swatch, text } of entries) {
+    const entryPx = SWATCH_PX + 6 + textWidth(text);
+    if (x > 0 && x + entryPx > width) {
+      x = 0;
+      row += 1;
+    }
+    const y = row * ROW_PX + ROW_PX / 2;
+    parts.push(swatch(x, y), labelSvg(text, [x + SWATCH_PX + 6, y + 4]));
+    x += entryPx + GAP_PX;
+  }
+  const height = entries.length === 0 ? 0 : (row + 1) * ROW_PX;
+  return { width, height, body: parts.join('') };
+}
+
+export function lineSwatch(style: LineStyle): LegendEntry['swatch'] {
+  return (x, y) => `<path d="M${x} ${y}h${SWATCH_PX}" ${strokeAttributes(style)}/>`;
+}
+
+export function areaSwatch(colour: Colour, opacity: number): LegendEntry['swatch'] {
+  return (x, y) =>
+    `<rect x="${x}" y="${y - 6}" width="${SWATCH_PX}" height="12" fill="${paint(colour)}" opacity="${opacity}"/>`;
+}
+
+/** The short label of each kind of band. */
+export const BAND_LABELS: Readonly<Record<BandRole, string>> = {
+  partition: 'cut off',
+  pause: 'paused',
+  burn: 'overloaded',
+  dead: 'crashed',
+  loss: 'losing messages',
+  delay: 'delayed',
+  duplicate: 'repeated messages',
+  reorder: 'out of order',
+};
+
+export const BAND_OPACITY = 0.55;
+
+/** One entry for each kind of band that occurs. */
+export function bandLegendEntries(bands: readonly Pick<Band, 'role'>[]): readonly LegendEntry[] {
+  return [...new Set(bands.map(({ role }) => role))].map((role) => ({
+    swatch: areaSwatch(role, BAND_OPACITY),
+    text: BAND_LABELS[role],
+  }));
+}

@@ -1,0 +1,126 @@
+/**
+ * Parses the configuration of `createDistribution`. A separate file keeps Node's types out of the package's
+ * declarations.
+ */
+import { distance } from 'fastest-levenshtein';
+import { asNodeInfo } from '../services/node-info.ts';
+import type { DistributionConfig } from './distribution-config.ts';
+import { LabError } from '../core/errors.ts';
+import { SECURITY_MODES, defaultSecurityMode } from '../net/security-mode.ts';
+import { asDurationMs } from '../services/duration.ts';
+import { asBoolean, asOneOf, asRecord, asString } from '../wire/schema.ts';
+import { DEFAULT_LINK_LIMITS, parseLimits } from './cluster.ts';
+import { Hosts } from './hosts/hosts.ts';
+import { parseLaunch } from './hosts/launch.ts';
+import { streamLog, warningsOnly } from './log.ts';
+import { NODE_PROGRAM } from './program.ts';
+import { SECRET_CHARACTERS_MIN, freshSecret, runName } from './secret.ts';
+import type { TcpNodeOptions } from './tcp-node-options.ts';
+
+const DEFAULT_TIMEOUT_MS = 5000;
+
+/** The options whose names are long enough to be recognized when they are mistyped. */
+const OPTION_NAMES = [
+  'onStart',
+  'secret',
+  'security',
+  'timeoutMs',
+  'limits',
+  'membership',
+  'onMember',
+  'launch',
+  'listen',
+];
+
+/** A warning about the first field that is not among `names`; undefined if there is none. */
+function describeUnknownField(
+  value: unknown,
+  path: string,
+  names: readonly string[],
+): string | undefined {
+  const unknown = Object.keys(asRecord(value ?? {}, path)).find((name) => !names.includes(name));
+  return (
+    unknown && `${path}.${unknown} is unknown and has no effect; ${path} has ${names.join(', ')}`
+  );
+}
+
+/** Unknown fields are allowed as data of the program, so a mistyped option can only be guessed from its spelling. */
+function describeTypo(fields: object): string | undefined {
+  for (const name of Object.keys(fields)) {
+    const [typed, isKnown] = [name.toLowerCase(), OPTION_NAMES.includes(name)];
+    const meant = OPTION_NAMES.find((option) => distance(typed, option.toLowerCase()) <= 1);
+    if (meant !== undefined && !isKnown) {
+      return `config.${name} is not an option and has no effect; did you mean ${meant}?`;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Reads the configuration of a node that a program starts.
+ * @throws {LabError} `ERR_BAD_SHAPE`, `ERR_INSECURE`.
+ */
+export function parseDistributionConfig(
+  config: DistributionConfig,
+  source: () => string,
+): TcpNodeOptions {
+  asRecord(config, 'config');
+  const {
+    onStart: _own,
+    secret = freshSecret(),
+    security,
+    timeoutMs,
+    limits,
+    membership = true,
+    onMember,
+    log,
+    ...others
+  } = config;
+  const { launch, ...plain } = others;
+  // Any other value is data of the program, and stays with the node like all unknown fields.
+  const launcher = typeof launch === 'string' && launch.includes('{host}') ? launch : undefined;
+  const node = asNodeInfo(launcher === undefined ? others : plain, 'config');
+  // A node that is less secure than it was meant to be must not start. Other mistakes do no harm.
+  const securityMistake = describeUnknownField(security, 'config.security', [
+    'mode',
+    'shippedCode',
+  ]);
+  if (securityMistake !== undefined) throw new LabError('ERR_BAD_SHAPE', securityMistake);
+  const { mode: wanted = defaultSecurityMode(node.ip), ...code } = asRecord(
+    security ?? {},
+    'config.security',
+  );
+  const mode = asOneOf(wanted, 'config.security.mode', SECURITY_MODES);
+  const shippedCode = asBoolean(
+    code['shippedCode'] ?? mode !== 'off',
+    'config.security.shippedCode',
+  );
+  if (mode === 'off' && shippedCode) {
+    throw new LabError('ERR_INSECURE', 'security.shippedCode needs the mode "auth" or "tls"');
+  }
+  const effectiveLog = log ?? warningsOnly(streamLog(source, process.stderr));
+  const unknown = describeUnknownField(limits, 'config.limits', Object.keys(DEFAULT_LINK_LIMITS));
+  for (const text of [unknown, describeTypo(plain)]) {
+    if (text !== undefined) effectiveLog('warn', 'unknown-option', { text });
+  }
+  const secretText = asString(secret, 'config.secret');
+  if (mode !== 'off' && secretText.length > 0 && secretText.length < SECRET_CHARACTERS_MIN) {
+    const text = `config.secret has ${secretText.length} characters and can be guessed; use ${SECRET_CHARACTERS_MIN} or more`;
+    effectiveLog('warn', 'short-secret', { text });
+  }
+  return {
+    node,
+    secret: secretText,
+    run: runName(secretText),
+    security: mode,
+    shippedCode,
+    timeoutMs:
+      timeoutMs === undefined ? DEFAULT_TIMEOUT_MS : asDurationMs(timeoutMs, 'config.timeoutMs'),
+    membership: asBoolean(membership, 'config.membership'),
+    onMember,
+    limits: parseLimits({ ...DEFAULT_LINK_LIMITS, ...limits }, 'config.limits'),
+    program: NODE_PROGRAM,
+    hosts: launcher === undefined ? undefined : new Hosts(parseLaunch(launcher), NODE_PROGRAM),
+    log: effectiveLog,
+  };
+}

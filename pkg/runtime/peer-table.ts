@@ -1,0 +1,141 @@
+/** The peers of a node over TCP: dials them on demand, and notifies the services when one is lost or replaced. */
+import { LabError, errorText } from '../core/errors.ts';
+import type { NodeId } from '../core/ids.ts';
+import type { Host } from '../host/host.ts';
+import type { Mesh } from '../net/mesh.ts';
+import type { MeshEvents, UnsentMessage } from '../net/mesh-options.ts';
+import { readServiceMessage, type ServiceMessage } from '../services/message.ts';
+import type { PeerIds } from '../services/peer-ids.ts';
+import type { NodeInfo } from '../services/node-info.ts';
+import type { NodeServices } from '../services/node-services.ts';
+import { PEER_CLOSED, PEER_LOST, MESSAGE_TOO_BIG } from '../services/commands.ts';
+import { ServiceTransport } from './service-transport.ts';
+
+/** What the peers need from their node. */
+interface PeerTableOptions {
+  readonly ids: PeerIds;
+  /** See `TcpNodeOptions.supervised`. */
+  readonly supervised: boolean;
+  /** Undefined until the node listens. */
+  readonly mesh: () => Mesh | undefined;
+  readonly isClosing: () => boolean;
+  /** Gives a command to the services. */
+  readonly command: Host<ServiceMessage>['command'];
+  /** Notifies the services that two ids are the same node. */
+  readonly merge: NodeServices['mergePeers'];
+}
+
+export class PeerTable {
+  readonly transport = new ServiceTransport<ServiceMessage>((to, body, error) =>
+    this.#messageTooBig(to, body, error),
+  );
+  readonly #options: PeerTableOptions;
+  /** The nodes that the mesh knows, with the address at which it dials them. */
+  readonly #dialled = new Map<NodeId, NodeInfo>();
+  readonly #observers: MeshEvents[] = [];
+
+  constructor(options: PeerTableOptions) {
+    this.#options = options;
+  }
+
+  /** @throws {LabError} `ERR_NOT_STARTED` before `listen`. */
+  get mesh(): Mesh {
+    const mesh = this.#options.mesh();
+    if (mesh !== undefined) return mesh;
+    throw new LabError('ERR_NOT_STARTED', 'this node has not started');
+  }
+
+  observe(events: MeshEvents): void {
+    this.#observers.push(events);
+  }
+
+  /** Makes a node known to the mesh, which connects to it. */
+  connect(node: NodeInfo): NodeId {
+    if (this.#options.isClosing()) throw new LabError('ERR_STOPPED', 'this node has stopped');
+    const id = this.#options.ids.of(node);
+    if (this.#dialled.has(id) || this.mesh.isConnected(id)) return id;
+    this.#dialled.set(id, node);
+    this.mesh.addPeer({ id, dial: true, ip: node.ip, port: node.port });
+    return id;
+  }
+
+  /** A peer is dead: calls to it fail. */
+  forget(id: NodeId, reason: string): void {
+    this.#dialled.delete(id);
+    this.transport.forget(id);
+    this.#options.command(PEER_LOST, { peer: id, why: reason });
+  }
+
+  /** The handlers to give to the mesh. */
+  events(): MeshEvents {
+    const observers = this.#observers;
+    return {
+      peerUp: (id) => {
+        this.transport.peerUp(id);
+        for (const { peerUp } of observers) peerUp?.(id);
+      },
+      peerDown: (id, error) => {
+        this.#queueCalls(id);
+        this.#options.command(PEER_CLOSED, { peer: id });
+        for (const { peerDown } of observers) peerDown?.(id, error);
+      },
+      peerFailed: (id, error) => {
+        this.#peerUnreachable(id, error.message);
+        for (const { peerFailed } of observers) peerFailed?.(id, error);
+      },
+      ...(this.#options.supervised
+        ? {}
+        : { otherAnswered: (...args) => this.#otherAnswered(...args) }),
+      peerReplacing: (id) => this.#queueCalls(id),
+      peerReplaced: (id) => this.#peerReplaced(id),
+      dialFailed: (id, error) => {
+        this.#peerUnreachable(id, errorText(error));
+        for (const { dialFailed } of observers) dialFailed?.(id, error);
+      },
+    };
+  }
+
+  /** A supervised node only ever reconnects to the same process. */
+  #queueCalls(id: NodeId): void {
+    if (!this.#options.supervised) this.transport.peerDown(id);
+  }
+
+  /** A new process has replaced a peer. Calls to the old one fail; calls made since then do not. */
+  #peerReplaced(id: NodeId): void {
+    this.#dialled.delete(id);
+    const queued = this.transport.queuedFor(id);
+    const spared = queued.flatMap((call) => (call.kind === 'call' ? [call.id] : []));
+    this.#options.command(PEER_LOST, { peer: id, why: 'it was started anew', spared });
+  }
+
+  /**
+   * The node that answered was started under a different address. It is dialled again by its own id,
+   * as there may be a connection already.
+   */
+  #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly UnsentMessage[]): void {
+    const address = this.#dialled.get(called);
+    this.#options.ids.addAlias(called, answered);
+    if (address !== undefined && answered !== this.mesh.id) this.connect(address);
+    const messages = unsent.map(({ body }) => readServiceMessage(body));
+    this.#options.merge(called, answered, messages);
+    this.#peerUnreachable(called, 'another node is at its address now');
+  }
+
+  /** Only calls and answers fail. Gossip and membership updates are repeated, or arrive from other nodes. */
+  #messageTooBig(peer: NodeId, message: ServiceMessage, { code, message: why }: LabError): void {
+    if (message.kind !== 'call' && message.kind !== 'answer') return;
+    const { kind, id } = message;
+    // Deferred, because the step that sent the message is still running.
+    queueMicrotask(() => this.#options.command(MESSAGE_TOO_BIG, { peer, kind, id, code, why }));
+  }
+
+  /** A peer is unreachable: calls to it fail, and the next one tries to reconnect. */
+  #peerUnreachable(id: NodeId, reason: string): void {
+    if (this.#options.supervised) return;
+    this.#options.mesh()?.removePeer(id);
+    // The peer may come back and dial this node.
+    this.#options.mesh()?.addPeer({ id, dial: false });
+    // This comes last, because a failed call may be retried at once.
+    this.forget(id, reason);
+  }
+}

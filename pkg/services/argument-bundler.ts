@@ -1,0 +1,90 @@
+/**
+ * Bundles the arguments of a call with the code that they need on another node. A service needs the methods of its
+ * class. A group needs the templates that the program has added on this node, which other nodes may lack.
+ */
+import { LabError, errorCode, errorText } from '../core/errors.ts';
+import { isCallable, type Callable } from '../wire/values/callable.ts';
+import type { Serializer } from './serializer.ts';
+import type { UnknownRecord } from '../core/json.ts';
+
+type FunctionsByName = Readonly<Record<string, Callable>>;
+
+export class ArgumentBundler {
+  readonly #serializer: Serializer;
+  readonly #templates: () => UnknownRecord;
+
+  /** @param templates The templates that the program has added on this node. */
+  constructor(serializer: Serializer, templates: () => UnknownRecord) {
+    this.#serializer = serializer;
+    this.#templates = templates;
+  }
+
+  /** Bundles the arguments, and serializes them now with `Serializer.snapshot`. */
+  snapshot(service: unknown, method: unknown, args: readonly unknown[]): readonly unknown[] {
+    const [first, ...more] = args;
+    if (method !== 'put' || args.length === 0) return this.#serializer.snapshot(args);
+    if (service === 'routes') return this.#serializer.snapshot([this.#withMethods(first), ...more]);
+    if (service === 'groups')
+      return this.#serializer.snapshot([this.#withTemplates(first), ...more]);
+    return this.#serializer.snapshot(args);
+  }
+
+  /**
+   * Serialization loses what a value inherits from its class, so the methods are copied to the object.
+   * @throws {LabError} `ERR_UNENCODABLE` for a method that does not work outside of its class, and what
+   *   `pack` throws. If the service has functions of its own, such methods are left out instead.
+   */
+  #withMethods(service: unknown): unknown {
+    if (Object.prototype.toString.call(service) !== '[object Object]') return service;
+    const found = Object.entries(inheritedMethods(Object(service)));
+    if (found.length === 0) return service;
+    const own: UnknownRecord = { ...Object(service) };
+    const maySkip = Object.values(own).some((value) => isCallable(value));
+    const methods = found.filter(([name, method]) => {
+      const error = this.#shippingError(method);
+      if (error === undefined || maySkip) return error === undefined;
+      if (errorCode(error) === 'ERR_CODE_REFUSED') throw error;
+      throw new LabError(
+        'ERR_UNENCODABLE',
+        `the method "${name}" has no meaning outside of its class, for example as it uses private fields ` +
+          `(#name), so the service cannot travel: ${errorText(error)}`,
+        { cause: error },
+      );
+    });
+    return { ...Object.fromEntries(methods), ...own };
+  }
+
+  /** @param config The name of a group, or an object. Templates that cannot be serialized are left out. */
+  #withTemplates(config: unknown): unknown {
+    const added = Object.entries(this.#templates());
+    const templates = added.filter(([, make]) => this.#shippingError(make) === undefined);
+    if (templates.length === 0) return config;
+    const more = { templates: Object.fromEntries(templates) };
+    if (typeof config === 'string') return { gid: config, ...more };
+    const isConfig = Object.prototype.toString.call(config) === '[object Object]';
+    return isConfig ? { ...more, ...Object(config) } : config;
+  }
+
+  /** The error that a function would cause on another node, as far as that can be tested here; undefined if none. */
+  #shippingError(fn: unknown): unknown {
+    try {
+      this.#serializer.unpackArguments(this.#serializer.pack([fn]));
+      return undefined;
+    } catch (error) {
+      return error;
+    }
+  }
+}
+
+/** The methods that an object inherits from its class and its base classes. */
+function inheritedMethods(service: object): FunctionsByName {
+  const methods: Record<string, Callable> = {};
+  let prototype: unknown = Object.getPrototypeOf(service);
+  while (typeof prototype === 'object' && prototype !== null && prototype !== Object.prototype) {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+      if (isCallable(value) && !(name in Object.prototype)) methods[name] ??= value;
+    }
+    prototype = Object.getPrototypeOf(prototype);
+  }
+  return methods;
+}

@@ -1,0 +1,12 @@
+/** Parses the timeouts and intervals that users pass in. */
+import { millis, type Millis } from '../core/ids.ts';
+import { badShape } from '../wire/schema.ts';
+
+/** The longest delay of a timer. Node fires timers with a longer one at once. */
+const DURATION_MS_MAX = 2 ** 31 - 1;
+
+/** @throws {LabError} `ERR_BAD_SHAPE`. */
+export function asDurationMs(value: unknown, path: string): Millis {
+  if (typeof value === 'number' && value >= 1 && value <= DURATION_MS_MAX) return millis(value);
+  throw badShape(value, path, `milliseconds from 1 to ${DURATION_MS_MAX}`);
+}

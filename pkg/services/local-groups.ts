@@ -1,0 +1,105 @@
+/** `local.groups`: the groups and their nodes, as this node sees them. */
+import { LabError } from '../core/errors.ts';
+import { asOneOf, asRecord, asString } from '../wire/schema.ts';
+import { type Group, type Groups, GID_MAX } from './groups.ts';
+import { asNodeInfo } from './node-info.ts';
+import type { Methods } from './method.ts';
+import { isCallable } from '../wire/values/callable.ts';
+import { asFanOut, type GroupGossipConfig } from './rumors/fan-out.ts';
+import { GROUP_GOSSIP_MODES } from './rumors/message.ts';
+import type { UnknownRecord } from '../core/json.ts';
+
+/** The configuration of a group's services. */
+export interface GroupConfig extends GroupGossipConfig {
+  readonly gid: string;
+}
+
+/** Creates an instance of a service for one group. */
+export type Template = (config: GroupConfig) => object;
+
+/** The templates of the node that sent the group to this one, by service name. */
+export type Templates = Readonly<Record<string, Template>>;
+
+interface LocalGroupsOptions {
+  readonly groups: Groups;
+  /** Called when a group was created, to create its services. */
+  readonly createGroupServices: (config: GroupConfig, templates: Templates) => void;
+  readonly removeGroupServices: (gid: string) => void;
+}
+
+export function localGroups({
+  groups,
+  createGroupServices,
+  removeGroupServices,
+}: LocalGroupsOptions): Methods {
+  return {
+    get: ([gid], reply) => reply(null, groups.get(asGid(gid))),
+    put: ([config, nodes], reply) => {
+      const groupConfig = asGroupConfig(config);
+      const group = asGroup(nodes);
+      groups.checkPut(groupConfig.gid, group);
+      createGroupServices(groupConfig, templatesIn(config));
+      reply(null, groups.put(groupConfig.gid, group));
+    },
+    add: ([gid, node], reply) => {
+      const sid = groups.add(asGid(gid), { ...asNodeInfo(node, 'node') });
+      reply(null, sid === undefined ? NO_EFFECT : { changed: true, sid });
+    },
+    rem: ([gid, sid], reply) => {
+      const node = groups.rem(asGid(gid), asString(sid, 'sid', GID_MAX));
+      reply(null, node === undefined ? NO_EFFECT : { changed: true, node });
+    },
+    del: ([gid], reply) => {
+      const name = asGid(gid);
+      const group = groups.del(name);
+      removeGroupServices(name);
+      reply(null, group);
+    },
+  };
+}
+
+/** The result of `add` and `rem` when the group or the node does not exist, or the node is already there. */
+const NO_EFFECT = { changed: false };
+
+function asGid(value: unknown): string {
+  const gid = asString(value, 'gid', GID_MAX);
+  if (gid !== '') return gid;
+  throw new LabError('ERR_BAD_SHAPE', 'gid: expected the name of a group, found an empty text');
+}
+
+/** A name, or `{gid, subset?, mode?, fanOut?}`. */
+function asGroupConfig(value: unknown): GroupConfig {
+  if (typeof value === 'string') return { gid: asGid(value) };
+  const { gid, subset, mode, fanOut } = asRecord(value, 'group');
+  if (subset !== undefined && !isCallable(subset)) {
+    throw new LabError(
+      'ERR_BAD_SHAPE',
+      'group.subset: expected a function from short ids to a number',
+    );
+  }
+  if (subset !== undefined && fanOut !== undefined) {
+    throw new LabError('ERR_BAD_SHAPE', 'group: expected subset or fanOut, found both');
+  }
+  return {
+    gid: asGid(gid),
+    subset,
+    mode: mode === undefined ? undefined : asOneOf(mode, 'group.mode', GROUP_GOSSIP_MODES),
+    fanOut: fanOut === undefined ? undefined : asFanOut(fanOut, 'group.fanOut'),
+  };
+}
+
+/** The templates that came with the configuration of a group; see `ArgumentBundler`. */
+function templatesIn(config: unknown): Templates {
+  const { templates }: UnknownRecord = Object(config);
+  const found = Object.entries(Object(templates)).flatMap(([name, make]): [string, Template][] =>
+    isCallable(make) ? [[name, (own) => Object(make(own))]] : [],
+  );
+  return Object.fromEntries(found);
+}
+
+function asGroup(value: unknown): Group {
+  const entries = Object.entries(asRecord(value, 'nodes'));
+  return Object.fromEntries(
+    entries.map(([sid, node]) => [sid, { ...asNodeInfo(node, `nodes.${sid}`) }]),
+  );
+}

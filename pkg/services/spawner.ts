@@ -1,0 +1,234 @@
+/** Starts nodes. Calls back when each one can be reached, or with the reason why it cannot. */
+import { LabError, errorCode } from '../core/errors.ts';
+import { millis, type Millis } from '../core/ids.ts';
+import { asRecord } from '../wire/schema.ts';
+import { ALL, type Groups } from './groups.ts';
+import { addressText, asNodeInfo, type NodeInfo } from './node-info.ts';
+import type { ProcessGenerations } from './process-generations.ts';
+import type { UpdateLog } from './update-log.ts';
+import type { LaunchedProcess, ServicePorts } from './ports.ts';
+import { asError, tryOrReply, replyOnce, type Reply } from './method.ts';
+import type { ValueOptions } from '../wire/values/options.ts';
+import { serialize } from '../wire/values/serialize.ts';
+import { isCallable } from '../wire/values/callable.ts';
+import { setBounded } from './bounded-map.ts';
+import type { Rpc } from './rpc.ts';
+import type { ServiceProcess } from './service-process.ts';
+import { asDurationMs } from './duration.ts';
+
+/** How long a node may take to boot by default, not counting its time in the queue. */
+const BOOT_MS = 10_000;
+
+/** The timeout of, and the pause between, the calls that check whether an earlier node still runs at an address. */
+const PROBE_TIMEOUT_MS = millis(250);
+const PROBE_INTERVAL_MS = millis(20);
+
+interface SpawnerOptions {
+  readonly ports: ServicePorts;
+  readonly process: ServiceProcess;
+  readonly rpc: Rpc;
+  readonly groups: Groups;
+  readonly generations: ProcessGenerations;
+  readonly updateLog: UpdateLog;
+  /** How functions are serialized. */
+  readonly values: ValueOptions;
+}
+
+/** How many free ports are tried if short ids collide. Among 100 nodes, that happens in one of 200 cases. */
+const PORT_ATTEMPTS_MAX = 5;
+
+/** The number of addresses that are remembered as free. */
+const VACANT_MAX = 4096;
+
+interface SpawnRequest {
+  readonly node: NodeInfo;
+  readonly onStart: string | undefined;
+  readonly bootMs: Millis;
+}
+
+export class Spawner {
+  readonly #options: SpawnerOptions;
+  /** The nodes that are booting, or waiting to boot. */
+  readonly #pendingNodes = new Set<NodeInfo>();
+  /** The keys of nodes that were started here and have ended. Their addresses need not be probed. */
+  readonly #vacant = new Map<string, true>();
+  #booting = 0;
+  /** Requests that wait until other nodes have booted. */
+  readonly #queue: { readonly request: SpawnRequest; readonly reply: Reply }[] = [];
+
+  constructor(options: SpawnerOptions) {
+    this.#options = options;
+    options.process.onStopping(() => this.#failQueued());
+  }
+
+  /** The number of nodes that were started and cannot be reached yet. */
+  get booting(): number {
+    return this.#booting;
+  }
+
+  /**
+   * @param config `{ip, port, onStart?, bootMs?}`; other fields are kept with the node. Port 0 chooses a free
+   *   one.
+   * @param reply Called with the node and its port, once it has booted, `onStart` has run, and it can be
+   *   reached. The node is in the group `all` by then.
+   * @throws {LabError} `ERR_BAD_SHAPE`, `ERR_DUPLICATE_NODE`, `ERR_CODE_REFUSED`.
+   */
+  spawn(config: unknown, reply: Reply): void {
+    const request = this.#parse(config);
+    const { node } = request;
+    this.#pendingNodes.add(node);
+    const settle: Reply = (...answer) => {
+      this.#pendingNodes.delete(node);
+      reply(...answer);
+    };
+    const enqueue = (): void => {
+      this.#queue.push({ request, reply: settle });
+      this.#startNext();
+    };
+    const isFree = this.#vacant.delete(this.#options.ports.keyOf(node));
+    if (node.port === 0 || isFree || !this.#options.generations.knows(node)) enqueue();
+    else this.#awaitVacancy(request, this.#options.process.now + request.bootMs, settle, enqueue);
+  }
+
+  /**
+   * Waits until the address is free. An earlier node there may still run, or be stopping: after its answer to
+   * `status.stop` it keeps the port until all its messages are sent.
+   */
+  #awaitVacancy(request: SpawnRequest, deadline: number, reply: Reply, enqueue: () => void): void {
+    const { process } = this.#options;
+    const { node } = request;
+    const call = { node, target: { service: 'status', method: 'get' }, args: ['nid'] };
+    tryOrReply(reply, () => {
+      process.call({ ...call, timeoutMs: PROBE_TIMEOUT_MS }, (error) => {
+        if (errorCode(error) === 'ERR_UNREACHABLE') enqueue();
+        else if (error === null || process.now >= deadline) reply(duplicateNodeError(node));
+        else {
+          const again = (): void => this.#awaitVacancy(request, deadline, reply, enqueue);
+          process.setTimer(`vacate:${addressText(node)}`, PROBE_INTERVAL_MS, again);
+        }
+      });
+    });
+  }
+
+  /** This node is stopping, so the queued requests fail. */
+  #failQueued(): void {
+    for (const { request, reply } of this.#queue.splice(0)) {
+      reply(
+        spawnError(
+          request.node,
+          'it was not its turn yet, and the node that was to start it is ending',
+        ),
+      );
+    }
+  }
+
+  #startNext(): void {
+    if (this.#booting >= this.#options.ports.launcher.concurrency) return;
+    const next = this.#queue.shift();
+    if (next !== undefined) this.#start(next.request, next.reply);
+  }
+
+  /** @param attempts How many ports may be tried if the system chooses the port. */
+  #start(request: SpawnRequest, reply: Reply, attempts = PORT_ATTEMPTS_MAX): void {
+    const { node, onStart, bootMs } = request;
+    const { ports, process, rpc, groups, generations } = this.#options;
+    let child: LaunchedProcess | undefined;
+    let admitted: NodeInfo | undefined;
+    let bornAt: number | undefined;
+    const ready = rpc.register((_, booted, ...more) => {
+      const [born, done] = [more[0], more.at(-1)];
+      bornAt = typeof born === 'number' ? born : undefined;
+      admitted = this.#admit(booted, bornAt, (...settled) => {
+        answer(...settled);
+        if (isCallable(done)) done(null, true);
+      });
+    });
+    const timer = `boot:${ready}`;
+    const answer = replyOnce((error, value) => {
+      this.#booting -= 1;
+      process.clearTimer(timer);
+      rpc.unregister(ready);
+      if (error !== null) child?.kill();
+      // Another port gives another short id.
+      const isTaken = errorCode(error) === 'ERR_SID_COLLISION' && node.port === 0;
+      if (isTaken && attempts > 1) return this.#start(request, reply, attempts - 1);
+      this.#startNext();
+      reply(error, value);
+    });
+    this.#booting += 1;
+    const order = { node, onStart, ready, bootMs, parent: ports.self };
+    child = ports.launcher.launch(order, (outcome) => {
+      // Another node may have restarted the child in the meantime.
+      const isCurrent =
+        admitted !== undefined && !generations.isSuperseded(admitted, bornAt ?? Infinity);
+      if (admitted !== undefined && isCurrent) {
+        setBounded(this.#vacant, [ports.keyOf(admitted), true], VACANT_MAX);
+        groups.markLost(admitted);
+      }
+      process.enqueue(() =>
+        answer(spawnError(node, `it ended before it was reachable: ${outcome}`)),
+      );
+    });
+    process.setTimer(timer, bootMs, () => {
+      answer(spawnError(node, `it was not reachable within ${bootMs} ms`));
+    });
+  }
+
+  /**
+   * The node has booted. Its short id depends on its port, and may already be taken.
+   * @returns the node, or undefined when it is rejected.
+   */
+  #admit(booted: unknown, born: number | undefined, answer: Reply): NodeInfo | undefined {
+    const { groups, generations, updateLog } = this.#options;
+    try {
+      const node = asNodeInfo(booted, 'node');
+      groups.add(ALL, node);
+      if (generations.register(node, born))
+        updateLog.readmitSuccessor(node, (error) => answer(error, node));
+      else {
+        groups.restore(node);
+        answer(null, node);
+      }
+      return node;
+    } catch (error) {
+      answer(asError(error));
+      return undefined;
+    }
+  }
+
+  #parse(config: unknown): SpawnRequest {
+    const { onStart, bootMs = BOOT_MS, ...rest } = asRecord(config, 'config');
+    const node = asNodeInfo(rest, 'config');
+    const { self, keyOf } = this.#options.ports;
+    const others = [self, ...this.#pendingNodes].map(keyOf);
+    if (node.port !== 0 && others.includes(keyOf(node))) throw duplicateNodeError(node);
+    return {
+      node,
+      onStart: this.#serializeOnStart(onStart),
+      bootMs: asDurationMs(bootMs, 'config.bootMs'),
+    };
+  }
+
+  #serializeOnStart(onStart: unknown): string | undefined {
+    if (onStart === undefined) return undefined;
+    if (!isCallable(onStart)) {
+      throw new LabError('ERR_BAD_SHAPE', 'config.onStart: expected a function');
+    }
+    const { ports, rpc, values } = this.#options;
+    if (ports.code !== undefined || rpc.referenceOf(onStart) !== undefined) {
+      return serialize(onStart, values);
+    }
+    throw new LabError(
+      'ERR_CODE_REFUSED',
+      'config.onStart is code for another node, which security.shippedCode does not allow',
+    );
+  }
+}
+
+function duplicateNodeError(node: NodeInfo): LabError {
+  return new LabError('ERR_DUPLICATE_NODE', `there is a node at ${addressText(node)} already`);
+}
+
+function spawnError(node: NodeInfo, reason: string): LabError {
+  return new LabError('ERR_SPAWN', `the node at ${addressText(node)} did not come up: ${reason}`);
+}

@@ -1,0 +1,405 @@
+/**
+ * The log of group updates, from which nodes catch up on what they missed. An update is a call to all members of a
+ * group that changes their services (`<group>.routes.put`, `rem`) or their groups (`<group>.groups.put`, `add`,
+ * `rem`, `del`). Its author and its receivers keep it until a newer update on the same subject replaces it. The
+ * call carries the update's stamp in its field `note`.
+ *
+ * The last writer wins: updates take effect in the order of their timestamps, whatever the order of arrival. A
+ * timestamp is the wall-clock time, raised above all timestamps that the author has seen. If a member knows a newer
+ * update that lies in the future by the author's clock, the clocks of two machines differ, and the author sends its
+ * update again with a higher timestamp.
+ *
+ * A node misses updates if it was silent for so long that it counted as dead, its connection broke, or its process
+ * is new. When it is back, the author of each update sends it a summary; if the author is gone, every node that has
+ * the update does. The node then requests the updates that it lacks. Nothing is sent while nothing changes.
+ */
+import { errorCode } from '../core/errors.ts';
+import { millis } from '../core/ids.ts';
+import { asArray } from '../wire/schema.ts';
+import { callEach } from './call-each.ts';
+import type { UpdateObserver } from './companion.ts';
+import { ALL, type Groups } from './groups.ts';
+import type { UpdateStamp, CallTarget } from './message.ts';
+import { asNodeInfo, type NodeInfo } from './node-info.ts';
+import type { ServicePorts } from './ports.ts';
+import { tryOrReply, type Methods, type Reply } from './method.ts';
+import { setBounded } from './bounded-map.ts';
+import { INTERNAL_RPC } from './rpc.ts';
+import type { ServiceProcess } from './service-process.ts';
+import {
+  UPDATE_LOG_MAX,
+  asSummaries,
+  asUpdate,
+  subjectOf,
+  summarizeUpdate,
+  type UpdateSummary,
+  type GroupUpdate,
+} from './group-update.ts';
+import type { UnknownRecord } from '../core/json.ts';
+
+/** Each process adds one of this many fractions of a millisecond, drawn at random, to its timestamps to break ties. */
+const TIE_BREAKERS = 4096;
+
+/**
+ * How long a node has to answer a summary, and how often the summary is sent. A single longer timeout would keep a
+ * node that hangs from being declared dead: see `silent-members.ts`.
+ */
+const SYNC_TIMEOUT_MS = millis(5000);
+const SYNC_ATTEMPTS_MAX = 12;
+
+/** From how many members updates are pulled before a new process is bootstrapped, and how long they have to answer. */
+const PULL_PEERS_MAX = 3;
+const PULL_TIMEOUT_MS = millis(300);
+
+/** How long a node that was unreachable waits for further updates before it offers its own to a new member. */
+const OFFER_DELAY_MS = millis(1000);
+
+/** How many members also send summaries of updates whose author seems to be alive. */
+const BACKUP_SENDERS = 2;
+
+export class UpdateLog implements UpdateObserver {
+  readonly #ports: ServicePorts;
+  readonly #process: ServiceProcess;
+  readonly #groups: Groups;
+  /** By subject. */
+  readonly #updates = new Map<string, GroupUpdate>();
+  readonly #tieBreaker: number;
+  readonly #startedAt: number;
+  #newestTimestamp = 0;
+  /** The highest timestamp that a peer has reported as newer than an update of this node. */
+  #newestConflict = 0;
+
+  constructor(ports: ServicePorts, process: ServiceProcess, groups: Groups) {
+    this.#ports = ports;
+    this.#process = process;
+    this.#groups = groups;
+    this.#startedAt = ports.wallMs();
+    this.#tieBreaker = ports.random.fork('notes').integer(TIE_BREAKERS) / TIE_BREAKERS;
+    groups.onChange((gid) => {
+      if (groups.has(gid)) return;
+      for (const [key, update] of this.#updates) if (update.gid === gid) this.#updates.delete(key);
+    });
+  }
+
+  /**
+   * The methods that other nodes call. `compare` takes summaries, and returns the subjects that this node lacks.
+   * `hand` delivers those updates. `newer` takes summaries, and returns the updates that the caller lacks.
+   */
+  get service(): Methods {
+    return {
+      compare: ([list], reply) => {
+        const missing = asSummaries(list).filter((summary) => !this.#isKnown(summary));
+        reply(null, missing.map(subjectOf));
+      },
+      newer: ([gids, list], reply) => {
+        const known = new Map(asSummaries(list).map((summary) => [subjectOf(summary), summary.at]));
+        const isNew = (update: GroupUpdate): boolean =>
+          (known.get(subjectOf(update)) ?? -1) < update.at;
+        reply(null, this.#updatesOf(asArray(gids, 'gids', Infinity)).filter(isNew));
+      },
+      hand: ([list, lost], reply) => {
+        const updates = asArray(list, 'notes', UPDATE_LOG_MAX).map(asUpdate);
+        const living = Object.values(this.#groups.get(ALL)).map(this.#ports.keyOf);
+        for (const update of updates.toSorted((a, b) => a.at - b.at)) this.#applyMissed(update);
+        // Methods run as jobs, in order.
+        this.#process.enqueue(() => {
+          for (const node of asArray(lost, 'lost', Infinity)) {
+            const gone = asNodeInfo(node, 'lost');
+            if (!living.includes(this.#ports.keyOf(gone))) this.#groups.markLost(gone);
+          }
+          reply(null, true);
+        });
+      },
+    };
+  }
+
+  /**
+   * Logs an update that this node is about to send to all nodes of a group.
+   * @returns the stamp that the calls must carry.
+   * @throws {LabError} for arguments that cannot be sent.
+   */
+  append(gid: string, target: CallTarget, args: readonly unknown[]): UpdateStamp {
+    this.#newestTimestamp =
+      Math.max(Math.floor(this.#newestTimestamp) + 1, this.#ports.wallMs()) + this.#tieBreaker;
+    const update = this.#createUpdate(gid, target, args, this.#newestTimestamp);
+    this.#store(update);
+    const { by, at, name, sid } = update;
+    return { gid, by, at, name, sid };
+  }
+
+  applied(target: CallTarget, stamp: UpdateStamp, args: unknown): void {
+    const { service, method } = target;
+    const { gid, by, at, name, sid } = stamp;
+    this.#recordApplied({ gid, by, at, name, sid, service, method, args });
+  }
+
+  /** Stores an update that was just applied. Newer ones that arrived before it are applied again, so that they win. */
+  #recordApplied(update: GroupUpdate): void {
+    for (const newer of this.#newerThan(update, update)) this.#apply(newer);
+    this.#store(update);
+    const { service, method, at } = update;
+    // This process could not have helped to bootstrap a member that was added before it started.
+    const isLate = at > this.#startedAt && this.#ports.wallMs() - at > PULL_TIMEOUT_MS;
+    if (service === 'groups' && method === 'add' && isLate) this.#offerSoon(update);
+  }
+
+  newerTimestamp(target: CallTarget, stamp: UpdateStamp): number | undefined {
+    return this.#newerThan(target, stamp).at(-1)?.at;
+  }
+
+  observeNewer(timestamp: number): void {
+    this.#newestTimestamp = Math.max(this.#newestTimestamp, timestamp);
+    this.#newestConflict = Math.max(this.#newestConflict, timestamp);
+  }
+
+  /**
+   * Whether an update must be sent again with a higher timestamp: a node knew a newer one that lies in the future
+   * by this node's clock, so the clocks of two machines differ. Any other newer update was really made later, and
+   * wins.
+   */
+  needsResend(service: string, stamp: UpdateStamp): boolean {
+    const isLast = this.#updates.get(subjectOf({ ...stamp, service }))?.at === stamp.at;
+    return isLast && this.#newestConflict > Math.max(stamp.at, this.#ports.wallMs() + 1);
+  }
+
+  /**
+   * Logs the current members of a group with timestamp 0, so that a new process learns of the group itself. Does
+   * nothing if the log has a real update that puts or deletes the group.
+   */
+  recordBaseline(gid: string, args: readonly unknown[]): void {
+    const update = this.#createUpdate(gid, { service: 'groups', method: 'put' }, args, 0);
+    const key = subjectOf(update);
+    if ((this.#updates.get(key)?.at ?? 0) === 0)
+      setBounded(this.#updates, [key, update], UPDATE_LOG_MAX);
+  }
+
+  /** Sends a node the updates that it may have missed because its connection broke. */
+  resync(node: NodeInfo): void {
+    this.#push(node, this.#updatesToPush(node), ignoreAnswer);
+  }
+
+  /** A node is back, or a new process has replaced it. It rejoins its groups once it has their updates. */
+  readmit(node: NodeInfo): void {
+    this.#push(node, this.#updatesToPush(node), this.#restoreAfterSync(node, ignoreAnswer));
+  }
+
+  /**
+   * This node has started a new process in place of an earlier one.
+   * @param done Called when the process has rejoined its groups, or is unreachable again.
+   */
+  readmitSuccessor(node: NodeInfo, done: Reply): void {
+    this.bootstrap(node, this.#gidsOf(node), this.#restoreAfterSync(node, done));
+  }
+
+  #restoreAfterSync(node: NodeInfo, done: Reply): Reply {
+    const before = this.#newestTimestamp;
+    return (error) => {
+      if (errorCode(error) === 'ERR_UNREACHABLE') return done(error);
+      tryOrReply(done, () => {
+        this.#groups.restore(node);
+        // The node has missed the updates that were made during the sync.
+        if (this.#newestTimestamp > before) this.resync(node);
+        done(null);
+      });
+    };
+  }
+
+  /**
+   * Sends a new process all updates of its groups. Other programs may have made updates that this node lacks, so it
+   * first pulls those from a few members.
+   */
+  bootstrap(node: NodeInfo, gids: readonly string[], done: Reply): void {
+    const { keyOf, self, random } = this.#ports;
+    const excluded = [keyOf(self), keyOf(node)];
+    const others = gids
+      .flatMap((gid) => Object.entries(this.#groups.get(gid)))
+      .filter(([, other]) => !excluded.includes(keyOf(other)));
+    const sources = Object.fromEntries(random.shuffle(others).slice(0, PULL_PEERS_MAX));
+    const args = [gids, this.#updatesOf(gids).map(summarizeUpdate)];
+    const target = { service: INTERNAL_RPC.service, method: 'newer' };
+    callEach(
+      this.#process,
+      { group: sources, target, args, timeoutMs: PULL_TIMEOUT_MS },
+      (_, answers) => {
+        for (const updates of Object.values(Object(answers))) {
+          for (const update of asArray(updates, 'notes', UPDATE_LOG_MAX))
+            this.#store(asUpdate(update));
+        }
+        this.#push(node, this.#updatesOf(gids), done);
+      },
+    );
+  }
+
+  /**
+   * This node has learned late of a new member, so it was unreachable when that member was bootstrapped. It offers
+   * its updates, which may be unknown to all others, except those of the node that added the member. It waits
+   * first, as more updates may be in flight to this node.
+   */
+  #offerSoon({ name: gid, sid, by }: UpdateStamp): void {
+    this.#process.setTimer(`offer:${gid} ${sid}`, OFFER_DELAY_MS, () => {
+      const node = this.#groups.has(gid) ? this.#groups.get(gid)[sid] : undefined;
+      const updates = this.#updatesOf([gid]).filter((update) => update.by !== by);
+      if (node !== undefined) this.#push(node, updates, ignoreAnswer);
+    });
+  }
+
+  /** The newer updates to the same service or group, oldest first. */
+  #newerThan({ service }: CallTarget, { name, at }: UpdateStamp): readonly GroupUpdate[] {
+    return [...this.#updates.values()]
+      .filter((other) => other.service === service && other.name === name && other.at > at)
+      .toSorted((a, b) => a.at - b.at);
+  }
+
+  #updatesOf(gids: readonly unknown[]): readonly GroupUpdate[] {
+    return [...this.#updates.values()].filter(
+      (update) => gids.includes(update.gid) && !this.#isRevoked(update),
+    );
+  }
+
+  /** Sends a node the summaries of these updates, and then the updates that it lacks. */
+  #push(
+    node: NodeInfo,
+    updates: readonly GroupUpdate[],
+    done: Reply,
+    attempts = SYNC_ATTEMPTS_MAX,
+  ): void {
+    if (updates.length === 0) return done(null);
+    this.#call(node, 'compare', [updates.map(summarizeUpdate)], (error, answer) => {
+      // The node is busy. If it dies instead, it is synced when it is back.
+      if (errorCode(error) === 'ERR_TIMEOUT' && attempts > 1) {
+        return this.#push(node, updates, done, attempts - 1);
+      }
+      const wanted = new Set(Array.isArray(answer) ? answer : []);
+      const missing = updates.filter((update) => wanted.has(subjectOf(update)));
+      if (missing.length === 0) return done(error);
+      const lost = missing.flatMap(({ name }) => Object.values(this.#groups.lostMembers(name)));
+      const args = [missing.map((update) => this.#withCurrentMembers(update)), lost];
+      this.#call(node, 'hand', args, done);
+    });
+  }
+
+  #call(node: NodeInfo, method: string, args: readonly unknown[], reply: Reply): void {
+    const call = {
+      node,
+      target: { service: INTERNAL_RPC.service, method },
+      args,
+      timeoutMs: SYNC_TIMEOUT_MS,
+    };
+    tryOrReply(reply, () => this.#process.call(call, reply));
+  }
+
+  /**
+   * The updates of the node's groups for which this node is responsible: its own, those of authors that are gone,
+   * and all of them where it is a backup sender.
+   */
+  #updatesToPush(node: NodeInfo): readonly GroupUpdate[] {
+    const ports = this.#ports;
+    const living = new Set<string>(Object.values(this.#groups.get(ALL)).map(ports.peerIdOf));
+    living.delete(ports.peerIdOf(ports.self));
+    const gids = this.#gidsOf(node);
+    const backedUp = gids.filter((gid) => this.#isBackupSender(gid, node));
+    return this.#updatesOf(gids).filter(({ gid, by }) => !living.has(by) || backedUp.includes(gid));
+  }
+
+  /** The groups that contain the node, or did before it was lost. */
+  #gidsOf(node: NodeInfo): readonly string[] {
+    const { keyOf } = this.#ports;
+    const key = keyOf(node);
+    return this.#groups.names.filter((gid) =>
+      [this.#groups.get(gid), this.#groups.lostMembers(gid)]
+        .flatMap((group) => Object.values(group))
+        .some((other) => keyOf(other) === key),
+    );
+  }
+
+  /** The author of an update may have died unnoticed, so the members with the lowest keys act as if it had. */
+  #isBackupSender(gid: string, node: NodeInfo): boolean {
+    const { keyOf, self } = this.#ports;
+    const others = Object.values(this.#groups.get(gid)).map(keyOf);
+    const [ownKey, key] = [keyOf(self), keyOf(node)];
+    return others.filter((other) => other !== key && other < ownKey).length < BACKUP_SENDERS;
+  }
+
+  /** Whether the update adds a member that this node has since removed locally. */
+  #isRevoked({ service, method, name, sid }: GroupUpdate): boolean {
+    if (service !== 'groups' || method !== 'add' || !this.#groups.has(name)) return false;
+    return !this.#groups.includes(name, sid);
+  }
+
+  /** For `groups.put`, replaces the members with those that this node sees now, including the lost ones. */
+  #withCurrentMembers(update: GroupUpdate): GroupUpdate {
+    const { service, method, name, args } = update;
+    if (service !== 'groups' || method !== 'put' || !this.#groups.has(name)) return update;
+    const [config] = this.#process.serializer.unpackArguments(args);
+    const nodes = { ...this.#groups.lostMembers(name), ...this.#groups.get(name) };
+    return { ...update, args: this.#process.serializer.pack([config, nodes]) };
+  }
+
+  /** Whether this node has the update, or a newer one on its subject. */
+  #isKnown(summary: UpdateSummary): boolean {
+    const known = [summary, { ...summary, sid: '' }].map((each) =>
+      this.#updates.get(subjectOf(each)),
+    );
+    return known.some((update) => (update?.at ?? -1) >= summary.at);
+  }
+
+  /** Applies an update that this node requested from another one, unless it has arrived in the meantime. */
+  #applyMissed(update: GroupUpdate): void {
+    if (this.#isKnown(update)) return;
+    const isFirst = !this.#updates.has(subjectOf(update));
+    if (update.at === 0 && this.#groups.has(update.name)) return this.#store(update);
+    // There is nothing to remove, and applying the update might remove a built-in service of that name.
+    if (update.sid === '' && update.method !== 'put' && isFirst) return this.#store(update);
+    this.#apply(update);
+    this.#recordApplied(update);
+  }
+
+  /** Errors are ignored: later calls to the missing service report the failure. */
+  #apply({ service, method, args }: GroupUpdate): void {
+    tryOrReply(ignoreAnswer, () => {
+      this.#process.runLocally(
+        { service, method },
+        this.#process.serializer.unpackArguments(args),
+        ignoreAnswer,
+      );
+    });
+  }
+
+  #store(update: GroupUpdate): void {
+    this.#newestTimestamp = Math.max(this.#newestTimestamp, update.at);
+    if (this.#isKnown(update)) return;
+    setBounded(this.#updates, [subjectOf(update), update], UPDATE_LOG_MAX);
+    if (update.sid !== '') return;
+    const { gid, service, name, at } = update;
+    for (const [key, other] of this.#updates) {
+      const isSame = other.name === name && other.service === service && other.gid === gid;
+      if (isSame && other.at < at) this.#updates.delete(key);
+    }
+  }
+
+  #createUpdate(
+    gid: string,
+    target: CallTarget,
+    args: readonly unknown[],
+    at: number,
+  ): GroupUpdate {
+    const { service, method } = target;
+    const [first, second] = args;
+    const subject = service === 'routes' && method === 'put' ? second : first;
+    const name =
+      typeof subject === 'string' ? subject : String(Reflect.get(Object(subject), 'gid'));
+    const isAboutMember = service === 'groups' && (method === 'add' || method === 'rem');
+    const sid = typeof second === 'string' ? second : this.#sidOf(second);
+    const packed = this.#process.serializer.pack(args);
+    const by = this.#ports.peerIdOf(this.#ports.self);
+    return { gid, by, at, service, method, name, sid: isAboutMember ? sid : '', args: packed };
+  }
+
+  #sidOf(node: unknown): string {
+    const { ip, port }: UnknownRecord = Object(node);
+    if (typeof ip !== 'string' || typeof port !== 'number') return '?';
+    return this.#groups.sidOf({ ip, port });
+  }
+}
+
+function ignoreAnswer(): void {}

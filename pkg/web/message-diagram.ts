@@ -1,0 +1,313 @@
+/** The interactive message diagram: an overview of the whole run, zoom, pan, filters and tooltips. */
+import { px } from '../report/markup.ts';
+import { svgElement } from '../report/draw/drawing.ts';
+import { messagesDrawing, initialViewport } from '../report/draw/messages.ts';
+import { dataTablesOf } from '../report/draw/data-tables.ts';
+import { overviewDrawing } from '../report/draw/overview.ts';
+import { paint } from '../report/draw/palette.ts';
+import {
+  diagramFrameOf,
+  kindOfMessageText,
+  layOutMessages,
+  type MessageViewport,
+  type MessageLayout,
+} from '../report/draw/message-layout.ts';
+import type { MessagesFigure } from '../report/page.ts';
+import { button, dropdown, element } from './dom.ts';
+import type { FigureBody } from './figure-view.ts';
+import { DataTablesView } from './data-tables-view.ts';
+import { ResponsiveSvg } from './responsive-svg.ts';
+import { messageLineAt, messageTooltip, nodeRowAt } from './hit-test.ts';
+import { hideTooltip, showTooltip, tooltipOf } from './tooltips.ts';
+import { TimeWindow } from './time-window.ts';
+
+const HELP = 'Drag to move, + and − to zoom, point at a line to read the message.';
+const ZOOM_FACTOR = 0.6;
+const PAN_SHARE = 0.2;
+
+type Filter = Omit<MessageViewport, 'fromMs' | 'untilMs'>;
+
+export class MessageDiagram implements FigureBody<MessagesFigure> {
+  readonly element: HTMLElement;
+  #figure: MessagesFigure;
+  readonly #window: TimeWindow;
+  #filter: Filter = {};
+  #layout: MessageLayout | undefined;
+  readonly #diagram: ResponsiveSvg;
+  readonly #overview: ResponsiveSvg;
+  readonly #tables: DataTablesView;
+  readonly #count = element('span', { class: 'soft', role: 'status' });
+  readonly #filters = element('span', { class: 'filters' });
+  #nodeSelect: HTMLSelectElement | undefined;
+
+  constructor(figure: MessagesFigure) {
+    this.#figure = figure;
+    const { fromMs, untilMs } = initialViewport(figure);
+    this.#window = new TimeWindow(figure.endMs, fromMs, untilMs);
+    this.#diagram = new ResponsiveSvg((width) => this.#draw(width));
+    this.#overview = new ResponsiveSvg((width) =>
+      svgElement(overviewDrawing(this.#figure, width, this.#viewport), 'The whole run'),
+    );
+    this.#tables = new DataTablesView(figure.title, () =>
+      dataTablesOf(this.#figure, this.#viewport),
+    );
+    this.#renderFilters();
+    const bar = element(
+      'div',
+      { class: 'bar' },
+      button('+', () => this.#zoom(ZOOM_FACTOR), 'Zoom in'),
+      button('−', () => this.#zoom(1 / ZOOM_FACTOR), 'Zoom out'),
+      button('all', () => this.#showAll(), 'Show all of the run'),
+      this.#filters,
+      this.#count,
+    );
+    this.#addListeners();
+    this.element = element(
+      'div',
+      {},
+      element('p', { class: 'caption screen' }, HELP),
+      bar,
+      this.#overview.element,
+      this.#diagram.element,
+      this.#tables.element,
+    );
+  }
+
+  show(figure: MessagesFigure): void {
+    this.#figure = figure;
+    this.#window.setRunLength(figure.endMs);
+    this.#renderFilters();
+    this.#refresh();
+  }
+
+  setTime(atMs: number | undefined): void {
+    this.#filter = { ...this.#filter, nowMs: atMs };
+    this.#diagram.redraw();
+  }
+
+  get #viewport(): MessageViewport {
+    const { fromMs, untilMs } = this.#window;
+    return { ...this.#filter, fromMs, untilMs };
+  }
+
+  #draw(width: number): string {
+    const layout = layOutMessages(this.#figure, width, this.#viewport);
+    this.#layout = layout;
+    const all = this.#figure.messages.sentMs.length;
+    const sampleNote = layout.lines.length < layout.inView ? ', some of them drawn' : '';
+    this.#count.hidden = all === 0;
+    this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${sampleNote}`;
+    const drawing = messagesDrawing(this.#figure, width, this.#viewport, layout);
+    return svgElement(drawing, this.#figure.title);
+  }
+
+  #refresh(): void {
+    this.#diagram.redraw();
+    this.#overview.redraw();
+    this.#tables.update();
+    hideTooltip();
+  }
+
+  #zoom(factor: number, at?: number): void {
+    this.#window.zoom(factor, at);
+    this.#refresh();
+  }
+
+  #showAll(): void {
+    this.#window.showAll();
+    this.#refresh();
+  }
+
+  #setFilter(filter: Filter): void {
+    this.#filter = { ...this.#filter, ...filter };
+    this.#refresh();
+  }
+
+  #chooseNode(node: number | undefined): void {
+    if (this.#nodeSelect !== undefined) this.#nodeSelect.value = String((node ?? -1) + 1);
+    this.#setFilter({ node });
+  }
+
+  /** The filters by kind and by loss appear only if they would make a difference. */
+  #renderFilters(): void {
+    const { nodes, messages } = this.#figure;
+    const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
+    const parts: HTMLElement[] = [];
+    const byNode = dropdown('node', ['all', ...nodes.map(({ id }) => id)], (index) =>
+      this.#setFilter({ node: index === 0 ? undefined : index - 1 }),
+    );
+    byNode.select.value = String((this.#filter.node ?? -1) + 1);
+    this.#nodeSelect = byNode.select;
+    parts.push(byNode.element);
+    if (kinds.length > 1) {
+      const byKind = dropdown('kind', ['all', ...kinds], (index) =>
+        this.#setFilter({ kind: index === 0 ? undefined : kinds[index - 1] }),
+      );
+      byKind.select.value = String(kinds.indexOf(this.#filter.kind ?? '') + 1);
+      parts.push(byKind.element);
+    }
+    if (messages.fate.some((fate) => fate !== 'received')) {
+      const box = element('input', { type: 'checkbox' });
+      box.checked = this.#filter.onlyLost === true;
+      box.addEventListener('change', () => this.#setFilter({ onlyLost: box.checked }));
+      parts.push(element('label', {}, box, ' only lost messages'));
+    }
+    this.#filters.replaceChildren(...parts);
+  }
+
+  #addListeners(): void {
+    const diagram = this.#diagram.element;
+    diagram.classList.add('diagram');
+    diagram.tabIndex = 0;
+    diagram.setAttribute('role', 'application');
+    diagram.setAttribute(
+      'aria-label',
+      'Messages over time. Left and right move, plus and minus zoom, up and down choose a node, Home shows all.',
+    );
+    diagram.addEventListener('keydown', (event) => this.#onKeyDown(event));
+    diagram.addEventListener('pointermove', (event) => this.#onPointerMove(event));
+    diagram.addEventListener('pointerleave', hideTooltip);
+    diagram.addEventListener(
+      'wheel',
+      (event) => {
+        // Without Ctrl or Meta, the wheel scrolls the page.
+        if (!event.ctrlKey && !event.metaKey) return;
+        event.preventDefault();
+        this.#zoom(event.deltaY > 0 ? 1.25 : 0.8, this.#shareAt(event));
+      },
+      { passive: false },
+    );
+    trackDrag(diagram, {
+      onStart: (event) => this.#selectRowAt(event),
+      onMove: (pixels) => {
+        const { left, right } = this.#box;
+        this.#window.pan(-pixels / (right - left));
+        this.#refresh();
+      },
+    });
+    const overview = this.#overview.element;
+    overview.classList.add('overview');
+    // The diagram's keyboard controls do the same, so screen readers can skip the overview.
+    overview.setAttribute('aria-hidden', 'true');
+    const centre = (event: PointerEvent): void => {
+      const { left, right } = this.#box;
+      const at = (event.clientX - overview.getBoundingClientRect().left - left) / (right - left);
+      const { lengthMs } = this.#window;
+      const middle = at * this.#figure.endMs;
+      this.#window.move(middle - lengthMs / 2, middle + lengthMs / 2);
+      this.#refresh();
+    };
+    trackDrag(overview, {
+      onStart: (event) => (centre(event), false),
+      onMove: (_, event) => centre(event),
+    });
+  }
+
+  get #box(): { readonly left: number; readonly right: number } {
+    return diagramFrameOf(this.#figure, this.#diagram.width).box;
+  }
+
+  #shareAt(event: MouseEvent): number {
+    const { left, right } = this.#box;
+    const x = event.clientX - this.#diagram.element.getBoundingClientRect().left;
+    return Math.min(1, Math.max(0, (x - left) / (right - left)));
+  }
+
+  /**
+   * Toggles the node filter if the pointer is on a row label.
+   * @returns whether it was.
+   */
+  #selectRowAt(event: PointerEvent): boolean {
+    const { left, top } = this.#diagram.element.getBoundingClientRect();
+    if (event.clientX - left > this.#box.left - 4) return false;
+    const node = nodeRowAt(this.#figure, this.#diagram.width, event.clientY - top);
+    if (node === undefined) return false;
+    this.#chooseNode(this.#filter.node === node ? undefined : node);
+    return true;
+  }
+
+  #onKeyDown(event: KeyboardEvent): void {
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    const node = this.#filter.node ?? -1;
+    const count = this.#figure.nodes.length;
+    const actions: Readonly<Record<string, () => void>> = {
+      ArrowLeft: () => this.#pan(-PAN_SHARE),
+      ArrowRight: () => this.#pan(PAN_SHARE),
+      ArrowUp: () => this.#chooseNode(node <= 0 ? undefined : node - 1),
+      ArrowDown: () => this.#chooseNode(Math.min(count - 1, node + 1)),
+      '+': () => this.#zoom(ZOOM_FACTOR),
+      '=': () => this.#zoom(ZOOM_FACTOR),
+      '-': () => this.#zoom(1 / ZOOM_FACTOR),
+      Home: () => this.#showAll(),
+    };
+    const action = actions[event.key];
+    if (action === undefined) return;
+    event.preventDefault();
+    action();
+  }
+
+  #pan(share: number): void {
+    this.#window.pan(share);
+    this.#refresh();
+  }
+
+  /** Shows the tooltip of what is on top: an event, else a message, else a fault band. */
+  #onPointerMove(event: PointerEvent): void {
+    // The page's own handler shows only titles, and would hide this tooltip.
+    event.stopPropagation();
+    const svg = this.#diagram.element.querySelector('svg');
+    if (svg === null || event.buttons > 0) return;
+    const isEvent = event.target instanceof Element && event.target.closest('.event') !== null;
+    const { left, top } = svg.getBoundingClientRect();
+    const line = isEvent
+      ? undefined
+      : messageLineAt(this.#layout?.lines ?? [], event.clientX - left, event.clientY - top);
+    highlightLine(svg, line);
+    const text =
+      line === undefined ? tooltipOf(event.target) : messageTooltip(this.#figure, line.message);
+    if (text === undefined) hideTooltip();
+    else showTooltip(text, event);
+  }
+}
+
+/** Highlights the line under the pointer by drawing it again on top. */
+function highlightLine(svg: SVGSVGElement, line: MessageLayout['lines'][number] | undefined): void {
+  const known = svg.querySelector('.pointed');
+  const path = known ?? document.createElementNS('http://www.w3.org/2000/svg', 'path');
+  if (known === null) svg.append(path);
+  path.setAttribute('class', 'pointed');
+  path.setAttribute('stroke', paint('chosen'));
+  path.setAttribute('stroke-width', '3');
+  const points = line === undefined ? [] : [line.from, line.to];
+  path.setAttribute(
+    'd',
+    points.map(([x, y], i) => `${i === 0 ? 'M' : 'L'}${px(x)} ${px(y)}`).join(''),
+  );
+}
+
+/** Follows a pointer from where it is pressed until it is released. */
+function trackDrag(
+  target: HTMLElement,
+  handlers: {
+    /** @returns true if the press was handled as a click, and so starts no drag. */
+    readonly onStart: (event: PointerEvent) => boolean;
+    readonly onMove: (pixels: number, event: PointerEvent) => void;
+  },
+): void {
+  let last: number | undefined;
+  target.addEventListener('pointerdown', (event) => {
+    if (event.button !== 0 || handlers.onStart(event)) return;
+    last = event.clientX;
+    target.setPointerCapture(event.pointerId);
+  });
+  target.addEventListener('pointermove', (event) => {
+    if (last === undefined) return;
+    handlers.onMove(event.clientX - last, event);
+    last = event.clientX;
+  });
+  const end = (): void => {
+    last = undefined;
+  };
+  target.addEventListener('pointerup', end);
+  target.addEventListener('pointercancel', end);
+}

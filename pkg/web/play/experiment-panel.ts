@@ -1,0 +1,196 @@
+/**
+ * The panel with the YAML of the experiment: an editor, buttons to open, save and share it, and the command to run it.
+ */
+import type { ConfigIssue } from '../../core/errors.ts';
+import type { PlayLaunch } from '../../lab/play/scene.ts';
+import { button, element } from '../dom.ts';
+import { encodeFragment } from './share-link.ts';
+
+/** The command of an installed package. */
+const DEFAULT_RUN_COMMAND = 'npx --no-install murmuration run --config';
+
+/** The name under which an experiment is saved. */
+const SAVED_FILE = 'experiment.yaml';
+
+export class ExperimentPanel {
+  readonly element: HTMLElement;
+  readonly #opened: PlayLaunch;
+  readonly #onChange: () => void;
+  readonly #editor: Editor;
+  readonly #command = element('div', { class: 'command' });
+  readonly #status = element('span', { role: 'status' });
+
+  /** @param onChange Called when the text changes. */
+  constructor(opened: PlayLaunch, onChange: () => void) {
+    this.#opened = opened;
+    this.#onChange = onChange;
+    this.#editor = new Editor(onChange);
+    this.element = element(
+      'section',
+      { class: 'text' },
+      element('h2', {}, element('label', { for: 'yaml' }, 'The experiment file (YAML)')),
+      this.#editor.element,
+      // A recorded run cannot be simulated again in the browser.
+      ...(opened.recorded === undefined ? [this.#tools()] : []),
+      this.#command,
+    );
+    if (opened.recorded !== undefined) this.#editor.makeReadOnly();
+  }
+
+  get text(): string {
+    return this.#editor.text;
+  }
+
+  set text(text: string) {
+    this.#editor.text = text;
+  }
+
+  /** Shows the errors in the text; an empty list clears them. */
+  showIssues(issues: readonly ConfigIssue[]): void {
+    this.#editor.showIssues(issues);
+  }
+
+  /** Stores the experiment in the URL of the page. */
+  async updateAddress(): Promise<void> {
+    history.replaceState(null, '', `#${await encodeFragment(this.text)}`);
+  }
+
+  /** Shows the command that runs the same experiment on the reader's machine. */
+  showCommand(isForTcp: boolean): void {
+    const { run = DEFAULT_RUN_COMMAND, file, text } = this.#opened;
+    const isOpened = file !== undefined && text === this.text;
+    const command = `${run} ${isOpened ? file : SAVED_FILE} --engine ${isForTcp ? 'tcp' : 'sim'}`;
+    const how = isForTcp ? 'Run it with real processes over TCP' : 'Run it on your machine';
+    this.#command.replaceChildren(
+      element('p', {}, isOpened ? `${how}:` : `${how}: save it, then`),
+      element('code', {}, command),
+    );
+  }
+
+  #tools(): HTMLElement {
+    const file = element('input', { type: 'file', accept: '.yaml,.yml', hidden: '' });
+    file.addEventListener('change', () => void this.#loadFile(file.files?.[0]));
+    return element(
+      'div',
+      { class: 'bar' },
+      button('open a file', () => file.click()),
+      file,
+      button('save', () => this.#save()),
+      button('copy a link', () => void this.#copyLink()),
+      this.#status,
+    );
+  }
+
+  async #loadFile(file: File | undefined): Promise<void> {
+    if (file === undefined) return;
+    this.text = await file.text();
+    this.#onChange();
+  }
+
+  #save(): void {
+    const url = URL.createObjectURL(new Blob([this.text], { type: 'text/yaml' }));
+    element('a', { href: url, download: SAVED_FILE }).click();
+    URL.revokeObjectURL(url);
+  }
+
+  async #copyLink(): Promise<void> {
+    await this.updateAddress();
+    try {
+      await navigator.clipboard.writeText(location.href);
+      this.#status.textContent = 'copied';
+    } catch {
+      this.#status.textContent = 'the address of this page is the link';
+    }
+  }
+}
+
+/** The pause after which the user is taken to have stopped typing. */
+const DEBOUNCE_MS = 250;
+
+/** A text area with line numbers and a list of errors. */
+class Editor {
+  readonly element: HTMLElement;
+  readonly #area = element('textarea', {
+    id: 'yaml',
+    spellcheck: 'false',
+    autocapitalize: 'off',
+    autocomplete: 'off',
+    wrap: 'off',
+    'aria-describedby': 'issues',
+  });
+  readonly #gutter = element('pre', { class: 'lines', 'aria-hidden': 'true' });
+  readonly #issues = element('ul', { class: 'issues' });
+  #errorLines = new Set<number>();
+  #timer = 0;
+
+  /** @param onInput Called with the new text when typing pauses. */
+  constructor(onInput: (text: string) => void) {
+    this.#area.addEventListener('input', () => {
+      this.#renderLineNumbers();
+      clearTimeout(this.#timer);
+      this.#timer = window.setTimeout(() => onInput(this.text), DEBOUNCE_MS);
+    });
+    this.#area.addEventListener('scroll', () => {
+      this.#gutter.scrollTop = this.#area.scrollTop;
+    });
+    this.element = element(
+      'div',
+      { class: 'editor' },
+      element('div', { class: 'sheet' }, this.#gutter, this.#area),
+      element('div', { id: 'issues', role: 'status' }, this.#issues),
+    );
+  }
+
+  get text(): string {
+    return this.#area.value;
+  }
+
+  set text(text: string) {
+    if (text === this.#area.value) return;
+    const { scrollTop } = this.#area;
+    this.#area.value = text;
+    this.#area.scrollTop = scrollTop;
+    this.#renderLineNumbers();
+  }
+
+  makeReadOnly(): void {
+    this.#area.readOnly = true;
+  }
+
+  /** Lists the errors and marks their lines; an empty list clears them. */
+  showIssues(issues: readonly ConfigIssue[]): void {
+    this.#errorLines = new Set(issues.flatMap(({ line }) => line ?? []));
+    this.#area.setAttribute('aria-invalid', `${issues.length > 0}`);
+    this.#issues.replaceChildren(
+      ...issues.map((issue) => {
+        const { line, path, message } = issue;
+        const text = path === '' ? message : `${path}: ${message}`;
+        if (line === undefined) return element('li', {}, text);
+        return element(
+          'li',
+          {},
+          button(`line ${line}`, () => this.#goTo(line)),
+          ` ${text}`,
+        );
+      }),
+    );
+    this.#renderLineNumbers();
+  }
+
+  #goTo(line: number): void {
+    const before = this.text.split('\n').slice(0, line - 1);
+    const start = before.reduce((sum, { length }) => sum + length + 1, 0);
+    const { length } = this.text.split('\n')[line - 1] ?? '';
+    this.#area.focus();
+    this.#area.setSelectionRange(start, start + length);
+  }
+
+  #renderLineNumbers(): void {
+    const count = this.text.split('\n').length;
+    this.#gutter.replaceChildren(
+      ...Array.from({ length: count }, (_, i) =>
+        element('span', this.#errorLines.has(i + 1) ? { class: 'wrong' } : {}, `${i + 1}\n`),
+      ),
+    );
+  }
+}

@@ -1,0 +1,87 @@
+import { Writable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { createProgressView } from '../../../../pkg/cli/view/progress.ts';
+import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { SMALL, SMALL_GOSSIP } from '../../../support/config.ts';
+import { expectTold } from '../../../support/facts.ts';
+import { ending, round, startUp } from '../../../support/run-events.ts';
+import { PROGRESS } from '../../../support/texts.ts';
+
+const EVENTS = [...startUp(3), ...round(0, { n1: 1, n2: 2, n3: 3 }), ending('interrupted')];
+
+/** What a view writes while these events happen. */
+function outputOf(isTTY: boolean, { quiet = false, yaml = SMALL } = {}): string {
+  let text = '';
+  const stream = new Writable({
+    write: (chunk: unknown, _encoding, done) => {
+      text += String(chunk);
+      done();
+    },
+  });
+  const out = Object.assign(stream, { isTTY, columns: 80, rows: 24 }) as unknown;
+  const config = loadConfig({ file: 'x.yaml', text: yaml });
+  const view = createProgressView({ config, seed: 7, out: out as NodeJS.WriteStream, quiet });
+  for (const event of EVENTS) view.observe(event);
+  view.end();
+  const ended = text;
+  view.end();
+  expect(text).to.equal(ended);
+  return text;
+}
+
+/** This many characters of the heading are enough to find it. */
+const HEAD_CHARS = 12;
+
+/** The last frame on a terminal, starting at its heading, which is also the first line in a pipe. */
+function picture(head: string, yaml?: string): string[] {
+  const text = stripVTControlCharacters(outputOf(true, { yaml }));
+  // The heading may wrap, so search only for its start.
+  const last = text.slice(text.lastIndexOf(head.slice(0, HEAD_CHARS)));
+  return last.split('\n').map((line) => line.trimEnd());
+}
+
+describe('createProgressView', () => {
+  it('writes lines to a pipe, without colours', () => {
+    const [head = '', ...lines] = outputOf(false).split('\n');
+    expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
+    const [first = '', last = '', end] = lines.slice(-3);
+    expect(first).to.match(PROGRESS.round(0));
+    expectTold(first, 2, 3);
+    expect(last).to.match(PROGRESS.ending);
+    expectTold(last, 'interrupted');
+    expect(end).to.equal('');
+  });
+
+  it('draws a picture on a terminal, and leaves the last one there', () => {
+    const [head = ''] = outputOf(false).split('\n');
+    const shownRows = picture(head);
+    const [columns = '', row = '', last = '', ...end] = shownRows.slice(
+      shownRows.findIndex((line) => line.includes('spread')),
+    );
+    expect(row).to.match(/^ +0 +2 +█+ +3\/3$/);
+    expect(columns).to.have.length(row.length);
+    expectTold(last, 'interrupted');
+    expect(end).to.deep.equal(['']);
+  });
+
+  it('writes nothing when it is to be quiet', () => {
+    expect(outputOf(true, { quiet: true })).to.equal('');
+    expect(outputOf(false, { quiet: true })).to.equal('');
+  });
+
+  it('shows gossip in its own way, in lines and as a picture', () => {
+    const yaml = SMALL_GOSSIP;
+    const [head = '', ...lines] = outputOf(false, { yaml }).split('\n');
+    expectTold(head, 'x', 4, 10, 'reliable', 7);
+    const [running, last, end] = lines.slice(-3);
+    expect(running).to.match(PROGRESS.running);
+    expect(last).to.match(PROGRESS.ending);
+    expect(end).to.equal('');
+    const [, begun = '', ...rest] = picture(head, yaml);
+    expectTold(begun, 0, 10);
+    expectTold(rest.at(-2) ?? '', 'interrupted');
+    expect(rest.at(-1)).to.equal('');
+  });
+});

@@ -1,0 +1,82 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { RunEnded, WaitSet } from '../../../../pkg/lab/master/wait-set.ts';
+import { expectTold } from '../../../support/facts.ts';
+
+/** Far above what anything here takes. */
+const LONG_MS = 60_000;
+
+/** Why a wait has ended the run. */
+function failed(wait: Promise<void>): Promise<unknown> {
+  return wait.then(
+    () => 'reached',
+    (error: unknown) => (error instanceof RunEnded ? error.message : error),
+  );
+}
+
+describe('WaitSet', () => {
+  it('does not wait for what is true already', async () => {
+    expect(await new WaitSet().within(0, () => true)).to.equal(true);
+  });
+
+  it('wakes those for whom it has become true, and lets the others wait', async () => {
+    const waiting = new WaitSet();
+    const woken: string[] = [];
+    let count = 0;
+    const wait = (name: string, target: number): Promise<unknown> =>
+      waiting
+        .within(LONG_MS, () => count >= target)
+        .then((reached) => woken.push(name, `${reached}`));
+    const [one, two] = [wait('one', 1), wait('two', 2)];
+    waiting.recheck();
+    count = 1;
+    waiting.recheck();
+    await one;
+    expect(woken).to.deep.equal(['one', 'true']);
+    count = 2;
+    waiting.recheck();
+    await two;
+    expect(woken).to.deep.equal(['one', 'true', 'two', 'true']);
+  });
+
+  it('looks only when it is told to, and never again after that', async () => {
+    const waiting = new WaitSet();
+    let looked = 0;
+    const done = waiting.within(LONG_MS, () => ++looked > 1);
+    expect(looked).to.equal(1);
+    waiting.recheck();
+    await done;
+    waiting.recheck();
+    expect(looked).to.equal(2);
+  });
+
+  it('gives up in time, and does not look again', async () => {
+    const waiting = new WaitSet();
+    let looked = 0;
+    const reached = await waiting.within(1, () => {
+      looked += 1;
+      return false;
+    });
+    expect(reached).to.equal(false);
+    waiting.recheck();
+    expect(looked).to.equal(1);
+  });
+
+  it('says what was waited for in vain, and ends at once when the run is called off', async () => {
+    const waiting = new WaitSet();
+    const inVain = waiting.until(
+      () => false,
+      1,
+      () => 'n3 to join',
+    );
+    expectTold(String(await failed(inVain)), 1, 'n3 to join');
+    const calledOff = waiting.until(
+      () => false,
+      LONG_MS,
+      () => 'ever',
+    );
+    waiting.abort('interrupted');
+    waiting.abort('too late');
+    expect(await failed(calledOff)).to.equal('interrupted');
+  });
+});

@@ -1,0 +1,30 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { HistoryWriter } from '../../../../../pkg/maelstrom/workbench/history-writer.ts';
+import { lowRateWarning } from '../../../../../pkg/maelstrom/workbench/report/rate-warning.ts';
+import { expectTold } from '../../../../support/facts.ts';
+
+/** Echoes at a steady pace for 10 s, and final reads long after. */
+function historyOf(perSecond: number) {
+  const writer = new HistoryWriter();
+  for (let i = 0; i <= 10 * perSecond; i++) {
+    const ms = (i * 1000) / perSecond;
+    writer.add({ process: 0, type: 'invoke', f: 'echo', value: i }, ms);
+    writer.add({ process: 0, type: 'ok', f: 'echo', value: i }, ms);
+  }
+  writer.add({ process: 0, type: 'invoke', f: 'read', value: null, final: true }, 60_000);
+  return writer.history;
+}
+
+describe('the pace of a run', () => {
+  it('is told of when fewer operations began than were asked for', () => {
+    const settings = { rate: 500, concurrency: 25 };
+    expectTold(lowRateWarning(historyOf(300), settings) ?? '', 300, 500, 25, '--concurrency 50');
+    expect(lowRateWarning(historyOf(460), settings)).to.equal(undefined);
+  });
+
+  it('is not judged by few operations, or none', () => {
+    expect(lowRateWarning(historyOf(20), { rate: 50, concurrency: 5 })).to.equal(undefined);
+    expect(lowRateWarning([], { rate: 1000, concurrency: 5 })).to.equal(undefined);
+  });
+});

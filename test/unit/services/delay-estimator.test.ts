@@ -1,0 +1,36 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { millis, nodeId } from '../../../pkg/core/ids.ts';
+import { DelayEstimator } from '../../../pkg/services/delay-estimator.ts';
+
+const [ANNA, BEN] = [nodeId('anna'), nodeId('ben')];
+
+/** Anna's clock began 5 s after that of this node. */
+const AHEAD_MS = 5000;
+
+describe('the time that messages have waited', () => {
+  it('is what they took longer than the fastest one, whatever the clocks say', () => {
+    const waits = new DelayEstimator();
+    const arrive = (sentAt: number, tookMs: number): number =>
+      waits.estimate(ANNA, sentAt, millis(sentAt + AHEAD_MS + tookMs));
+    expect(arrive(0, 3)).to.equal(0);
+    expect(arrive(10, 1)).to.equal(0);
+    expect(arrive(20, 8001)).to.be.closeTo(8000, 1);
+    expect(arrive(9000, 1)).to.equal(0);
+  });
+
+  it('follows clocks that drift apart', () => {
+    const waits = new DelayEstimator();
+    const hours = [0, 1, 2, 3, 4].map((hour) => hour * 3_600_000);
+    const found = hours.map((at) => waits.estimate(ANNA, at, millis(at * 1.00005)));
+    expect(found).to.deep.equal([0, 0, 0, 0, 0]);
+  });
+
+  it('begins anew with a new process, and is that of one peer', () => {
+    const waits = new DelayEstimator();
+    waits.estimate(ANNA, 9000, millis(9000));
+    expect(waits.estimate(BEN, 0, millis(9000))).to.equal(0);
+    waits.forget(ANNA);
+    expect(waits.estimate(ANNA, 0, millis(9500))).to.equal(0);
+  });
+});
