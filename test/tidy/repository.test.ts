@@ -59,4 +59,33 @@ describe('the repository', () => {
     );
     expect(bare).to.deep.equal([]);
   });
+
+  it('gives each exported name one meaning', () => {
+    // The entry of each command, and two types that two entries of the package export.
+    const allowed = new Set(['main', 'Node', 'Request']);
+    const exported =
+      /^export (?:abstract |async )?(?:const|function\*?|class|interface|type) (\w+)/gm;
+    const files = new Map<string, Set<string>>();
+    for (const path of filesBelow('pkg')) {
+      for (const [, name = ''] of read(path).matchAll(exported)) {
+        files.set(name, (files.get(name) ?? new Set<string>()).add(path));
+      }
+    }
+    expect(files.get('planRun')).to.have.length(1);
+    const ambiguous = [...files].filter(([name, { size }]) => size > 1 && !allowed.has(name));
+    expect(ambiguous).to.deep.equal([]);
+  });
+
+  it('names only files that exist in the comments of the program', () => {
+    const files = ['pkg', 'test'].flatMap(filesBelow).map((path) => `/${path}`);
+    const mentions = filesBelow('pkg').flatMap((path) =>
+      [...read(path).matchAll(/`(?:\.\.?\/)*([\w/-]+(?:\.test)?\.ts)`/g)].map(([, name]) => ({
+        path,
+        name,
+      })),
+    );
+    expect(mentions).to.have.length.above(100);
+    const missing = mentions.filter(({ name }) => !files.some((file) => file.endsWith(`/${name}`)));
+    expect(missing).to.deep.equal([]);
+  });
 });

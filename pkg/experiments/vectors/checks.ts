@@ -85,7 +85,7 @@ export function judgeVectors(history: VectorsHistory): Judgement {
 /**
  * Validity: every point of every honest node, in every round, lies in the convex hull of the honest inputs, or with box
  * validity in their bounding box. The test is exact, apart from the distance by which a grid may move points
- * (`strayOf`). Crashed nodes count; liars do not.
+ * (`snappingMargin`). Crashed nodes count; liars do not.
  */
 function checkVectorValidity(history: VectorsHistory): Outcome {
   const { plan, honest, inputs } = history;

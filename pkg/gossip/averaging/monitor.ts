@@ -14,7 +14,7 @@ import type { AveragingPlan } from '../plan.ts';
 import { connectedComponents, reachableFrom } from '../../topology/reachability.ts';
 import type { AveragingMode } from './averaging.ts';
 
-/** This many cycles are all recorded, and then ever fewer (`isWritten`). */
+/** This many cycles are all recorded, and then ever fewer (`isSampledStep`). */
 const DENSE_CYCLES = 512;
 
 /** A change below this share of the largest estimate is a rounding error. */

@@ -1,5 +1,5 @@
 /** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
-import { isJsonObject, parseWithDoubles, type BigJson } from '../json.ts';
+import { isJsonObject, parseWithDoubles } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
 

@@ -4,7 +4,7 @@
  * value is the output that they give. And, for `contraction`: before round r no two honest nodes differ by
  * more than 2^-r.
  *
- * Source: `agreement/engines/delphi-grid.ts`, `agreement/binary/echo-round.ts`.
+ * Source: `agreement/engines/delphi-grid.ts`, `agreement/engines/binary.ts`.
  */
 import { nearestValue, withArithmetic } from '../../../agreement/arithmetic.ts';
 import {
