@@ -172,7 +172,7 @@ export function openMasterLog({ logs }: RunFolder): MasterLog {
   const stream = createWriteStream(join(logs, 'master.log'));
   // Failing to write the log does not end the run.
   stream.on('error', () => undefined);
-  const closed = new Promise<void>((resolve) => void stream.once('close', resolve));
+  const closed = new Promise<void>((done) => void stream.once('close', done));
   return {
     write: streamLog('master', stream),
     end: () => {

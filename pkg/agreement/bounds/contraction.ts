@@ -84,7 +84,7 @@ export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rati
 /**
  * The smallest number R of rounds after which the nodes are within `epsilon`.
  *
- * @param spread Spread of the inputs, at least 0.
+ * @param inputSpread Spread of the inputs, at least 0.
  * @param epsilon At least 0; 0 can only be reached by an exact rule.
  * @param maxRounds The largest R of interest, which also bounds the running time.
  * @returns 0 when the inputs are already close enough; undefined when R is above `maxRounds`, no factor below 1
@@ -92,11 +92,11 @@ export function worstCaseSpread(setting: AgreementSetting, rounds: number): Rati
  */
 export function roundsToReach(
   setting: AgreementSetting,
-  spread: Rational,
+  inputSpread: Rational,
   epsilon: Rational,
   maxRounds: number,
 ): number | undefined {
-  if (compare(spread, epsilon) <= 0) return 0;
+  if (compare(inputSpread, epsilon) <= 0) return 0;
   if (!checkResilience(setting, 'rounds').holds) return undefined;
   const ratios = runRatiosOf(setting);
   if (ratios !== undefined) {
@@ -104,12 +104,12 @@ export function roundsToReach(
     for (const ratio of ratios) {
       rounds += 1;
       if (rounds > maxRounds) return undefined;
-      if (compare(mul(spread, ratio), epsilon) <= 0) return rounds;
+      if (compare(mul(inputSpread, ratio), epsilon) <= 0) return rounds;
     }
     return undefined;
   }
   const factor = provenFactor(setting);
-  return factor === undefined ? undefined : countRounds(spread, epsilon, factor, maxRounds);
+  return factor === undefined ? undefined : countRounds(inputSpread, epsilon, factor, maxRounds);
 }
 
 /**
@@ -130,16 +130,16 @@ function runRatiosOf(setting: AgreementSetting): Iterable<Rational> | undefined 
   return setting.rule === 'own' ? undefined : ALGORITHMS[setting.model].runRatios?.(setting);
 }
 
-/** The smallest R <= maxRounds with spread * factor^R <= epsilon. */
+/** The smallest R <= maxRounds with inputSpread * factor^R <= epsilon. */
 function countRounds(
-  spread: Rational,
+  inputSpread: Rational,
   epsilon: Rational,
   factor: Rational,
   maxRounds: number,
 ): number | undefined {
   // Compares spread * factor^R <= epsilon without fractions, as reducing them would cost more than it saves.
-  let reached = spread.n * epsilon.d;
-  let wanted = epsilon.n * spread.d;
+  let reached = inputSpread.n * epsilon.d;
+  let wanted = epsilon.n * inputSpread.d;
   let rounds = 0;
   while (reached > wanted) {
     if (rounds >= maxRounds) return undefined;

@@ -136,13 +136,13 @@ function metricsOfRun(history: BroadcastHistory): Metrics {
 
 /** Shrinks the client load: a shorter duration, or a lower rate. */
 function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
-  const { broadcast } = config;
-  for (const loadMs of [100, 1000, Math.floor(broadcast.loadMs / 2)]) {
-    if (loadMs < 1 || loadMs >= broadcast.loadMs) continue;
-    yield { ...config, broadcast: { ...broadcast, loadMs } };
+  const section = config.broadcast;
+  for (const loadMs of [100, 1000, Math.floor(section.loadMs / 2)]) {
+    if (loadMs < 1 || loadMs >= section.loadMs) continue;
+    yield { ...config, broadcast: { ...section, loadMs } };
   }
-  for (const rate of [1, 10, Math.floor(broadcast.rate / 2)]) {
-    if (rate < 1 || rate >= broadcast.rate) continue;
-    yield { ...config, broadcast: { ...broadcast, rate } };
+  for (const rate of [1, 10, Math.floor(section.rate / 2)]) {
+    if (rate < 1 || rate >= section.rate) continue;
+    yield { ...config, broadcast: { ...section, rate } };
   }
 }

@@ -139,21 +139,21 @@ function* withoutDrift(config: ClocksConfig): Generator<ClocksConfig, void> {
 
 /** Replaces one offset at a time with 0 or a rounder number. */
 function* simplerOffsets(config: ClocksConfig): Generator<ClocksConfig, void> {
-  const { clocks } = config;
-  const { offsetsMs } = clocks;
+  const section = config.clocks;
+  const { offsetsMs } = section;
   if ('uniform' in offsetsMs) return;
   for (const [index, offset] of offsetsMs.entries()) {
     for (const simple of [0, 100 * Math.round(offset / 100), Math.round(offset)]) {
       if (simple === offset) break;
-      yield { ...config, clocks: { ...clocks, offsetsMs: offsetsMs.with(index, simple) } };
+      yield { ...config, clocks: { ...section, offsetsMs: offsetsMs.with(index, simple) } };
     }
   }
 }
 
 function* fewerRounds(config: ClocksConfig): Generator<ClocksConfig, void> {
-  const { clocks } = config;
+  const section = config.clocks;
   for (const rounds of [1, 2, 3, 5, 10]) {
-    if (rounds >= clocks.rounds) return;
-    yield { ...config, clocks: { ...clocks, rounds } };
+    if (rounds >= section.rounds) return;
+    yield { ...config, clocks: { ...section, rounds } };
   }
 }

@@ -154,15 +154,15 @@ function metricsOfRun(history: VectorsHistory): Metrics {
 
 /** Replaces one input at a time with the origin, or rounds its coordinates to integers. */
 function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
-  const { vectors } = config;
-  const { inputs } = vectors;
+  const section = config.vectors;
+  const { inputs } = section;
   if ('uniform' in inputs) return;
   for (const [index, point] of inputs.entries()) {
     const origin = point.map(() => 0);
     const whole = point.map((value) => Math.round(toNumber(exactValue('rational', value))));
     for (const simple of [origin, whole]) {
       if (isSame(simple, point)) break;
-      yield { ...config, vectors: { ...vectors, inputs: inputs.with(index, simple) } };
+      yield { ...config, vectors: { ...section, inputs: inputs.with(index, simple) } };
     }
   }
 }
@@ -173,10 +173,10 @@ function isSame(a: PointJson, b: PointJson): boolean {
 
 /** A larger epsilon needs fewer rounds. */
 function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
-  const { vectors } = config;
-  const current = exactValue('rational', vectors.epsilon);
+  const section = config.vectors;
+  const current = exactValue('rational', section.epsilon);
   for (const epsilon of [0.5, 0.1, 0.01]) {
     if (compare(exactValue('rational', epsilon), current) <= 0) return;
-    yield { ...config, vectors: { ...vectors, epsilon } };
+    yield { ...config, vectors: { ...section, epsilon } };
   }
 }

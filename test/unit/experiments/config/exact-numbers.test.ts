@@ -82,20 +82,20 @@ vectors: {f: 1, epsilon: ${long}, inputs: [[${long}, 0], [1, 0], [1, 1]]}
   });
 });
 
-describe('the rules and the plan read inputs alike', () => {
-  // As decimals the inputs are 0.0008 apart, so one halving is enough. As doubles they are a little further apart.
-  const text = (arithmetic: string): string => `experiment: agreement
+/** As decimals the inputs are 0.0008 apart, so one halving is enough. As doubles they are a little further apart. */
+const largeInputs = (arithmetic: string): string => `experiment: agreement
 nodes: {inputs: [1000000000.1, 1000000000.1, 1000000000.1, 1000000000.1008]}
 agreement:
   {model: sync-byzantine, rule: midpoint, f: 1, epsilon: 0.000400001, maxRounds: 1, arithmetic: ${arithmetic},
   stop: rounds}
 `;
 
+describe('the rules and the plan read inputs alike', () => {
   it('as doubles: too few rounds are refused, and do not crash the planning', () => {
-    expectRefused(text('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
+    expectRefused(largeInputs('float'), [['5: agreement.stop = "rounds"', 'maxRounds', 1]]);
   });
 
   it('as fractions: one round is planned', () => {
-    expect(planRun(load(text('rational')), 1).setup.plan).to.have.property('rounds', 1);
+    expect(planRun(load(largeInputs('rational')), 1).setup.plan).to.have.property('rounds', 1);
   });
 });
