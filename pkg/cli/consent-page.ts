@@ -1,3 +1,5 @@
+/** The page that requests consent before an experiment's code is run, as the file may come from someone else. */
+
 interface ConsentRequest {
   /** The path of the experiment file. */
   readonly file: string;
@@ -27,8 +29,6 @@ button { font: inherit; padding: 0.5rem 1rem; cursor: pointer; }
 <form method="post" action="${escapeHtml(action)}"><button autofocus>Run it</button></form>
 `;
 }
-
-/** The page that requests consent before an experiment's code is run, as the file may come from someone else. */
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',

@@ -30,7 +30,7 @@ const BYZANTINE = [
 
 describe('Progress', () => {
   it('counts who has come, and knows the phase', () => {
-    expect(progress([])).to.deep.include({ of: 3, joined: 0, connected: 0, phase: 'starting' });
+    expect(progress([])).to.deep.include({ total: 3, joined: 0, connected: 0, phase: 'starting' });
     const some = progress([joined('n2', 1, 3), joined('n1', 2, 3), connected('n1', 1, 3)]);
     expect(some).to.deep.include({ joined: 2, connected: 1, phase: 'starting' });
     const all = progress(startUp(3));
