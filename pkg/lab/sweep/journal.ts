@@ -186,7 +186,7 @@ function parseFigures(data: unknown, wanted: readonly Metric[]): Metrics | undef
     const value = valueAt(data, [name]);
     if (value === undefined && optional === true) continue;
     const isLacking = value === null && mayLack === true;
-    if (!isLacking && (typeof value !== 'number' || value < 0)) return undefined;
+    if (!isLacking && typeof value !== 'number') return undefined;
     figures[name] = value;
   }
   return figures;
