@@ -11,12 +11,15 @@ const folders = new Set<string>();
 export async function withTemporaryFolder<T>(task: (folder: string) => Promise<T>): Promise<T> {
   // Install the handlers first: a signal may arrive as soon as the folder exists.
   if (folders.size === 0) for (const signal of SIGNALS) process.on(signal, onSignal);
-  const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));
-  folders.add(folder);
   try {
-    return await task(folder);
+    const folder = mkdtempSync(join(tmpdir(), 'murmuration-run-'));
+    folders.add(folder);
+    try {
+      return await task(folder);
+    } finally {
+      remove(folder);
+    }
   } finally {
-    remove(folder);
     if (folders.size === 0) for (const signal of SIGNALS) process.off(signal, onSignal);
   }
 }
