@@ -96,6 +96,9 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
         caption:
           `Each point is the mean of ${repeat} runs, and each bar its 95 % confidence interval. ` +
           'There is no bar where all runs gave the same number.' +
+          (curve !== undefined && curve.values.length > CURVES_MAX
+            ? ` Only the first ${CURVES_MAX} of the ${curve.values.length} values of ${shortFieldName(curve.name)} are drawn; sweep.csv has them all.`
+            : '') +
           (axis.isNumbered === true
             ? ` The values of ${shortFieldName(axis.name)} have numbers, in the order of the file.`
             : '') +

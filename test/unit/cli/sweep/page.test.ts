@@ -4,6 +4,7 @@ import { sweepPage } from '../../../../pkg/cli/sweep/page.ts';
 import type { CellReport } from '../../../../pkg/lab/sweep/report.ts';
 import { summarize } from '../../../../pkg/lab/sweep/stats.ts';
 import type { LinesFigure } from '../../../../pkg/report/page.ts';
+import { expectTold, tells } from '../../../support/facts.ts';
 import { configOf } from '../../../support/stored-runs.ts';
 
 const SIZES = [64, 216, 1000, 4096];
@@ -110,6 +111,19 @@ describe('the figure of a sweep', () => {
       ['fanout = 1: ∝ n^0.33', 'fanout = 2: ∝ n^0.33'],
     ]);
   });
+
+  for (const curves of [6, 7]) {
+    it(`draws 6 of ${curves} curves, and says so only if some are left out`, () => {
+      const sizes = bySize([10, 11, 12, 13, 14, 15, 16, 17]);
+      const all = Array.from({ length: curves }, (_, i) => i + 1).flatMap((fanOut) =>
+        sizes.map((size) => ({ 'gossip.fanOut': fanOut, ...size })),
+      );
+      const { series, caption } = plotOf(all, (values) => Number(values['nodes.count']));
+      expect(series).to.have.length(6);
+      if (curves > 6) expectTold(caption, 6, curves, 'fanOut', 'sweep.csv');
+      else expect(tells(caption, 'fanOut')).to.equal(false);
+    });
+  }
 
   const evenly = Array.from({ length: 20 }, (_, i) => i + 1);
   const powers = Array.from({ length: 12 }, (_, i) => 2 ** (i + 1));
