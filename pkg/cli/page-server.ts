@@ -1,7 +1,7 @@
 /** Serves pages to browsers on this machine only. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { once } from 'node:events';
-import { LabError } from '../core/errors.ts';
+import { LabError, errorCode, errorText } from '../core/errors.ts';
 
 const HTTP_PORT = 80;
 
@@ -16,7 +16,7 @@ export interface PageServer {
  * Listens on the loopback address. Requests for any other host name are refused, which prevents DNS rebinding: another
  * site could point its own name at this machine and read the pages.
  * @param port 0 selects any free port.
- * @throws {LabError} `ERR_PORT_TAKEN` if it cannot listen on the port.
+ * @throws {LabError} `ERR_PORT_TAKEN`, or `ERR_LISTEN` if it cannot listen for another reason.
  */
 export async function servePages(
   handle: (path: string, request: IncomingMessage, response: ServerResponse) => void,
@@ -32,8 +32,11 @@ export async function servePages(
   try {
     await once(server, 'listening');
   } catch (error) {
-    const message = `cannot serve pages on port ${port}: it is taken; choose another port, or 0 for any free one`;
-    throw new LabError('ERR_PORT_TAKEN', message, { cause: error });
+    const [code, reason] =
+      errorCode(error) === 'EADDRINUSE'
+        ? ['ERR_PORT_TAKEN', 'it is taken; choose another port, or 0 for any free one']
+        : ['ERR_LISTEN', errorText(error)];
+    throw new LabError(code, `cannot serve pages on port ${port}: ${reason}`, { cause: error });
   }
   const address = server.address();
   const boundPort = typeof address === 'object' && address !== null ? address.port : port;
