@@ -99,12 +99,12 @@ export class UpdateLog implements UpdateObserver {
       },
       hand: ([list, lost], reply) => {
         const updates = asArray(list, 'notes', UPDATE_LOG_MAX).map(asUpdate);
+        const lostNodes = asArray(lost, 'lost', Infinity).map((node) => asNodeInfo(node, 'lost'));
         const living = Object.values(this.#groups.get(ALL)).map(this.#ports.keyOf);
         for (const update of updates.toSorted((a, b) => a.at - b.at)) this.#applyMissed(update);
         // Methods run as jobs, in order.
         this.#process.enqueue(() => {
-          for (const node of asArray(lost, 'lost', Infinity)) {
-            const gone = asNodeInfo(node, 'lost');
+          for (const gone of lostNodes) {
             if (!living.includes(this.#ports.keyOf(gone))) this.#groups.markLost(gone);
           }
           reply(null, true);
@@ -222,8 +222,11 @@ export class UpdateLog implements UpdateObserver {
       { group: sources, target, args, timeoutMs: PULL_TIMEOUT_MS },
       (_, answers) => {
         for (const updates of Object.values(Object(answers))) {
-          for (const update of asArray(updates, 'notes', UPDATE_LOG_MAX))
-            this.#store(asUpdate(update));
+          // A member whose answer is malformed counts as one that has not answered.
+          tryOrReply(ignoreAnswer, () => {
+            for (const update of asArray(updates, 'notes', UPDATE_LOG_MAX).map(asUpdate))
+              this.#store(update);
+          });
         }
         this.#push(node, this.#updatesOf(gids), done);
       },
@@ -273,8 +276,11 @@ export class UpdateLog implements UpdateObserver {
       const missing = updates.filter((update) => wanted.has(subjectOf(update)));
       if (missing.length === 0) return done(error);
       const lost = missing.flatMap(({ name }) => Object.values(this.#groups.lostMembers(name)));
-      const args = [missing.map((update) => this.#withCurrentMembers(update)), lost];
-      this.#call(node, 'hand', args, done);
+      // The arguments of an update may come from a peer, and are unchecked until they are unpacked.
+      tryOrReply(done, () => {
+        const args = [missing.map((update) => this.#withCurrentMembers(update)), lost];
+        this.#call(node, 'hand', args, done);
+      });
     });
   }
 
