@@ -121,6 +121,19 @@ describe('TcpNode', () => {
     );
   });
 
+  it('can try again when its port was taken, and then starts only once', async () => {
+    const taken = await occupyPort();
+    const refused = await listening({ port: taken.port }).catch((why: unknown) => why);
+    await taken.close();
+    expect(refused).to.have.property('code', 'ERR_PORT_TAKEN');
+    const [node] = nodes;
+    const [first, second] = await Promise.allSettled([node?.listen(), node?.listen()]);
+    expect(first).to.have.property('status', 'fulfilled');
+    expect(second).to.have.nested.property('reason.code', 'ERR_STARTED');
+    const remote = { node: { ip: IP, port: taken.port }, service: 'status', method: 'get' };
+    expect(await (await started()).comm.send(['port'], remote)).to.equal(taken.port);
+  });
+
   it('is the same node by the name localhost', async () => {
     const [from, to] = [await started(), await started()];
     const port = await portOf(to);
