@@ -10,6 +10,9 @@
  * never reads an older one afterwards. So a node writes its own key before it reads the others. Every write includes a
  * unique string, as the store may apply a write that changes nothing to a past state.
  *
+ * A process may be the successor of one that was killed, so it reads the node's key before it first writes it. To see
+ * the newest value, it writes another key before that.
+ *
  * Partitions do not affect services. If the store does not reply in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/schema.ts';
@@ -26,6 +29,7 @@ export function seqKvCounterNode(node: Node): void {
   let total = 0;
   let writes = 0;
   let writing = false;
+  let restored = false;
   let waiting: ((answer: Answer) => void)[] = [];
 
   /** Writes this node's subtotal, after which its reads see the newest state. */
@@ -37,13 +41,28 @@ export function seqKvCounterNode(node: Node): void {
     const served = waiting;
     waiting = [];
     writing = true;
-    writes += 1;
-    store.write(`added:${node.id}`, [total, `${node.incarnation}:${writes}`], (answer) => {
+    const end = (answer: Answer): void => {
       writing = false;
       if (waiting.length > 0) writeNext();
       for (const done of served) done(answer);
+    };
+    const save = (): void => store.write(`added:${node.id}`, [total, uniqueText()], end);
+    if (restored) save();
+    else restore(save, end);
+  };
+  /** Adds the subtotal that earlier processes of this node have stored. */
+  const restore = (then: () => void, fail: (answer: Answer) => void): void => {
+    store.write(`started:${node.id}`, uniqueText(), (written) => {
+      if (!written.ok) return fail(written);
+      store.read(`added:${node.id}`, (answer) => {
+        if (answer.ok) total += parseSubtotal(answer.body['value']);
+        else if (!isMissing(answer)) return fail(answer);
+        restored = true;
+        then();
+      });
     });
   };
+  const uniqueText = (): string => `${node.incarnation}:${++writes}`;
 
   node.on('add', ({ delta }, request) => {
     total += asInteger(delta, 'delta');

@@ -53,6 +53,19 @@ describe('the counter over seq-kv', () => {
       expect(run.totallyAvailable).to.equal(true);
     }
   });
+
+  it('keeps what a node has acknowledged before it was killed', () => {
+    for (const seed of [1, 2, 3, 4, 5]) {
+      const run = runGlomer(glomer('g-counter', 'seq-kv'), {
+        workload: 'g-counter',
+        nodes: 3,
+        nemesis: ['kill'],
+        seed,
+      });
+      expect(run.result, `seed ${seed}`).to.include({ 'valid?': true });
+      expect(additions(run)).to.be.above(0);
+    }
+  });
 });
 
 describe('g-set', () => {
