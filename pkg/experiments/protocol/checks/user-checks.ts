@@ -1,9 +1,10 @@
 /** Runs the invariants, checks, measures and `sometimes` conditions that a user defines for a protocol. */
 import { duration } from '../../../checkers/rounding.ts';
 import { conclude, type Finding, type Outcome } from '../../../checkers/check.ts';
+import { LabError } from '../../../core/errors.ts';
 import type { Json } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { runWithTimeLimit } from '../../../protocol/loop-guard.ts';
+import { findWithTimeLimit, runWithTimeLimit } from '../../../protocol/loop-guard.ts';
 import { ExternalProgram } from '../../../protocol/program.ts';
 import { Realm } from '../../../protocol/realm.ts';
 import { asRecord } from '../../../wire/schema.ts';
@@ -61,15 +62,27 @@ export function userMeasures(history: ProtocolHistory): Readonly<Record<string, 
   );
 }
 
-/** For each condition that should hold in some run of a search: whether it held in this run. */
+/**
+ * For each condition that should hold in some run of a search: whether it held in this run.
+ * @throws {LabError} `ERR_PROTOCOL` if a condition throws or hangs, which must not pass for "never seen".
+ */
 export function userSightings(history: ProtocolHistory): Readonly<Record<string, boolean>> {
   const { plan, honest } = history;
   if (!history.hasBegun) return {};
   const codes = [plan.code, plan.checks].filter((code) => code !== undefined);
   const conditions = codes.flatMap((code) =>
     userFunctionsOf(code).sometimes.map(([name, isSeen]) => {
-      const found = Realm.of(code).run(CHECK_CONTEXT, () => isSeen(runOf(history)));
-      return [name, found === true] as const;
+      const realm = Realm.of(code);
+      const run = runOf(history);
+      try {
+        const found = realm.run(CHECK_CONTEXT, () => runWithTimeLimit(() => isSeen(run)));
+        return [name, found === true] as const;
+      } catch (error) {
+        const { text, where } = realm.describe(error);
+        const place = where === undefined ? '' : `${where}: `;
+        const message = `${place}the condition "${name}" in sometimes threw an error: ${text}`;
+        throw new LabError('ERR_PROTOCOL', message, { cause: error });
+      }
     }),
   );
   return {
@@ -91,7 +104,10 @@ export function checkNames(code: string): readonly string[] {
   return [...invariants, ...checks].map(([name]) => name);
 }
 
-/** Describes the first invariant that these states violate; undefined if all invariants hold. */
+/**
+ * Describes the first invariant that these states violate; undefined if all invariants hold.
+ * It has no time limit: one for each state would make an exploration three times as slow.
+ */
 export function brokenInvariant(
   code: string,
   nodes: readonly { readonly id: NodeId; readonly state: Json }[],
@@ -182,15 +198,10 @@ function checkInvariant(
     detail: describe(first),
     moment: { at: first.fact.at, node: first.fact.node },
   });
-  for (const fact of states) {
+  const judge = (fact: StateFact): Outcome | undefined => {
     nodes.set(fact.node, { id: fact.node, state: guardFields(fact.state, history.plan.watch) });
-    let text: string | undefined;
-    try {
-      const found = holds({ at: fact.at, inputs, nodes: [...nodes.values()] });
-      [text] = violationsIn(found, bareFalseText(name));
-    } catch (error) {
-      return checkErrorOutcome(error, realm);
-    }
+    const found = holds({ at: fact.at, inputs, nodes: [...nodes.values()] });
+    const [text] = violationsIn(found, bareFalseText(name));
     if (violation !== undefined) {
       const error = history.clockErrorMs(violation.fact.node, fact.node, fact.at);
       // The violation persists, or it lasted longer than the clock error.
@@ -203,6 +214,13 @@ function checkInvariant(
       violation = undefined;
     }
     if (text !== undefined) violation = { fact, text };
+    return undefined;
+  };
+  try {
+    const outcome = findWithTimeLimit(states, judge);
+    if (outcome !== undefined) return outcome;
+  } catch (error) {
+    return checkErrorOutcome(error, realm);
   }
   if (violation !== undefined) return failed(violation);
   if (states.length === 0) return { verdict: 'unknown', detail: 'No node had a state to look at.' };
