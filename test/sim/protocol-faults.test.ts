@@ -32,9 +32,9 @@ const lying = (file: string): object => ({
 
 describe('a liar of the user', () => {
   const simulate = protocolRunner();
-  const withLiar = (liar: string) =>
+  const withLiar = (liar: string, protocol: object = {}) =>
     simulate(GENERALS, {
-      protocol: { f: 1, checks: './same.mjs' },
+      protocol: { f: 1, checks: './same.mjs', ...protocol },
       nodes: { count: 4 },
       faults: lying('liar.mjs'),
       files: { 'liar.mjs': liar, 'same.mjs': SAME },
@@ -54,6 +54,27 @@ describe('a liar of the user', () => {
     };`);
     expect(saidBy(result, 'same')).to.match(/^pass/);
     expect(result.faults[0]?.lies).to.equal(0);
+  });
+
+  for (const [what, args, ...tells] of [
+    ['to a node that is no neighbour', `1, 'n3', message`, 'node.sendLater', 'n3', 'n2'],
+    ['to itself', '1, node.self, message', 'node.sendLater', 'n2'],
+    ['after a delay that is no number', 'undefined, to, message', 'node.sendLater', 'undefined'],
+    ['what no link would carry', `1, to, 'x'.repeat(20e6)`, 'network.frameBytesMax'],
+  ] as const) {
+    it(`cannot send later ${what}`, async () => {
+      const liar = `export default { send: (node, message, to) => node.sendLater(${args}) };`;
+      const said = saidBy(await withLiar(liar, { topology: 'line' }), 'no-errors');
+      expect(said).to.match(/^fail/);
+      expectTold(said, 'liar.mjs:1', ...tells);
+    });
+  }
+
+  it('sends at once what is overdue', async () => {
+    const result = await withLiar(`export default {
+      send: (node, message, to) => node.sendLater(-5, to, message),
+    };`);
+    expect(result.nodes[1]?.decision).to.equal('attack');
   });
 
   it('is told of its own mistakes, with their place', async () => {
