@@ -6,6 +6,18 @@ import type { PlannedRequest, ProtocolPlan } from './plan.ts';
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
 const TIMER_PREFIX = 'request#';
+/** Replaces `TIMER_PREFIX` in the name of a user's timer. No request has such a timer, as ids are numbers. */
+const ESCAPED_PREFIX = `${TIMER_PREFIX}#`;
+
+/** The timer for a name that a user chose, which must not be taken for that of a request. */
+export function escapeTimerName(name: string): string {
+  return name.startsWith(TIMER_PREFIX) ? name.replace(TIMER_PREFIX, ESCAPED_PREFIX) : name;
+}
+
+/** The name that the user gave a timer. */
+export function unescapeTimerName(timer: string): string {
+  return timer.startsWith(ESCAPED_PREFIX) ? timer.replace(ESCAPED_PREFIX, TIMER_PREFIX) : timer;
+}
 
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
@@ -22,7 +34,7 @@ export class Clients {
   }
 
   static isRequestTimer(timer: string): boolean {
-    return timer.startsWith(TIMER_PREFIX);
+    return timer.startsWith(TIMER_PREFIX) && !timer.startsWith(ESCAPED_PREFIX);
   }
 
   /**
