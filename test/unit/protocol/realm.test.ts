@@ -1,0 +1,28 @@
+/** A rejection in user code must fail only that protocol, so its promises have to be told from those of the lab. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { Realm } from '../../../pkg/protocol/realm.ts';
+
+const CODE = 'exports.default = Promise.resolve();';
+
+describe('a realm', () => {
+  it('owns its promises when it is fresh', () => {
+    expect(Realm.owns(Realm.fresh(CODE).load())).to.equal(true);
+  });
+
+  it('owns its promises when it is no longer shared', () => {
+    const realm = Realm.of(CODE);
+    for (let i = 0; i < 20; i++) Realm.of(`${CODE} // ${i}`);
+    expect(Realm.of(CODE)).to.not.equal(realm);
+    expect(Realm.owns(realm.load())).to.equal(true);
+  });
+
+  it('owns the promises of a subclass', () => {
+    const code = 'exports.default = (class extends Promise {}).resolve();';
+    expect(Realm.owns(Realm.of(code).load())).to.equal(true);
+  });
+
+  it('owns no promise of the lab', () => {
+    expect(Realm.owns(Promise.resolve())).to.equal(false);
+  });
+});
