@@ -66,10 +66,16 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   }
   if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
   const losses = [
-    ...(lost === 0 ? [] : [`${lost} disappeared after clients had read them`]),
-    ...(neverRead === 0 ? [] : [`${neverRead} were never read`]),
+    ...(lost === 0
+      ? []
+      : [`${lost} disappeared after clients had read ${lost === 1 ? 'it' : 'them'}`]),
+    ...(neverRead === 0 ? [] : [neverReadText(neverRead)]),
   ];
   return `Of ${values}, ${losses.join(', and ')}`;
+}
+
+function neverReadText(values: number): string {
+  return `${values} ${values === 1 ? 'was' : 'were'} never read`;
 }
 
 /** The summary lines: Maelstrom's statistics in words. */
@@ -87,7 +93,7 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
         ? 'No value reached all nodes.'
         : `Time until all nodes had a value, by quantile: ${quantiles.join(', ')}`,
     ],
-    ['lost', `${count(lost, 'value')} disappeared, ${neverRead} were never read.`],
+    ['lost', `${count(lost, 'value')} disappeared, ${neverReadText(neverRead)}.`],
   ] as const;
   return lines.flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
 }

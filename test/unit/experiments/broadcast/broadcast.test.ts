@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { broadcastProgress, broadcastOutcome } from '../../../../pkg/experiments/broadcast/view.ts';
+import {
+  broadcastProgress,
+  broadcastOutcome,
+  broadcastView,
+} from '../../../../pkg/experiments/broadcast/view.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { BroadcastMonitor } from '../../../../pkg/experiments/broadcast/run-monitor.ts';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
@@ -149,6 +153,16 @@ describe('the file of broadcast', () => {
 });
 
 describe('the view of broadcast', () => {
+  it('speaks of one value in the singular', async () => {
+    const { result } = await simulateBroadcast(SMALL);
+    const measures = { ...result.measures, lost: 1, neverRead: 1 };
+    const failed = { ...result, checks: [], measures };
+    expect(broadcastOutcome(failed, Infinity).join('\n')).to.match(/\b1 was\b/);
+    expect(broadcastView.summary(failed))
+      .to.match(/\b1 was\b/)
+      .and.not.match(/\bthem\b/);
+  });
+
   it('shows the setup, the progress and the statistics', async () => {
     const config = broadcastConfig(SMALL);
     const lines = broadcastProgress(config, 1);
