@@ -73,8 +73,9 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   }
 
   protected override onRoundStart(): void {
-    this.#messagesByStep.delete(this.#step - 1);
+    // The step depends on the phase: only now is the step before it the vote of the last round.
     this.#phase = 0;
+    this.#messagesByStep.delete(this.#step - 1);
   }
 
   protected override sendValue(now: Millis): void {
