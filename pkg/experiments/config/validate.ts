@@ -51,7 +51,7 @@ export function validate(data: unknown): Validated {
   }
   const problems = problemsOf(parsed.error.issues, data);
   const broken = problems.map(({ path }) => path.slice(0, path[0] === 'nodes' ? 1 : 2).join('.'));
-  const repaired = experimentSchema.safeParse(withStandIns(data, broken));
+  const repaired = experimentSchema.safeParse(withPlaceholders(data, broken));
   if (!repaired.success) return { problems };
   return { problems: [...problems, ...checkConfig(repaired.data, broken)] };
 }
@@ -122,19 +122,19 @@ export function combinationText({ values }: Pick<Combination, 'values'>): string
 }
 
 /** A copy without the broken fields, completed so that the schema accepts it. */
-function withStandIns(data: UnknownRecord, broken: readonly FieldName[]): UnknownRecord {
+function withPlaceholders(data: UnknownRecord, broken: readonly FieldName[]): UnknownRecord {
   const copy: UnknownRecord = Object.fromEntries(
     Object.entries(data)
       .filter(([key]) => !broken.includes(key))
       .map(([key, section]) => [key, isRecord(section) ? without(section, key, broken) : section]),
   );
   const kind = KIND_LIST.find(([name]) => name === copy['experiment'])?.[1] ?? KINDS.agreement;
-  // No rule sees the stand-ins, because rules that read a broken field are skipped.
-  const completed = Object.entries(kind.placeholders).map(([name, standIn]) => {
+  // No rule sees the placeholders, because rules that read a broken field are skipped.
+  const completed = Object.entries(kind.placeholders).map(([name, placeholder]) => {
     const section = copy[name];
-    // `nodes` may be a list, so it cannot be merged with its stand-in.
-    if (name === 'nodes') return [name, section ?? standIn];
-    return [name, { ...standIn, ...(isRecord(section) ? section : {}) }];
+    // `nodes` may be a list, so it cannot be merged with its placeholder.
+    if (name === 'nodes') return [name, section ?? placeholder];
+    return [name, { ...placeholder, ...(isRecord(section) ? section : {}) }];
   });
   return { ...copy, ...Object.fromEntries(completed) };
 }
