@@ -149,6 +149,16 @@ export function toNumber(value: Rational): number {
   return Number(roundedQuotient(n, d)) * 2 ** unit;
 }
 
+/** The square root of a fraction that is not negative, even if the fraction itself is too small or large for a double. */
+export function squareRoot(value: Rational): number {
+  if (value.n === 0n) return 0;
+  const half = floorLog2(value) >> 1;
+  const shift = BigInt(2 * Math.abs(half));
+  const scaled =
+    half < 0 ? { n: value.n << shift, d: value.d } : { n: value.n, d: value.d << shift };
+  return Math.sqrt(toNumber(scaled)) * 2 ** half;
+}
+
 /** floor(log2(value)) of a positive fraction, exactly. */
 function floorLog2({ n, d }: Rational): number {
   const guess = bitLength(n) - bitLength(d);

@@ -3,11 +3,13 @@ import type { NodeId } from '../core/ids.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 import { count, names } from './wording.ts';
+import { type Outcome, notChecked } from './check.ts';
 
 /** `n3 and n5 crashed, n6 crashed and was restarted, and n7 lied` */
 export function failuresText(
   { nodes }: RunHistory<ProcessHistory>,
   liars: readonly NodeId[],
+  lie: 'lied' | 'omitted messages' = 'lied',
 ): string {
   const all = [...nodes.values()];
   const idsOf = (some: typeof all): readonly NodeId[] => some.map(({ id }) => id);
@@ -18,7 +20,7 @@ export function failuresText(
     ...(restarted.length === 0
       ? []
       : [`${names(restarted)} crashed and ${restarted.length === 1 ? 'was' : 'were'} restarted`]),
-    ...(liars.length === 0 ? [] : [`${names(liars)} lied`]),
+    ...(liars.length === 0 ? [] : [`${names(liars)} ${lie}`]),
   ];
   const last = clauses.pop();
   if (last === undefined) return 'No node failed';
@@ -33,4 +35,9 @@ export function toleratedText(f: number, isProven = true): string {
   if (!isProven) return `the algorithm is set to tolerate ${count(f, 'faulty node')}`;
   if (f === 0) return 'no faulty node is tolerated';
   return `${count(f, 'faulty node')} ${f === 1 ? 'is' : 'are'} tolerated`;
+}
+
+/** The outcome of a budget of faults that the experiment exceeds on purpose. */
+export function exceededBudget(tally: string): Outcome {
+  return notChecked(`the experiment exceeds its budget on purpose. ${tally}`);
 }

@@ -4,8 +4,9 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import { countOf } from './record-fields.ts';
-import type { CountsFact, ProcessHistory } from './process-history.ts';
+import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
+import type { Counts } from '../trace/facts.ts';
 
 /** The `traffic` object of a result. */
 export interface TrafficTotals {
@@ -102,7 +103,7 @@ function pairsOf(nodes: readonly ProcessHistory[]): PairTraffic[] {
   const indices = new Map<string, number>(nodes.map(({ id }, index) => [id, index]));
   const receivers = nodes.map(() => new Set<number>());
   for (const [index, { counts }] of nodes.entries()) {
-    for (const [id, [sent, dropped, received]] of counts.at(-1)?.peers ?? []) {
+    for (const [id, [sent, dropped, received]] of Object.entries(counts.at(-1)?.peers ?? {})) {
       const other = indices.get(id);
       if (other === undefined) continue;
       if (sent > 0 || dropped > 0) receivers[index]?.add(other);
@@ -117,7 +118,7 @@ function pairsOf(nodes: readonly ProcessHistory[]): PairTraffic[] {
   );
 }
 
-function sumOfCounts(nodes: readonly ProcessHistory[], name: NumericKey<CountsFact>): number {
+function sumOfCounts(nodes: readonly ProcessHistory[], name: NumericKey<Counts>): number {
   return nodes.reduce((sum, { counts }) => sum + (counts.at(-1)?.[name] ?? 0), 0);
 }
 
@@ -127,19 +128,22 @@ export function missingCountOf({ sent, dropped, received }: PairTraffic): number
 }
 
 function pairOf(from: ProcessHistory, to: ProcessHistory): PairTraffic {
-  const [, , received] = to.counts.at(-1)?.peers.get(from.id) ?? [0, 0, 0];
-  const [sent, dropped] = from.uncounted
-    ? [received, 0]
-    : (from.counts.at(-1)?.peers.get(to.id) ?? [0, 0, 0]);
+  const [, , received] = countsWith(to, from.id);
+  const [sent, dropped] = from.uncounted ? [received, 0] : countsWith(from, to.id);
   const withDead = from.dead || to.dead || from.restarts > 0 || to.restarts > 0;
   const severed = from.severed.has(to.id) || to.severed.has(from.id);
   return { from: from.id, to: to.id, sent, dropped, received, withDead, severed };
 }
 
+function countsWith({ counts }: ProcessHistory, peer: NodeId): Counts['peers'][string] {
+  const peers = counts.at(-1)?.peers ?? {};
+  return (Object.hasOwn(peers, peer) ? peers[peer] : undefined) ?? [0, 0, 0];
+}
+
 function sentByKind(nodes: readonly ProcessHistory[]): Record<string, number> {
   const kinds = new Map<string, number>();
   for (const { counts } of nodes) {
-    for (const [kind, number] of counts.at(-1)?.byKind ?? []) {
+    for (const [kind, number] of Object.entries(counts.at(-1)?.byKind ?? {})) {
       kinds.set(kind, (kinds.get(kind) ?? 0) + number);
     }
   }

@@ -72,3 +72,13 @@ export function names(ids: readonly NodeId[]): string {
   }
   return ids.length === 1 ? last : `${ids.slice(0, -1).join(', ')} and ${last}`;
 }
+
+/** `theory guarantees 5 ms`, unless the run is outside the model for which that is proven. */
+export function limitText(
+  { outsideModel }: { readonly outsideModel?: string | undefined },
+  limit: string,
+): string {
+  return outsideModel === undefined
+    ? `theory guarantees ${limit}`
+    : `inside the model, the limit is ${limit}`;
+}

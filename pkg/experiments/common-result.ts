@@ -94,8 +94,8 @@ export interface FaultResult {
 }
 
 /** The scheduled faults that began, one entry per affected node. */
-export function scheduledFaults({ scheduled }: RunHistory<ProcessHistory>): readonly FaultResult[] {
-  return scheduled.flatMap(({ kind, nodes, at }) =>
-    nodes.map((node): FaultResult => ({ kind, node, atMs: at })),
+export function scheduledFaults({ timeline }: RunHistory<ProcessHistory>): readonly FaultResult[] {
+  return timeline.scheduled.flatMap(({ action: { kind }, nodes, from }) =>
+    nodes.map((node): FaultResult => ({ kind, node, atMs: from })),
   );
 }

@@ -5,12 +5,13 @@
 
 import { type Millis, type NodeId, millis } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
-import type { Fact } from '../core/process.ts';
 import type { TraceRecord } from '../trace/record.ts';
+import type { AgreementFact } from '../agreement/facts.ts';
+import type { GossipFact } from '../gossip/facts.ts';
 
 /** A command for the processes of all nodes, with the fact that records it in the trace. */
 export interface MonitorCommand {
-  readonly fact: Fact;
+  readonly fact: AgreementFact<'stop'> | GossipFact<'conclude'>;
   readonly command: string;
   readonly args: Json;
 }

@@ -1,7 +1,8 @@
 /** Collects the effects of one step from the parts of membership, and tracks when their timers are due. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
-import type { Effect, Fact } from '../core/process.ts';
+import type { Effect } from '../core/process.ts';
 import type { MembershipMessage } from './message.ts';
+import type { MembershipFact } from './facts.ts';
 
 export class MembershipEffects {
   #list: Effect<MembershipMessage>[] = [];
@@ -29,7 +30,7 @@ export class MembershipEffects {
     this.#list.push({ kind: 'send', to, body });
   }
 
-  emit(fact: Fact): void {
+  emit(fact: MembershipFact): void {
     this.#list.push({ kind: 'emit', fact });
   }
 

@@ -7,6 +7,7 @@ import type { JsonObject } from '../core/json.ts';
 import type { Effect, Event, Process } from '../core/process.ts';
 import { eventText } from './handler-process.ts';
 import type { UserMessage } from './plan.ts';
+import type { UserCodeFact } from './facts.ts';
 
 export class DeterminismCheck implements Process<UserMessage> {
   readonly #first: Process<UserMessage>;
@@ -33,7 +34,12 @@ export class DeterminismCheck implements Process<UserMessage> {
     if (at === undefined) return effects;
     this.#isOver = true;
     const [one = 'nothing', other = 'nothing'] = [once[at], again[at]];
-    const fact = { kind: 'differs', on: eventText(event), once: one, again: other };
+    const fact = {
+      kind: 'differs',
+      on: eventText(event),
+      once: one,
+      again: other,
+    } satisfies UserCodeFact;
     return [...effects, { kind: 'emit', fact }];
   }
 

@@ -23,6 +23,7 @@ export class SimNode<M> implements Transport<M>, Clock {
   #state: 'running' | 'paused' | 'dead' = 'running';
   /** The events that happened while the machine was paused. */
   #waiting: Task[] | undefined;
+  #onHold: (() => void) | undefined;
 
   constructor(id: NodeId, network: SimNetwork<M>, drift: ClockDrift) {
     this.id = id;
@@ -32,6 +33,11 @@ export class SimNode<M> implements Transport<M>, Clock {
 
   get dead(): boolean {
     return this.#state === 'dead';
+  }
+
+  /** Whether the machine is paused, and events wait for it. */
+  get holdsEvents(): boolean {
+    return (this.#waiting?.length ?? 0) > 0;
   }
 
   now(): Millis {
@@ -84,8 +90,13 @@ export class SimNode<M> implements Transport<M>, Clock {
     this.#waiting = undefined;
   }
 
-  /** Pauses the machine until `resume`. */
-  suspend(): void {
+  /**
+   * Pauses the machine until `resume`.
+   * @param onHold Called whenever an event has to wait.
+   */
+  suspend(onHold?: () => void): void {
+    this.#onHold = onHold ?? this.#onHold;
+    if (this.holdsEvents) onHold?.();
     if (this.#state === 'running') this.#state = 'paused';
   }
 
@@ -97,7 +108,9 @@ export class SimNode<M> implements Transport<M>, Clock {
 
   /** Stores a task until the machine is resumed. */
   #defer(task: Task): void {
-    if (this.#state === 'paused') (this.#waiting ??= []).push(task);
+    if (this.#state !== 'paused') return;
+    (this.#waiting ??= []).push(task);
+    this.#onHold?.();
   }
 
   #catchUp(): void {

@@ -2,9 +2,12 @@
  * Reconstructs the messages of a run by matching the records `send`, `drop` and `receive` (`trace.level: full`).
  * Records are read one by one, and only messages in flight are kept.
  */
-import { isNodeId, type NodeId } from '../core/ids.ts';
+import type { NodeId } from '../core/ids.ts';
 import { isRecord, type JsonObject } from '../core/json.ts';
-import type { TraceRecord } from './record.ts';
+import { type TraceRecord, recordFilter } from './record.ts';
+import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
+import { Timeline } from './timeline.ts';
+import { WHOLE_RUN } from './spans.ts';
 
 /** `lost`: its sender or receiver died, or had a link closed. `open`: in flight when the run ended. */
 type Fate = 'received' | 'dropped' | 'lost' | 'open';
@@ -34,8 +37,9 @@ export class MessageReader {
   readonly #inFlight = new UnmatchedCopies<Sent>();
   /** Receipts that were recorded before their send, because the clocks of two processes differ a little. */
   readonly #earlyReceipts = new UnmatchedCopies<Receipt>();
-  /** Nodes that died, and both ends of closed links. */
-  readonly #cutOff = new Set<NodeId>();
+  readonly #timeline = new Timeline();
+  /** Both ends of closed links. */
+  readonly #severed = new Set<NodeId>();
 
   /** @param emit Receives each message as soon as its fate is known. */
   constructor(emit: (message: TracedMessage) => void) {
@@ -43,18 +47,21 @@ export class MessageReader {
   }
 
   observe(record: TraceRecord): void {
-    const { kind, node, at, id, peer, to } = record;
-    if (kind === 'gone' && isNodeId(id)) this.#cutOff.add(id);
-    if (kind === 'severed' && isNodeId(peer)) this.#cutOff.add(peer).add(node);
+    const { node, at } = record;
+    this.#timeline.observe(record);
+    const own = record.kind === 'severed' ? HOST_FACTS.read(record) : undefined;
+    if (own?.kind === 'severed') this.#severed.add(own.peer).add(node);
+    const fact = MESSAGE_FACTS.read(record);
+    if (fact === undefined) return;
     const body = bodyOf(record);
     for (const copy of copiesSent(record)) this.#send({ ...copy, sentMs: at, body });
     const received = copyReceived(record);
     if (received !== undefined) {
-      const fate = record['over'] === true ? 'open' : 'received';
+      const fate = fact.kind === 'receive' && fact.over === true ? 'open' : 'received';
       this.#receive(received, body, { receivedMs: at, fate });
     }
-    if (kind === 'drop' && isNodeId(to)) {
-      const copy = { from: node, to, id: undefined };
+    if (fact.kind === 'drop') {
+      const copy = { from: node, to: fact.to, id: undefined };
       this.#emit({ ...copy, sentMs: at, receivedMs: null, fate: 'dropped', body });
     }
   }
@@ -68,7 +75,9 @@ export class MessageReader {
   /** Emits the messages that never arrived. Call it at the end of the trace. */
   end(): void {
     for (const sent of this.#inFlight) {
-      const isLost = this.#cutOff.has(sent.from) || this.#cutOff.has(sent.to);
+      const isLost = [sent.from, sent.to].some(
+        (id) => this.#severed.has(id) || this.#timeline.wasDead(id, WHOLE_RUN),
+      );
       this.#emit({ ...sent, receivedMs: null, fate: isLost ? 'lost' : 'open' });
     }
   }
@@ -87,17 +96,23 @@ export class MessageReader {
 }
 
 /** The copies that a `send` record stands for; none for other records. */
-export function copiesSent({ kind, node, to, id, copies }: TraceRecord): readonly Copy[] {
-  if (kind !== 'send' || !isNodeId(to)) return [];
-  if (typeof id !== 'number') return [{ from: node, to, id: undefined }];
-  const length = typeof copies === 'number' ? copies : 1;
-  return Array.from({ length }, (_, index) => ({ from: node, to, id: id + index }));
+export function copiesSent(record: TraceRecord): readonly Copy[] {
+  const fact = record.kind === 'send' ? MESSAGE_FACTS.read(record) : undefined;
+  if (fact?.kind !== 'send') return [];
+  const { to, id, copies: length = 1 } = fact;
+  if (id === undefined) return [{ from: record.node, to, id }];
+  return Array.from({ length }, (_, index) => ({ from: record.node, to, id: id + index }));
 }
 
 /** The copy that a `receive` record stands for; undefined for other records. */
-export function copyReceived({ kind, node, from, id }: TraceRecord): Copy | undefined {
-  if (kind !== 'receive' || !isNodeId(from)) return undefined;
-  return { from, to: node, id: typeof id === 'number' ? id : undefined };
+export function copyReceived(record: TraceRecord): Copy | undefined {
+  const fact = record.kind === 'receive' ? MESSAGE_FACTS.read(record) : undefined;
+  return fact?.kind === 'receive' ? { from: fact.from, to: record.node, id: fact.id } : undefined;
+}
+
+/** The trace without its message records, which checks do not read. */
+export function withoutMessages(records: readonly TraceRecord[]): readonly TraceRecord[] {
+  return records.flatMap(recordFilter(({ kind }) => MESSAGE_FACTS.has(kind)));
 }
 
 /** Stores an item for each copy whose matching `send` or `receive` record has not been read yet. */

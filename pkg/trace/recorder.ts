@@ -1,14 +1,15 @@
 /** Turns one node's facts into trace records: adds the node, a sequence number and the time. */
 import type { NodeId } from '../core/ids.ts';
-import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from './record.ts';
+import type { Fact } from '../core/process.ts';
 
 /** Rounds a time to the microsecond, the precision of the trace. */
 export function recordedMs(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }
 
-export class Recorder {
+/** @typeParam F The facts that the node may record. */
+export class Recorder<F extends Fact = Fact> {
   readonly #node: NodeId;
   readonly #now: () => number;
   readonly #sink: (record: TraceRecord) => void;
@@ -28,7 +29,7 @@ export class Recorder {
   }
 
   /** Records one fact. Times never run backwards. */
-  record(fact: JsonObject & { readonly kind: string }): void {
+  record(fact: F): void {
     this.#last = Math.max(this.#last, recordedMs(this.#now()));
     this.#sink({ node: this.#node, seq: this.#seq, at: this.#last, ...fact });
     this.#seq += 1;

@@ -1,11 +1,13 @@
 /**
  * `npm run random -- --runs 2000`: draws experiments of all kinds, runs each as a user would, and counts what
  * went wrong: violations where theory promises none, runs that do not end, processes that are left behind,
- * and simulated runs that are not repeated byte for byte from their folder. Exit code 1 if there was any.
+ * and simulated runs that are not repeated byte for byte from their folder. In the simulator it also tests the
+ * relations of `relations.ts` on as many small experiments. Exit code 1 if anything went wrong.
  *
  *   --engine tcp|sim    what carries them (default: sim)
  *   --first 1           the first seed; each kind takes the next ones in turn
  *   --kind averaging    only this kind
+ *   --relations         only the relations
  *   --lanes 2           so many at a time; over TCP they mostly wait, so more fit beside each other
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -14,6 +16,8 @@ import { parseArgs } from 'node:util';
 import { TOP } from '../support/repository.ts';
 import { drawExperiment, kindsOn, type Kind } from './draw.ts';
 import { runDrawn, type Ran } from './run-drawn.ts';
+import { testRelations } from './relations.ts';
+import { drawSmallExperiment, SMALL_KINDS } from './small-experiments.ts';
 
 const { values } = parseArgs({
   options: {
@@ -21,12 +25,15 @@ const { values } = parseArgs({
     engine: { type: 'string', default: 'sim' },
     first: { type: 'string', default: '1' },
     kind: { type: 'string' },
+    relations: { type: 'boolean', default: false },
     lanes: { type: 'string', default: '2' },
   },
 });
 const engine = values.engine === 'tcp' ? 'tcp' : 'sim';
 const kinds = kindsOn(engine).filter((kind) => values.kind === undefined || kind === values.kind);
-if (kinds.length === 0) {
+const smallKinds =
+  engine === 'sim' ? SMALL_KINDS.filter((kind) => (values.kind ?? kind) === kind) : [];
+if (kinds.length + smallKinds.length === 0) {
   throw new Error(`--kind ${values.kind}: ${engine} carries ${kindsOn(engine).join(', ')}`);
 }
 const first = Number(values.first);
@@ -64,8 +71,34 @@ function commented({ faults: found }: Ran, fields: object): string {
   return `${comment}${JSON.stringify(fields, undefined, 2)}\n`;
 }
 
-await Promise.all(Array.from({ length: Number(values.lanes) }, lane));
-for (const [kind, of] of counts) {
+async function countRelations(): Promise<void> {
+  const tally = new Map<string, { held: number; broken: number }>();
+  for (let index = 0; index < Number(values.runs); index++) {
+    const kind = smallKinds[index % smallKinds.length] ?? 'agreement';
+    const seed = first + Math.floor(index / smallKinds.length);
+    const fields = drawSmallExperiment(kind, seed);
+    await testRelations(fields, (relation, holds, seen) => {
+      const row = tally.get(relation) ?? { held: 0, broken: 0 };
+      tally.set(relation, row);
+      row[holds ? 'held' : 'broken'] += 1;
+      if (holds) return;
+      faults += 1;
+      const file = join(folder, `${kind}-small-${seed}.yaml`);
+      writeFileSync(file, JSON.stringify(fields, undefined, 2));
+      process.stdout.write(`${file}\n    ${relation}: ${JSON.stringify(seen).slice(0, 800)}\n`);
+    });
+  }
+  for (const [relation, { held, broken }] of [...tally].toSorted(([a], [b]) =>
+    a.localeCompare(b),
+  )) {
+    process.stdout.write(`${relation.padEnd(50)}${held} held, ${broken} broken\n`);
+  }
+}
+
+if (smallKinds.length > 0) await countRelations();
+const lanes = values.relations || kinds.length === 0 ? 0 : Number(values.lanes);
+await Promise.all(Array.from({ length: lanes }, lane));
+for (const [kind, of] of lanes === 0 ? [] : counts) {
   const texts = [...of]
     .toSorted(([a], [b]) => a.localeCompare(b))
     .map(([what, times]) => `${times} ${what}`);

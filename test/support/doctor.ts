@@ -67,7 +67,8 @@ function indexOf(trace: Trace, match: Match): number {
   return index;
 }
 
-function renumber(trace: Trace): TraceRecord[] {
+/** Closes the gaps in the numbers of the records. */
+export function renumber(trace: Trace): TraceRecord[] {
   const next = new Map<string, number>();
   return trace.map((record) => {
     const seq = next.get(record.node) ?? 0;

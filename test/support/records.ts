@@ -23,3 +23,21 @@ export class Trace {
     return this;
   }
 }
+
+/** A complete action of this kind, as a `fault` record has it. */
+export function actionOf(kind: string): JsonObject {
+  const sizes: Readonly<Record<string, JsonObject>> = {
+    partition: { direction: 'both' },
+    cut: { edges: [['n1', 'n2']], seed: 1 },
+    loss: { share: 1 },
+    duplicate: { share: 1 },
+    reorder: { share: 1 },
+    delay: { ms: 100 },
+  };
+  return { kind, ...sizes[kind] };
+}
+
+/** The fields of an `average` record of a node that has exchanged nothing. */
+export function averageOf(cycle: number, value: number): JsonObject {
+  return { cycle, value, mass: value, weight: 1, sentMass: 0, receivedMass: 0 };
+}

@@ -23,6 +23,7 @@ import { roundTime, type ClocksPlan } from './plan.ts';
 import { invariant } from '../../core/errors.ts';
 import { reduce } from '../multiset.ts';
 import { tryParse, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
+import type { ClockFact } from '../facts.ts';
 
 /** The first timer fires when the clock shows T^r, the second when the wait W is over. */
 const [ROUND_TIMER, ADJUST_TIMER] = ['round', 'adjust'];
@@ -64,7 +65,7 @@ export class ClockNode implements Process<ClockMessage> {
   }
 
   #start(now: Millis): void {
-    this.#emit('clock', now);
+    this.#emit({ kind: 'clock', ...this.#readings(now) });
     this.#awaitRound(now);
   }
 
@@ -75,7 +76,7 @@ export class ClockNode implements Process<ClockMessage> {
 
   #beginRound(now: Millis): void {
     const round = this.#round;
-    this.#emit('round', now, { round });
+    this.#emit({ kind: 'round', ...this.#readings(now), round });
     if (round === this.#plan.rounds) return;
     for (const to of this.#peers) {
       this.#effects.push({ kind: 'send', to, body: { kind: 'tick', round } });
@@ -90,7 +91,7 @@ export class ClockNode implements Process<ClockMessage> {
       this.#plan.f,
     );
     this.#correction += by;
-    this.#emit('adjust', now, { round: this.#round, by, heard });
+    this.#emit({ kind: 'adjust', ...this.#readings(now), round: this.#round, by, heard });
     this.#round += 1;
     this.#arrivals.open(this.#round);
     this.#awaitRound(now);
@@ -108,9 +109,12 @@ export class ClockNode implements Process<ClockMessage> {
     });
   }
 
-  #emit(kind: string, now: Millis, fields: JsonObject = {}): void {
-    const readings = { local: now, value: now + this.#correction };
-    this.#effects.push({ kind: 'emit', fact: { kind, ...readings, ...fields } });
+  #readings(now: Millis): Pick<ClockFact, 'local' | 'value'> {
+    return { local: now, value: now + this.#correction };
+  }
+
+  #emit(fact: ClockFact): void {
+    this.#effects.push({ kind: 'emit', fact });
   }
 
   #setTimer(timer: string, ms: number): void {

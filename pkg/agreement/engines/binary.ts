@@ -18,6 +18,7 @@ import { tryParse, messages, type TypeOf } from '../../wire/schema.ts';
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from './round-engine.ts';
 import { valueOfRound } from './value-message.ts';
+import type { AgreementFact } from '../facts.ts';
 
 /** ECHO: the sender's value in `round`, or one that t + 1 nodes have echoed. ECHO2: n - t nodes have echoed it. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
@@ -75,7 +76,7 @@ export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
       const own = this.history[round];
       // The fact `round` already contains the node's own value.
       if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, voted)) {
-        this.addEffect({ kind: 'emit', fact: { kind, round, value } });
+        this.addEffect({ kind: 'emit', fact: { kind, round, value } satisfies AgreementFact });
       }
       this.sendTo(this.peers, Object.freeze({ kind, round, value }));
     }

@@ -32,6 +32,7 @@ import {
 } from './delphi-grid.ts';
 import { EchoRound, type EchoVote } from './binary.ts';
 import { aValue } from './value-message.ts';
+import type { AgreementFact } from '../facts.ts';
 
 /** More checkpoints than honest nodes ever name in one message. */
 const CHECKPOINTS_MAX = 100_000;
@@ -102,10 +103,12 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     const weights = this.#roundState(this.round).outcome;
     if (weights === undefined) return undefined;
     this.#weights = weights;
-    const listed = [...weights].map(([checkpoint, weight]): Json => [checkpoint, toText(weight)]);
+    const listed = [...weights].map(
+      ([checkpoint, weight]) => [checkpoint, toText(weight)] as const,
+    );
     this.addEffect({
       kind: 'emit',
-      fact: { kind: 'weights', round: this.round + 1, weights: listed },
+      fact: { kind: 'weights', round: this.round + 1, weights: listed } satisfies AgreementFact,
     });
     const output = this.#grid.output(weights);
     return [[this.self, output === undefined ? own : nearestValue(this.arithmetic, output)]];

@@ -28,6 +28,7 @@ import {
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundEngine, type EngineOptions } from './round-engine.ts';
 import { aValue, valueOfRound } from './value-message.ts';
+import type { AgreementFact } from '../facts.ts';
 
 /** A node, and the value that the sender attributes to it. */
 const quote = pair(asNodeId, aValue);
@@ -126,7 +127,10 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     const bySender = this.#messagesOf(this.#step);
     const from = this.peers.filter((peer) => !bySender.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.addEffect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
+    this.addEffect({
+      kind: 'emit',
+      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
+    });
     for (const peer of from) this.#silent.add(peer);
   }
 
@@ -220,7 +224,10 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
       if (value !== undefined && count > this.setting.f) heard.push([id, value]);
       if (count < this.#quorum && !this.#caught.has(id)) {
         this.#caught.add(id);
-        this.addEffect({ kind: 'emit', fact: { kind: 'caught', round: this.round, liar: id } });
+        this.addEffect({
+          kind: 'emit',
+          fact: { kind: 'caught', round: this.round, liar: id } satisfies AgreementFact,
+        });
       }
     }
     return heard;

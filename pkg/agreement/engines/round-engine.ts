@@ -34,6 +34,7 @@ import {
   type AgreementSetting,
 } from '../plan.ts';
 import type { OwnRule } from '../own-rule.ts';
+import type { AgreementFact } from '../facts.ts';
 
 export interface EngineOptions<V> {
   readonly self: NodeId;
@@ -198,7 +199,10 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     }
     this.#lastRound ??= lastRound;
     this.onRoundStart();
-    this.addEffect({ kind: 'emit', fact: { kind: 'resume', round: this.round } });
+    this.addEffect({
+      kind: 'emit',
+      fact: { kind: 'resume', round: this.round } satisfies AgreementFact,
+    });
     if (decidedRound === undefined) {
       this.#decideOrSend(now, () => this.onResume(now));
     } else {
@@ -237,7 +241,7 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       round: this.round,
       value: toJson(value),
       heard: heard.map(([from, v]) => [from, toJson(v)]),
-    };
+    } satisfies AgreementFact;
     this.addEffect({ kind: 'emit', fact });
     this.#decideOrSend(now, () => this.sendValue(now));
   }
@@ -250,7 +254,10 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
       this.onHalt();
     } else if (this.round >= this.plan.maxRounds) {
       this.#stop('exhausted');
-      this.addEffect({ kind: 'emit', fact: { kind: 'exhausted', round: this.round } });
+      this.addEffect({
+        kind: 'emit',
+        fact: { kind: 'exhausted', round: this.round } satisfies AgreementFact,
+      });
     } else {
       send(now);
     }
@@ -266,7 +273,11 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
     if (value === undefined) return;
     this.#stop('decided');
     this.#decidedRound = round;
-    const fact = { kind: 'decide', round, value: this.arithmetic.toJson(value) };
+    const fact = {
+      kind: 'decide',
+      round,
+      value: this.arithmetic.toJson(value),
+    } satisfies AgreementFact;
     this.addEffect({ kind: 'emit', fact });
   }
 
@@ -278,6 +289,6 @@ export abstract class RoundEngine<V, M> implements Explorable<M> {
   #estimateLastRound(values: readonly V[]): void {
     const rounds = estimateRounds(this.arithmetic, this.plan, values);
     this.#lastRound = 1 + rounds;
-    this.addEffect({ kind: 'emit', fact: { kind: 'estimate', rounds } });
+    this.addEffect({ kind: 'emit', fact: { kind: 'estimate', rounds } satisfies AgreementFact });
   }
 }

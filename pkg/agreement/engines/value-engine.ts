@@ -14,6 +14,7 @@ import { RoundEngine, type EngineOptions } from './round-engine.ts';
 import type { ValueMessage } from './value-message.ts';
 import { quorumOf } from '../rules.ts';
 import { ALGORITHMS } from '../algorithms/registry.ts';
+import type { AgreementFact } from '../facts.ts';
 
 export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   protected readonly inbox: Inbox<V>;
@@ -108,13 +109,13 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
   }
 }
 
+const RESEND_TIMER = 'resend';
+
 /**
  * Asynchronous rounds: a round is complete with the first n - f values, including the node's own. Timers are
  * used only if the network may lose messages (`plan.resendMs`): a node that makes no progress then requests the
  * missing values again, which turns a fair-lossy link into a reliable one.
  */
-const RESEND_TIMER = 'resend';
-
 export class AsyncEngine<V> extends ValueEngine<V> {
   protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
     const others = quorumOf(this.setting) - 1;
@@ -154,6 +155,8 @@ export class AsyncEngine<V> extends ValueEngine<V> {
   }
 }
 
+const DEADLINE_TIMER = 'deadline';
+
 /**
  * Synchronous rounds: round r ends when all expected values have arrived, and at the latest at
  * `start + (r + 1) * roundMs`.
@@ -171,8 +174,6 @@ export class AsyncEngine<V> extends ValueEngine<V> {
  *
  * On an incomplete graph a node sends only to its out-neighbours, and waits only for its in-neighbours.
  */
-const DEADLINE_TIMER = 'deadline';
-
 export class SyncEngine<V> extends ValueEngine<V> {
   readonly #silent = new Set<NodeId>();
   #startedAt: Millis | undefined;
@@ -200,7 +201,10 @@ export class SyncEngine<V> extends ValueEngine<V> {
     this.#deadlinePassed = true;
     const from = this.senders.filter((peer) => !this.inbox.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.addEffect({ kind: 'emit', fact: { kind: 'missing', round: this.round, from } });
+    this.addEffect({
+      kind: 'emit',
+      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
+    });
     if (this.plan.resendMs === undefined) for (const peer of from) this.#silent.add(peer);
   }
 

@@ -19,6 +19,7 @@ import { parsePoint, pointToJson, type Point, DIMENSIONS } from './point.ts';
 import { nextPoint } from './rules.ts';
 import { tryParse, list, messages, type TypeOf, asInteger } from '../../wire/schema.ts';
 import { aValue } from '../engines/value-message.ts';
+import type { AgreementFact } from '../facts.ts';
 
 export class VectorNode implements Process<PointMessage> {
   readonly #self: NodeId;
@@ -83,9 +84,15 @@ export class VectorNode implements Process<PointMessage> {
     this.#point = point;
     const state = { round: this.#round, value: pointToJson(point) };
     const heardJson = heard.map(([from, other]) => [from, pointToJson(other)] as const);
-    this.#effects.push({ kind: 'emit', fact: { kind: 'round', ...state, heard: heardJson } });
+    this.#effects.push({
+      kind: 'emit',
+      fact: { kind: 'round', ...state, heard: heardJson } satisfies AgreementFact,
+    });
     if (this.#round === this.#plan.rounds) {
-      this.#effects.push({ kind: 'emit', fact: { kind: 'decide', ...state } });
+      this.#effects.push({
+        kind: 'emit',
+        fact: { kind: 'decide', ...state } satisfies AgreementFact,
+      });
       return;
     }
     const body: PointMessage = { kind: 'point', round: state.round, point: state.value };

@@ -22,7 +22,7 @@ import { plainTable } from '../view/table.ts';
 import { parseOptions, TEST_OPTIONS } from './options.ts';
 import { suggest } from '../../experiments/config/suggest.ts';
 import { testSettingsOf } from './settings.ts';
-import type { BroadcastMeasures } from '../../experiments/broadcast/history.ts';
+import type { BroadcastMeasures } from '../../experiments/broadcast/measures.ts';
 import { invariant } from '../../core/errors.ts';
 import { loadConfig } from '../../experiments/config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';

@@ -14,8 +14,11 @@ const RESIDUAL_MAX = 0.2;
 /** Over the sizes of a sweep, log x resembles a power law with an exponent below this. */
 const EXPONENT_MIN = 0.25;
 
-/** Fits to noisy linear growth stay below this exponent. Anything above may be x log x. */
+/** Fits to noisy linear growth stay below this exponent. */
 const LINEAR_MAX = 1.1;
+
+/** If y / x grows by less than this share over a sweep, y counts as linear. */
+const GROWTH_MIN = 0.1;
 
 /**
  * A fit is good if the points lie close to the power law, and closer than to a + b log x, which is how the time of
@@ -34,7 +37,17 @@ export function exponentOf(points: Points): number | undefined {
     Math.abs(power.slope) >= EXPONENT_MIN;
   if (!isGood) return undefined;
   const perX = points.map(([x, y]) => [x, y / x] as const);
+  if (power.slope <= LINEAR_MAX && isLinearithmic(points)) return undefined;
   return power.slope > LINEAR_MAX && exponentOf(perX) === undefined ? undefined : power.slope;
+}
+
+/** Whether y / x grows like log x, by much more than its noise, and no straight line explains the points as well. */
+function isLinearithmic(points: Points): boolean {
+  const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y / x, y / x]));
+  const ratios = points.toSorted(([a], [b]) => a - b).map(([x, y]) => y / x);
+  const growth = (ratios.at(-1) ?? 1) / (ratios[0] ?? 1) - 1;
+  const line = fitLine(points.map(([x, y]) => [x, y, y]));
+  return growth > Math.max(GROWTH_MIN, 10 * logarithm.misfit) && logarithm.misfit < line.misfit;
 }
 
 /**

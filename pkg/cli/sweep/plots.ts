@@ -3,7 +3,7 @@ import { kindOf } from '../../experiments/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { Axis, LinesFigure, Series } from '../../report/page.ts';
 import { exponentOf } from './exponent.ts';
-import { settingText } from './table.ts';
+import { settingLabel } from './table.ts';
 
 /** More curves than these cannot be told apart. */
 const CURVES_MAX = 6;
@@ -54,14 +54,16 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
     .filter((name) => name !== axis.name)
     .map((name) => ({
       name,
-      values: [...new Set(cells.map(({ values }) => settingText(values[name])))],
+      values: [...new Set(cells.map((cell) => settingLabel(cell, name, cells)))],
     }))
     .filter(({ values }) => values.length > 1)
     // The field with the fewest values selects the curve, as only a few curves can be compared in one panel.
     .toSorted((a, b) => a.values.length - b.values.length);
   const [curve, ...facets] = others;
-  const panelOf = ({ values }: CellReport): string =>
-    facets.map(({ name }) => `${shortFieldName(name)} ${settingText(values[name])}`).join(', ');
+  const panelOf = (cell: CellReport): string =>
+    facets
+      .map(({ name }) => `${shortFieldName(name)} ${settingLabel(cell, name, cells)}`)
+      .join(', ');
   const panels = [...new Set(cells.map(panelOf))];
   return measuresOf(report).flatMap((measure): readonly LinesFigure[] => {
     const plainPanels = panels.map((panel) => ({
@@ -70,7 +72,7 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
         const own = cells.filter(
           (cell) =>
             panelOf(cell) === panel &&
-            (curve === undefined || settingText(cell.values[curve.name]) === value),
+            (curve === undefined || settingLabel(cell, curve.name, cells) === value),
         );
         const name =
           curve === undefined ? measure.name : `${shortFieldName(curve.name)} = ${value}`;
@@ -158,13 +160,13 @@ function chooseXField(cells: readonly CellReport[]): SweptAxis | undefined {
   if (best === undefined || best.values.size < 2) return undefined;
   const { name, isNumber } = best;
   if (isNumber) return { name, positionOf: ({ values }) => Number(values[name]) };
-  const names = [...new Set(cells.map(({ values }) => settingText(values[name])))];
+  const names = [...new Set(cells.map((cell) => settingLabel(cell, name, cells)))];
   const isNumbered = names.some((text) => text.length * names.length > AXIS_CHARS_MAX);
   return {
     name,
     names: isNumbered ? names.map((_, i) => `${i + 1}`) : names,
     isNumbered,
-    positionOf: ({ values }) => names.indexOf(settingText(values[name])),
+    positionOf: (cell) => names.indexOf(settingLabel(cell, name, cells)),
   };
 }
 

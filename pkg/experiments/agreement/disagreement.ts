@@ -5,6 +5,10 @@ import type { NodeId } from '../../core/ids.ts';
 import { count, names } from '../../checkers/wording.ts';
 import { numberOf, formatShort } from '../../checkers/rounding.ts';
 import type { AgreementHistory, NodeHistory } from './checks/history.ts';
+import { compare, toNumber } from '../../agreement/rational.ts';
+import { spread } from '../../agreement/spread.ts';
+import { agreeingSpreads } from './checks/rounds-table.ts';
+import { whyOracleWaited } from './checks/termination.ts';
 
 interface Disagreement {
   readonly sentence: string;
@@ -18,12 +22,14 @@ interface Disagreement {
 export function explainDisagreement(history: AgreementHistory): Disagreement | undefined {
   const waiting = history.survivors.filter(({ decisions }) => decisions.length === 0);
   if (waiting.length === 0 && !decidedApart(history)) return undefined;
+  // The values were close, and only the master's word was missing.
+  if (whyOracleWaited(history) !== undefined) return undefined;
   return standstill(history, waiting) ?? tooFewRounds(history) ?? splitByLies(history);
 }
 
-function decidedApart({ honest, plan }: AgreementHistory): boolean {
-  const values = honest.flatMap(({ decisions: [first] }) => numberOf(first?.value) ?? []);
-  return Math.max(...values) - Math.min(...values) > (numberOf(plan.epsilon) ?? 0);
+function decidedApart({ honest, exact, epsilon }: AgreementHistory): boolean {
+  const values = honest.flatMap(({ decisions: [first] }) => exact(first?.value) ?? []);
+  return compare(spread(values), epsilon) > 0;
 }
 
 /** In an asynchronous model a node waits for n - f values, however long that takes. */
@@ -54,24 +60,21 @@ function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeId[] {
     .map(({ id }) => id);
 }
 
-/** The spread of the survivors in the last two rounds that all of them reached. */
-function lastSpreads({
-  survivors,
-}: AgreementHistory): readonly [before: number, last: number] | undefined {
-  const round = Math.min(...survivors.map(({ lastRound }) => lastRound));
-  if (round < 1) return undefined;
-  const [before = 0, last = 0] = [round - 1, round].map((at) => {
-    const values = survivors.flatMap((node) => numberOf(node.heldIn(at)) ?? []);
-    return Math.max(...values) - Math.min(...values);
-  });
-  return [before, last];
+/** The spread of the nodes that have to agree, in the last two rounds that all of them reached. */
+function lastSpreads(
+  history: AgreementHistory,
+): readonly [before: number, last: number] | undefined {
+  const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
+  const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));
+  return before === undefined || last === undefined ? undefined : [before, last];
 }
 
 /** The values were still converging at the end, so more rounds may be enough. */
 function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors } = history;
   const [before, last] = lastSpreads(history) ?? [0, 0];
-  if (!survivors.some(({ exhausted }) => exhausted) || last > before * STALLED) return undefined;
+  if (!survivors.some(({ exhausted }) => exhausted) || before === 0 || last > before * STALLED)
+    return undefined;
   const share = Math.round((100 * last) / before);
   return {
     sentence:

@@ -4,9 +4,10 @@ import type { Memory } from '../../agreement/memory.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Effect, Event, Fact, Process } from '../../core/process.ts';
+import type { Effect, Event, Process } from '../../core/process.ts';
 import { runAbortableStep } from '../../protocol/loop-guard.ts';
 import { RuleError, UserRule } from './user-rule.ts';
+import type { UserCodeFact } from '../../protocol/facts.ts';
 
 export class RuleProcess implements Process<AgreementMessage> {
   readonly #self: NodeId;
@@ -25,7 +26,7 @@ export class RuleProcess implements Process<AgreementMessage> {
   step(event: Event<AgreementMessage>, now: Millis): readonly Effect<AgreementMessage>[] {
     if (this.#isBroken) return [];
     const effects: Effect<AgreementMessage>[] = [];
-    const emit = (fact: Fact): void => void effects.push({ kind: 'emit', fact });
+    const emit = (fact: UserCodeFact): void => void effects.push({ kind: 'emit', fact });
     runAbortableStep(
       () => ({ node: this.#self, fact: this.#fail(this.#rule.timeoutError()) }),
       () => {
@@ -45,7 +46,7 @@ export class RuleProcess implements Process<AgreementMessage> {
     return this.#process.view();
   }
 
-  #fail({ message }: RuleError): Fact {
+  #fail({ message }: RuleError): UserCodeFact {
     this.#isBroken = true;
     return { kind: 'threw', text: message };
   }

@@ -1,25 +1,23 @@
 /**
- * The checks of broadcast, in display order. Every value acknowledged to a client must eventually reach all nodes. The
- * counts come from the workbench's set-full checker. That checker calls a value stable if the last read of the whole
- * run has it, so this file also checks the last read of each node.
+ * The checks of broadcast, in display order. Every value acknowledged to a client must eventually reach all nodes. So the
+ * last read of each node must have it.
  */
 import { duration } from '../../checkers/rounding.ts';
-import type { NodeId } from '../../core/ids.ts';
-import type { Json } from '../../core/json.ts';
 import {
   conclude,
   type Outcome,
-  worstOf,
   type Judgement,
   findingsOf,
   type Check,
+  judgementOf,
 } from '../../checkers/check.ts';
-import { END_OF_RUN, Outages } from '../outages.ts';
 import { lackOfTimeExcuse, neededMs } from '../../checkers/time-left.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import { count, names } from '../../checkers/wording.ts';
-import { type BroadcastHistory, type BroadcastNodeHistory, broadcastMeasures } from './history.ts';
+import type { BroadcastHistory } from './history.ts';
+import { broadcastMeasures, type MissingValue, missingValues, unreadNodes } from './measures.ts';
 import { checkAccounting } from '../../checkers/accounting.ts';
+import { dueAfterFaults } from '../recovery.ts';
 
 /** Without losses, a value reaches all nodes within this time plus a few hops, even after a fault. */
 const REPAIR_MS = 8000;
@@ -47,115 +45,89 @@ export const BROADCAST_CHECKS: readonly Check<BroadcastHistory>[] = [
 ];
 
 export function judgeBroadcast(history: BroadcastHistory): Judgement {
-  const checks = findingsOf(BROADCAST_CHECKS, history);
-  return { verdict: worstOf(checks), checks };
-}
-
-/** A value that the last read of a node lacks. */
-interface MissingValue {
-  readonly node: NodeId;
-  /** When the value was acknowledged. */
-  readonly at: number;
-  readonly readAt: number;
-  /** The node had acknowledged or returned the value earlier. */
-  readonly forgotten: boolean;
+  return judgementOf(findingsOf(BROADCAST_CHECKS, history), history);
 }
 
 function checkNothingLost(history: BroadcastHistory): Outcome {
-  const { broadcasts, stable, lost, neverRead, stableLatencies } = broadcastMeasures(history);
-  const missing = missingValues(history);
-  const lacking = [...new Set(missing.map(({ node }) => node))];
-  // Without a later read at the same node, it is unknown whether the node has a value.
-  const anomalies = [
-    ...(lost > 0
-      ? [`${count(lost, 'value')} disappeared after clients had read ${lost === 1 ? 'it' : 'them'}`]
-      : []),
-    ...(neverRead > 0 ? [`No client ever read ${count(neverRead, 'value')}`] : []),
-  ];
+  const { broadcasts, stableLatencies } = broadcastMeasures(history);
+  const missing = missingValues(history).map((value) => ({
+    ...value,
+    excuse: excuseOf(history, value),
+  }));
+  const lost = missing.filter(({ excuse }) => excuse === undefined);
+  const shown = lost.length > 0 ? lost : missing;
+  const unread = unreadNodes(history);
+  const survivors = history.nodes.size - history.dead.length;
   return conclude({
-    violations:
-      missing.length === 0
-        ? []
-        : [...anomalies, `The last answers of ${names(lacking)} lack values`],
+    violations: shown.length === 0 ? [] : [missingText(shown)],
     doubts: [
       ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
-      ...anomalies,
-      ...(stable === 0 ? ['No client read a value.'] : []),
+      ...(survivors === 0 ? ['No node survived.'] : []),
+      ...(unread.length === 0
+        ? []
+        : [
+            `${names(unread)} answered no read after the last broadcast, so it is not known which values arrived there`,
+          ]),
+      ...(broadcasts === 0 ? ['No client broadcast a value.'] : []),
     ],
-    excuse: excuseOf(history, missing),
+    excuse: shown[0]?.excuse,
     confirmed:
-      `All ${count(broadcasts, 'value')} reached every node, in the median after ` +
-      `${duration(stableLatencies['0.5'] ?? 0)}, at the latest after ${duration(stableLatencies['1'] ?? 0)}.`,
+      `All ${count(broadcasts, 'value')} reached every surviving node. ` +
+      `Reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)} after its broadcast.`,
   });
 }
 
-/** The reason why the missing values may not be lost; undefined if at least one is certainly lost. */
-function excuseOf(history: BroadcastHistory, missing: readonly MissingValue[]): string | undefined {
-  // Values that a node has acknowledged but not yet forwarded are lost when it crashes.
-  if ([...history.nodes.values()].some(({ dead, restarts }) => dead || restarts > 0)) {
-    return 'a node that crashes forgets what it has not passed on';
-  }
-  const { plan } = history;
+function missingText(missing: readonly MissingValue[]): string {
+  const nodes = [...new Set(missing.map(({ node }) => node))];
+  const forgotten = countValues(missing.filter((value) => value.forgotten));
+  const had = forgotten === 0 ? '' : `, of which ${forgotten} had been there before`;
+  return `The last ${nodes.length === 1 ? 'read' : 'reads'} of ${names(nodes)} lacked ${count(countValues(missing), 'value')}${had}`;
+}
+
+/** The reason why a missing value may not be the fault of the protocol; undefined if it is. */
+function excuseOf(history: BroadcastHistory, missing: MissingValue): string | undefined {
+  const { plan, timeline } = history;
+  const { node, at, readAt, forgotten } = missing;
+  const crashed = 'a node that crashes forgets what it has not passed on';
+  if (timeline.wasDead(node, { from: at, to: readAt })) return crashed;
+  if (forgotten) return undefined;
+  const due = dueOf(history, at);
+  // The value may have been on its way through any node.
+  const inTheWay = timeline.disturbances.filter(({ from }) => from <= due);
+  if (inTheWay.some(({ kind, to }) => kind === 'dead' && to >= at)) return crashed;
+  const lasting = new Set(inTheWay.filter(({ to }) => to === Infinity).map(({ kind }) => kind));
+  if (plan.variant === 'flood' && hasLostMessages(history)) return undefined;
+  if (lasting.has('partition')) return 'some nodes were cut off until the end';
+  if (lasting.has('pause')) return 'some nodes were paused until the end';
+  const late = lackOfTimeExcuse(history, due, readAt);
+  return late === undefined || due === Infinity || history.incompleteReason !== undefined
+    ? late
+    : `${late}. Set a higher broadcast.recoveryMs`;
+}
+
+/** When a value that was acknowledged at this time must have reached all nodes. */
+function dueOf(history: BroadcastHistory, at: number): number {
+  const { variant, ids, delayMs = 0, loss = 0 } = history.plan;
   // `flood` never resends a lost message, but a value may need one hop per node to arrive.
-  if (plan.variant === 'flood') {
-    const { droppedByFault, lostToCrash, lostToSevered } = trafficOf(history).totals;
-    if (droppedByFault + lostToCrash + lostToSevered > 0) return undefined;
-    const longestMs = plan.ids.length * ((plan.delayMs ?? 0) + HOP_MS);
-    const [late] = missing.map(({ at, readAt }) =>
-      lackOfTimeExcuse(history, at + longestMs, readAt),
-    );
-    return late === undefined ? undefined : `${late}. Set a higher broadcast.recoveryMs`;
-  }
-  const outages = new Outages(history);
-  const { lastDisruptionAt, unimpairedSince } = outages;
-  if (outages.wasPartitioned(END_OF_RUN)) return 'some nodes were cut off until the end';
-  const needed = neededMs({
-    firstMs: REPAIR_MS + HOPS * (plan.delayMs ?? 0),
-    retryMs: RETRY_MS,
-    // A digest, a request for the missing values, and the reply.
-    messages: 3,
-    loss: plan.loss ?? 0,
-    events: history.operationCount * plan.ids.length,
-  });
-  const excuses = missing.map(({ at, readAt, forgotten }) =>
-    forgotten
-      ? undefined
-      : lackOfTimeExcuse(history, Math.max(at, lastDisruptionAt, unimpairedSince) + needed, readAt),
-  );
-  return excuses.includes(undefined) ? undefined : excuses[0];
+  const needed =
+    variant === 'flood'
+      ? ids.length * (delayMs + HOP_MS)
+      : neededMs({
+          firstMs: REPAIR_MS + HOPS * delayMs,
+          retryMs: RETRY_MS,
+          // A digest, a request for the missing values, and the reply.
+          messages: 3,
+          loss,
+          events: history.operationCount * ids.length,
+        });
+  return dueAfterFaults(history.timeline, at + needed, { outageMs: needed, impairmentMs: needed });
 }
 
-function missingValues(history: BroadcastHistory): readonly MissingValue[] {
-  const nodes = [...history.nodes.values()];
-  const acknowledged = nodes.flatMap(({ operations }) =>
-    operations.flatMap(({ f, value, at }) => (f === 'broadcast' ? [{ value, at }] : [])),
-  );
-  return nodes.flatMap((node) => {
-    const last = node.operations.findLast(({ f }) => f === 'read');
-    if (node.dead || last === undefined) return [];
-    const has = valuesIn(last.value);
-    const lacking = acknowledged.filter(({ value, at }) => at < last.at && !has.has(value));
-    if (lacking.length === 0) return [];
-    const exposed = valuesExposedBy(node);
-    return lacking.map(({ value, at }) => ({
-      node: node.id,
-      at,
-      readAt: last.at,
-      forgotten: exposed.has(value),
-    }));
-  });
+function hasLostMessages(history: BroadcastHistory): boolean {
+  const { droppedByFault, lostToSevered } = trafficOf(history).totals;
+  return droppedByFault + lostToSevered > 0;
 }
 
-/** The values that a node has acknowledged or returned to clients. */
-function valuesExposedBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
-  const exposed = new Set<Json>();
-  for (const { f, value } of operations) {
-    if (f === 'broadcast') exposed.add(value);
-    else for (const item of valuesIn(value)) exposed.add(item);
-  }
-  return exposed;
-}
-
-function valuesIn(read: Json): ReadonlySet<Json> {
-  return new Set(Array.isArray(read) ? (read as readonly Json[]) : []);
+function countValues(missing: readonly MissingValue[]): number {
+  return new Set(missing.map(({ value }) => value)).size;
 }

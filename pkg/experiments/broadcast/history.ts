@@ -1,12 +1,11 @@
-/** A broadcast run read from its trace: the clients' requests to each node, the replies, and statistics on them. */
+/** A broadcast run read from its trace: the clients' requests to each node and the replies. */
 import type { Json } from '../../core/json.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { Op } from '../../maelstrom/workbench/history.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
-import { checkSetFull } from '../../maelstrom/workbench/checkers/set-full.ts';
-import { trafficOf } from '../../checkers/traffic.ts';
+import { CLIENT_FACTS } from '../../maelstrom/glomers/load/loaded-node.ts';
 
 interface AnsweredOperation {
   readonly f: 'broadcast' | 'read';
@@ -20,10 +19,9 @@ export class BroadcastNodeHistory extends ProcessHistory {
   readonly operations: AnsweredOperation[] = [];
 
   protected override read(record: TraceRecord): boolean {
-    if (record.kind !== 'operation') return true;
-    const { f, value, at } = record;
-    if ((f !== 'broadcast' && f !== 'read') || value === undefined) return false;
-    this.operations.push({ f, value, at });
+    const fact = CLIENT_FACTS.read(record);
+    if (fact === undefined) return !CLIENT_FACTS.has(record.kind);
+    this.operations.push({ f: fact.f, value: fact.value, at: record.at });
     return true;
   }
 }
@@ -64,41 +62,4 @@ export class BroadcastHistory extends RunHistory<BroadcastNodeHistory> {
       ];
     });
   }
-}
-
-/** Maelstrom's statistics for a lab run, so that lab runs and Maelstrom runs can be compared. */
-export interface BroadcastMeasures {
-  readonly operations: number;
-  readonly broadcasts: number;
-  /** Messages between nodes per client operation, reads included. */
-  readonly messagesPerOp: number;
-  readonly stable: number;
-  readonly lost: number;
-  readonly neverRead: number;
-  /** The time until every read returned a value, in ms, by quantile; empty if no value is stable. */
-  readonly stableLatencies: Readonly<Record<string, number>>;
-}
-
-export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures {
-  const operations = history.operationCount;
-  const set = checkSetFull(history.jepsenOps, { add: 'broadcast' });
-  const number = (key: string): number => (typeof set[key] === 'number' ? set[key] : 0);
-  return {
-    operations,
-    broadcasts: number('attempt-count'),
-    messagesPerOp: operations === 0 ? 0 : trafficOf(history).totals.sent / operations,
-    stable: number('stable-count'),
-    lost: number('lost-count'),
-    neverRead: number('never-read-count'),
-    stableLatencies: numbersIn(set['stable-latencies']),
-  };
-}
-
-function numbersIn(value: unknown): Readonly<Record<string, number>> {
-  if (typeof value !== 'object' || value === null) return {};
-  return Object.fromEntries(
-    Object.entries(value).filter(
-      (entry): entry is [string, number] => typeof entry[1] === 'number',
-    ),
-  );
 }

@@ -29,7 +29,8 @@ import { trafficOf } from '../../checkers/traffic.ts';
 import { HistoryFollower } from '../search/history-follower.ts';
 import type { Metrics, KindSearch } from '../search/kind-search.ts';
 import { reductionsWith } from '../search/reductions.ts';
-import { BroadcastHistory, broadcastMeasures } from './history.ts';
+import { BroadcastHistory } from './history.ts';
+import { broadcastMeasures } from './measures.ts';
 
 /** The run ends at the latest this long after the final reads. */
 const SPARE_MS = 2000;
@@ -63,7 +64,7 @@ const broadcastSearch: KindSearch<'broadcast'> = {
       { head: 'lost', figure: 'lost' },
       { head: 'sent', figure: 'sent' },
     ],
-    notes: ['stable ms: the median time until all nodes read a value.'],
+    notes: ['stable ms: the median time from a broadcast to the last read that lacked its value.'],
     goal: 'had a value that all nodes read',
   },
   shrinking: () => ({ reductions: reductionsWith([lessLoad]) }),

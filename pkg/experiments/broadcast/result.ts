@@ -1,5 +1,6 @@
 /** Builds the result of a broadcast run (docs/results.md) from its trace. */
-import { BroadcastHistory, broadcastMeasures, type BroadcastMeasures } from './history.ts';
+import { BroadcastHistory } from './history.ts';
+import { broadcastMeasures, type BroadcastMeasures } from './measures.ts';
 import { judgeBroadcast } from './checks.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';

@@ -16,13 +16,14 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { namesOrCount } from '../view/fault-text.ts';
 import { messagesFigure } from '../view/messages-figure.ts';
 import { samplingNote, sampleOf } from '../view/sample.ts';
-import { bandsOf, indicesById, roundPageMs } from '../view/timeline.ts';
+import { bandsOf, indicesById, roundPageMs } from '../view/time-axis.ts';
+import { BroadcastHistory, type BroadcastNodeHistory } from './history.ts';
 import {
-  BroadcastHistory,
-  type BroadcastNodeHistory,
   broadcastMeasures,
   type BroadcastMeasures,
-} from './history.ts';
+  missingValues,
+  unreadNodes,
+} from './measures.ts';
 import type { KindView } from '../kind.ts';
 
 /** The approximate number of progress lines about answers. */
@@ -61,17 +62,12 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');
   if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
-    const slowest = stableLatencies['1'] ?? 0;
-    return `All ${values} reached every surviving node, the slowest after ${duration(slowest)}`;
+    return `All ${values} reached every surviving node; reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
+  if (broadcasts === 0) return 'No client broadcast a value';
   if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
-  const losses = [
-    ...(lost === 0
-      ? []
-      : [`${lost} disappeared after clients had read ${lost === 1 ? 'it' : 'them'}`]),
-    ...(neverRead === 0 ? [] : [neverReadText(neverRead)]),
-  ];
-  return `Of ${values}, ${losses.join(', and ')}`;
+  if (lost + neverRead === broadcasts) return 'No value reached every surviving node';
+  return `Of ${values}, ${lost + neverRead} did not reach every surviving node`;
 }
 
 function neverReadText(values: number): string {
@@ -91,9 +87,9 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
       'stable',
       quantiles.length === 0
         ? 'No value reached all nodes.'
-        : `Time until all nodes had a value, by quantile: ${quantiles.join(', ')}`,
+        : `Time from a broadcast to the last read that lacked its value, by quantile: ${quantiles.join(', ')}`,
     ],
-    ['lost', `${count(lost, 'value')} disappeared, ${neverReadText(neverRead)}.`],
+    ['lost', `${count(lost, 'value')} reached only some nodes, and ${neverReadText(neverRead)}.`],
   ] as const;
   return lines.flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
 }
@@ -112,7 +108,7 @@ function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]):
       })
     : undefined;
   return [
-    ...(history.operationCount === 0 ? [] : [missingValuesFigure(history, records)]),
+    ...(history.operationCount === 0 ? [] : [missingValuesFigure(history)]),
     ...(Object.keys(measures.stableLatencies).length === 0 ? [] : [latencyFigure(measures)]),
     ...(messages === undefined ? [] : [messages]),
   ];
@@ -126,10 +122,7 @@ function carriesValues(messages: unknown): boolean {
 }
 
 /** Plots how many of the values broadcast before each read were missing from its answer. */
-function missingValuesFigure(
-  history: BroadcastHistory,
-  records: readonly TraceRecord[],
-): LinesFigure {
+function missingValuesFigure(history: BroadcastHistory): LinesFigure {
   const nodes = [...history.nodes.values()];
   const broadcastTimes = nodes
     .flatMap(({ operations }) => operations.flatMap(({ f, at }) => (f === 'broadcast' ? [at] : [])))
@@ -137,28 +130,29 @@ function missingValuesFigure(
   const missingByNode = new Map(nodes.map((node) => [node, missingPerRead(node, broadcastTimes)]));
   const answers = [...missingByNode.values()].flat().toSorted(([a], [b]) => a - b);
   const shown = sampleOf(answers, ANSWERS_MAX);
-  const behind = nodes.filter(
-    (node) => !node.dead && (missingByNode.get(node)?.at(-1)?.[1] ?? 0) > 0,
-  );
+  const behind = [...new Set(missingValues(history).map(({ node }) => node))];
+  const unread = unreadNodes(history);
   const most = answers.reduce((worst, [, missing]) => Math.max(worst, missing), 0);
   return {
     kind: 'lines',
     title:
       behind.length === 0
-        ? `Answers lacked up to ${count(most, 'value')}, but the last ones were complete`
-        : `The last answer of ${namesOrCount(behind.map(({ id }) => id))} lacked values`,
+        ? `Answers lacked up to ${count(most, 'value')}, ${unread.length === 0 ? 'but the last ones were complete' : `and ${namesOrCount(unread)} gave no last one`}`
+        : `The last answer of ${namesOrCount(behind)} lacked values`,
     caption:
       'Each dot is the answer of a node to a client that asked for all values, and shows how many of the earlier values ' +
       `it lacked. There were ${count(broadcastTimes.length, 'value')}.${samplingNote(shown.length, answers.length, 'answers')}`,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'missing values', counted: true, fromZero: true },
     series: [{ name: 'answers', role: 'correct', scattered: true, points: shown }],
-    bands: bandsOf(records, indicesById(history.plan.ids)).map(({ from, until, role, text }) => ({
-      from,
-      until,
-      role,
-      text,
-    })),
+    bands: bandsOf(history.timeline, indicesById(history.plan.ids)).map(
+      ({ from, until, role, text }) => ({
+        from,
+        until,
+        role,
+        text,
+      }),
+    ),
   };
 }
 
@@ -184,8 +178,8 @@ function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFig
     .map(([quantile, ms]) => [`${Number((100 * Number(quantile)).toFixed(1))} %`, ms] as const);
   return {
     kind: 'table',
-    title: `Half of the values reached all nodes within ${duration(stableLatencies['0.5'] ?? 0)}`,
-    caption: `The time until no answer lacked a value any more, for ${count(stable, 'value')}.`,
+    title: `For half of the values, no read lacked them after ${duration(stableLatencies['0.5'] ?? 0)}`,
+    caption: `The time from a broadcast to the last read that lacked its value, for ${count(stable, 'value')}. It is 0 if no read came before the value had arrived.`,
     columns: ['share of the values', 'within (ms)'],
     rows,
   };

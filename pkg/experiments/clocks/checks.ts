@@ -7,12 +7,12 @@ import { duration, formatShort } from '../../checkers/rounding.ts';
 import {
   conclude,
   type Outcome,
-  worstOf,
   type Judgement,
   findingsOf,
   type Check,
+  judgementOf,
 } from '../../checkers/check.ts';
-import { count } from '../../checkers/wording.ts';
+import { count, limitText } from '../../checkers/wording.ts';
 import {
   SLACK_MS,
   type ClocksHistory,
@@ -79,8 +79,7 @@ export const CLOCKS_CHECKS: readonly Check<ClocksHistory>[] = [
 ];
 
 export function judgeClocks(history: ClocksHistory): Judgement {
-  const checks = findingsOf(CLOCKS_CHECKS, history);
-  return { verdict: worstOf(checks), checks };
+  return judgementOf(findingsOf(CLOCKS_CHECKS, history), history);
 }
 
 /** Agreement: at every instant of every round, the skew between correct clocks is within the proven bound. */
@@ -99,7 +98,7 @@ function checkClockAgreement(history: ClocksHistory): Outcome {
     doubts: skews.length < plan.rounds ? [incompleteText(history, skews.length)] : [],
     confirmed:
       `In the last of ${count(skews.length, 'round')}, the honest clocks were within ${msText(last?.ms ?? 0)} of each ` +
-      `other; theory guarantees ${msText(limit?.skewMs ?? 0)}.`,
+      `other; ${limitText(plan, msText(limit?.skewMs ?? 0))}.`,
   });
 }
 
@@ -161,11 +160,10 @@ function checkClockTermination(history: ClocksHistory): Outcome {
  * a correct clock is as accurate as delays and drift allow.
  */
 function checkClockIntegrity(history: ClocksHistory): Outcome {
-  const { correct, unreadable, incompleteReason } = history;
-  const violations = unreadable.map((record) => `Record ${record} of the trace cannot be read`);
+  const { correct, incompleteReason } = history;
+  const violations: string[] = [];
   for (const node of correct) {
     violations.push(...node.misplaced, ...clockViolations(history, node));
-    if (node.gap !== undefined) violations.push(node.gap);
     for (const [round, adjustment] of node.adjustments.entries()) {
       const wrong =
         correctionViolation(history, node.id, adjustment) ??

@@ -7,9 +7,9 @@ import { roundBounds, type RoundBound } from '../../agreement/clocks/bounds.ts';
 import type { ClocksPlan } from '../../agreement/clocks/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { countOf, heardOf } from '../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
+import { CLOCK_FACTS } from '../../agreement/facts.ts';
 
 /** The tolerance for values derived from a few trace times, which are rounded to microseconds. */
 export const SLACK_MS = 0.005;
@@ -71,23 +71,19 @@ export class ClockNodeHistory extends ProcessHistory {
   }
 
   protected override read(record: TraceRecord): boolean {
-    const { kind, at } = record;
-    if (kind !== 'clock' && kind !== 'round' && kind !== 'adjust') return true;
-    const [local, value] = [finiteNumberOf(record['local']), finiteNumberOf(record['value'])];
-    if (local === undefined || value === undefined) return false;
-    const by = kind === 'adjust' ? finiteNumberOf(record['by']) : 0;
-    if (by === undefined) return false;
-    const reading = { at, local, value, by };
+    const fact = CLOCK_FACTS.read(record);
+    if (fact === undefined) return !CLOCK_FACTS.has(record.kind);
+    const { local, value } = fact;
+    const reading = { at: record.at, local, value, by: fact.kind === 'adjust' ? fact.by : 0 };
     this.readings.push(reading);
-    if (kind === 'clock') return this.readings.length === 1;
-    const round = countOf(record['round']);
-    if (kind === 'round') return round === this.rounds.push(reading) - 1;
-    const heard = heardOf(record['heard'])?.flatMap(([from, json]) => {
-      const estimate = finiteNumberOf(json);
-      return estimate === undefined ? [] : [[from, estimate] as const];
-    });
-    if (heard === undefined) return false;
-    return round === this.adjustments.push({ ...reading, heard }) - 1;
+    const isInOrder =
+      fact.kind === 'clock'
+        ? this.readings.length === 1
+        : fact.kind === 'round'
+          ? fact.round === this.rounds.push(reading) - 1
+          : fact.round === this.adjustments.push({ ...reading, heard: fact.heard }) - 1;
+    if (!isInOrder) this.misplaced.push(`${this.id} recorded "${fact.kind}" out of turn`);
+    return true;
   }
 }
 
@@ -114,10 +110,6 @@ export class ClocksHistory extends RunHistory<ClockNodeHistory> {
       ({ id, dead }) => !dead && !this.plan.liars.includes(id),
     );
   }
-}
-
-function finiteNumberOf(field: unknown): number | undefined {
-  return typeof field === 'number' && Number.isFinite(field) ? field : undefined;
 }
 
 /** The largest difference between two clocks at one instant. */

@@ -8,6 +8,8 @@ import { abbreviateIds } from './rules/nodes.ts';
 import type { Refuse } from './rules/rule.ts';
 import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';
 import type { Experiment } from '../experiment.ts';
+import type { Graph } from '../../topology/graph.ts';
+import { graphOf } from '../../gossip/neighbours.ts';
 
 type WithNodes = Pick<Experiment, 'nodes'>;
 
@@ -27,6 +29,17 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
   const at = (id: NodeId): number => places.get(id) ?? -1;
   const edges = directedEdges(topology).map(([from, to]): Edge => [at(from), at(to)]);
   return { kind: 'edges', edges };
+}
+
+/** The graph of a topology; undefined if it is complete, depends on the seed of the run, or cannot be built. */
+export function fixedGraphOf(topology: TopologyConfig, nodes: WithNodes): Graph | undefined {
+  const spec = topologySpec(topology, nodes, 1);
+  const isDrawn =
+    'seed' in spec && JSON.stringify(spec) !== JSON.stringify(topologySpec(topology, nodes, 2));
+  const hasUnknownNode = spec.kind === 'edges' && spec.edges.some((edge) => edge.includes(-1));
+  if (isDrawn || hasUnknownNode || topologyProblem(spec, nodeCount(nodes)) !== undefined)
+    return undefined;
+  return graphOf(spec, nodeCount(nodes));
 }
 
 /** Refuses a topology that cannot be built on the nodes of the experiment. */

@@ -12,6 +12,7 @@ import type { MonitorCommand } from '../run-monitor.ts';
 import { EdgeCuts } from '../../gossip/edge-cuts.ts';
 import { RumorGraph } from '../../gossip/rumor-graph.ts';
 import type { TraceRecord } from '../../trace/record.ts';
+import type { GossipFact } from '../../gossip/facts.ts';
 
 /** The state of a node that knows a rumor. */
 type SpreaderState = 'tells' | 'stopped';
@@ -183,7 +184,7 @@ export class AveragingTermination {
     this.#concluded = true;
     // Every node gets one cycle to receive the command before the last cycle.
     const args = { cycle: cycle + 2 };
-    return { fact: { kind: 'conclude', ...args }, command: CONCLUDE, args };
+    return { fact: { kind: 'conclude', ...args } satisfies GossipFact, command: CONCLUDE, args };
   }
 
   /** The deadline grows with the time, as reports become rarer and a restarted node runs all cycles again. */

@@ -25,7 +25,7 @@ export const gossipSearch: KindSearch<'gossip'> = {
     { name: 'coverage', optional: true },
     { name: 'lastDeliveryMs', optional: true, mayLack: true },
     { name: 'payloadsPerDelivery', optional: true, mayLack: true },
-    { name: 'detectionMs', optional: true },
+    { name: 'detectionMs', optional: true, mayLack: true },
     { name: 'falseRemovals', optional: true },
     { name: 'averagingDistance', optional: true, mayLack: true },
     { name: 'sent' },
@@ -71,7 +71,9 @@ function metricsOfRun({ rumors, membership, averaging }: GossipMeasures, sent: n
         : { lastDeliveryMs: rumors.lastDeliveryMs?.p50 ?? null }),
       payloadsPerDelivery: rumors.payloadsPerDelivery,
     }),
-    ...(detections.length > 0 && { detectionMs: Math.max(...detections) }),
+    ...(Object.keys(membership?.noticed ?? {}).length > 0 && {
+      detectionMs: detections.length === 0 ? null : Math.max(...detections),
+    }),
     ...(membership !== undefined && { falseRemovals: membership.falseRemovals }),
     ...(averaging !== undefined && {
       averagingDistance: Number.isFinite(averaging.distance) ? averaging.distance : null,

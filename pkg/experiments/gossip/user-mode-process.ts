@@ -21,6 +21,7 @@ import { RumorMemory } from '../../gossip/rumor-memory.ts';
 import { HandlerProcess, type HandlerOptions } from '../../protocol/handler-process.ts';
 import type { UserMessage } from '../../protocol/plan.ts';
 import type { SendToPeer } from '../../protocol/node-api.ts';
+import type { GossipFact } from '../../gossip/facts.ts';
 
 interface UserModeOptions extends GossipOptions, Pick<HandlerOptions, 'saved' | 'isReal'> {
   readonly mode: OwnMode;
@@ -108,14 +109,19 @@ export class UserModeProcess implements Gossip<Message> {
         : [],
     );
     const bytes = payloadBytes(payload);
-    const fact = { kind: 'publish', id, bytes, told: [...new Set(recipients)] };
+    const fact = {
+      kind: 'publish',
+      id,
+      bytes,
+      told: [...new Set(recipients)],
+    } satisfies GossipFact;
     return [{ kind: 'emit', fact }, ...effects];
   }
 
   #receiveRumor(from: NodeId, { id, hops, payload }: Rumor, now: Millis): Effects {
     if (!this.#memory.add(id, payload, now)) return this.#callHandler(AGAIN, [id, from], now);
     this.#remember({ id, hops, payload });
-    const fact = { kind: 'deliver', id, from, hops };
+    const fact = { kind: 'deliver', id, from, hops } satisfies GossipFact;
     return [{ kind: 'emit', fact }, ...this.#callHandler(LEARNED, [id, from], now)];
   }
 

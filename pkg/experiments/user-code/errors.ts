@@ -3,8 +3,8 @@ import { duration } from '../../checkers/rounding.ts';
 import { conclude, type Outcome } from '../../checkers/check.ts';
 import { count } from '../../checkers/wording.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { asRecord, asString } from '../../wire/schema.ts';
-import type { TraceRecord } from '../../trace/record.ts';
+import type { UserCodeFact } from '../../protocol/facts.ts';
+import { isRecord } from '../../core/json.ts';
 
 /** What the check needs to know about a node that ran a user's handlers. */
 interface HandlerNode {
@@ -43,8 +43,8 @@ export function checkHandlers(
 /** A rejection in a node's last step appears only in its final view, because no later step could report it. */
 function finalRejectionOf(id: NodeId, rejected: unknown): readonly string[] {
   if (rejected === undefined) return [];
-  const { text, where, on } = asRecord(rejected, 'rejected');
-  const [what, event] = [asString(text, 'rejected.text'), asString(on, 'rejected.on')];
+  const { text, where, on } = isRecord(rejected) ? rejected : {};
+  const [what, event] = [String(text), String(on)];
   return [`Your code threw an error on ${id}${placeText(where)}, on ${event}: ${what}`];
 }
 
@@ -64,17 +64,8 @@ export interface ThrownFact {
   readonly isStarved: boolean;
 }
 
-/** Reads a record of the kind `threw`. */
-export function readThrownFact({ at, text, where, on, starved }: TraceRecord): ThrownFact {
-  return {
-    at,
-    text: textOrEmpty(text),
-    where: typeof where === 'string' ? where : null,
-    on: textOrEmpty(on),
-    isStarved: starved === true,
-  };
-}
-
-function textOrEmpty(value: unknown): string {
-  return typeof value === 'string' ? value : '';
+/** Fills in what the fact of a failed handler leaves out. */
+export function thrownFactOf(fact: UserCodeFact<'threw'>, at: number): ThrownFact {
+  const { text, where = null, on = '', starved = false } = fact;
+  return { at, text, where, on, isStarved: starved };
 }

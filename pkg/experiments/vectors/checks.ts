@@ -2,9 +2,19 @@
  * The checks of vector agreement, in display order. Every survivor decides once, in round R, on a valid point
  * within epsilon of the others. Each round applies the rule to what was sent and brings the points closer.
  */
-import { failuresText, toleratedText } from '../../checkers/failure-text.ts';
+import { failuresText, toleratedText, exceededBudget } from '../../checkers/failure-text.ts';
 import { formatShort } from '../../checkers/rounding.ts';
-import { compare, mul, toNumber, ZERO, add, sub, toText, max } from '../../agreement/rational.ts';
+import {
+  compare,
+  mul,
+  ZERO,
+  add,
+  sub,
+  toText,
+  max,
+  div,
+  squareRoot,
+} from '../../agreement/rational.ts';
 import {
   diameterSquared,
   boxOf,
@@ -15,12 +25,12 @@ import {
 import {
   conclude,
   type Outcome,
-  worstOf,
   type Judgement,
   findingsOf,
   type Check,
+  judgementOf,
 } from '../../checkers/check.ts';
-import { count, formatExact, interval, names, percent } from '../../checkers/wording.ts';
+import { count, formatExact, interval, names, percent, limitText } from '../../checkers/wording.ts';
 import type { VectorsHistory, VectorNodeHistory } from './history.ts';
 import { type VectorsPlan, dimensionOf } from '../../agreement/vectors/plan.ts';
 import {
@@ -78,8 +88,7 @@ export const VECTORS_CHECKS: readonly Check<VectorsHistory>[] = [
 ];
 
 export function judgeVectors(history: VectorsHistory): Judgement {
-  const checks = findingsOf(VECTORS_CHECKS, history);
-  return { verdict: worstOf(checks), checks };
+  return judgementOf(findingsOf(VECTORS_CHECKS, history), history);
 }
 
 /**
@@ -188,7 +197,7 @@ function checkVectorAgreement(history: VectorsHistory): Outcome {
   const { epsilon } = history;
   const { decisions } = history;
   const squared = diameterSquared(decisions.map(({ value }) => value));
-  const distance = formatShort(Math.sqrt(toNumber(squared)), 3);
+  const distance = formatShort(squareRoot(squared), 3);
   const text =
     (compare(squared, ZERO) === 0
       ? `All ${count(decisions.length, 'decision')} are equal`
@@ -235,12 +244,11 @@ function checkVectorTermination(history: VectorsHistory): Outcome {
  * its round.
  */
 function checkVectorIntegrity(history: VectorsHistory): Outcome {
-  const { unreadable, plan, honest } = history;
-  const violations = unreadable.map((record) => `Record ${record} of the trace cannot be read`);
+  const { plan, honest } = history;
+  const violations: string[] = [];
   let judged = 0;
   for (const node of honest) {
     violations.push(...node.misplaced);
-    if (node.gap !== undefined) violations.push(node.gap);
     const input = parsePoint(plan.inputs[node.id], dimensionOf(plan));
     const [start] = node.rounds;
     if (start !== undefined && !isSamePoint(start.value, input)) {
@@ -298,8 +306,9 @@ function checkVectorBudget(history: VectorsHistory): Outcome {
   const { plan, excuse } = history;
   const tally = `${failuresText(history, plan.liars)}; ${toleratedText(plan.f, plan.outsideModel === undefined)}.`;
   const isOutsideModel = plan.outsideModel !== undefined;
+  if (history.faulty > plan.f && isOutsideModel) return exceededBudget(tally);
   return conclude({
-    violations: history.faulty > plan.f && !isOutsideModel ? [tally] : [],
+    violations: history.faulty > plan.f ? [tally] : [],
     doubts:
       history.incompleteReason === undefined
         ? []
@@ -323,11 +332,11 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
     const before = sizeSquared(history.pointsIn(round - 1));
     const after = sizeSquared(history.pointsIn(round));
     if (compare(before, near) <= 0 && compare(after, near) <= 0) continue;
-    const ratio = before.n === 0n ? 0 : Math.sqrt(toNumber(after) / toNumber(before));
+    const ratio = before.n === 0n ? 0 : squareRoot(div(after, before));
     worst = Math.max(worst, ratio);
     if (compare(after, max(near, mul(factor, before))) <= 0) continue;
     violations.push(
-      `Round ${round - 1} left ${percent(ratio)} of the largest distance. Theory guarantees at most ${factorText(factor)}`,
+      `Round ${round - 1} left ${percent(ratio)} of the largest distance; ${limitText(plan, `${factorText(factor)} or less`)}`,
     );
   }
   return conclude({
@@ -337,7 +346,7 @@ function checkVectorContraction(history: VectorsHistory): Outcome {
         ? []
         : [`Not all rounds are known: ${history.incompleteReason}`],
     excuse: history.excuse,
-    confirmed: `The slowest round left ${percent(worst)} of the largest distance; theory guarantees ${factorText(factor)} or less.`,
+    confirmed: `The slowest round left ${percent(worst)} of the largest distance; ${limitText(plan, `${factorText(factor)} or less`)}.`,
   });
 }
 
@@ -348,7 +357,7 @@ function pointText(point: Point): string {
 }
 
 function factorText(factorSquared: ReturnType<typeof vectorFactorSquared>): string {
-  return percent(Math.sqrt(toNumber(factorSquared)));
+  return percent(squareRoot(factorSquared));
 }
 
 function isSamePoint(a: Point, b: Point | undefined): boolean {

@@ -1,14 +1,19 @@
 /** A run of vector agreement read from its trace: the point of each node in each round, and its decisions. */
 import { dimensionOf, type VectorsPlan } from '../../agreement/vectors/plan.ts';
-import { parsePoint, parsePoints, type Point } from '../../agreement/vectors/point.ts';
+import {
+  parsePoint,
+  parsePoints,
+  type Point,
+  diameterSquared,
+} from '../../agreement/vectors/point.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { countOf, heardOf } from '../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../checkers/process-history.ts';
 import { RunHistory } from '../../checkers/run-history.ts';
 import { count, names } from '../../checkers/wording.ts';
-import type { Rational } from '../../agreement/rational.ts';
+import { type Rational, compare, mul } from '../../agreement/rational.ts';
 import { exactValue } from '../../agreement/spread.ts';
+import { AGREEMENT_FACTS } from '../../agreement/facts.ts';
 
 interface PointRound {
   readonly value: Point;
@@ -29,19 +34,22 @@ export class VectorNodeHistory extends ProcessHistory {
 
   protected override read(record: TraceRecord): boolean {
     if (record.kind !== 'round' && record.kind !== 'decide') return true;
-    const round = countOf(record['round']);
-    const value = parsePoint(record['value'], this.#dimension);
-    if (round === undefined || value === undefined) return false;
-    if (record.kind === 'decide') {
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind !== 'round' && fact?.kind !== 'decide') return false;
+    const { round } = fact;
+    const value = parsePoint(fact.value, this.#dimension);
+    if (value === undefined) return false;
+    if (fact.kind === 'decide') {
       this.decisions.push({ round, value });
       return true;
     }
-    const heard = heardOf(record['heard'])?.flatMap(([from, json]) => {
+    const heard = fact.heard.flatMap(([from, json]) => {
       const point = parsePoint(json, this.#dimension);
       return point === undefined ? [] : [[from, point] as const];
     });
-    if (heard === undefined || round !== this.rounds.length) return false;
-    this.rounds.push({ value, heard });
+    if (round === this.rounds.length) this.rounds.push({ value, heard });
+    else
+      this.misplaced.push(`${this.id} went from round ${this.rounds.length - 1} to round ${round}`);
     return true;
   }
 }
@@ -95,6 +103,11 @@ export class VectorsHistory extends RunHistory<VectorNodeHistory> {
     return this.honest
       .map(({ rounds }) => rounds[round]?.value)
       .filter((value) => value !== undefined);
+  }
+
+  /** Whether all points of a round are within epsilon of each other. */
+  isCloseIn(round: number): boolean {
+    return compare(diameterSquared(this.pointsIn(round)), mul(this.epsilon, this.epsilon)) <= 0;
   }
 
   /** The number of rounds that any honest node reached, round 0 included. */

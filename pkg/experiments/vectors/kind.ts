@@ -14,7 +14,7 @@ import {
 import { vectorsView } from './view.ts';
 import { type VectorsPlan, dimensionOf } from '../../agreement/vectors/plan.ts';
 import type { PointMessage } from '../../agreement/vectors/vector-node.ts';
-import { compare, mul, toNumber } from '../../agreement/rational.ts';
+import { compare, mul, toNumber, squareRoot } from '../../agreement/rational.ts';
 import { parsePoints, type PointJson, diameterSquared } from '../../agreement/vectors/point.ts';
 import { vectorRounds, VECTOR_RULES } from '../../agreement/vectors/rules.ts';
 import { invariant } from '../../core/errors.ts';
@@ -147,7 +147,7 @@ function metricsOfRun(history: VectorsHistory): Metrics {
   const last = diameters.at(-1);
   return {
     rounds: rounds < 0 ? null : rounds,
-    diameter: last === undefined ? null : Math.sqrt(toNumber(last)),
+    diameter: last === undefined ? null : squareRoot(last),
     sent: trafficOf(history).totals.sent,
   };
 }

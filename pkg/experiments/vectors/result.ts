@@ -1,5 +1,5 @@
 /** Builds the result of a vector agreement run from its trace. */
-import { toNumber } from '../../agreement/rational.ts';
+import { toNumber, squareRoot } from '../../agreement/rational.ts';
 import type { VectorsPlan } from '../../agreement/vectors/plan.ts';
 import { diameterSquared, pointToJson, type PointJson } from '../../agreement/vectors/point.ts';
 import { vectorFactorSquared, VECTOR_RULES } from '../../agreement/vectors/rules.ts';
@@ -71,12 +71,16 @@ function nodeResult(
 
 export function roundResults(history: VectorsHistory): VectorRoundResult[] {
   const { rule, f } = history.plan;
-  const size = Math.sqrt(toNumber(VECTOR_RULES[rule].sizeSquared(history.inputs)));
-  const factor = Math.sqrt(toNumber(vectorFactorSquared(rule, f)));
+  const size = squareRoot(VECTOR_RULES[rule].sizeSquared(history.inputs));
+  const factor = squareRoot(vectorFactorSquared(rule, f));
   return Array.from({ length: history.roundCount }, (_, round) => ({
     round,
-    diameter: Math.sqrt(toNumber(diameterSquared(history.pointsIn(round)))),
-    bound: size * factor ** round,
+    diameter: squareRoot(diameterSquared(history.pointsIn(round))),
+    // On a grid, points that are within epsilon need not come closer.
+    bound: Math.max(
+      size * factor ** round,
+      VECTOR_RULES[rule].snaps ? Math.min(size, toNumber(history.epsilon)) : 0,
+    ),
   }));
 }
 

@@ -12,12 +12,14 @@ interface DeclineOptions extends Pick<LinesFigure, 'title' | 'caption'> {
   /** By step; undefined where theory says nothing. */
   readonly theory: readonly (number | undefined)[];
   readonly theoryName: string;
+  /** The same measurement for some of the nodes. */
+  readonly part?: { readonly name: string; readonly measured: readonly number[] };
   /** A horizontal line for a target or a lower bound. Shown only if it is above 0. */
   readonly level?: { readonly name: string; readonly y: number; readonly role: Role };
 }
 
 export function declineFigure(decline: DeclineOptions): LinesFigure {
-  const { title, caption, step, steps, y, measured, theory, theoryName, level } = decline;
+  const { title, caption, step, steps, y, measured, theory, theoryName, part, level } = decline;
   // A single point is no curve.
   const isKnown = theory.filter((value) => value !== undefined).length > 1;
   return {
@@ -28,6 +30,9 @@ export function declineFigure(decline: DeclineOptions): LinesFigure {
     y: { ...y, logarithmic: true },
     series: [
       { name: 'measured', role: 'correct', points: pointsOf(measured, steps) },
+      ...(part === undefined
+        ? []
+        : [{ name: part.name, role: 'chosen', points: pointsOf(part.measured, steps) } as const]),
       ...(isKnown
         ? [{ name: theoryName, role: 'bound', points: pointsOf(theory, steps) } as const]
         : []),
@@ -36,14 +41,14 @@ export function declineFigure(decline: DeclineOptions): LinesFigure {
   };
 }
 
-/** The curve ends at its first 0, which is drawn below the logarithmic scale. Later values would repeat it. */
+/** A curve that ends with zeros stops at the first of them, which is drawn below the logarithmic scale. */
 function pointsOf(
   values: readonly (number | undefined)[],
   steps?: readonly number[],
 ): Series['points'] {
-  const zero = values.indexOf(0);
+  const last = values.findLastIndex((value) => value !== 0);
   return values
-    .slice(0, zero < 0 ? undefined : zero + 1)
+    .slice(0, last + 2)
     .map((value, step) => [
       steps?.[step] ?? step,
       value !== undefined && Number.isFinite(value) ? value : null,

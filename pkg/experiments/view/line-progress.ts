@@ -1,10 +1,10 @@
 /** A minimal progress view: one line per event for a pipe, or two redrawn lines for a terminal. */
 import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { DeadNodes } from './dead-nodes.ts';
 import { faultText } from './fault-text.ts';
 import { phaseLines } from './run-progress.ts';
 import { truncate } from './text.ts';
+import { Timeline } from '../../trace/timeline.ts';
 
 const DEFAULT_COLUMNS = 80;
 
@@ -19,7 +19,7 @@ interface LineProgressOptions {
 export class LineProgressView {
   readonly #head: string;
   readonly #describe: LineProgressOptions['describe'];
-  readonly #dead = new DeadNodes();
+  readonly #timeline = new Timeline();
   #latest = 'starting';
 
   constructor({ head, describe }: LineProgressOptions) {
@@ -48,9 +48,10 @@ export class LineProgressView {
   #linesOf(event: RunEvent): string[] {
     if (event.kind !== 'record') return phaseLines(event);
     const { record } = event;
-    this.#dead.observe(record);
+    this.#timeline.observe(record);
     if (record.kind === 'crash') return [`${record.node} crashed`];
-    const line = record.kind === 'fault' ? faultText(record, this.#dead) : this.#describe(record);
+    const line =
+      record.kind === 'fault' ? faultText(record, this.#timeline) : this.#describe(record);
     return line === undefined ? [] : [line];
   }
 }

@@ -1,15 +1,16 @@
 /** The space-time diagram of a run of any kind: its messages, and what happened to its nodes. */
-import { idOf, objectOf } from '../../checkers/record-fields.ts';
+import { objectOf } from '../../checkers/record-fields.ts';
 import { count, quote } from '../../checkers/wording.ts';
 import { digitsFor } from '../../core/digits.ts';
-import { MASTER, type NodeId } from '../../core/ids.ts';
+import type { NodeId } from '../../core/ids.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { MessagesFigure, NodeEvent, Role } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { deathTimes } from './dead-nodes.ts';
 import { pairMessages, type PairedMessage, type PairedMessages } from './paired-messages.ts';
 import { formatShort } from '../../checkers/rounding.ts';
-import { bandsOf, endMsOf, indicesById, roundPageMs } from './timeline.ts';
+import { bandsOf, endMsOf, indicesById, roundPageMs } from './time-axis.ts';
+import { Timeline } from '../../trace/timeline.ts';
+import { namesOrCount } from './fault-text.ts';
 
 /** A page with more messages would be slow to load. */
 const MESSAGES_MAX = 200_000;
@@ -47,10 +48,14 @@ export function messagesFigure(
   records: readonly TraceRecord[],
   options: MessagesOptions,
 ): MessagesFigure | undefined {
-  const { ids, liars = [], events, matters, fields, meaning } = options;
+  const { ids, liars = [], matters, fields, meaning } = options;
   const indices = indicesById(ids);
-  const bands = bandsOf(records, indices);
-  const endMs = endMsOf(records);
+  const timeline = Timeline.of(records);
+  const bands = bandsOf(timeline, indices);
+  const endMs = endMsOf(timeline);
+  const events = [...options.events, ...deathEvents(timeline, indices)].toSorted(
+    (a, b) => a.atMs - b.atMs,
+  );
   const firstFault = bands.reduce((first, { from }) => Math.min(first, from), Infinity);
   const fromMs = firstFault === Infinity ? 0 : firstFault;
   const recorded = pairMessages(records, { fromMs, max: MESSAGES_MAX });
@@ -59,16 +64,14 @@ export function messagesFigure(
     ? recorded
     : fromInferred(options.inferred?.() ?? []);
   if (sent === 0 && events.length === 0) return undefined;
-  const dead = new Set(
-    bands.flatMap((band) => (band.role === 'dead' && band.until === endMs ? band.nodes : [])),
-  );
-  const roleOf = (id: NodeId, index: number): Role =>
-    liars.includes(id) ? 'faulty' : dead.has(index) ? 'crashed' : 'correct';
+  const roleOf = (id: NodeId): Role =>
+    liars.includes(id) ? 'faulty' : timeline.isDead(id) ? 'crashed' : 'correct';
+  const uncounted = areRecorded ? uncountedNodes(timeline, records) : [];
   const texts = new MessageTexts(fields, options.resolution ?? 1);
   const mattered = shown.map((message) => message.fate === 'received' && matters(message));
   return {
     kind: 'messages',
-    title: titleOf(sent, dropped, areRecorded),
+    title: `${uncounted.length === 0 ? '' : 'The trace has '}${titleOf(sent, dropped, areRecorded)}`,
     caption: [
       'Each row is a node, and time runs to the right.',
       areRecorded
@@ -78,10 +81,15 @@ export function messagesFigure(
           : hasSent(records)
             ? 'Messages were not recorded. To see them, run it again with --set trace.level=full.'
             : 'No message is known.',
+      ...(uncounted.length === 0
+        ? []
+        : [
+            `The result may count fewer, as the counts of ${namesOrCount(uncounted)} were lost in a crash.`,
+          ]),
       ...(shown.length < sent ? [`${shown.length} of ${sent} messages are shown.`] : []),
       ...(events.length > EVENTS_MAX ? [`Only the first ${EVENTS_MAX} steps are marked.`] : []),
     ].join(' '),
-    nodes: ids.map((id, index) => ({ id, role: roleOf(id, index) })),
+    nodes: ids.map((id) => ({ id, role: roleOf(id) })),
     endMs,
     mattered: meaning,
     ...initialWindow(shown, fromMs),
@@ -98,24 +106,25 @@ export function messagesFigure(
       texts: texts.all,
     },
     bands,
-    events: events.slice(0, EVENTS_MAX).map(withTrueDeathTime(records, indices)),
+    events: events.slice(0, EVENTS_MAX),
   };
 }
 
-/** Returns a function that moves a crash marker from when the master noticed the death to when it happened. */
-function withTrueDeathTime(
-  records: readonly TraceRecord[],
+function deathEvents(
+  { deaths }: Timeline,
   indices: ReadonlyMap<NodeId, number>,
-): (event: NodeEvent) => NodeEvent {
-  const times = new Map<string, number>();
-  for (const [{ id, at }, happened] of deathTimes(records)) {
-    const index = indices.get(idOf(id) ?? MASTER);
-    times.set(`${index} ${roundPageMs(at)}`, roundPageMs(happened));
-  }
-  return (event) => {
-    if (event.role !== 'crash') return event;
-    return { ...event, atMs: times.get(`${event.node} ${event.atMs}`) ?? event.atMs };
-  };
+): readonly NodeEvent[] {
+  return deaths.flatMap(({ id, from }): NodeEvent[] => {
+    const node = indices.get(id);
+    if (node === undefined) return [];
+    return [{ node, atMs: roundPageMs(from), label: '', text: `${id} crashes`, role: 'crash' }];
+  });
+}
+
+/** The nodes that were killed without warning. Only a planned crash leaves time to report the counts. */
+function uncountedNodes({ deaths }: Timeline, records: readonly TraceRecord[]): readonly NodeId[] {
+  const warned = new Set(records.filter(({ kind }) => kind === 'crash').map(({ node }) => node));
+  return [...new Set(deaths.map(({ id }) => id))].filter((id) => !warned.has(id));
 }
 
 /** Whether any node's counts include a sent message. */

@@ -1,8 +1,8 @@
 /** Reconstructs the messages of a run from its trace, by pairing each send with its receipt. */
-import { countOf, heardOf } from '../../checkers/record-fields.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { MessageReader, type TracedMessage } from '../../trace/messages.ts';
+import { MessageReader, type TracedMessage, copiesSent } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
+import { AGREEMENT_FACTS, CLOCK_FACTS, type HeardJson } from '../../agreement/facts.ts';
 
 export type PairedMessage = Omit<TracedMessage, 'id'>;
 
@@ -55,9 +55,8 @@ export function pairMessages(
 }
 
 /** How many sent messages a record stands for. */
-function copiesIn({ kind, copies }: TraceRecord): number {
-  if (kind === 'drop') return 1;
-  return kind !== 'send' ? 0 : typeof copies === 'number' ? copies : 1;
+function copiesIn(record: TraceRecord): number {
+  return record.kind === 'drop' ? 1 : copiesSent(record).length;
 }
 
 /**
@@ -83,10 +82,8 @@ export function inferMessages(
   }
   const messages: PairedMessage[] = [];
   for (const record of records) {
-    const number = countOf(record['round']);
-    if (record.kind !== recordKind || number === undefined) continue;
-    const round = recordKind === 'round' ? number - 1 : number;
-    for (const [from, value] of heardOf(record['heard']) ?? []) {
+    const { round, heard } = usedValuesOf(record, recordKind);
+    for (const [from, value] of heard) {
       const times = roundStarts.get(from) ?? earliestStarts;
       // A node stops sending once it decides: its last value counts for later rounds.
       const sentMs = times[Math.min(round, times.length - 1)];
@@ -102,4 +99,14 @@ export function inferMessages(
     }
   }
   return messages.toSorted((a, b) => a.sentMs - b.sentMs);
+}
+
+/** The values that a record of this kind lists as used, and the round in which they were sent. */
+export function usedValuesOf(
+  record: TraceRecord,
+  recordKind: 'round' | 'adjust',
+): { readonly round: number; readonly heard: readonly HeardJson[] } {
+  const fact = (recordKind === 'round' ? AGREEMENT_FACTS : CLOCK_FACTS).read(record);
+  if (fact?.kind !== recordKind || !('heard' in fact)) return { round: 0, heard: [] };
+  return { round: recordKind === 'round' ? fact.round - 1 : fact.round, heard: fact.heard };
 }

@@ -1,14 +1,14 @@
-/** The rounds, decisions and deaths of round-based protocols, as markers in the space-time diagram. */
-import { countOf, heardOf, idOf } from '../../checkers/record-fields.ts';
+/** The rounds and decisions of round-based protocols, as markers in the space-time diagram. */
+import { countOf } from '../../checkers/record-fields.ts';
 import { quote } from '../../checkers/wording.ts';
 import { digitsFor } from '../../core/digits.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeEvent } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { PairedMessage } from './paired-messages.ts';
+import { type PairedMessage, usedValuesOf } from './paired-messages.ts';
 import { numberOf, formatShort } from '../../checkers/rounding.ts';
-import { indicesById, roundPageMs } from './timeline.ts';
+import { indicesById, roundPageMs } from './time-axis.ts';
 
 /** Longer round numbers do not fit inside a marker. */
 const LABEL_CHARS_MAX = 2;
@@ -25,8 +25,8 @@ export function roundEventsOf(
   const indices = indicesById(ids);
   return records.flatMap((record): NodeEvent[] => {
     const step = eventOf(record, resolution);
-    const id = idOf(record.kind === 'gone' ? record['id'] : record.node);
-    const node = id === undefined ? undefined : indices.get(id);
+    const { node: id } = record;
+    const node = indices.get(id);
     if (step === undefined || node === undefined) return [];
     const { label = '', text, role } = step;
     return [{ node, atMs: roundPageMs(record.at), label, text: `${id} ${text}`, role }];
@@ -39,7 +39,6 @@ function eventOf(
 ):
   { readonly label?: string; readonly text: string; readonly role: NodeEvent['role'] } | undefined {
   const { kind, value } = record;
-  if (kind === 'gone') return { text: 'dies', role: 'crash' };
   if (kind === 'decide')
     return { text: `decides ${stepValueText(value, resolution)}`, role: 'decision' };
   const round = countOf(record['round']);
@@ -71,11 +70,8 @@ export function wasValueUsedIn(
 ): (message: PairedMessage) => boolean {
   const used = new Set<string>();
   for (const record of records) {
-    const round = countOf(record['round']);
-    if (record.kind !== recordKind || round === undefined) continue;
-    for (const [from] of heardOf(record['heard']) ?? []) {
-      used.add(`${from}>${record.node} ${recordKind === 'round' ? round - 1 : round}`);
-    }
+    const { round, heard } = usedValuesOf(record, recordKind);
+    for (const [from] of heard) used.add(`${from}>${record.node} ${round}`);
   }
   return ({ from, to, body }) => used.has(`${from}>${to} ${quote(body['round'])}`);
 }

@@ -2,17 +2,17 @@
 
 import type { TraceRecord } from '../../trace/record.ts';
 import type { RunEvent } from '../run-event.ts';
-import { DeadNodes } from './dead-nodes.ts';
 import { count } from '../../checkers/wording.ts';
 import { truncate } from './text.ts';
+import { Timeline } from '../../trace/timeline.ts';
 
-/** Tracks the phase of a run and its dead nodes. Subclasses read the records of their own kind. */
+/** Tracks the phase of a run and its timeline. Subclasses read the records of their own kind. */
 export abstract class RunProgress {
   joined = 0;
   connected = 0;
   phase: 'starting' | 'running' | 'ending' = 'starting';
   cause = '';
-  protected readonly dead = new DeadNodes();
+  protected readonly timeline = new Timeline();
 
   observe(event: RunEvent): void {
     switch (event.kind) {
@@ -26,7 +26,7 @@ export abstract class RunProgress {
         this.phase = 'running';
         break;
       case 'record':
-        this.dead.observe(event.record);
+        this.timeline.observe(event.record);
         this.record(event.record);
         break;
       case 'ending':

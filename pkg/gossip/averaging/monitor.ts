@@ -7,12 +7,12 @@
  * - `plan.cycles` cycles have passed.
  */
 
-import type { Fact } from '../../core/process.ts';
 import { isSampledStep } from '../../core/step-sampling.ts';
 import type { Graph } from '../../topology/graph.ts';
 import type { AveragingPlan } from '../plan.ts';
 import { connectedComponents, reachableFrom } from '../../topology/reachability.ts';
 import type { AveragingMode } from './averaging.ts';
+import type { CrowdFact } from '../facts.ts';
 
 /** This many cycles are all recorded, and then ever fewer (`isSampledStep`). */
 const DENSE_CYCLES = 512;
@@ -71,7 +71,7 @@ export class AveragingMonitor {
    * Inspects all nodes after a cycle; cycle 0 is the initial state.
    * @returns the fact `averages`; undefined for cycles that are not recorded, as there may be a million.
    */
-  observeCycle(cycle: number): Fact | undefined {
+  observeCycle(cycle: number): CrowdFact | undefined {
     const { plan } = this.#options;
     const living = this.#living;
     if (living.length === 0) return undefined;
@@ -88,7 +88,7 @@ export class AveragingMonitor {
   }
 
   /** The fact `settled`, which summarizes the outcome. */
-  end(): Fact {
+  end(): CrowdFact {
     const { nodes, isDead } = this.#options;
     const limit = limitOf(this.#living);
     const decisions = [...this.#decisions]

@@ -1,7 +1,8 @@
 /** Collects the effects of one step from the parts of reliable gossip, and tracks when their timers are due. */
 import { millis, type NodeId } from '../../core/ids.ts';
-import type { Effect, Fact } from '../../core/process.ts';
+import type { Effect } from '../../core/process.ts';
 import type { ReliableMessage } from './message.ts';
+import type { GossipFact } from '../facts.ts';
 
 /** The timers of the protocol. At most one of each runs. */
 type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
@@ -36,7 +37,7 @@ export class StepEffects {
     this.#effects.push({ kind: 'send', to, body });
   }
 
-  emit(fact: Fact): void {
+  emit(fact: GossipFact): void {
     this.#effects.push({ kind: 'emit', fact });
   }
 

@@ -1,9 +1,9 @@
 /** Carries out the faults of the schedule, with signals to launched processes and messages to nodes. */
 import type { NodeId } from '../../core/ids.ts';
-import type { LinkFault } from '../../faults/link-switch.ts';
 import type { Signal } from '../../runtime/launcher.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
 import type { RunContext } from './run-context.ts';
+import type { LinkFault } from '../../faults/link-switch.ts';
 
 interface FaultEvents {
   /** It is time to restart a killed node. */
@@ -54,6 +54,11 @@ export class FaultInjector {
     this.#returning.delete(id);
   }
 
+  /** A node holds back its events, so its process can be stopped, unless the pause is over already. */
+  stopProcess(id: NodeId): void {
+    if (this.runner.isPaused(id)) this.signal(id, 'SIGSTOP');
+  }
+
   signal(id: NodeId, name: Signal): void {
     // A node that has already died needs no signal.
     if (this.#run.group.signal(id, name) || this.#run.group.launchesNodes) return;
@@ -69,8 +74,15 @@ export class FaultInjector {
       after: (delay, callback) => void setTimeout(callback, delay).unref(),
       kill: (id, forNow) => this.#kill(id, forNow),
       revive: (id) => this.#events.restartDue(id),
-      suspend: (id) => this.signal(id, 'SIGSTOP'),
-      resume: (id) => this.signal(id, 'SIGCONT'),
+      suspend: (id) => {
+        // Which events wait in the sockets of a stopped process cannot be seen.
+        this.runner.heldEvent(id);
+        this.#run.group.send(id, { kind: 'pause', on: true });
+      },
+      resume: (id) => {
+        this.#run.group.send(id, { kind: 'pause', on: false });
+        this.signal(id, 'SIGCONT');
+      },
       burn: (id, on) => this.#run.group.send(id, { kind: 'burn', on }),
       setLinks: (faults) => {
         this.#links = faults;

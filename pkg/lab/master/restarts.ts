@@ -65,6 +65,7 @@ export class Restarts {
     entry.reviving = false;
     this.#run.recorder.record({ kind: 'back', id });
     this.#run.group.send(id, { kind: 'links', faults: this.#faults.links });
+    if (this.#faults.runner.isPaused(id)) this.#run.group.send(id, { kind: 'pause', on: true });
     this.#run.group.sendGo(id, this.#run.clock.epochMs);
     if (missed !== undefined) {
       this.#run.group.send(id, { kind: 'command', name: missed.command, args: missed.args });

@@ -16,6 +16,7 @@ import { NodeTable } from './node-table.ts';
 import { filesOf, type MasterOptions } from './options.ts';
 import { RunHosts } from './run-hosts.ts';
 import { WaitSet } from './wait-set.ts';
+import type { MasterFact } from '../../trace/facts.ts';
 
 /** What the network and the launcher report about nodes. */
 interface NodeEvents extends NodeGroupEvents {
@@ -27,7 +28,7 @@ export class RunContext {
   readonly options: MasterOptions;
   readonly node: TcpNode;
   readonly clock = new WallClock();
-  readonly recorder: Recorder;
+  readonly recorder: Recorder<MasterFact | MonitorCommand['fact']>;
   readonly nodes: NodeTable;
   readonly hosts: RunHosts | undefined;
   readonly group: NodeGroup;

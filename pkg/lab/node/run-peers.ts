@@ -78,6 +78,11 @@ export class RunPeers {
     }
   }
 
+  /** The peers among these nodes that are dead. */
+  deadAmong(ids: readonly NodeId[]): readonly NodeId[] {
+    return ids.filter((id) => id !== this.#self && !this.#living.has(id));
+  }
+
   /** Sends a message to all live peers. */
   broadcast(message: ControlMessage): void {
     for (const address of this.#living.values()) sendControl(this.#node, address, message);

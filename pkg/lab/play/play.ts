@@ -3,13 +3,15 @@ import { pageOf } from '../../experiments/page.ts';
 import { resolveDraws } from '../../experiments/config/resolved.ts';
 import { buildResult } from '../../experiments/result.ts';
 import type { Page } from '../../report/page.ts';
-import { sortRecords, type TraceRecord } from '../../trace/record.ts';
+import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
 import type { ExperimentConfig, Result } from '../../experiments/experiment.ts';
 import { drawsOf, planRun } from '../../experiments/planner.ts';
+import { MESSAGE_FACTS } from '../../trace/facts.ts';
+import { withoutMessages } from '../../trace/messages.ts';
 
 export interface PlayOptions {
   readonly seed: number;
@@ -36,16 +38,15 @@ export interface PlayedRun {
 /** The limit on message records. Each takes about 200 bytes. */
 const MESSAGES_MAX = 400_000;
 
-const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'receive', 'drop']);
-
 export async function play(
   config: ExperimentConfig,
   { seed, fromStep, hurried = [], signal = new AbortController().signal }: PlayOptions,
 ): Promise<PlayedRun> {
   const plan = planRun({ ...config, trace: { level: 'full' } }, seed);
   const steps = new StepLog(fromStep);
-  let records: TraceRecord[] = [];
+  const kept: TraceRecord[] = [];
   let messages = 0;
+  const filter = recordFilter(({ kind }) => MESSAGE_FACTS.has(kind) && ++messages > MESSAGES_MAX);
   const ending = await simEngine({ fast: false, watch: steps.watch, hurried: new Map(hurried) })(
     plan,
     {
@@ -53,8 +54,7 @@ export async function play(
         if (event.kind !== 'record') return;
         const { record } = event;
         steps.observe(record);
-        if (MESSAGE_KINDS.has(record.kind)) messages += 1;
-        if (messages <= MESSAGES_MAX || !MESSAGE_KINDS.has(record.kind)) records.push(record);
+        kept.push(...filter(record));
       },
       signal,
       log: () => undefined,
@@ -62,8 +62,7 @@ export async function play(
   );
   const crowded = messages > MESSAGES_MAX;
   // Keeping only some message records would make messages look lost. No check reads them.
-  if (crowded) records = records.filter(({ kind }) => !MESSAGE_KINDS.has(kind));
-  records = sortRecords(records);
+  const records = sortRecords(crowded ? withoutMessages(kept) : kept);
   const resolved = resolveDraws(config, drawsOf(plan));
   const result = buildResult({ plan, resolved, records, ending });
   const { ids } = plan.setup.plan;

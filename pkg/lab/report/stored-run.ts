@@ -13,6 +13,7 @@ import { readTrace } from '../../trace/read.ts';
 import type { TraceLevel, TraceRecord } from '../../trace/record.ts';
 import { findStoredFolder } from './stored-folder.ts';
 import type { ExperimentPlan, KindName, Result } from '../../experiments/experiment.ts';
+import { recordsUntilEnd } from '../../trace/timeline.ts';
 
 const EXPECTED = 'expected the folder of a run, such as runs/latest, or a file in it';
 
@@ -59,7 +60,7 @@ export class StoredRun {
 
   /** @throws {LabError} `ERR_TRACE` when the trace cannot be read. */
   records(): Generator<TraceRecord> {
-    return readTrace(this.tracePath);
+    return recordsUntilEnd(readTrace(this.tracePath));
   }
 
   /**

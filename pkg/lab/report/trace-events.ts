@@ -6,13 +6,13 @@
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
  */
 import { fromText, toNumber } from '../../agreement/rational.ts';
-import { idOf, idsOf, objectOf } from '../../checkers/record-fields.ts';
 import { quote } from '../../checkers/wording.ts';
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { MessageReader } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordText } from './record-text.ts';
+import { Timeline } from '../../trace/timeline.ts';
 
 const [ROUNDS, STEPS, FAULTS] = [1, 2, 3];
 
@@ -66,8 +66,7 @@ class Writer {
   readonly #pids: ReadonlyMap<NodeId, number>;
   readonly #steps = new Map<NodeId, Step>();
   readonly #rounds = new Map<NodeId, Round>();
-  /** The open slices by id, each with a function that ends it. */
-  readonly #openSlices = new Map<string, () => void>();
+  readonly #timeline = new Timeline();
   readonly #messages: MessageReader;
   #flows = 0;
   #now = 0;
@@ -93,8 +92,9 @@ class Writer {
   observe(record: TraceRecord): void {
     this.#now = micros(record.at);
     this.#messages.observe(record);
-    if (record.node === MASTER) this.#observeMaster(record);
-    else this.#observeNode(record);
+    this.#timeline.observe(record);
+    if (record.node !== MASTER) this.#observeNode(record);
+    else for (const id of this.#rounds.keys()) if (this.#timeline.isDead(id)) this.#endRound(id);
   }
 
   end(): void {
@@ -102,7 +102,7 @@ class Writer {
       this.#endStep(id);
       this.#endRound(id);
     }
-    for (const end of this.#openSlices.values()) end();
+    this.#addFaults();
     this.#messages.end();
   }
 
@@ -124,42 +124,19 @@ class Writer {
     const counters = countersOf(value);
     if (counters !== undefined) this.#add(node, { ph: 'C', name: 'value', ts, args: counters });
     if (kind !== 'decide' && kind !== 'crash') return;
-    // The master's `gone` record comes later than the crash.
-    if (kind === 'crash') this.#openSlice('dead', node, 'dead');
     this.#endRound(node);
     this.#add(node, { ph: 'i', s: 'p', name: recordText(record), tid: ROUNDS, ts });
   }
 
-  #observeMaster({ kind, id, turn, entry, action, nodes }: TraceRecord): void {
-    const node = idOf(id);
-    if (kind === 'gone' && node !== undefined) {
-      this.#endRound(node);
-      if (!this.#openSlices.has(`dead ${node}`)) this.#openSlice('dead', node, 'dead');
-    } else if (kind === 'back' && node !== undefined) {
-      this.#closeSlice('dead', node);
-    } else if (kind === 'fault') {
-      // In older traces, an entry has no number: its action and nodes name it.
-      const fault = JSON.stringify(entry ?? [action, nodes]);
-      for (const hit of idsOf(nodes) ?? []) {
-        if (turn === 'heal') this.#closeSlice(fault, hit);
-        else this.#openSlice(fault, hit, quote(objectOf(action)?.['kind']));
+  /** Faults are asynchronous slices, because they may overlap. */
+  #addFaults(): void {
+    for (const [index, { kind, nodes, from, to }] of this.#timeline.disturbances.entries()) {
+      for (const node of nodes) {
+        const slice = { cat: 'fault', name: kind, id: `${index} ${node}`, tid: FAULTS };
+        this.#add(node, { ph: 'b', ...slice, ts: micros(from) });
+        this.#add(node, { ph: 'e', ...slice, ts: Math.min(micros(to), this.#now) });
       }
     }
-  }
-
-  /** Opens a slice that may overlap with others. */
-  #openSlice(what: string, node: NodeId, name: string): void {
-    const id = `${what} ${node}`;
-    const event = { cat: 'fault', name, id, tid: FAULTS };
-    this.#closeSlice(what, node);
-    this.#add(node, { ph: 'b', ...event, ts: this.#now });
-    this.#openSlices.set(id, () => this.#add(node, { ph: 'e', ...event, ts: this.#now }));
-  }
-
-  #closeSlice(what: string, node: NodeId): void {
-    const id = `${what} ${node}`;
-    this.#openSlices.get(id)?.();
-    this.#openSlices.delete(id);
   }
 
   #endStep(node: NodeId): void {

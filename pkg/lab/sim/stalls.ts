@@ -10,11 +10,14 @@ import { BUSY_MS, IDLE_MS } from '../burn.ts';
 export class Stalls<M> {
   readonly #network: SimNetwork<M>;
   readonly #isRunOver: () => boolean;
+  readonly #onHold: (id: NodeId) => void;
   /** Each burning machine has a token of its current burn, so that the events of an earlier burn are ignored. */
   readonly #burning = new Map<SimNode<M>, object>();
   readonly #paused = new Set<SimNode<M>>();
 
-  constructor(network: SimNetwork<M>, isRunOver: () => boolean) {
+  /** @param onHold Called whenever an event of a paused node has to wait. */
+  constructor(network: SimNetwork<M>, isRunOver: () => boolean, onHold: (id: NodeId) => void) {
+    this.#onHold = onHold;
     this.#network = network;
     this.#isRunOver = isRunOver;
   }
@@ -25,7 +28,7 @@ export class Stalls<M> {
     if (node === undefined) return;
     if (on) {
       this.#paused.add(node);
-      node.suspend();
+      node.suspend(() => this.#onHold(id));
     } else if (this.#paused.delete(node) && !this.#burning.has(node)) {
       // A node that also burns continues at its next idle moment.
       node.resume();

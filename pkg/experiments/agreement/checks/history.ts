@@ -1,39 +1,22 @@
 /** Reads the trace of an agreement run into what each node held, received and decided. All checks use this. */
 import { byzantineNodesOf } from '../../../agreement/bounds/resilience.ts';
-import type { Weights } from '../../../agreement/engines/delphi-grid.ts';
+import { type Weights, isCheckpoint } from '../../../agreement/engines/delphi-grid.ts';
 import type { AgreementPlan } from '../../../agreement/plan.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import {
-  countOf,
-  heardOf,
-  idsOf,
-  weightsOf,
-  type HeardJson,
-} from '../../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
 import { epsilonOf, exactReader } from '../../../agreement/spread.ts';
-import type { Rational } from '../../../agreement/rational.ts';
+import { type Rational, fromText } from '../../../agreement/rational.ts';
+import { AGREEMENT_FACTS, type AgreementFact } from '../../../agreement/facts.ts';
+import { USER_CODE_FACTS } from '../../../protocol/facts.ts';
 
-export interface RoundFact {
-  readonly round: number;
-  readonly value: Json;
-  /** The values of the previous round from which it was computed; none for round 0. */
-  readonly heard: readonly HeardJson[];
-}
+export type RoundFact = Omit<AgreementFact<'round'>, 'kind'>;
 
-export interface DecisionFact {
-  readonly round: number;
-  readonly value: Json;
-}
+export type DecisionFact = Omit<AgreementFact<'decide'>, 'kind'>;
 
-export interface EchoFact {
-  readonly kind: 'echo' | 'echo2';
-  readonly round: number;
-  readonly value: Json;
-}
+export type EchoFact = AgreementFact<'echo' | 'echo2'>;
 
 /** What one node reported, in its own order. */
 export class NodeHistory extends ProcessHistory {
@@ -72,8 +55,38 @@ export class NodeHistory extends ProcessHistory {
   }
 
   protected override read(record: TraceRecord): boolean {
-    const read = READERS.get(record.kind);
-    return read === undefined || read(this, record);
+    if (record.kind === 'threw') {
+      const thrown = USER_CODE_FACTS.read(record);
+      if (thrown?.kind === 'threw') this.failure = thrown.text;
+      return thrown !== undefined;
+    }
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact === undefined) return !AGREEMENT_FACTS.has(record.kind);
+    if (fact.kind === 'round') this.#beginRound(fact);
+    else if (fact.kind === 'decide') this.decisions.push(fact);
+    else if (fact.kind === 'echo' || fact.kind === 'echo2') this.echoes.push(fact);
+    else if (fact.kind === 'missing') this.missing.push(fact);
+    else if (fact.kind === 'exhausted') this.exhausted = true;
+    else if (fact.kind === 'weights') return this.#readWeights(fact);
+    return true;
+  }
+
+  #beginRound(fact: RoundFact): void {
+    if (this.decisions.length > 0) {
+      this.misplaced.push(`${this.id} had already decided, but went on to round ${fact.round}`);
+    }
+    this.rounds.push(fact);
+  }
+
+  #readWeights({ round, weights: listed }: AgreementFact<'weights'>): boolean {
+    const weights = listed.flatMap(([checkpoint, text]) => {
+      const weight = fromText(text);
+      return isCheckpoint(checkpoint) && weight !== undefined
+        ? [[checkpoint, weight] as const]
+        : [];
+    });
+    this.weights.set(round, new Map(weights));
+    return weights.length === listed.length;
   }
 }
 
@@ -118,77 +131,10 @@ export class AgreementHistory extends RunHistory<NodeHistory> {
 
   protected override observeMaster(record: TraceRecord): boolean {
     if (record.kind !== 'stop') return super.observeMaster(record);
-    const round = countOf(record['round']);
-    if (round === undefined) return false;
-    this.stops.push(round);
-    return true;
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind === 'stop') this.stops.push(fact.round);
+    return fact !== undefined;
   }
-}
-
-type Reader = (node: NodeHistory, record: TraceRecord) => boolean;
-
-/** By kind of record; false when it cannot be read. Kinds that are not listed do not matter here. */
-const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
-  ['round', readRound],
-  ['decide', readDecision],
-  ['echo', readEcho],
-  ['echo2', readEcho],
-  ['weights', readWeights],
-  ['missing', readMissing],
-  ['exhausted', readExhaustion],
-  ['threw', readFailure],
-]);
-
-function readRound(node: NodeHistory, record: TraceRecord): boolean {
-  const round = countOf(record['round']);
-  const heard = heardOf(record['heard']);
-  if (round === undefined || heard === undefined) return false;
-  if (node.decisions.length > 0) {
-    node.misplaced.push(`${node.id} had already decided, but went on to round ${round}`);
-  }
-  node.rounds.push({ round, value: record['value'] ?? null, heard });
-  return true;
-}
-
-function readDecision(node: NodeHistory, record: TraceRecord): boolean {
-  const round = countOf(record['round']);
-  if (round === undefined) return false;
-  node.decisions.push({ round, value: record['value'] ?? null });
-  return true;
-}
-
-function readEcho(node: NodeHistory, record: TraceRecord): boolean {
-  const round = countOf(record['round']);
-  if (round === undefined) return false;
-  const kind = record.kind === 'echo' ? 'echo' : 'echo2';
-  node.echoes.push({ kind, round, value: record['value'] ?? null });
-  return true;
-}
-
-function readWeights(node: NodeHistory, record: TraceRecord): boolean {
-  const round = countOf(record['round']);
-  const weights = weightsOf(record['weights']);
-  if (round === undefined || weights === undefined) return false;
-  node.weights.set(round, weights);
-  return true;
-}
-
-function readMissing(node: NodeHistory, record: TraceRecord): boolean {
-  const round = countOf(record['round']);
-  const from = idsOf(record['from']);
-  if (round === undefined || from === undefined) return false;
-  node.missing.push({ round, from });
-  return true;
-}
-
-function readExhaustion(node: NodeHistory): boolean {
-  node.exhausted = true;
-  return true;
-}
-
-function readFailure(node: NodeHistory, { text }: TraceRecord): boolean {
-  node.failure = typeof text === 'string' ? text : 'unknown';
-  return true;
 }
 
 function faultOf(plan: AgreementPlan, id: NodeId): 'none' | 'lies' | 'omissions' {

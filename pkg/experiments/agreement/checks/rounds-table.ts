@@ -3,7 +3,7 @@ import { compare, type Rational } from '../../../agreement/rational.ts';
 import { spread } from '../../../agreement/spread.ts';
 import type { Json } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import type { AgreementHistory } from './history.ts';
+import { type AgreementHistory, NodeHistory } from './history.ts';
 
 export interface RoundRow {
   readonly round: number;
@@ -11,7 +11,7 @@ export interface RoundRow {
   readonly values: ReadonlyMap<NodeId, Json>;
   /** The values that are numbers, as exact fractions. */
   readonly exact: ReadonlyMap<NodeId, Rational>;
-  /** The spread of `exact`. */
+  /** The spread of the round: that of `exact`, and of the decisions of the nodes that had halted before. */
   readonly spread: Rational;
 }
 
@@ -28,7 +28,12 @@ export function roundsTable(history: AgreementHistory): readonly RoundRow[] {
       const number = history.exact(value);
       if (number !== undefined) exact.set(node.id, number);
     }
-    return { round, values, exact, spread: spread([...exact.values()]) };
+    return {
+      round,
+      values,
+      exact,
+      spread: spread([...exact.values(), ...frozenValues(history, round).values()]),
+    };
   });
 }
 
@@ -51,19 +56,38 @@ export function frozenValues(
   return frozen;
 }
 
+/** The rows up to the round that the master told the nodes to decide. What they computed later was never used. */
+export function roundsUntilStop(history: AgreementHistory): readonly RoundRow[] {
+  const [stop = Infinity] = history.stops;
+  return roundsTable(history).filter(({ round }) => round <= stop);
+}
+
+/** The nodes that have to agree: honest ones that lived to the end or decided. */
+export function agreeingNodes({ honest }: AgreementHistory): readonly NodeHistory[] {
+  return honest.filter(({ dead, decisions }) => !dead || decisions.length > 0);
+}
+
+/** By round, the spread of the nodes that have to agree, and whether all of them have a value in that round. */
+export function agreeingSpreads(
+  history: AgreementHistory,
+): readonly { readonly spread: Rational; readonly isComplete: boolean }[] {
+  const nodes = agreeingNodes(history);
+  return roundsUntilStop(history).map(({ round, exact }) => {
+    const frozen = frozenValues(history, round);
+    const values = nodes.flatMap(({ id }) => exact.get(id) ?? frozen.get(id) ?? []);
+    return {
+      spread: spread(values),
+      isComplete: values.length === nodes.length && nodes.length > 0,
+    };
+  });
+}
+
 /**
- * The first round in which all survivors lie within epsilon; null when they never do.
- * Decisions may come later, under `stop: rounds` and `local`; under `master` they are of this round.
+ * Rounds until agreement: the first round from which the values of the nodes that have to agree stay within epsilon;
+ * null if there is none. Decisions may come later, under `stop: rounds` and `local`.
  */
-export function roundsToAgreement({
-  exact: read,
-  epsilon,
-  survivors,
-}: AgreementHistory): number | null {
-  if (survivors.length === 0) return null;
-  for (let round = 0; ; round++) {
-    const values = survivors.flatMap((node) => read(node.heldIn(round)) ?? []);
-    if (values.length < survivors.length) return null;
-    if (compare(spread(values), epsilon) <= 0) return round;
-  }
+export function roundsToAgreement(history: AgreementHistory): number | null {
+  const rounds = agreeingSpreads(history);
+  const first = 1 + rounds.findLastIndex((round) => compare(round.spread, history.epsilon) > 0);
+  return rounds[first]?.isComplete === true ? first : null;
 }

@@ -36,7 +36,7 @@ class AgreementFollower implements Follower {
   }
 
   /**
-   * `rounds`: the first round in which all survivors lie within epsilon. `sentToAgreement`: messages sent for the
+   * `rounds`: the rounds until agreement. `sentToAgreement`: messages sent for the
    * rounds before it: what agreement cost. `sent`: those of the whole run, which may go on after agreement.
    */
   metrics(): Metrics {

@@ -6,8 +6,8 @@ import type { KindView } from '../../kind.ts';
 import { drawProgress } from './picture.ts';
 import { AgreementProgress, headline } from './progress.ts';
 import { agreementFigures } from './figures.ts';
-import { compare, toNumber, type Rational, fromText } from '../../../agreement/rational.ts';
-import { exactReader, spread } from '../../../agreement/spread.ts';
+import { compare, toNumber, type Rational, fromText, ZERO } from '../../../agreement/rational.ts';
+import { exactReader, spread, exactValue } from '../../../agreement/spread.ts';
 import { count } from '../../../checkers/wording.ts';
 import { formatRoundedUp, shortestBetween, formatShort } from '../../../checkers/rounding.ts';
 import { exactRangeOf } from '../checks/range.ts';
@@ -19,6 +19,8 @@ import { truncate, hangingIndent, formatSignificant } from '../../view/text.ts';
 import type { AgreementConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
 import { phaseLines } from '../../view/run-progress.ts';
+import { AGREEMENT_FACTS } from '../../../agreement/facts.ts';
+import { namesOrCount } from '../../view/fault-text.ts';
 
 /** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
 function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): string {
@@ -53,8 +55,13 @@ function agreementSentence({ nodes, rounds, checks, config }: AgreementResult): 
   const where = `${strays ? ', which is outside the range of the honest inputs' : ''}${failuresText(nodes)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   if (verdictOf('epsilon-agreement') !== 'pass') {
-    return apart === 0
-      ? `${who} decided ${value}${where}`
+    // The check may be open only because some decisions are not known.
+    const epsilon =
+      config.experiment === 'agreement'
+        ? exactValue(config.agreement.arithmetic, config.agreement.epsilon)
+        : undefined;
+    return compare(spread(decisions), epsilon ?? ZERO) <= 0
+      ? `${who} decided ${value}${apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`}${where}`
       : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${where}`;
   }
   return `${who} agreed on ${value}${apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`}${where}`;
@@ -68,6 +75,11 @@ function undecidedSentence(
 ): string {
   const survivors = nodes.filter(({ fate }) => fate === 'correct');
   const last = Math.min(...survivors.map(({ round }) => round ?? 0));
+  // One node that stands still must not hide how far the others have come.
+  const behind = survivors.filter(({ round }) => (round ?? 0) === last).map(({ id }) => id);
+  if (behind.length < survivors.length && survivors.some(({ round }) => (round ?? 0) > last + 1)) {
+    return `No node decided; ${namesOrCount(behind)} got no further than round ${last}`;
+  }
   const row = rounds.find(({ round }) => round === last);
   const values = survivors.flatMap(({ id }) => read(row?.values[id]) ?? []);
   if (row === undefined || values.length < 2) return 'No node decided';
@@ -88,11 +100,13 @@ function undecidedSentence(
 /** `; 2 crashed and 1 lied` */
 function failuresText(nodes: readonly NodeResult[]): string {
   const lied = nodes.filter(({ fate }) => fate === 'byzantine').length;
+  const omitted = nodes.filter(({ omits }) => omits).length;
   // A node that decided before it crashed counts as decided.
   const crashed = nodes.filter(({ fate, decision }) => fate === 'crashed' && decision === null);
   const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
     ...(lied === 0 ? [] : [`${lied} lied`]),
+    ...(omitted === 0 ? [] : [`${omitted} omitted messages`]),
   ];
   return parts.length === 0 ? '' : `; ${parts.join(' and ')}`;
 }
@@ -198,11 +212,11 @@ export class PlainLines {
 }
 
 function stopLine({ record }: Extract<RunEvent, { kind: 'record' }>): string[] {
-  return record.kind === 'stop'
-    ? [
-        `round ${Number(record['round'])}: the values are within epsilon, so the master tells all nodes to decide`,
-      ]
-    : [];
+  const fact = record.kind === 'stop' ? AGREEMENT_FACTS.read(record) : undefined;
+  if (fact?.kind !== 'stop') return [];
+  return [
+    `round ${fact.round}: the values of the living nodes are within epsilon, so the master tells all to decide`,
+  ];
 }
 
 export const agreementView: KindView<'agreement'> = {

@@ -1,7 +1,7 @@
 /** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, honestCount, liarIds, nodeCount, kindSetting } from '../nodes.ts';
+import { hasNode, honestCount, liarIds, nodeCount, kindSetting, nodeIds } from '../nodes.ts';
 import {
   affectedNodes,
   isKilling,
@@ -10,11 +10,14 @@ import {
   selectionSize,
   triggersOf,
 } from '../schedule-entry.ts';
-import { checkTopology } from '../topology.ts';
-import { noSuchNode } from './nodes.ts';
+import { checkTopology, fixedGraphOf } from '../topology.ts';
+import { noSuchNode, abbreviateIds } from './nodes.ts';
 import type { ConfigRule, Refuse } from './rule.ts';
+import { type TopologyConfig, edgeOf } from '../sections/topology.ts';
 
 const SCHEDULE = 'faults.schedule';
+
+const GRAPH_FIELDS = ['gossip', 'averaging', 'agreement.topology', 'protocol.topology'] as const;
 
 /** What every kind demands of its schedule. */
 export const commonScheduleRules: readonly ConfigRule[] = [
@@ -63,6 +66,16 @@ export const commonScheduleRules: readonly ConfigRule[] = [
         if (entry.fault === 'cut' && typeof entry.edges !== 'number') {
           checkTopology([...path, 'edges'], entry.edges, experiment, refuse);
         } else checkSelection([...path, 'nodes'], entry, experiment, refuse);
+      }
+    },
+  },
+  {
+    doc: 'A `cut` names only edges of the graph.',
+    reads: ['nodes', ...GRAPH_FIELDS, SCHEDULE],
+    check(experiment, refuse) {
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (entry.fault === 'cut' && typeof entry.edges !== 'number')
+          checkCutEdges([...path, 'edges'], entry.edges, experiment, refuse);
       }
     },
   },
@@ -161,5 +174,44 @@ function checkSelection(
   } else if (size === 0) {
     const reason = nodes === 'minority' ? 'a minority needs at least 3 nodes' : 'all of them lie';
     refuse(path, `selects no nodes, as ${reason}`);
+  }
+}
+
+/** The graphs on which the nodes of an experiment talk; none if each may talk to all. */
+function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
+  if (experiment.experiment === 'agreement') return [experiment.agreement.topology];
+  if (experiment.experiment === 'protocol') return [experiment.protocol.topology];
+  if (experiment.experiment !== 'gossip') return [];
+  return [experiment.gossip, experiment.averaging].flatMap((section) =>
+    [section?.topology].filter((graph) => graph !== undefined),
+  );
+}
+
+/** Refuses edges that no graph of the experiment has in either direction: cutting them would test nothing. */
+function checkCutEdges(
+  path: Path,
+  edges: readonly string[],
+  experiment: Experiment,
+  refuse: Refuse,
+): void {
+  const ids = nodeIds(experiment);
+  const graphs = topologiesOf(experiment).map((topology) => fixedGraphOf(topology, experiment));
+  if (graphs.length === 0 || graphs.includes(undefined)) return;
+  for (const [i, text] of edges.entries()) {
+    const { from, to } = edgeOf(text);
+    const [a, b] = [ids.indexOf(from), ids.indexOf(to)];
+    if (
+      a < 0 ||
+      b < 0 ||
+      graphs.some((graph) => graph?.[a]?.includes(b) || graph?.[b]?.includes(a))
+    )
+      continue;
+    const neighbours = [...new Set(graphs.flatMap((graph) => graph?.[a] ?? []))].flatMap(
+      (node) => ids[node] ?? [],
+    );
+    refuse(
+      [...path, i],
+      `the graph has no edge between ${from} and ${to}; ${from} sends to ${neighbours.length === 0 ? 'no node' : abbreviateIds(neighbours)}`,
+    );
   }
 }

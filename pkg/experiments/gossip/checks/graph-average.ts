@@ -8,9 +8,12 @@ import { count, formatInteger } from '../../../checkers/wording.ts';
 import { Random } from '../../../core/random.ts';
 import type { DecisionSummary } from '../../../gossip/averaging/monitor.ts';
 import { graphOf } from '../../../gossip/neighbours.ts';
-import type { GossipPlan } from '../../../gossip/plan.ts';
 import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';
 import type { AveragingReport } from './averaging.ts';
+import { GossipHistory } from './history.ts';
+
+/** The history of a run of single nodes, or of a crowd. */
+export type AveragingRun = Pick<GossipHistory, 'plan' | 'isDisturbed'>;
 
 /** How far averaging on a graph converged. */
 export interface GraphConvergence extends DecisionSummary {
@@ -44,14 +47,14 @@ const IMPLAUSIBLE_FACTOR = 1e5;
  * computation would take too long, and is empty for runs with faults.
  */
 export function expectedImbalance(
-  plan: GossipPlan,
+  { plan, isDisturbed }: AveragingRun,
   { first }: GraphConvergence,
   cycles: number,
 ): readonly number[] {
-  const { averaging, ids, crowd, disturbed, loss, delayMs = 0 } = plan;
+  const { averaging, ids, crowd, loss, delayMs = 0 } = plan;
   const graph = graphOf(averaging?.topology, crowd?.nodes ?? ids.length);
   if (averaging === undefined || graph === undefined) return [];
-  if (disturbed || loss > 0 || 10 * delayMs > averaging.cycleMs) return [];
+  if (isDisturbed || loss > 0 || 10 * delayMs > averaging.cycleMs) return [];
   return expectedShares({
     protocol: averaging.protocol,
     graph,
@@ -62,7 +65,7 @@ export function expectedImbalance(
 }
 
 interface GraphAverageRun extends Pick<Evidence, 'doubts' | 'excuse'> {
-  readonly plan: GossipPlan;
+  readonly history: AveragingRun;
   readonly report: AveragingReport;
   readonly graph: GraphAveraging;
   /** How far from the mean a node may be. */
@@ -84,14 +87,14 @@ export function checkGraphAverage(run: GraphAverageRun): Outcome {
 }
 
 function judgePace({
-  plan,
+  history,
   report,
   graph,
   allowed,
 }: GraphAverageRun): { readonly isTooSlow: boolean; readonly text: string } | undefined {
   const { cycles, nearAfter } = graph;
   const wanted = nearAfter === null && graph.undecided === undefined ? Infinity : COMPARED_CYCLES;
-  const shares = expectedImbalance(plan, graph, Math.min(wanted, cycles.at(-1) ?? 0));
+  const shares = expectedImbalance(history, graph, Math.min(wanted, cycles.at(-1) ?? 0));
   const index = cycles.findLastIndex((cycle) => cycle < shares.length);
   if (index < 1) return undefined;
   const squares = report.imbalance ?? report.variance;
@@ -108,7 +111,7 @@ interface Accuracy {
   readonly text: string;
 }
 
-function judgeEstimates({ plan, report, graph, allowed }: GraphAverageRun): Accuracy {
+function judgeEstimates({ history: { plan }, report, graph, allowed }: GraphAverageRun): Accuracy {
   const { settled, distance } = report;
   const last = graph.cycles.at(-1) ?? 0;
   if (distance <= allowed) {

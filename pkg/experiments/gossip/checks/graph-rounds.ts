@@ -9,7 +9,6 @@ import { isRoundBased } from '../schema.ts';
 import type { GraphRumor, GraphSpread } from './graph-coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { spreadsOf, type RumorSpread } from './rumor-spread.ts';
-import { END_OF_RUN, Outages } from '../../outages.ts';
 
 /** Timers fire a little early: by at most this share of a round. */
 const EARLY_SHARE = 0.05;
@@ -22,7 +21,9 @@ export function graphSpreadOf(history: GossipHistory, plan: RumorsPlan): GraphSp
     living: history.nodes.size - history.dead.length,
     isTimedOut: history.endsAt < Infinity && plan.mode !== 'spec',
     isPartitioned:
-      new Outages(history).wasPartitioned(END_OF_RUN) ||
+      history.timeline.disturbances.some(
+        ({ kind, to }) => kind === 'partition' && to === Infinity,
+      ) ||
       (hasPermanentCut && plan.topology?.kind === 'complete'),
     cut: history.incompleteReason,
     excuse: history.clockErrors.size > 0 ? 'processes on a busy machine skip rounds' : undefined,
@@ -41,14 +42,14 @@ class RoundReplay {
 
   constructor(history: GossipHistory, plan: RumorsPlan) {
     const { ids, loss, cuts } = history.plan;
-    const absences = new Outages(history).absences.filter(({ to }) => to === Infinity);
+    const absences = history.timeline.absences.filter(({ to }) => to === Infinity);
     const deaths = ids.map((id) => absences.find((absence) => absence.id === id)?.from ?? Infinity);
     const isDead = (node: number): boolean => (deaths[node] ?? Infinity) <= this.#now;
     this.#history = history;
     this.#plan = plan;
     this.#cuts = new EdgeCuts(ids, cuts);
     this.#graph = new RumorGraph({ plan, nodes: ids.length, loss, isDead, cuts: this.#cuts });
-    this.#faultTimes = [...absences.map(({ from }) => from), ...history.turns.map(({ at }) => at)];
+    this.#faultTimes = history.timeline.disturbances.flatMap(({ from, to }) => [from, to]);
   }
 
   rumorOf(spread: RumorSpread): GraphRumor {
@@ -84,10 +85,12 @@ class RoundReplay {
 
   /** Whether theory applies: it covers only crashes and cuts, and assumes that messages arrive in their own round. */
   #fitsTheory({ delivered }: RumorSpread): boolean {
-    const { turns, plan } = this.#history;
+    const { timeline, plan } = this.#history;
     const { roundMs } = this.#plan;
     return (
-      turns.every(({ kind }) => kind === 'crash' || kind === 'cut') &&
+      timeline.disturbances.every(
+        ({ kind, to }) => (kind === 'dead' && to === Infinity) || kind === 'cut',
+      ) &&
       4 * (plan.delayMs ?? 0) < roundMs &&
       [...delivered.values()].every(({ at }) => at / roundMs - this.#roundAt(at) < 0.6)
     );

@@ -3,10 +3,16 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
-import { countOf, idOf } from '../../../checkers/record-fields.ts';
 import { ProcessHistory } from '../../../checkers/process-history.ts';
 import { RunHistory } from '../../../checkers/run-history.ts';
-import { readThrownFact, type ThrownFact } from '../../user-code/errors.ts';
+import { type ThrownFact, thrownFactOf } from '../../user-code/errors.ts';
+import { END_OF_RUN } from '../../../trace/spans.ts';
+import { GOSSIP_FACTS, type GossipFact } from '../../../gossip/facts.ts';
+import { MEMBERSHIP_FACTS, type MembershipFact } from '../../../membership/facts.ts';
+import { USER_CODE_FACTS } from '../../../protocol/facts.ts';
+import { trafficOf } from '../../../checkers/traffic.ts';
+
+type Timed<F> = Omit<F, 'kind'> & { readonly at: number };
 
 /** A node started a rumor. */
 interface PublishFact {
@@ -15,23 +21,10 @@ interface PublishFact {
   readonly at: number;
 }
 
-export interface DeliverFact {
-  readonly id: RumorId;
-  readonly from: NodeId;
-  readonly hops: number;
-  readonly at: number;
-}
+export type DeliverFact = Timed<GossipFact<'deliver'>>;
 
 /** A node changed its view of the member `id`. */
-export interface MemberFact {
-  readonly id: NodeId;
-  readonly state: RecordedMemberState;
-  readonly incarnation: number;
-  readonly at: number;
-}
-
-type RecordedMemberState = (typeof MEMBER_STATES)[number];
-const MEMBER_STATES = ['alive', 'suspect', 'dead', 'left'] as const;
+export type MemberFact = Timed<MembershipFact<'member'>>;
 
 /** Whether the member is considered to take no further part. */
 export function isGone({ state }: MemberFact): boolean {
@@ -46,17 +39,7 @@ interface CompleteFact {
 }
 
 /** A node's state at the end of a cycle of averaging. */
-export interface AverageFact {
-  readonly cycle: number;
-  readonly value: number;
-  /** The node's estimate is mass / weight. */
-  readonly mass: number;
-  readonly weight: number;
-  /** The total mass that the node has sent and received since it started. */
-  readonly sentMass: number;
-  readonly receivedMass: number;
-  readonly at: number;
-}
+export type AverageFact = Timed<GossipFact<'average'>>;
 
 /** The facts of one node, in the order in which it reported them. */
 export class GossipNodeHistory extends ProcessHistory {
@@ -77,78 +60,35 @@ export class GossipNodeHistory extends ProcessHistory {
   #gone: ReadonlySet<NodeId> = new Set();
 
   protected override read(record: TraceRecord): boolean {
-    const { at } = record;
-    const id = record['id'];
-    switch (record.kind) {
-      case 'publish':
-        return typeof id === 'string' && this.published.push({ id, origin: this.id, at }) > 0;
-      case 'complete':
-        if (typeof id !== 'string') return false;
-        // Record order decides, not time: a node's view may change at the same instant as a rumor completes.
-        this.completed.set(id, { at, without: this.#gone });
-        return true;
-      case 'stopped':
-        if (typeof id !== 'string') return false;
-        this.stopped.set(id, at);
-        return true;
-      case 'deliver':
-        return this.#readDelivery(record);
-      case 'member':
-        return this.#readMember(record);
-      case 'average':
-        return this.#readAverage(record);
-      case 'averaged':
-        this.averaged = amountOf(record['value']);
-        return this.averaged !== undefined;
-      case 'decided': {
-        const [cycle, value] = [countOf(record['cycle']), amountOf(record['value'])];
-        if (cycle === undefined || value === undefined) return false;
-        this.decided = { cycle, value };
-        return true;
-      }
-      case 'threw':
-        this.threw ??= readThrownFact(record);
-        return true;
-      default:
-        return true;
+    const { kind, at } = record;
+    if (kind === 'member') return this.#readMember(record);
+    if (kind === 'threw') {
+      const thrown = USER_CODE_FACTS.read(record);
+      if (thrown?.kind === 'threw') this.threw ??= thrownFactOf(thrown, at);
+      return thrown !== undefined;
     }
-  }
-
-  #readDelivery(record: TraceRecord): boolean {
-    const id = record['id'];
-    const from = idOf(record['from']);
-    const hops = countOf(record['hops']);
-    if (typeof id !== 'string' || from === undefined || hops === undefined) return false;
-    this.delivered.push({ id, from, hops, at: record.at });
+    const fact = GOSSIP_FACTS.read(record);
+    if (fact === undefined) return !GOSSIP_FACTS.has(kind);
+    if (fact.kind === 'publish') this.published.push({ id: fact.id, origin: this.id, at });
+    else if (fact.kind === 'deliver') this.delivered.push({ ...fact, at });
+    // Record order decides, not time: a node's view may change at the same instant as a rumor completes.
+    else if (fact.kind === 'complete') this.completed.set(fact.id, { at, without: this.#gone });
+    else if (fact.kind === 'stopped') this.stopped.set(fact.id, at);
+    else if (fact.kind === 'average') this.averages.push({ ...fact, at });
+    else if (fact.kind === 'averaged') this.averaged = fact.value;
+    else if (fact.kind === 'decided') this.decided = { cycle: fact.cycle, value: fact.value };
     return true;
   }
 
   #readMember(record: TraceRecord): boolean {
-    const id = idOf(record['id']);
-    const state = MEMBER_STATES.find((name) => name === record['state']);
-    const incarnation = numberOf(record['incarnation']);
-    if (id === undefined || state === undefined || incarnation === undefined) return false;
+    const read = MEMBERSHIP_FACTS.read(record);
+    if (read?.kind !== 'member') return false;
+    const { id, state, incarnation } = read;
     const fact = { id, state, incarnation, at: record.at };
     this.members.push(fact);
     if (isGone(fact)) this.#gone = new Set([...this.#gone, id]);
     else if (this.#gone.has(id))
       this.#gone = new Set([...this.#gone].filter((each) => each !== id));
-    return true;
-  }
-
-  #readAverage(record: TraceRecord): boolean {
-    const cycle = countOf(record['cycle']);
-    const [value, mass, weight, sentMass, receivedMass] = [
-      'value',
-      'mass',
-      'weight',
-      'sentMass',
-      'receivedMass',
-    ].map((key) => amountOf(record[key]));
-    if (cycle === undefined || value === undefined) return false;
-    if (mass === undefined || weight === undefined) return false;
-    if (sentMass === undefined || receivedMass === undefined) return false;
-    this.averages.push({ cycle, value, mass, weight, sentMass, receivedMass, at: record.at });
     return true;
   }
 }
@@ -177,15 +117,29 @@ export class GossipHistory extends RunHistory<GossipNodeHistory> {
 
   /** When a node was last restarted; 0 if it never was. */
   bornAt(id: NodeId): number {
-    return this.deaths.findLast((death) => death.id === id && death.back)?.at ?? 0;
+    return this.timeline.restartsOf(id).at(-1) ?? 0;
   }
-}
 
-function numberOf(value: unknown): number | undefined {
-  return typeof value === 'number' ? value : undefined;
-}
+  /** The nodes that were neither dead nor paused at the end. */
+  get active(): readonly NodeId[] {
+    return this.plan.ids.filter((id) => !this.timeline.wasAbsent(id, END_OF_RUN));
+  }
 
-/** Reads a number that may have overflowed: JSON writes null for numbers that are not finite. */
-function amountOf(value: unknown): number | undefined {
-  return value === null ? Number.NaN : numberOf(value);
+  /** Why the final views of the nodes cannot be compared; undefined if two or more were active. */
+  get tooFewSurvivors(): string | undefined {
+    const [only, ...others] = this.active;
+    if (others.length > 0) return undefined;
+    return `${only === undefined ? 'No node' : `Only ${only}`} survived, so there are no two nodes to compare.`;
+  }
+
+  /** Whether two nodes could not reach each other from `since`, or earlier, until the end. */
+  isCutOff(a: NodeId, b: NodeId, since = Infinity): boolean {
+    const last = this.timeline.links.separations(a, b, this.plan.ids).at(-1);
+    return last?.to === Infinity && last.from <= since;
+  }
+
+  /** Whether a fault had an effect, apart from `network.loss`, which the theory of gossip covers. */
+  get isDisturbed(): boolean {
+    return this.timeline.disturbances.length > 0 || trafficOf(this).totals.duplicatedByFault > 0;
+  }
 }

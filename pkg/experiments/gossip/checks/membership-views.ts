@@ -1,7 +1,6 @@
 /** Each node's view of the others over time: the basis of the membership checks. */
 import type { NodeId } from '../../../core/ids.ts';
 import { isGone, type GossipHistory, type MemberFact } from './history.ts';
-import { Outages } from '../../outages.ts';
 
 /** How an observer saw a member from `at` on. */
 export interface ViewChange extends MemberFact {
@@ -44,7 +43,6 @@ const CHANGES_MAX = 500;
  * adds one view. More views show that the nodes disagreed in between (Rapid, ATC 2018, section 7).
  */
 export function measureViews(history: GossipHistory): ViewsReport {
-  const outages = new Outages(history);
   const ever = new Set<string>();
   const overTime: ViewCount[] = [];
   const alive = new Map<NodeId, Set<NodeId>>();
@@ -61,7 +59,7 @@ export function measureViews(history: GossipHistory): ViewsReport {
     ever.add(text);
     current.set(observer, text);
     const now = { from: at, to: at };
-    const present = [...current].filter(([node]) => !outages.wasAbsent(node, now));
+    const present = [...current].filter(([node]) => !history.timeline.wasAbsent(node, now));
     const distinct = new Set(present.map(([, seen]) => seen)).size;
     if (distinct !== overTime.at(-1)?.distinct && overTime.length < CHANGES_MAX) {
       overTime.push({ atMs: at, distinct });

@@ -3,7 +3,7 @@ import { duration } from '../../../checkers/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../gossip/reliable/settings.ts';
 import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';
 import type { GossipHistory } from './history.ts';
-import type { Outages } from '../../outages.ts';
+import { dueAfterFaults } from '../../recovery.ts';
 
 /** Without losses and faults, spreading ends within this time plus a few hops. */
 const SPREAD_MS = 4000;
@@ -19,17 +19,11 @@ const HOPS = 10;
 
 export class RumorDeadline {
   readonly #history: GossipHistory;
-  readonly #repairedAt: number;
   /** The extra time allowed for losses and delays. */
   readonly #slackMs: number;
 
-  constructor(history: GossipHistory, outages: Outages) {
+  constructor(history: GossipHistory) {
     this.#history = history;
-    const { lastDisruptionAt, unimpairedSince } = outages;
-    this.#repairedAt = Math.max(
-      lastDisruptionAt === 0 ? 0 : lastDisruptionAt + REPAIR_MS,
-      unimpairedSince === 0 ? 0 : unimpairedSince + RELEARN_MS,
-    );
     const { loss, delayMs = 0, ids } = history.plan;
     this.#slackMs = neededMs({
       firstMs: HOPS * delayMs,
@@ -41,9 +35,16 @@ export class RumorDeadline {
     });
   }
 
+  /** When a rumor that started at this time must be complete. */
+  dueOf(at: number): number {
+    const slack = this.#slackMs;
+    const times = { outageMs: REPAIR_MS + slack, impairmentMs: RELEARN_MS + slack };
+    return dueAfterFaults(this.#history.timeline, at + SPREAD_MS + slack, times);
+  }
+
   /** The reason why a rumor that started at this time may still be incomplete; undefined if it had enough time. */
   excuseFor(at: number): string | undefined {
-    const due = Math.max(at + SPREAD_MS, this.#repairedAt) + this.#slackMs;
+    const due = this.dueOf(at);
     const cutReason = lackOfTimeExcuse(this.#history, due);
     if (cutReason !== undefined) {
       return due < Infinity && this.#history.incompleteReason === undefined

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorId } from '../../../gossip/rumor.ts';
 import type { DeliverFact, GossipHistory } from './history.ts';
-import { END_OF_RUN, Outages } from '../../outages.ts';
+import { RumorDeadline } from './rumor-deadline.ts';
 
 /** How one rumor spread. */
 export interface RumorSpread {
@@ -11,11 +11,13 @@ export interface RumorSpread {
   readonly at: number;
   /** First deliveries, by node. */
   readonly delivered: ReadonlyMap<NodeId, DeliverFact>;
-  /** The `ignorant` nodes that were not cut off from the origin at the end. */
-  readonly missed: readonly NodeId[];
-  /** The nodes that lived to the end without hearing the rumor, reachable or not. */
+  /** The nodes that lived to the end and have heard the rumor, its origin included. */
+  readonly informed: readonly NodeId[];
+  /** The nodes that lived to the end without hearing it, reachable or not. */
   readonly ignorant: readonly NodeId[];
-  /** The origin died, or was paused until the end, perhaps before any node heard the rumor. */
+  /** The `ignorant` nodes that could have heard it: no restart, and no pause or partition for good, came in the way. */
+  readonly missed: readonly NodeId[];
+  /** The origin died, or was paused for good, perhaps before any node heard the rumor. */
   readonly originFailed: boolean;
   /** When the origin knew that all living nodes had the rumor; undefined: never. */
   readonly completeAt: number | undefined;
@@ -23,29 +25,46 @@ export interface RumorSpread {
   readonly completeWithout: ReadonlySet<NodeId>;
 }
 
+/** The mean share of living nodes that have heard a rumor, and the share of rumors that all of them have heard. */
+export function measureCoverage(spreads: readonly RumorSpread[]): {
+  readonly coverage: number;
+  readonly all: number;
+} {
+  const shares = spreads.map(({ informed, ignorant }) =>
+    informed.length === 0 ? 0 : informed.length / (informed.length + ignorant.length),
+  );
+  const total = Math.max(1, shares.length);
+  return {
+    coverage: shares.reduce((sum, share) => sum + share, 0) / total,
+    all: shares.filter((share) => share === 1).length / total,
+  };
+}
+
 /** The spread of every rumor, in the order in which they started. O(rumors x nodes). */
 export function spreadsOf(history: GossipHistory): readonly RumorSpread[] {
-  const outages = new Outages(history);
+  const { timeline, plan } = history;
+  const living = [...history.nodes.values()].filter(({ dead }) => !dead).map(({ id }) => id);
+  const deadline = plan.rumors?.mode === 'reliable' ? new RumorDeadline(history) : undefined;
   const delivered = firstDeliveries(history);
   return history.rumors.map(({ id, origin, at }): RumorSpread => {
     const reached = delivered.get(id) ?? new Map<NodeId, DeliverFact>();
     // A restarted origin may hear the rumor that its predecessor started.
     reached.delete(origin);
     const complete = history.nodes.get(origin)?.completed.get(id);
-    const ignorant = [...history.nodes.values()]
-      .map((node) => node.id)
-      .filter((node) => node !== origin && !reached.has(node))
-      .filter((node) => history.bornAt(node) <= at && !outages.wasAbsent(node, END_OF_RUN));
+    const hasHeard = (node: NodeId): boolean => node === origin || reached.has(node);
+    const ignorant = living.filter((node) => !hasHeard(node));
+    // A fault that began when the rumor should have arrived already cannot have kept it from arriving.
+    const due = deadline?.dueOf(at) ?? Infinity;
+    const hasFailed = (node: NodeId): boolean => timeline.hasFailed(node, { from: at, to: due });
     return {
       id,
       origin,
       at,
       delivered: reached,
-      missed: ignorant.filter((node) => !outages.wereSeparated(origin, node, END_OF_RUN)),
+      informed: living.filter(hasHeard),
       ignorant,
-      originFailed:
-        outages.wasDead(origin, { from: at, to: Infinity }) ||
-        outages.wasAbsent(origin, END_OF_RUN),
+      missed: ignorant.filter((node) => !hasFailed(node) && !history.isCutOff(origin, node, due)),
+      originFailed: hasFailed(origin),
       completeAt: complete?.at,
       completeWithout: complete?.without ?? new Set(),
     };

@@ -1,15 +1,13 @@
 /** The figures of a crowd, which is too large to show single nodes: curves over all nodes. */
 import { count } from '../../../checkers/wording.ts';
-import { digitsFor } from '../../../core/digits.ts';
 import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import { expectedGrowth } from '../../../gossip/theory/growth.ts';
 import type { Figure, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline-figure.ts';
-import { formatShort } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
-import { crowdAverages, spreadingModelOf } from './measures.ts';
+import { crowdAverages, spreadingModelOf, crowdTheory } from './measures.ts';
 import type { CrowdHistory } from './history.ts';
-import { imbalanceFigure } from '../view/averaging-figures.ts';
+import { imbalanceFigure, averagingTitle } from '../view/averaging-figures.ts';
 
 const NOT_SHOWN = 'There are too many nodes to show them, or their messages, one by one.';
 
@@ -25,7 +23,10 @@ function growthFigure(history: CrowdHistory): LinesFigure {
   const rumors = [...history.rumors.values()];
   const shown = sampleOf(rumors, CURVES_MAX);
   const spreading = spreadingModelOf(history);
-  const growth = spreading === undefined ? [] : expectedGrowth(spreading, living);
+  const growth =
+    spreading === undefined || crowdTheory(history) === undefined
+      ? []
+      : expectedGrowth(spreading, living);
   const step = plan.rumors?.mode === 'spec' ? 'hop' : 'round';
   const longest = Math.max(...rumors.map(({ steps, lastStep }) => lastStep ?? steps.length - 1));
   const missed = Math.max(...rumors.map((rumor) => rumor.missed));
@@ -69,12 +70,9 @@ function averagesFigure(history: CrowdHistory): LinesFigure {
   const variance = cycles.map((cycle) => cycle.variance);
   const first = variance[0] ?? 0;
   const report = crowdAverages(history);
-  if (report?.graph !== undefined) return imbalanceFigure(plan, report, report.graph);
+  if (report?.graph !== undefined) return imbalanceFigure(history, report, report.graph);
   return declineFigure({
-    title:
-      report === undefined
-        ? 'The variance of the estimates'
-        : `All nodes come within ${formatShort(report.distance, 2)} of ${formatShort(report.settled, digitsFor(report.settled, report.distance, 4))}`,
+    title: report === undefined ? 'The variance of the estimates' : averagingTitle(report),
     caption: 'How far the estimates are apart, on a logarithmic scale. ' + NOT_SHOWN,
     step: 'cycle',
     y: { name: 'variance' },

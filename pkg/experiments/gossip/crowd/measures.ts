@@ -5,7 +5,7 @@ import {
   expectedRounds,
   type SpreadingModel,
 } from '../../../gossip/theory/growth.ts';
-import type { AveragingReport } from '../checks/averaging.ts';
+import { type AveragingReport, roundingAllowance } from '../checks/averaging.ts';
 import type { RumorTheory } from '../checks/measures.ts';
 import type { CrowdHistory } from './history.ts';
 import type { GraphRumor } from '../checks/graph-coverage.ts';
@@ -23,16 +23,19 @@ export function crowdReach({ rumors, living }: CrowdHistory): { coverage: number
 
 /** What theory expects for the nodes that are alive at the end; undefined if no model applies. */
 export function crowdTheory(history: CrowdHistory): RumorTheory | undefined {
-  const { living, rumors } = history;
+  const { living, rumors, plan } = history;
   const spreading = spreadingModelOf(history);
   if (spreading === undefined || living === 0) return undefined;
   if (spreading.mode !== 'spec') {
+    const mean = expectedRounds(spreading, living);
+    // The nodes stop before all can be expected to know.
+    if ((plan.rumors?.roundsMax ?? Infinity) < mean) return undefined;
     const rounds = [...rumors.values()].flatMap(({ steps, missed }) =>
       missed === 0 ? [steps.findLastIndex(({ heard }) => heard > 0)] : [],
     );
     return {
       kind: 'rounds',
-      mean: expectedRounds(spreading, living),
+      mean,
       measuredMean:
         rounds.length === 0 ? null : rounds.reduce((sum, last) => sum + last, 0) / rounds.length,
     };
@@ -73,13 +76,8 @@ export function graphRumors({ rumors, plan }: CrowdHistory): readonly GraphRumor
 }
 
 /** Returns undefined if no node finished averaging. */
-export function crowdAverages({
-  held,
-  cycles,
-  convergence,
-  plan,
-  living,
-}: CrowdHistory): AveragingReport | undefined {
+export function crowdAverages(history: CrowdHistory): AveragingReport | undefined {
+  const { held, cycles, convergence, plan, living } = history;
   const [first] = cycles;
   if (held === undefined || held.nodes === 0 || first === undefined) return undefined;
   const settled = held.mass / held.weight;
@@ -89,6 +87,9 @@ export function crowdAverages({
     bias: settled - first.mean,
     distance: Math.max(...held.quantiles.map(([, value]) => Math.abs(value - settled))),
     range: first.most - first.least,
+    allowed:
+      (plan.averaging?.tolerance ?? 0) * (first.most - first.least) +
+      roundingAllowance(history, held.largest),
     variance: cycles.map(({ variance }) => variance),
     ...(convergence === undefined
       ? {}

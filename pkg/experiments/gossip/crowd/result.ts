@@ -5,8 +5,9 @@ import type { GossipResult } from '../result.ts';
 import type { KindReport } from '../../common-result.ts';
 import { judgeCrowd } from './checks.ts';
 import { crowdAverages, crowdReach, crowdTheory, graphRumors } from './measures.ts';
-import type { CrowdHistory, CrowdRumor, HeldFact } from './history.ts';
+import type { CrowdHistory, CrowdRumor } from './history.ts';
 import { totalReach } from '../checks/graph-coverage.ts';
+import type { CrowdFact } from '../../../gossip/facts.ts';
 
 /** Distributions that replace the lists of nodes and rumors. */
 export interface CrowdResult {
@@ -14,7 +15,7 @@ export interface CrowdResult {
   readonly crashed: number;
   readonly rumors?: readonly CrowdRumorResult[];
   /** Quantiles of the final estimates. */
-  readonly averages?: HeldFact['quantiles'];
+  readonly averages?: CrowdFact<'held'>['quantiles'];
 }
 
 interface CrowdRumorResult {
@@ -54,7 +55,7 @@ export function reportCrowd(history: CrowdHistory): KindReport<GossipResult> {
       late: 0,
       early: 0,
       duplicate: 0,
-      byKind: Object.fromEntries(traffic?.byKind ?? []),
+      byKind: traffic?.byKind ?? {},
     },
     faults: [],
   };
@@ -72,7 +73,7 @@ function rumorMeasures(history: CrowdHistory): RumorMeasures {
   const { plan, crowd, traffic } = history;
   const rumors = [...history.rumors.values()].map(rumorResult);
   const deliveries = rumors.reduce((sum, { delivered }) => sum + delivered, 0);
-  const payloads = traffic?.byKind.get('rumor') ?? 0;
+  const payloads = traffic?.byKind['rumor'] ?? 0;
   const perDelivery = (sent: number): number | null =>
     deliveries === 0 ? null : sent / deliveries;
   const last = rumors.map(({ steps }) => steps.max);

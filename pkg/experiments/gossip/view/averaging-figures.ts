@@ -1,16 +1,23 @@
 /** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
 import { percent, count } from '../../../checkers/wording.ts';
-import { exactMean } from '../../../agreement/rational.ts';
 import { smallestDistance, digitsFor } from '../../../core/digits.ts';
 import { expectedVarianceFactor } from '../../../gossip/theory/averaging.ts';
 import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
 import { declineFigure } from '../../view/decline-figure.ts';
-import { formatShort } from '../../../checkers/rounding.ts';
+import { formatShort, formatRoundedUp } from '../../../checkers/rounding.ts';
 import { samplingNote, sampleOf } from '../../view/sample.ts';
-import { averagingReport, type AveragingReport } from '../checks/averaging.ts';
+import {
+  averagingReport,
+  type AveragingReport,
+  averagingOutcome,
+  factorPerCycle,
+} from '../checks/averaging.ts';
 import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
-import type { GossipPlan } from '../../../gossip/plan.ts';
-import { expectedImbalance, type GraphAveraging } from '../checks/graph-average.ts';
+import {
+  expectedImbalance,
+  type GraphAveraging,
+  type AveragingRun,
+} from '../checks/graph-average.ts';
 
 export function averagingFigures(history: GossipHistory): readonly Figure[] {
   const { averaging } = history.plan;
@@ -22,14 +29,12 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
   const isWeighted = report.imbalance !== undefined;
   const squares = report.imbalance ?? report.variance;
   const [first = 0] = squares;
-  const reached = squares.filter((square) => square > 0).length;
-  const last = squares[reached - 1] ?? 0;
-  const measured = reached > 1 && first > 0 ? (last / first) ** (1 / (reached - 1)) : undefined;
-  const mean = exactMean(Object.values(averaging.inputs));
+  const measured = factorPerCycle(report);
+  const { mean } = report;
   return [
     {
       kind: 'lines',
-      title: titleOf(report),
+      title: averagingTitle(report),
       caption:
         'Each line is a node: its estimate of the mean at the end of each cycle.' +
         samplingNote(nodes.length, all.length, 'nodes'),
@@ -43,14 +48,14 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       levels: [{ name: 'mean of the inputs', y: mean, role: 'goal' }],
     },
     report.graph !== undefined
-      ? imbalanceFigure(history.plan, report, report.graph)
+      ? imbalanceFigure(history, report, report.graph)
       : declineFigure({
           title:
             measured === undefined
               ? isWeighted
                 ? 'How unevenly the sum is distributed'
                 : 'How far apart the estimates are'
-              : `Each cycle reduces the ${isWeighted ? 'imbalance' : 'variance'} to ${percent(measured)}; theory expects ${percent(factor)}`,
+              : `${paceText(report, measured)}; theory expects ${percent(factor)}`,
           caption:
             (isWeighted
               ? 'The mean square of the difference between what each node holds and its fair share (mass - weight x mean), on a logarithmic scale. '
@@ -70,14 +75,14 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
  * those between regions slowly.
  */
 export function imbalanceFigure(
-  plan: GossipPlan,
+  history: AveragingRun,
   report: AveragingReport,
   graph: GraphAveraging,
 ): LinesFigure {
   const { cycles, nearAfter } = graph;
   const last = cycles.at(-1) ?? 0;
   const squares = report.imbalance ?? report.variance;
-  const shares = expectedImbalance(plan, graph, last);
+  const shares = expectedImbalance(history, graph, last);
   return declineFigure({
     title:
       nearAfter === null
@@ -108,13 +113,27 @@ function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
 }
 
 /** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
-function titleOf({ mean, settled, bias, distance, variance, graph }: AveragingReport): string {
-  if (graph?.nearAfter === null)
-    return `The nodes end up to ${formatShort(distance + Math.abs(bias), 2)} away from the mean`;
-  const resolution = smallestDistance(distance, Math.sqrt(variance[0] ?? 0));
-  const format = (value: number): string => formatShort(value, digitsFor(value, resolution, 4));
-  if (Math.abs(bias) <= distance)
-    return `All nodes come close to the mean of the inputs, ${format(mean)}`;
-  const side = bias > 0 ? 'above' : 'below';
-  return `The nodes settle on ${format(settled)}, which is ${formatShort(Math.abs(bias), 2)} ${side} the mean of the inputs`;
+export function averagingTitle(report: AveragingReport): string {
+  const { mean, settled, bias, distance, range } = report;
+  if (!Number.isFinite(distance + bias)) return 'The estimates become too large to compute with';
+  switch (averagingOutcome(report)) {
+    case 'mean':
+      return `All nodes come close to the mean of the inputs, ${formatMean(mean, report)}`;
+    case 'biased':
+      return `The nodes settle on ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
+    case 'apart':
+      return `The estimates ${distance > range ? 'drift apart, and ' : ''}end up to ${formatRoundedUp(distance + Math.abs(bias))} away from the mean`;
+  }
+}
+
+/** Formats a mean with enough digits to tell it from the inputs, and from the value on which the nodes settled. */
+export function formatMean(value: number, report: AveragingReport): string {
+  const bias = averagingOutcome(report) === 'biased' ? Math.abs(report.bias) : 0;
+  return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));
+}
+
+/** @param factor By which a cycle changed the imbalance or the variance. */
+export function paceText({ imbalance }: AveragingReport, factor: number): string {
+  const what = imbalance === undefined ? 'variance' : 'imbalance';
+  return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)}`;
 }

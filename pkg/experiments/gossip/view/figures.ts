@@ -1,12 +1,12 @@
 /** The figures of a gossip run: those of rumors, membership and averaging, and then the messages. */
-import { idOf, objectOf } from '../../../checkers/record-fields.ts';
+import { objectOf } from '../../../checkers/record-fields.ts';
 import { quote } from '../../../checkers/wording.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { Figure, NodeEvent } from '../../../report/page.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import { messagesFigure } from '../../view/messages-figure.ts';
 import type { PairedMessage } from '../../view/paired-messages.ts';
-import { indicesById, roundPageMs } from '../../view/timeline.ts';
+import { indicesById, roundPageMs } from '../../view/time-axis.ts';
 import { GossipHistory } from '../checks/history.ts';
 import { crowdFigures } from '../crowd/figures.ts';
 import { CrowdHistory } from '../crowd/history.ts';
@@ -22,7 +22,7 @@ export function gossipFigures(
   const history = GossipHistory.of(plan, records);
   return [
     ...(plan.rumors === undefined ? [] : rumorFigures(history)),
-    ...(plan.membership === undefined ? [] : membershipFigures(history, records)),
+    ...(plan.membership === undefined ? [] : membershipFigures(history)),
     ...(plan.averaging === undefined ? [] : averagingFigures(history)),
     ...messageFigures(plan, records),
   ];
@@ -44,21 +44,10 @@ function messageFigures({ ids }: GossipPlan, records: readonly TraceRecord[]): r
 function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): readonly NodeEvent[] {
   const places = indicesById(ids);
   return records.flatMap(({ kind, node, at, id }): NodeEvent[] => {
-    const subject = kind === 'gone' ? idOf(id) : node;
-    const place = subject === undefined ? undefined : places.get(subject);
-    if (place === undefined || (kind !== 'gone' && kind !== 'publish')) return [];
-    const atMs = roundPageMs(at);
-    return kind === 'gone'
-      ? [{ node: place, atMs, label: '', text: `${subject} dies`, role: 'crash' }]
-      : [
-          {
-            node: place,
-            atMs,
-            label: '',
-            text: `${node} starts rumor ${quote(id)}`,
-            role: 'other',
-          },
-        ];
+    const place = places.get(node);
+    if (place === undefined || kind !== 'publish') return [];
+    const text = `${node} starts rumor ${quote(id)}`;
+    return [{ node: place, atMs: roundPageMs(at), label: '', text, role: 'other' }];
   });
 }
 

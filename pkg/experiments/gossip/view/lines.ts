@@ -1,13 +1,13 @@
 /** The progress of a gossip run as plain lines, for a pipe or a file. Each step is reported once. */
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../run-event.ts';
-import type { TraceRecord } from '../../../trace/record.ts';
 import { phaseLines } from '../../view/run-progress.ts';
-import { count, quote } from '../../../checkers/wording.ts';
+import { count } from '../../../checkers/wording.ts';
 import { formatSignificant } from '../../view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 import { isSampledStep } from '../../../core/step-sampling.ts';
+import { CROWD_FACTS, type CrowdFact } from '../../../gossip/facts.ts';
 
 /** The approximate number of progress lines about rumors that reached every node. */
 const PROGRESS_LINES = 10;
@@ -38,9 +38,10 @@ export class GossipLines {
   observe(event: RunEvent): string[] {
     this.#progress.observe(event);
     if (event.kind !== 'record') return phaseLines(event);
+    const fact = CROWD_FACTS.read(event.record);
     return [
       ...this.#eventLines(),
-      ...(this.#isShown(Number(event.record['step'])) ? crowdStepLines(event.record) : []),
+      ...(fact?.kind === 'spread' && this.#isShown(fact.step ?? 0) ? crowdStepLines(fact) : []),
       ...this.#rumorLines(),
       ...this.#cycleLines(),
     ];
@@ -76,10 +77,8 @@ export class GossipLines {
 }
 
 /** Progress lines for a crowd, where a step may take seconds. */
-function crowdStepLines({ kind, id, step, heard, lacking }: TraceRecord): string[] {
-  if (kind !== 'spread' || step === 0 || heard === 0) return [];
-  const [heardBy, left] = [count(Number(heard), 'node'), Number(lacking) - Number(heard)];
-  return [
-    `rumor ${quote(id)}, step ${quote(step)}: ${heardBy} more heard it, and ${left} have not`,
-  ];
+function crowdStepLines({ id, step, heard, lacking }: CrowdFact<'spread'>): string[] {
+  if (step === 0 || heard === 0) return [];
+  const [heardBy, left] = [count(heard, 'node'), lacking - heard];
+  return [`rumor ${id}, step ${step}: ${heardBy} more heard it, and ${left} have not`];
 }

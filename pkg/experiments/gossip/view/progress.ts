@@ -1,12 +1,19 @@
 /** The state of a gossip run in progress, shared by the plain lines and the terminal picture. */
-import { isNodeId, type NodeId } from '../../../core/ids.ts';
-import type { Json } from '../../../core/json.ts';
+import { type NodeId, MASTER } from '../../../core/ids.ts';
 import { nodeIds, isCrowd, nodeCount } from '../../config/nodes.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
 import { deathText, faultText, withTimestamp, handlerText } from '../../view/fault-text.ts';
 import { RunProgress } from '../../view/run-progress.ts';
 import { count } from '../../../checkers/wording.ts';
+import {
+  CROWD_FACTS,
+  type CrowdFact,
+  GOSSIP_FACTS,
+  type GossipFact,
+} from '../../../gossip/facts.ts';
+import { MASTER_FACTS } from '../../../trace/facts.ts';
+import { MEMBERSHIP_FACTS } from '../../../membership/facts.ts';
 
 /** How many other nodes consider a node alive, suspect or dead. */
 interface MemberTally {
@@ -55,7 +62,7 @@ export class GossipProgress extends RunProgress {
     const tally = { alive: 0, suspect: 0, dead: 0 };
     for (const [observer, view] of this.#views) {
       const state = view.get(id);
-      if (observer === id || state === undefined || this.dead.has(observer)) continue;
+      if (observer === id || state === undefined || this.timeline.isDead(observer)) continue;
       if (state === 'alive' || state === 'suspect') tally[state] += 1;
       else tally.dead += 1;
     }
@@ -63,29 +70,25 @@ export class GossipProgress extends RunProgress {
   }
 
   protected override record(record: TraceRecord): void {
-    const { kind, node } = record;
-    const id = record['id'];
-    if (kind === 'publish') this.published += 1;
-    if (kind === 'deliver') this.#onDeliver(stringOf(id));
-    if (kind === 'average') this.#onAverage(node, record);
-    if (kind === 'spread') this.#onCrowdStep(record);
-    if (kind === 'averages') {
-      this.cycle = Number(record['cycle']);
-      this.#range = Number(record['most']) - Number(record['least']);
+    const { node } = record;
+    const fact =
+      node === MASTER
+        ? (CROWD_FACTS.read(record) ?? MASTER_FACTS.read(record))
+        : (GOSSIP_FACTS.read(record) ?? MEMBERSHIP_FACTS.read(record));
+    if (fact?.kind === 'publish') this.published += 1;
+    if (fact?.kind === 'deliver') this.#onDeliver(fact.id);
+    if (fact?.kind === 'average') this.#onAverage(node, fact);
+    if (fact?.kind === 'spread') this.#onCrowdStep(fact);
+    if (fact?.kind === 'averages') {
+      this.cycle = fact.cycle;
+      this.#range = fact.most - fact.least;
     }
-    if (kind === 'killed')
-      this.#addEvent(record, `${count(Number(record['nodes']), 'node')} crashed`);
-    if (kind === 'member' && isNodeId(id)) this.#onMember(node, id, stringOf(record['state']));
-    if (kind === 'crash') {
-      this.#addEvent(
-        record,
-        `${node} crashed after sending ${count(Number(record['afterSends']), 'message')}`,
-      );
-    }
-    if (kind === 'gone' && record['planned'] !== true) this.#addEvent(record, deathText(record));
-    if (kind === 'back') this.#addEvent(record, `${stringOf(id)} was restarted`);
-    if (kind === 'fault') this.#onFault(record);
-    const text = handlerText(record);
+    if (fact?.kind === 'killed') this.#addEvent(record, `${count(fact.nodes, 'node')} crashed`);
+    if (fact?.kind === 'member') this.#onMember(node, fact.id, fact.state);
+    if (fact?.kind === 'back') this.#addEvent(record, `${fact.id} was restarted`);
+    const death = deathText(record);
+    if (death !== undefined) this.#addEvent(record, death);
+    const text = faultText(record, this.timeline) ?? handlerText(record);
     if (text !== undefined) this.events.push(text);
   }
 
@@ -97,15 +100,15 @@ export class GossipProgress extends RunProgress {
   }
 
   /** Counts a step of a rumor in a crowd. Step 0 is the origin, which is not a delivery. */
-  #onCrowdStep({ step, heard, lacking }: TraceRecord): void {
+  #onCrowdStep({ step, heard, lacking }: CrowdFact<'spread'>): void {
     if (step === 0) this.published += 1;
-    else this.deliveries += Number(heard);
+    else this.deliveries += heard;
     if (heard === lacking && heard !== 0) this.everywhere += 1;
   }
 
-  #onAverage(node: NodeId, record: TraceRecord): void {
-    this.cycle = Math.max(this.cycle, Number(record['cycle']));
-    this.#values.set(node, Number(record['value']));
+  #onAverage(node: NodeId, { cycle, value }: GossipFact<'average'>): void {
+    this.cycle = Math.max(this.cycle, cycle);
+    this.#values.set(node, value);
   }
 
   #onMember(observer: NodeId, id: NodeId, state: string): void {
@@ -123,16 +126,7 @@ export class GossipProgress extends RunProgress {
     }
   }
 
-  #onFault(record: TraceRecord): void {
-    const text = faultText(record, this.dead);
-    if (text !== undefined) this.events.push(text);
-  }
-
   #addEvent(record: TraceRecord, text: string): void {
     this.events.push(withTimestamp(record, text));
   }
-}
-
-function stringOf(json: Json | undefined): string {
-  return typeof json === 'string' ? json : '';
 }

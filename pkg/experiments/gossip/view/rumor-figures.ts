@@ -3,9 +3,9 @@ import { count } from '../../../checkers/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
 import { durationRoundedUp } from '../../../checkers/rounding.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
-import { indicesById, roundPageMs } from '../../view/timeline.ts';
+import { indicesById, roundPageMs } from '../../view/time-axis.ts';
 import type { GossipHistory } from '../checks/history.ts';
-import { spreadsOf, type RumorSpread } from '../checks/rumor-spread.ts';
+import { spreadsOf, type RumorSpread, measureCoverage } from '../checks/rumor-spread.ts';
 
 /** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
 const POINTS_MAX = 50_000;
@@ -23,7 +23,7 @@ export function rumorFigures(history: GossipHistory): readonly Figure[] {
   const timelines = spreadsOf(history).map(timelineOf);
   // The rumor that missed the most nodes; among equals, the slowest.
   const [slowest] = timelines.toSorted(
-    (a, b) => b.spread.missed.length - a.spread.missed.length || lastMs(b) - lastMs(a),
+    (a, b) => b.spread.ignorant.length - a.spread.ignorant.length || lastMs(b) - lastMs(a),
   );
   if (slowest === undefined) return [];
   const { ids } = history.plan;
@@ -72,10 +72,10 @@ function informedFigure(
   };
   return {
     kind: 'lines',
-    title: titleOf(timelines),
+    title: titleOf(timelines, plan.ids.length),
     caption:
       'How many nodes know a rumor, by the time since it started. Each line is a rumor; the bold one ' +
-      `${slowest.spread.missed.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
+      `${slowest.spread.ignorant.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
       samplingNote(shown.length, timelines.length, 'rumors'),
     x: { name: 'time since the rumor started', unit: 'ms' },
     y: { name: 'nodes that know it', counted: true },
@@ -89,14 +89,24 @@ function informedFigure(
   };
 }
 
-function titleOf(timelines: readonly RumorTimeline[]): string {
-  const missing = timelines.filter(({ spread }) => spread.missed.length > 0).length;
-  if (missing > 0) return `${missing} of ${timelines.length} rumors did not reach all nodes`;
+function titleOf(timelines: readonly RumorTimeline[], nodes: number): string {
+  const missing = timelines.filter(({ spread }) => measureCoverage([spread]).all === 0);
+  const [first] = missing;
+  if (first !== undefined) {
+    const { informed, ignorant } = first.spread;
+    if (timelines.length > 1)
+      return `${missing.length} of ${timelines.length} rumors did not reach all nodes`;
+    if (ignorant.length === 0) return 'No node survived';
+    return `The rumor did not reach all nodes: ${ignorant.length} of ${informed.length + ignorant.length} never heard it`;
+  }
+  const all = timelines.every(({ spread }) => spread.informed.length === nodes)
+    ? 'all nodes'
+    : 'all surviving nodes';
   const times = timelines.map(lastMs).toSorted((a, b) => a - b);
   const slowest = durationRoundedUp(times.at(-1) ?? 0);
-  if (timelines.length === 1) return `The rumor reached all nodes within ${slowest}`;
+  if (timelines.length === 1) return `The rumor reached ${all} within ${slowest}`;
   const half = durationRoundedUp(times[Math.ceil(times.length / 2) - 1] ?? 0);
-  return `Half of the rumors reached all nodes within ${half}, the slowest within ${slowest}`;
+  return `Half of the rumors reached ${all} within ${half}, the slowest within ${slowest}`;
 }
 
 function treesFigure(

@@ -6,8 +6,8 @@ import { gossipFigures } from './figures.ts';
 import { count, percent, formatInteger } from '../../../checkers/wording.ts';
 import { isNodeId } from '../../../core/ids.ts';
 import { namesOrCount } from '../../view/fault-text.ts';
-import { formatRoundedUp, shortestBetween, duration } from '../../../checkers/rounding.ts';
-import type { AveragingReport } from '../checks/averaging.ts';
+import { formatRoundedUp, duration } from '../../../checkers/rounding.ts';
+import { type AveragingReport, averagingOutcome, factorPerCycle } from '../checks/averaging.ts';
 import type {
   MembershipMeasures,
   RumorMeasures,
@@ -18,6 +18,8 @@ import type { GossipResult } from '../result.ts';
 import type { GraphReach } from '../checks/graph-coverage.ts';
 import { smallestDistance, digitsFor } from '../../../core/digits.ts';
 import { hangingIndent, formatSignificant } from '../../view/text.ts';
+import { NO_NODE_REACHABLE, type NoticeCounts } from '../checks/membership.ts';
+import { formatMean, paceText } from './averaging-figures.ts';
 
 export const gossipView: KindView<'gossip'> = {
   lines: (config, seed) => new GossipLines(config, seed),
@@ -43,7 +45,9 @@ function gossipSummary(result: GossipResult): string {
   ];
   const [first = 'the nodes did nothing', ...more] = clauses;
   // A node id is not capitalized.
-  const isName = /^n\d/.test(first);
+  const isName = Object.keys(membership?.detectionMs ?? {}).some(
+    (id) => rumors === undefined && first.split(/[ ,]/)[0] === id,
+  );
   return [isName ? first : `${first.charAt(0).toUpperCase()}${first.slice(1)}`, ...more].join('; ');
 }
 
@@ -52,17 +56,20 @@ function rumorClause({ nodes, crowd }: GossipResult, measures: RumorMeasures): s
   if (rumors === 0) return 'no rumor was started';
   const each = rumors === 1 ? 'the rumor' : `all ${rumors} rumors`;
   if (all === 1) {
-    const reachedAll =
-      (crowd?.crashed ?? 0) === 0 &&
-      nodes.every(({ published, delivered }) => published + delivered >= rumors);
-    return reachedAll
-      ? `${each} reached all ${count(crowd?.nodes ?? nodes.length, 'node')}`
-      : `${each} reached every node that was alive and connected`;
+    const living =
+      crowd === undefined
+        ? nodes.filter(({ fate }) => fate === 'correct').length
+        : crowd.nodes - crowd.crashed;
+    return `${each} reached all ${count(living, living === (crowd?.nodes ?? nodes.length) ? 'node' : 'surviving node')}`;
   }
   if (crowd !== undefined) {
     const living = count(crowd.nodes - crowd.crashed, 'surviving node');
     return `${rumors === 1 ? 'the rumor' : 'on average, a rumor'} reached ${percent(coverage)} of ${living}`;
   }
+  const living = nodes.filter(({ fate }) => fate === 'correct').length;
+  if (living === 0) return 'no node survived';
+  if (rumors === 1)
+    return `the rumor reached ${Math.round(coverage * living)} of ${count(living, living < nodes.length ? 'surviving node' : 'node')}`;
   const complete = Math.round(all * rumors);
   return `on average, a rumor reached ${percent(coverage)} of the nodes; ${complete} of ${count(rumors, 'rumor')} reached all`;
 }
@@ -74,6 +81,7 @@ function graphClause(
 ): string {
   const all = crowd?.nodes ?? nodes.length;
   const living = all - (crowd?.crashed ?? nodes.filter(({ fate }) => fate === 'crashed').length);
+  if (living === 0) return 'no node survived';
   const some =
     rumors === 1 ? formatInteger(living - missed) : percent(1 - missed / rumors / living);
   const whom = `${missed === 0 ? 'all' : `${some} of`} ${count(living, living < all ? 'surviving node' : 'node')}`;
@@ -82,35 +90,52 @@ function graphClause(
 }
 
 function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasures): string {
-  const { detectionMs, falseRemovals } = measures;
-  const passed = (name: string): boolean =>
-    checks.find((check) => check.name === name)?.verdict === 'pass';
-  const all = count(nodes.length, 'node');
+  const { detectionMs, noticed = {}, falseRemovals } = measures;
+  const verdictOf = (name: string): string | undefined =>
+    checks.find((check) => check.name === name)?.verdict;
   const gone = Object.keys(detectionMs).filter(isNodeId);
   const slowest = Math.max(0, ...Object.values(detectionMs).map(({ max }) => max));
+  const although =
+    verdictOf('stability') === 'fail'
+      ? 'although it could be reached'
+      : 'while messages were lost or late';
   const wrong =
     falseRemovals === 0
       ? []
-      : [`${count(falseRemovals, 'time')}, a node was declared dead although it could be reached`];
-  if (!passed('detection')) {
+      : [`${count(falseRemovals, 'time')}, a node was declared dead ${although}`];
+  if (verdictOf('detection') !== 'pass') {
+    const stopped = Object.keys({ ...detectionMs, ...noticed }).filter(isNodeId);
+    const what = stopped.length === 0 ? 'which nodes' : `that ${namesOrCount(stopped)}`;
     const doubt =
-      gone.length === 0
-        ? 'not every node is known to have noticed in time which nodes had stopped'
-        : `not every node is known to have noticed in time that ${namesOrCount(gone)} had stopped`;
-    return [doubt, ...wrong].join('; ');
+      verdictOf('detection') === 'fail'
+        ? 'not every node noticed'
+        : 'not every node is known to have noticed';
+    return [`${doubt} in time ${what} had stopped`, ...wrong].join('; ');
   }
   if (gone.length > 0) {
-    const noticed = `${namesOrCount(gone)} stopped, and all other nodes noticed within ${duration(slowest)}`;
-    return [noticed, ...wrong].join('; ');
+    return [
+      `${namesOrCount(gone)} stopped, and ${noticersText(noticed)} noticed within ${duration(slowest)}`,
+      ...wrong,
+    ].join('; ');
   }
-  const [alarm = `${all} watched each other`] = wrong;
-  return passed('stability') ? 'no node was wrongly declared dead' : alarm;
+  const [alarm = `${count(nodes.length, 'node')} watched each other`] = wrong;
+  if (verdictOf('stability') !== 'pass') return alarm;
+  const isolated = checks.some(({ detail }) => detail === NO_NODE_REACHABLE);
+  return `${isolated ? 'no node could reach any other; ' : ''}no node was wrongly declared dead`;
 }
 
-function averageClause(
-  { nodes, crowd }: GossipResult,
-  { mean, bias, distance, variance, graph }: AveragingReport,
-): string {
+/** `all other nodes`, `4 of the 5 others` */
+function noticersText(noticed: NoticeCounts): string {
+  const [only, ...more] = Object.values(noticed);
+  if (only === undefined || [only, ...more].every(({ notBy }) => notBy === 0))
+    return 'all other nodes';
+  return more.length === 0
+    ? `${only.by} of the ${only.by + only.notBy} others`
+    : 'the nodes that could';
+}
+
+function averageClause({ nodes, crowd }: GossipResult, report: AveragingReport): string {
+  const { mean, settled, bias, distance, graph } = report;
   const ended =
     crowd === undefined
       ? nodes.filter(({ average }) => typeof average === 'number').length
@@ -124,13 +149,19 @@ function averageClause(
     const rest = undecided === 0 ? '' : `; ${formatInteger(undecided)} never did`;
     return `${formatInteger(decided)} of ${count(total, 'node')} decided, up to ${formatRoundedUp(largest + Math.abs(bias))} away from the mean${rest}`;
   }
-  if (graph?.nearAfter === null)
-    return `the nodes ended up to ${formatRoundedUp(error)} away from the mean`;
-  const time = graph === undefined ? '' : `, in ${count(graph.nearAfter, 'cycle')}`;
+  const outcome = averagingOutcome(report);
+  const meanText = formatMean(mean, report);
+  if (ended === 0) return 'no node finished averaging';
+  if (outcome === 'apart')
+    return `the nodes ended up to ${formatRoundedUp(error)} away from the mean of the inputs, ${meanText}`;
+  const time =
+    typeof graph?.nearAfter === 'number' ? `, in ${count(graph.nearAfter, 'cycle')}` : '';
   const who = ended === total ? `all ${total}` : `${ended} of ${total}`;
+  if (outcome === 'biased') {
+    return `${who} nodes settled on ${formatMean(settled, report)}${time}, but the mean of the inputs is ${meanText}`;
+  }
   const near = error === 0 ? '' : `, with an error of at most ${formatRoundedUp(error)}`;
-  const value = shortestBetween(mean - error, mean + error, Math.sqrt(variance[0] ?? 0));
-  return `${who} nodes computed the mean of the inputs, ${value}${near}${time}`;
+  return `${who} nodes computed the mean of the inputs, ${meanText}${near}${time}`;
 }
 
 /** The summary lines: the measurements, next to what theory expects. */
@@ -223,22 +254,24 @@ function memberLines(measures: MembershipMeasures): Line[] {
   ];
 }
 
-function averageLines({ mean, settled, bias, distance, variance, graph }: AveragingReport): Line[] {
+function averageLines(report: AveragingReport): Line[] {
+  const { mean, settled, bias, distance, variance, graph } = report;
+  if (!Number.isFinite(distance + bias))
+    return [['mean', 'The estimates became too large to compute with.']];
   const first = variance[0] ?? 0;
-  const last = variance.at(-1) ?? 0;
-  const cycles = Math.max(1, graph?.cycles.at(-1) ?? variance.length - 1);
   const resolution = smallestDistance(distance, Math.sqrt(first));
   const format = (value: number): string =>
     formatSignificant(value, digitsFor(value, resolution, 7));
-  const factor = first > 0 && last > 0 ? (last / first) ** (1 / cycles) : 0;
+  const factor = factorPerCycle(report);
+  const outcome = averagingOutcome(report);
   return [
     [
       'mean',
-      `The mean of the inputs is ${format(mean)}. The nodes settled on ${format(settled)}${Math.abs(bias) <= distance ? '' : `, which is ${formatSignificant(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
+      `The mean of the inputs is ${format(mean)}. ${outcome === 'apart' ? 'Together, the nodes hold' : 'The nodes settled on'} ${format(settled)}${outcome !== 'biased' ? '' : `, which is ${formatSignificant(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
     ],
     [
       'nearness',
-      `All nodes are within ${formatSignificant(distance, 3)} of that value. Each cycle reduced the variance to ${percent(factor)}.`,
+      `All nodes are within ${formatSignificant(distance, 3)} of that value.${factor === undefined ? '' : ` ${paceText(report, factor)}.`}`,
     ],
     ...(graph === undefined || graph.decided === 0
       ? []

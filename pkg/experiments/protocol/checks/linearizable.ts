@@ -44,7 +44,7 @@ export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
     doubts.push(
       length === 0
         ? 'No client sent a request.'
-        : `None of ${count(length, 'request')} was answered.`,
+        : `None of ${count(length, 'request')} was carried out: each got no answer, or false.`,
     );
   }
   return conclude({
@@ -55,18 +55,27 @@ export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
 }
 
 /**
- * The requests in order of invocation, without unanswered reads and without updates that were answered with false. Each
+ * The requests in order of invocation, without unanswered reads and without those that were answered with false. Each
  * interval is widened by the node's clock error, as the clocks of two processes may differ.
  */
 function invokedRequests(history: ProtocolHistory): readonly InvokedRequest[] {
-  return history.plan.requests
+  const { requests } = history.plan;
+  // Where false is a value of the register, a read that returns it has been done.
+  const falseKeys = new Set(
+    requests
+      .filter(({ args }) => field(args, 'value') === false || field(args, 'to') === false)
+      .map(({ args }) => JSON.stringify(field(args, 'key'))),
+  );
+  return requests
     .flatMap((request): InvokedRequest[] => {
       const node = history.nodes.get(request.node);
       const at = node?.requestedAt.get(request.id);
       if (node === undefined || at === undefined) return [];
       const error = history.clockErrors.get(node.id) ?? 0;
       const answer = node.answers.get(request.id);
-      if (request.name === 'read' ? answer === undefined : answer?.value === false) return [];
+      const isRead = request.name === 'read';
+      const isValue = isRead && falseKeys.has(JSON.stringify(field(request.args, 'key')));
+      if ((isRead && answer === undefined) || (answer?.value === false && !isValue)) return [];
       const found = answer === undefined ? undefined : { ...answer, at: answer.at + error };
       return [{ ...request, from: at - error, answer: found }];
     })

@@ -1,9 +1,10 @@
 /** The check `termination` of a user's protocol: surviving nodes decide, or answer their requests in time. */
 import { duration } from '../../../checkers/rounding.ts';
-import { conclude, type Outcome } from '../../../checkers/check.ts';
+import { conclude, type Outcome, splitByExcuse } from '../../../checkers/check.ts';
 import { count, names } from '../../../checkers/wording.ts';
 import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
+import { postponedDeadline } from '../../../trace/spans.ts';
 
 /** Checks `protocol.answerMs` if it is set; otherwise that the run lasted `forMs`, or that all nodes finished. */
 export function checkProtocolTermination(history: ProtocolHistory): Outcome {
@@ -21,110 +22,177 @@ export function checkProtocolTermination(history: ProtocolHistory): Outcome {
   if (plan.until === 'decided') {
     const late = living.filter(({ decisions }) => decisions.length === 0).map(({ id }) => id);
     const decided = honest.filter(({ decisions }) => decisions.length > 0).length;
-    const unfinished = late.length === 0 ? [] : [`${names(late)} did not decide`];
-    return terminationOutcome(
-      history,
-      unfinished,
-      decided === living.length && decided > 1
+    const unfinished =
+      late.length === 0 ? [] : [{ what: `${names(late)} did not decide`, due: Infinity }];
+    const isAll = decided === living.length && decided > 1;
+    return terminationOutcome(history, unfinished, {
+      confirmed: isAll
         ? `All ${decided} surviving nodes decided.`
         : `${count(decided, 'node')} decided.`,
-    );
+    });
   }
-  const unfinished = living.flatMap(({ id, answers }) =>
-    plan.requests
-      .filter((request) => request.node === id && !answers.has(request.id))
-      .filter((request) => !isLost(history, request))
-      .map((request) => `${id} did not answer request ${request.id} (${request.name})`),
-  );
   if (plan.requests.length === 0) {
     return {
       verdict: 'unknown',
       detail: 'No client sent a request: the experiment has no protocol.requests.',
     };
   }
-  const answered = honest.reduce((sum, { answers }) => sum + answers.size, 0);
-  return terminationOutcome(
-    history,
-    unfinished,
-    answered === 1 ? 'The request was answered.' : `All ${answered} requests were answered.`,
-  );
+  const requests = requestsOf(history);
+  const unfinished = requests
+    .filter(({ answeredAt, lostAt }) => answeredAt === undefined && lostAt === undefined)
+    .map(({ node, id, name }) => ({
+      what: `${node} did not answer request ${id} (${name})`,
+      due: Infinity,
+    }));
+  return terminationOutcome(history, unfinished, {
+    confirmed: `${answeredText(requests)}.${lostText(requests)}`,
+  });
 }
 
-/** Bounded liveness: every request is answered within `answerMs` of its arrival or of the last fault. */
+/** What became of a request to an honest node. Times are absent for what did not happen. */
+interface RequestFate extends PlannedRequest {
+  readonly receivedAt: number | undefined;
+  readonly answeredAt: number | undefined;
+  /** When its node died without having answered it. */
+  readonly lostAt: number | undefined;
+}
+
+function requestsOf({ honest, plan, timeline }: ProtocolHistory): readonly RequestFate[] {
+  return honest.flatMap(({ id: node, requestedAt, answers, resumedAt }) => {
+    const deaths = timeline.deaths.filter(({ id }) => id === node);
+    return plan.requests
+      .filter((request) => request.node === node)
+      .map((request) => {
+        const [receivedAt, answeredAt] = [requestedAt.get(request.id), answers.get(request.id)?.at];
+        // A request that was sent while its node was down never arrives.
+        const death =
+          receivedAt === undefined
+            ? deaths.find(({ to }) => to === Infinity || request.atMs < resumedAt)
+            : deaths.find(({ from }) => from >= receivedAt);
+        return {
+          ...request,
+          receivedAt,
+          answeredAt,
+          lostAt: answeredAt === undefined ? death?.from : undefined,
+        };
+      });
+  });
+}
+
+/** `All 3 requests were answered`, `2 of 3 requests were answered` */
+function answeredText(requests: readonly RequestFate[]): string {
+  const { length } = requests.filter(({ answeredAt }) => answeredAt !== undefined);
+  if (length < requests.length)
+    return `${length} of ${count(requests.length, 'request')} ${length === 1 ? 'was' : 'were'} answered`;
+  return length === 1 ? 'The request was answered' : `All ${length} requests were answered`;
+}
+
+function lostText(requests: readonly RequestFate[]): string {
+  const { length } = requests.filter(({ lostAt }) => lostAt !== undefined);
+  return length === 0
+    ? ''
+    : ` ${count(length, 'request')} ${length === 1 ? 'was' : 'were'} lost when nodes crashed.`;
+}
+
+/**
+ * Bounded liveness: every request is answered within `answerMs` of its arrival. A fault that begins before this time is
+ * over starts it again when it heals or, if it never does, when it begins.
+ */
 function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
-  const { honest, plan, turns, endedAt, incompleteReason } = history;
-  const lastFaultAt = Math.max(0, ...turns.map(({ at }) => at));
-  const waits: number[] = [];
-  const late: string[] = [];
-  let lost = 0;
-  for (const { id, dead, requestedAt, answers } of honest) {
-    if (dead) continue;
-    for (const request of plan.requests) {
-      const from = requestedAt.get(request.id);
-      if (request.node !== id || from === undefined) continue;
-      const answeredAt = answers.get(request.id)?.at;
-      if (answeredAt === undefined && isLost(history, request)) {
-        lost += 1;
-        continue;
-      }
-      const waited = (answeredAt ?? endedAt) - Math.max(from, lastFaultAt);
-      if (answeredAt !== undefined) waits.push(Math.max(0, waited));
-      if (waited <= answerMs) continue;
-      const since = lastFaultAt > from ? ' after the last fault had ended' : '';
-      late.push(
-        `${id} did not answer request ${request.id} (${request.name}) within ${duration(answerMs)}${since}`,
-      );
+  const { timeline, incompleteReason } = history;
+  const delays = timeline.disturbances.map(({ from, to }) => ({
+    from,
+    to: (to === Infinity ? from : to) + answerMs,
+  }));
+  const endedAt = timeline.end === undefined ? Infinity : timeline.endMs;
+  const requests = requestsOf(history);
+  const late: Unfinished[] = [];
+  let [slowest, open] = [0, 0];
+  for (const { node, id, name, receivedAt, answeredAt, lostAt } of requests) {
+    if (receivedAt === undefined) continue;
+    const due = postponedDeadline(receivedAt + answerMs, delays);
+    if (answeredAt !== undefined) slowest = Math.max(slowest, answeredAt - receivedAt);
+    if ((answeredAt ?? lostAt ?? endedAt) > due) {
+      const since = due > receivedAt + answerMs ? ' after the last fault had ended' : '';
+      const took = answeredAt === undefined ? '' : `; it took ${duration(answeredAt - receivedAt)}`;
+      late.push({
+        what: `${node} did not answer request ${id} (${name}) within ${duration(answerMs)}${since}${took}`,
+        due,
+      });
+    } else if (answeredAt === undefined && lostAt === undefined) {
+      open += 1;
     }
   }
-  const lostText =
-    lost === 0
-      ? ''
-      : ` ${count(lost, 'request')} ${lost === 1 ? 'was' : 'were'} lost when nodes crashed.`;
-  return terminationOutcome(
-    history,
-    late,
-    `${count(waits.length, 'request')} ${waits.length === 1 ? 'was' : 'were'} answered, the slowest after ${duration(Math.max(0, ...waits))}.${lostText}`,
-    incompleteReason,
+  const paused = timeline.pausedForGood.filter((id) =>
+    requests.some(
+      ({ node, receivedAt, atMs }) => node === id && receivedAt === undefined && atMs <= endedAt,
+    ),
   );
+  const isAnswered = requests.some(({ answeredAt }) => answeredAt !== undefined);
+  const time = `, the slowest after ${duration(slowest)}${slowest > answerMs ? ', as faults came in between' : ''}`;
+  const openText =
+    open === 0
+      ? ''
+      : ` The run ended before ${count(open, 'request')} ${open === 1 ? 'was' : 'were'} due.`;
+  return terminationOutcome(history, late, {
+    confirmed: `${answeredText(requests)}${isAnswered ? time : ''}.${lostText(requests)}${openText}`,
+    doubts: [
+      ...(incompleteReason === undefined ? [] : [incompleteReason]),
+      ...(paused.length === 0
+        ? []
+        : [`${names(paused)} stayed paused, and did not receive all requests`]),
+      ...(open > 0 && !isAnswered ? [`No request was answered.${openText}`] : []),
+    ],
+  });
 }
 
-/** Whether a restart lost the request: its node died before answering, or was down when the client sent it. */
-function isLost(history: ProtocolHistory, { id, node, atMs }: PlannedRequest): boolean {
-  const { requestedAt, resumedAt = [] } = history.nodes.get(node) ?? {};
-  const at = requestedAt?.get(id) ?? atMs;
-  return resumedAt.some((since) => at < since);
+/** Work that was not done in time. */
+interface Unfinished {
+  readonly what: string;
+  /** Faults that began later cannot have delayed it. */
+  readonly due: number;
 }
 
 /**
  * Turns unfinished work into an outcome. In virtual time it is a violation, because the run ended only when nothing
- * more could happen, or far later than anything takes. The excuses are an error in the user's code, a fault that never
- * healed, more than f faulty nodes, and over TCP a slow machine.
+ * more could happen, or far later than anything takes.
  */
 function terminationOutcome(
   history: ProtocolHistory,
-  unfinished: readonly string[],
-  confirmed: string,
-  doubt?: string,
+  unfinished: readonly Unfinished[],
+  { confirmed, doubts = [] }: { readonly confirmed: string; readonly doubts?: readonly string[] },
 ): Outcome {
-  const { isSimulated, dead, plan, scheduled, turns, honest, incompleteReason } = history;
-  const lasting = scheduled.filter(({ kind }) => kind !== 'crash').length;
-  const healed = turns.filter(({ turn }) => turn === 'heal').length;
-  const excuses = [
-    ...(honest.some(({ threw }) => threw !== undefined) ? ['your code threw an error'] : []),
-    ...(lasting > healed ? ['a planned fault lasted until the end'] : []),
-    ...(dead.length + plan.liars.length > plan.f
-      ? ['more nodes failed than protocol.f allows']
-      : []),
-    ...(isSimulated
-      ? []
-      : ['over TCP, a slow machine can cause it. To find out, add --engine sim']),
-  ];
-  const [excuse] = excuses;
+  const { incompleteReason } = history;
   const cutText = incompleteReason === undefined ? '' : `: ${incompleteReason}`;
+  const found = splitByExcuse(
+    unfinished.map(({ what, due }) => ({
+      what: `${what}${cutText}`,
+      excuse: excuseOf(history, due),
+    })),
+  );
   return conclude({
-    violations: unfinished.map((text) => `${text}${cutText}`),
-    doubts: doubt === undefined ? [] : [doubt],
-    excuse,
+    violations: found.violations,
+    doubts: [...found.doubts, ...doubts],
     confirmed,
   });
+}
+
+/** Why work that was due at this time may be unfinished through no fault of the protocol. */
+function excuseOf(
+  { isSimulated, plan, honest, timeline }: ProtocolHistory,
+  due: number,
+): string | undefined {
+  const lasting = timeline.disturbances.filter(({ from, to }) => from <= due && to === Infinity);
+  const dead = lasting.filter(({ kind }) => kind === 'dead').flatMap(({ nodes }) => nodes);
+  const isRestarting = timeline.scheduled.some(
+    ({ action, from, to }) => action.kind === 'restart' && from <= due && to === Infinity,
+  );
+  if (honest.some(({ threw }) => threw !== undefined)) return 'your code threw an error';
+  if (isRestarting || lasting.some(({ kind }) => kind !== 'dead'))
+    return 'a planned fault lasted until the end';
+  if (new Set([...dead, ...plan.liars]).size > plan.f)
+    return 'more nodes failed than protocol.f allows';
+  return isSimulated
+    ? undefined
+    : 'over TCP, a slow machine can cause it. To find out, add --engine sim';
 }

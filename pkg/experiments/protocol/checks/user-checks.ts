@@ -2,7 +2,7 @@
 import { duration } from '../../../checkers/rounding.ts';
 import { conclude, type Finding, type Outcome } from '../../../checkers/check.ts';
 import { LabError } from '../../../core/errors.ts';
-import type { Json } from '../../../core/json.ts';
+import type { Json, UnknownRecord } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { findWithTimeLimit, runWithTimeLimit } from '../../../protocol/loop-guard.ts';
 import { ExternalProgram } from '../../../protocol/program.ts';
@@ -11,6 +11,7 @@ import { asRecord } from '../../../wire/schema.ts';
 import { trafficOf } from '../../../checkers/traffic.ts';
 import type { ProtocolHistory, StateFact } from './history.ts';
 import type { ProtocolPlan } from '../../../protocol/plan.ts';
+import { names } from '../../../checkers/wording.ts';
 
 /** The context in which checks run. They belong to no node, so they have no clock, random stream or log. */
 export const CHECK_CONTEXT = {
@@ -165,15 +166,22 @@ function checkRun(
   history: ProtocolHistory,
   realm: Realm,
 ): Outcome {
-  let found: unknown;
-  try {
+  const ask = (stopped: readonly NodeId[]): unknown => {
     // The check gets a copy, as it may sort or change its argument.
-    const run = structuredClone(runOf(history));
-    found = realm.run(CHECK_CONTEXT, () => runWithTimeLimit(() => check(run)));
+    const run = structuredClone(runOf(history, stopped));
+    return realm.run(CHECK_CONTEXT, () => runWithTimeLimit(() => check(run)));
+  };
+  try {
+    const found = ask([]);
+    const without = (stopped: readonly NodeId[]): readonly string[] =>
+      violationsIn(ask(stopped), '');
+    return {
+      ...outcomeOf(violationsIn(found, bareFalseText(name)), history, without),
+      ...momentOf(found),
+    };
   } catch (error) {
     return checkErrorOutcome(error, realm);
   }
-  return { ...outcomeOf(violationsIn(found, bareFalseText(name)), history), ...momentOf(found) };
 }
 
 /**
@@ -242,18 +250,19 @@ function programFindings(program: readonly string[], history: ProtocolHistory): 
   // If external programs may not be started, their earlier findings are taken from the result.
   if ('permission' in process && !process.permission.has('child')) return [];
   try {
-    const run: Json = JSON.parse(JSON.stringify(runOf(history)));
-    const { violations } = ExternalProgram.of(program, 'checks').request({
-      event: { kind: 'check', run },
-      now: 0,
-    });
-    if (violations === undefined) return [];
-    const byName = Array.isArray(violations)
-      ? { own: violations }
-      : asRecord(violations, 'violations');
-    return Object.entries(byName).map(([name, found]) => ({
+    const ask = (stopped: readonly NodeId[]): UnknownRecord => {
+      const run: Json = JSON.parse(JSON.stringify(runOf(history, stopped)));
+      const { violations = {} } = ExternalProgram.of(program, 'checks').request({
+        event: { kind: 'check', run },
+        now: 0,
+      });
+      return Array.isArray(violations) ? { own: violations } : asRecord(violations, 'violations');
+    };
+    return Object.entries(ask([])).map(([name, found]) => ({
       name,
-      ...outcomeOf(violationsIn(found, bareFalseText(name)), history),
+      ...outcomeOf(violationsIn(found, bareFalseText(name)), history, (stopped) =>
+        violationsIn(ask(stopped)[name], ''),
+      ),
     }));
   } catch (error) {
     const text = error instanceof Error ? error.message : String(error);
@@ -267,13 +276,16 @@ function programFindings(program: readonly string[], history: ProtocolHistory): 
   }
 }
 
-/** The argument of checks and measures: `Run` in `pkg/protocol/index.ts`. */
-function runOf(history: ProtocolHistory): object {
+/**
+ * The argument of checks and measures: `Run` in `pkg/protocol/index.ts`.
+ * @param stopped Further nodes that count as dead.
+ */
+function runOf(history: ProtocolHistory, stopped: readonly NodeId[] = []): object {
   const { plan, honest } = history;
   const nodes = honest.map(({ id, dead, view, decisions }) => ({
     id,
     input: plan.inputs[id] ?? null,
-    dead,
+    dead: dead || stopped.includes(id),
     state: view['state'] ?? null,
     decision: decisions[0]?.value ?? null,
   }));
@@ -294,7 +306,11 @@ function runOf(history: ProtocolHistory): object {
       };
     }),
     traffic: trafficOf(history).totals,
-    faults: history.scheduled.map(({ kind, nodes: hit, at }) => ({ kind, nodes: hit, at })),
+    faults: history.timeline.scheduled.map(({ action, nodes: hit, from }) => ({
+      kind: action.kind,
+      nodes: hit,
+      at: from,
+    })),
     facts: honest
       .flatMap(({ id, facts }) => facts.map((fact) => ({ node: id, ...fact })))
       .toSorted((a, b) => a.at - b.at),
@@ -324,12 +340,23 @@ function userFunctionsOf(
 
 const isFunction = (part: unknown): part is UserFunction => typeof part === 'function';
 
-function outcomeOf(violations: readonly string[], { incompleteReason }: ProtocolHistory): Outcome {
+/** @param violationsWithout Runs the check again with these nodes counted as dead. */
+function outcomeOf(
+  violations: readonly string[],
+  { incompleteReason, timeline: { pausedForGood } }: ProtocolHistory,
+  violationsWithout: (stopped: readonly NodeId[]) => readonly string[],
+): Outcome {
+  const isDueToPause =
+    violations.length > 0 &&
+    pausedForGood.length > 0 &&
+    violationsWithout(pausedForGood).length === 0;
   return conclude({
     violations,
     doubts: incompleteReason === undefined ? [] : [incompleteReason],
     // If the run was cut short, the missing events might still have happened.
-    excuse: incompleteReason,
+    excuse:
+      incompleteReason ??
+      (isDueToPause ? `${names(pausedForGood)} stayed paused until the end` : undefined),
     confirmed: 'Your check found no violation.',
   });
 }

@@ -16,6 +16,8 @@ import { Node } from '../../node/node.ts';
 import { isPayload } from '../../../gossip/rumor.ts';
 import { GLOMERS } from '../registry.ts';
 import type { BroadcastPlan, ClientOperation } from './plan.ts';
+import { type FactOf, anyJson, declareFacts } from '../../../wire/facts.ts';
+import { oneOf } from '../../../wire/schema.ts';
 
 interface LoadedNodeOptions {
   readonly self: NodeId;
@@ -24,7 +26,12 @@ interface LoadedNodeOptions {
 }
 
 const CLIENT = nodeId('c0');
-const OPERATION = 'operation';
+const OPERATION_TIMER = 'operation';
+
+export const CLIENT_FACTS = declareFacts({
+  /** The node has answered a client: with the value of a broadcast, or with all values for a read. */
+  operation: { f: oneOf('broadcast', 'read'), value: anyJson },
+});
 
 export class LoadedNode implements Process<Envelope> {
   readonly #options: LoadedNodeOptions;
@@ -45,7 +52,8 @@ export class LoadedNode implements Process<Envelope> {
       this.#beforeStart.push(event);
       return [];
     }
-    if (event.kind === 'timer' && event.timer === OPERATION) return this.#performDueOperations(now);
+    if (event.kind === 'timer' && event.timer === OPERATION_TIMER)
+      return this.#performDueOperations(now);
     return this.#node.step(event, now);
   }
 
@@ -83,7 +91,10 @@ export class LoadedNode implements Process<Envelope> {
     const outcome = value ?? reply?.['messages'];
     const result: Json = isPayload(outcome) ? outcome : null;
     if (reply?.type === `${f}_ok`) {
-      effects.push({ kind: 'emit', fact: { kind: OPERATION, f, value: result } });
+      effects.push({
+        kind: 'emit',
+        fact: { kind: 'operation', f, value: result } satisfies FactOf<typeof CLIENT_FACTS>,
+      });
     }
     return effects;
   }
@@ -105,6 +116,6 @@ export class LoadedNode implements Process<Envelope> {
     const [next] = this.#operations;
     if (next === undefined) return [];
     const afterMs = millis(Math.max(0, next.atMs - now));
-    return [{ kind: 'setTimer', timer: OPERATION, afterMs }];
+    return [{ kind: 'setTimer', timer: OPERATION_TIMER, afterMs }];
   }
 }

@@ -36,6 +36,10 @@ describe('exponentOf', () => {
   const others = {
     'grows with log n': curve(Math.log2),
     'grows with log n, as measured': measured,
+    'grows with n (ln n + 3), which is nearly linear': curve(
+      (n) => 2 * n * Math.ceil(Math.log(n) + 3),
+      [250, 1000, 4000, 16_000],
+    ),
     'grows with n log n': curve((n) => n * Math.log2(n)),
     'grows with n log n, as measured': measured.map(([n, rounds]) => [n, n * rounds] as const),
     'stays the same': curve(() => 5),

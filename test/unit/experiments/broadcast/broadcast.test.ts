@@ -158,9 +158,7 @@ describe('the view of broadcast', () => {
     const measures = { ...result.measures, lost: 1, neverRead: 1 };
     const failed = { ...result, checks: [], measures };
     expect(broadcastOutcome(failed, Infinity).join('\n')).to.match(/\b1 was\b/);
-    expect(broadcastView.summary(failed))
-      .to.match(/\b1 was\b/)
-      .and.not.match(/\bthem\b/);
+    expectTold(broadcastView.summary(failed), measures.broadcasts, 2);
   });
 
   it('shows the setup, the progress and the statistics', async () => {

@@ -1,6 +1,6 @@
 import { CUT_SHORT } from '../../../support/texts.ts';
 import { describe } from 'mocha';
-import { declareDead, edit, interrupt } from '../../../support/doctor.ts';
+import { declareDead, edit, interrupt, renumber } from '../../../support/doctor.ts';
 import {
   graphRounds,
   asyncCrash,
@@ -77,7 +77,7 @@ describe('contraction', () => {
     {
       name: 'no factor is proven',
       from: median,
-      tells: ['median', 'async-crash', 6, 2],
+      tells: ['median', 'outside the model'],
     },
   ]);
 
@@ -166,7 +166,8 @@ describe('contraction', () => {
     {
       name: 'nodes differ after a round in which nobody crashed after all',
       from: syncCrash,
-      doctor: (trace) => trace.filter(({ kind }) => !['crash', 'gone', 'missing'].includes(kind)),
+      doctor: (trace) =>
+        renumber(trace.filter(({ kind }) => !['crash', 'gone', 'missing'].includes(kind))),
       tells: [0, 1, 0.8, '1/120'],
     },
     {

@@ -40,8 +40,11 @@ describe('integrity of weights', () => {
       doctor: (trace) => remove(trace, { node: 'n3', kind: 'weights', round: 2 }),
       tells: ['n3', 2],
     },
+  ]);
+
+  itJudges('integrity', 'unknown', [
     {
-      name: 'what is told are no weights',
+      name: 'the weights of a record cannot be read',
       from: delphiRounds,
       doctor: (trace) =>
         insert(trace, { node: 'n3', kind: 'weights', round: 2 }, { weights: [['x', '1/2']] }),

@@ -169,12 +169,6 @@ const WORKING: readonly Case[] = [
     doctor: (trace) => mishear(trace, N3_ROUND_3, 'n6', ['n6', 'NaN']),
     tells: ['n3', 3],
   },
-  {
-    name: 'a record cannot be read',
-    from: asyncCrash,
-    doctor: (trace) => edit(trace, N3_ROUND_3, { round: -1 }),
-    tells: ['n3', 3],
-  },
 ];
 
 const DECIDING: readonly Case[] = [
@@ -277,6 +271,12 @@ describe('integrity', () => {
   describe('of decisions', () => itJudges('integrity', 'fail', DECIDING));
 
   itJudges('integrity', 'unknown', [
+    {
+      name: 'a record cannot be read',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, N3_ROUND_3, { round: -1 }),
+      tells: ['n3', 3],
+    },
     {
       name: 'a record is missing',
       from: asyncCrash,

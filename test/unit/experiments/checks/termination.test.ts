@@ -1,17 +1,19 @@
 import { CUT_SHORT } from '../../../support/texts.ts';
 import { describe } from 'mocha';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
-import { declareDead, edit, interrupt, remove } from '../../../support/doctor.ts';
+import { declareDead, edit, interrupt, remove, renumber } from '../../../support/doctor.ts';
 import { asyncCrash, exactRounds, itJudges } from '../../../support/scenarios.ts';
 
 /** n4 stands still after round 1, so that the oracle cannot speak; the others give up in round 4. */
 const stuck = (trace: readonly TraceRecord[]): readonly TraceRecord[] =>
-  interrupt(trace).flatMap((record) => {
-    const { node, kind } = record;
-    const unheard = node === 'n4' && (kind === 'decide' || Number(record['round']) > 1);
-    if (kind === 'stop' || unheard) return [];
-    return [kind === 'decide' ? { ...record, kind: 'exhausted' } : record];
-  });
+  renumber(
+    interrupt(trace).flatMap((record) => {
+      const { node, kind } = record;
+      const unheard = node === 'n4' && (kind === 'decide' || Number(record['round']) > 1);
+      if (kind === 'stop' || unheard) return [];
+      return [kind === 'decide' ? { ...record, kind: 'exhausted' } : record];
+    }),
+  );
 
 describe('termination', () => {
   itJudges('termination', 'pass', [

@@ -60,6 +60,8 @@ describe('buildResult, of gossip', () => {
     const trace = spreadOut()
       .add('n1', 'counts', counted({ rumor: 6, ihave: 2 }))
       .add('n2', 'counts', counted({ rumor: 4, 'membership.ping': 9 }))
+      .add('n3', 'counts', counted({}))
+      .add('n4', 'counts', counted({}))
       .add('master', 'end', { orderly: true });
     const { config, checks, traffic, summary, ...rest } = result(trace);
     expect(config).to.deep.include({ experiment: 'gossip', name: 'x', seed: 7 });
@@ -183,9 +185,16 @@ describe('buildResult, of gossip', () => {
       { id: 'n1', fate: 'correct', published: 0, delivered: 0, input: 1, average: 2.5 },
       { id: 'n2', fate: 'correct', published: 0, delivered: 0, input: 5, average: null },
     ]);
-    expect(measures).to.deep.equal({
-      averaging: { mean: 3, settled: 3, bias: 0, distance: 0.5, range: 4, variance: [4, 0.25] },
+    const { allowed, ...averaging } = measures.averaging!;
+    expect(averaging).to.deep.equal({
+      mean: 3,
+      settled: 3,
+      bias: 0,
+      distance: 0.5,
+      range: 4,
+      variance: [4, 0.25],
     });
+    expect(allowed).to.be.closeTo(0.004, 1e-9);
   });
 
   it('measures detection times and false alarms', () => {
@@ -224,7 +233,9 @@ describe('buildResult, of gossip', () => {
   ];
   for (const [name, sets, kind] of THEORIES) {
     it(`has ${kind === undefined ? 'no theory' : `a theory of ${kind}`} for ${name}`, () => {
-      const { measures } = result(spreadOut(), SMALL_GOSSIP, ...sets);
+      const trace = spreadOut();
+      if (name.includes('faults')) trace.add('master', 'gone', { id: 'n4', planned: true }, 90);
+      const { measures } = result(trace, SMALL_GOSSIP, ...sets);
       expect(measures.rumors?.theory?.kind).to.equal(kind);
     });
   }

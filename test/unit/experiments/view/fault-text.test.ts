@@ -5,14 +5,19 @@ import type { Json } from '../../../../pkg/core/json.ts';
 import { faultText } from '../../../../pkg/experiments/view/fault-text.ts';
 import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
+import { Timeline } from '../../../../pkg/trace/timeline.ts';
+import { actionOf } from '../../../support/records.ts';
 
 const text = (fields: Readonly<Record<string, Json>>, at = 2000): string | undefined =>
-  faultText({ node: nodeId('n1'), seq: 1, at, kind: 'fault', turn: 'begin', ...fields });
+  faultText(
+    { node: nodeId('n1'), seq: 1, at, kind: 'fault', turn: 'begin', ...fields },
+    new Timeline(),
+  );
 
 describe('faultText', () => {
   it('has words for the begin and the end of every fault', () => {
     for (const kind of ACTION_KINDS) {
-      const fault = { action: { kind }, nodes: ['n1'] };
+      const fault = { action: actionOf(kind), nodes: ['n1'] };
       const [begins, ends] = [text(fault), text({ ...fault, turn: 'heal' })];
       for (const said of [begins, ends]) expectTold(said ?? '', 2000, 'n1');
       expect(ends, kind).to.not.equal(begins);

@@ -76,7 +76,7 @@ describe('Progress', () => {
       ...record('n1', 'crash', { afterSends: 4 }),
       ...record('master', 'gone', { id: 'n1', planned: true, cause: 'SIGKILL' }),
       ...record('n2', 'crash', { afterSends: 1 }),
-      ...record('master', 'gone', { id: 'n2', planned: false, cause: 'SIGKILL' }),
+      ...record('master', 'gone', { id: 'n2', planned: true, cause: 'SIGKILL' }),
       ...record('master', 'gone', { id: 'n3', planned: false, cause: 'SIGSEGV' }),
     ]);
     expectLines(known.events, ['n1', 4], ['n2', 1], ['n3', 'SIGSEGV']);

@@ -4,7 +4,6 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { averagingReport } from '../../../../../pkg/experiments/gossip/checks/averaging.ts';
 import { GossipHistory } from '../../../../../pkg/experiments/gossip/checks/history.ts';
-import { millis } from '../../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import { edit, insert, interrupt, remove } from '../../../../support/doctor.ts';
 import { averaging, itJudgesGossip } from '../../../../support/gossip-scenarios.ts';
@@ -141,8 +140,15 @@ describe('average', () => {
     {
       name: 'faults lasted longer than averaging',
       from: averaging,
-      doctor: (trace) => edit(trace, ENDED, { value: 5 }),
-      plan: { disturbed: true, healedMs: millis(6100) },
+      doctor: (trace) => {
+        const pause = { kind: 'fault', action: { kind: 'pause' }, nodes: ['n1'] };
+        const begun = insert(
+          edit(trace, ENDED, { value: 5 }),
+          { kind: 'run' },
+          { ...pause, turn: 'begin' },
+        );
+        return insert(begun, { turn: 'begin' }, { turn: 'heal', at: 6100 });
+      },
       tells: [6100, 3000, 'averaging.cycles', 91],
     },
     {

@@ -3,8 +3,9 @@ import { CUT_SHORT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { millis } from '../../../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
-import { edit, insert, interrupt, remove } from '../../../../support/doctor.ts';
+import { edit, insert, interrupt, remove, renumber } from '../../../../support/doctor.ts';
 import { itJudgesGossip, membership } from '../../../../support/gossip-scenarios.ts';
+import { actionOf } from '../../../../support/records.ts';
 
 type Trace = readonly TraceRecord[];
 
@@ -23,7 +24,7 @@ function trouble(
   node: string,
   { from = 11_000, to = 13_000 } = {},
 ): TraceRecord[] {
-  const fields = { action: { kind }, nodes: [node] };
+  const fields = { entry: 100 + trace.length, action: actionOf(kind), nodes: [node] };
   const begun = insert(trace, HEALED, { ...fields, turn: 'begin', at: from });
   return insert(begun, { turn: 'begin', at: from }, { ...fields, turn: 'heal', at: to });
 }
@@ -36,6 +37,10 @@ const unreachable = (trace: Trace): TraceRecord[] =>
 const killed = (trace: Trace, at: number, id = 'n5'): TraceRecord[] =>
   insert(trace, { kind: 'run' }, { kind: 'gone', id, planned: true, cause: 'x', at });
 
+/** n2 dies at another time. */
+const diesAt = (trace: Trace, at: number): TraceRecord[] =>
+  edit(edit(trace, { kind: 'gone' }, { at }), { kind: 'fault' }, { at });
+
 describe('detection', () => {
   itJudgesGossip('detection', 'pass', [
     {
@@ -47,7 +52,12 @@ describe('detection', () => {
       name: 'nobody stopped for long enough',
       from: membership,
       plan: { membership: { detectMs: millis(3500) } },
-      doctor: (trace) => remove(remove(trace, { kind: 'gone' }), { kind: 'fault' }),
+      doctor: (trace) =>
+        insert(
+          remove(remove(trace, { kind: 'gone' }), { kind: 'fault' }),
+          { kind: 'counts' },
+          { node: 'n2' },
+        ),
     },
     {
       name: 'a node died when the run was nearly over',
@@ -75,7 +85,7 @@ describe('detection', () => {
     {
       name: 'all had taken a node for dead before it died',
       from: membership,
-      doctor: (trace) => edit(trace, { kind: 'gone' }, { at: 2700 }),
+      doctor: (trace) => diesAt(trace, 2700),
       tells: ['n2', 'n3'],
     },
   ]);
@@ -84,8 +94,7 @@ describe('detection', () => {
     {
       name: 'one took a node for dead before it died, and then for alive',
       from: membership,
-      doctor: (trace) =>
-        insert(edit(trace, { kind: 'gone' }, { at: 2700 }), DEATH, { state: 'alive', at: 2800 }),
+      doctor: (trace) => insert(diesAt(trace, 2700), DEATH, { state: 'alive', at: 2800 }),
       tells: ['n1', 'n2', 2500],
     },
     {
@@ -195,6 +204,13 @@ describe('stability', () => {
       tells: ['n1', 'n4', 12_000],
     },
     {
+      name: 'the accused was paused for less than the timeout of a probe',
+      from: membership,
+      doctor: (trace) =>
+        trouble(accused(trace, 'dead'), 'pause', 'n4', { from: 11_000, to: 11_002 }),
+      tells: ['n1', 'n4', 12_000],
+    },
+    {
       name: 'a node was stopped long before',
       from: membership,
       doctor: (trace) => insert(trace, RETURN, { id: 'n3', state: 'dead', at: 10_001 }),
@@ -268,7 +284,8 @@ describe('reunion', () => {
     {
       name: 'one never heard of another',
       from: membership,
-      doctor: (trace) => trace.filter((each) => each.node !== 'n1' || each['id'] !== 'n4'),
+      doctor: (trace) =>
+        renumber(trace.filter((each) => each.node !== 'n1' || each['id'] !== 'n4')),
       tells: ['n1', 'n4'],
     },
     {

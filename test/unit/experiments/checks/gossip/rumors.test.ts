@@ -3,7 +3,14 @@ import { CUT_SHORT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
 import { timeIsOver } from '../../../../../pkg/experiments/run-monitor.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
-import { edit, insert, interrupt, remove, type Match } from '../../../../support/doctor.ts';
+import {
+  edit,
+  insert,
+  interrupt,
+  remove,
+  type Match,
+  renumber,
+} from '../../../../support/doctor.ts';
 import {
   cutOff,
   itJudgesGossip,
@@ -63,7 +70,7 @@ describe('coverage', () => {
           { node: 'n3', kind: 'publish' },
           { node: 'master', kind: 'gone', id: 'n3', planned: true, cause: 'x' },
         ),
-      tells: [6, 20],
+      tells: [5, 1, 20],
     },
   ]);
 
@@ -95,7 +102,7 @@ describe('coverage', () => {
     {
       name: 'fewer nodes heard than chance explains',
       from: spec,
-      doctor: (trace) => trace.filter((each) => !isDelivery(each, 'n7')),
+      doctor: (trace) => renumber(trace.filter((each) => !isDelivery(each, 'n7'))),
       tells: [0.969, 0.697],
     },
     {
@@ -143,8 +150,12 @@ describe('exactly-once', () => {
       from: reliable,
       doctor: (trace) =>
         insert(
-          insert(trace, again, { at: 103 }),
-          { kind: 'run' },
+          insert(
+            insert(trace, again, { at: 103 }),
+            { kind: 'run' },
+            { kind: 'gone', id: 'n4', at: 101 },
+          ),
+          { kind: 'gone' },
           { kind: 'back', id: 'n4', at: 102 },
         ),
       tells: [25],

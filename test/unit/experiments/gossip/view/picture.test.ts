@@ -1,12 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
-import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { GossipPicture } from '../../../../../pkg/experiments/gossip/view/picture.ts';
 import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
 import { gossipConfig } from '../../../../support/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';
+import { averageOf } from '../../../../support/records.ts';
+import * as fc from 'fast-check';
 
 /** The lines of a picture after these events, without colours. */
 function picture(
@@ -36,8 +37,8 @@ const RUMORS = 'gossip: {messages: {count: 4}}';
 
 const begun = [
   ...['n1:1', 'n1:2'].flatMap((id) => record('n1', 'publish', { id })),
-  ...['n2', 'n3'].flatMap((node) => record(node, 'deliver', { id: 'n1:1' })),
-  ...record('n2', 'deliver', { id: 'n1:2' }),
+  ...['n2', 'n3'].flatMap((node) => record(node, 'deliver', { id: 'n1:1', from: 'n1', hops: 1 })),
+  ...record('n2', 'deliver', { id: 'n1:2', from: 'n1', hops: 1 }),
 ];
 
 const saw = (state: string, id: string, ...observers: readonly string[]): RunEvent[] =>
@@ -84,8 +85,8 @@ describe('GossipPicture', () => {
 
   it('shows the spread of the estimates', () => {
     const events = [
-      ...record('n1', 'average', { cycle: 2, value: 0.25 }),
-      ...record('n2', 'average', { cycle: 2, value: 0.5 }),
+      ...record('n1', 'average', averageOf(2, 0.25)),
+      ...record('n2', 'average', averageOf(2, 0.5)),
     ];
     const before = picture('averaging: {cycles: 9}', []);
     const shown = picture('averaging: {cycles: 9}', events);

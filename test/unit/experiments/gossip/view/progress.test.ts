@@ -5,6 +5,7 @@ import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';
+import { actionOf, averageOf } from '../../../../support/records.ts';
 
 /** The progress of a run with four nodes after these events. */
 function known(...events: readonly RunEvent[]): GossipProgress {
@@ -43,9 +44,9 @@ describe('GossipProgress', () => {
   it('knows how far apart the latest values are, and the latest cycle', () => {
     expect(known().range).to.equal(undefined);
     const values = [
-      ...record('n1', 'average', { cycle: 0, value: 1 }),
-      ...record('n2', 'average', { cycle: 0, value: 5 }),
-      ...record('n1', 'average', { cycle: 1, value: 2 }),
+      ...record('n1', 'average', averageOf(0, 1)),
+      ...record('n2', 'average', averageOf(0, 5)),
+      ...record('n1', 'average', averageOf(1, 2)),
     ];
     expect(known(...values)).to.deep.include({ cycle: 1, range: 3 });
   });
@@ -78,7 +79,7 @@ describe('GossipProgress', () => {
   });
 
   it('reports deaths, restarts and scheduled faults', () => {
-    const partition = { action: { kind: 'partition' }, nodes: ['n1', 'n2'] };
+    const partition = { action: actionOf('partition'), nodes: ['n1', 'n2'] };
     // Seven of them live.
     const ids = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7', 'n8'];
     const many = { action: { kind: 'burn' }, nodes: ids };
@@ -97,7 +98,7 @@ describe('GossipProgress', () => {
   });
 
   it('does not report a dead node as reconnected', () => {
-    const partition = { action: { kind: 'partition' }, nodes: ['n3'] };
+    const partition = { action: actionOf('partition'), nodes: ['n3'] };
     const { events } = known(
       ...record('master', 'fault', { turn: 'begin', ...partition }),
       ...record('n3', 'crash', { afterSends: 1 }),
@@ -114,7 +115,6 @@ describe('GossipProgress', () => {
       ...record('master', 'gone', { planned: false }),
       ...record('master', 'fault', { turn: 'begin', nodes: 7 }),
     );
-    expect(odd.deliveries).to.equal(1);
-    expect(odd.events).to.have.length(1);
+    expect(odd).to.deep.include({ deliveries: 0, events: [] });
   });
 });

@@ -2,13 +2,13 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { MASTER, nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { DeadNodes } from '../../../../pkg/experiments/view/dead-nodes.ts';
 import { faultText } from '../../../../pkg/experiments/view/fault-text.ts';
 import { messagesFigure } from '../../../../pkg/experiments/view/messages-figure.ts';
 import { roundEventsOf } from '../../../../pkg/experiments/view/round-events.ts';
-import { bandsOf, indicesById } from '../../../../pkg/experiments/view/timeline.ts';
+import { bandsOf, indicesById } from '../../../../pkg/experiments/view/time-axis.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
+import { Timeline } from '../../../../pkg/trace/timeline.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 
@@ -20,7 +20,7 @@ const record = (
 ): TraceRecord => ({ node, seq: 0, at, kind, ...fields });
 
 const fault = (at: number, kind: string, turn: string, ...nodes: readonly Json[]): TraceRecord =>
-  record(at, 'fault', { action: { kind }, turn, nodes });
+  record(at, 'fault', { action: { kind, direction: 'both' }, turn, nodes });
 
 const END = record(2000, 'end', { orderly: true, cause: 'over', runMs: 2000 });
 
@@ -33,7 +33,7 @@ describe('the text for the end of a fault', () => {
   for (const [how, death] of Object.entries(deaths)) {
     for (const kind of ['pause', 'partition']) {
       it(`leaves out a node that ${how}, after a ${kind}`, () => {
-        const dead = new DeadNodes();
+        const dead = new Timeline();
         dead.observe(death);
         const both = faultText(fault(200, kind, 'heal', 'n1', 'n2'), dead) ?? '';
         expectTold(both, 'n1');
@@ -45,8 +45,15 @@ describe('the text for the end of a fault', () => {
     }
   }
 
+  it('leaves out a node that another pause still holds', () => {
+    const turns = [fault(1, 'pause', 'begin', 'n1'), fault(2, 'pause', 'begin', 'n1', 'n2')];
+    const heal = fault(3, 'pause', 'heal', 'n1', 'n2');
+    const text = faultText(heal, Timeline.of([...turns, heal])) ?? '';
+    expect([tells(text, 'n1'), tells(text, 'n2')]).to.deep.equal([false, true]);
+  });
+
   it('names the dead that are started again', () => {
-    const dead = new DeadNodes();
+    const dead = new Timeline();
     dead.observe(fault(100, 'restart', 'begin', 'n2'));
     expectTold(faultText(fault(200, 'restart', 'heal', 'n2'), dead) ?? '', 'n2');
   });
@@ -65,8 +72,10 @@ describe('a death in the report', () => {
       matters: () => false,
       meaning: '',
     });
-    const [band] = bandsOf(records, indicesById(ids)).filter(({ role }) => role === 'dead');
-    return [band?.from, figure?.events.find(({ role }) => role === 'crash')?.atMs];
+    const band = bandsOf(Timeline.of(records), indicesById(ids)).findLast(
+      ({ role }) => role === 'dead',
+    );
+    return [band?.from, figure?.events.findLast(({ role }) => role === 'crash')?.atMs];
   };
 
   it('stands where the node has crashed, not where the master noticed it', () => {

@@ -1,0 +1,115 @@
+/** Which values the surviving nodes of a broadcast run have in the end, and Maelstrom's statistics of the run. */
+import type { Json } from '../../core/json.ts';
+import { checkSetFull } from '../../maelstrom/workbench/checkers/set-full.ts';
+import { BroadcastHistory, BroadcastNodeHistory } from './history.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+
+/** A value that the last read of a surviving node lacks. */
+export interface MissingValue {
+  readonly node: NodeId;
+  readonly value: Json;
+  /** When the value was acknowledged. */
+  readonly at: number;
+  readonly readAt: number;
+  /** The node had acknowledged or returned the value earlier. */
+  readonly forgotten: boolean;
+}
+
+export function missingValues(history: BroadcastHistory): readonly MissingValue[] {
+  const nodes = [...history.nodes.values()];
+  const acknowledged = nodes.flatMap(({ operations }) =>
+    operations.flatMap(({ f, value, at }) => (f === 'broadcast' ? [{ value, at }] : [])),
+  );
+  return nodes.flatMap((node) => {
+    const last = node.operations.findLast(({ f }) => f === 'read');
+    if (node.dead || last === undefined) return [];
+    const has = valuesIn(last.value);
+    const lacking = acknowledged.filter(({ value, at }) => at < last.at && !has.has(value));
+    if (lacking.length === 0) return [];
+    const exposed = valuesExposedBy(node);
+    return lacking.map(({ value, at }) => ({
+      node: node.id,
+      value,
+      at,
+      readAt: last.at,
+      forgotten: exposed.has(value),
+    }));
+  });
+}
+
+/** The values that a node has acknowledged or returned to clients. */
+function valuesExposedBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
+  const exposed = new Set<Json>();
+  for (const { f, value } of operations) {
+    if (f === 'broadcast') exposed.add(value);
+    else for (const item of valuesIn(value)) exposed.add(item);
+  }
+  return exposed;
+}
+
+function valuesIn(read: Json): ReadonlySet<Json> {
+  return new Set(Array.isArray(read) ? (read as readonly Json[]) : []);
+}
+
+/** The surviving nodes that answered no read after the last broadcast. */
+export function unreadNodes({ nodes }: BroadcastHistory): readonly NodeId[] {
+  const all = [...nodes.values()];
+  const lastBroadcastAt = Math.max(-1, ...all.map((node) => lastOf(node, 'broadcast')));
+  return all
+    .filter((node) => !node.dead && lastOf(node, 'read') <= lastBroadcastAt)
+    .map(({ id }) => id);
+}
+
+/** Maelstrom's statistics for a lab run, so that lab runs and Maelstrom runs can be compared. */
+export interface BroadcastMeasures {
+  readonly operations: number;
+  readonly broadcasts: number;
+  /** Messages between nodes per client operation, reads included. */
+  readonly messagesPerOp: number;
+  /** Values that no surviving node lacks in its last read, that some lack, and that no read has returned. */
+  readonly stable: number;
+  readonly lost: number;
+  readonly neverRead: number;
+  /** The time from a broadcast to the last read that lacked its value, in ms, by quantile; empty if no value is stable. */
+  readonly stableLatencies: Readonly<Record<string, number>>;
+}
+
+export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures {
+  const operations = history.operationCount;
+  const nodes = [...history.nodes.values()];
+  const all = nodes.flatMap((node) => node.operations);
+  const broadcasts = all.filter(({ f }) => f === 'broadcast').map(({ value }) => value);
+  const read = new Set(all.flatMap(({ f, value }) => (f === 'read' ? [...valuesIn(value)] : [])));
+  const neverRead = broadcasts.filter((value) => !read.has(value)).length;
+  // Set-full judges a value by the last read of the whole run, which depends on the order of the nodes.
+  const missing = new Set<unknown>(missingValues(history).map(({ value }) => value));
+  const lost = broadcasts.filter((value) => read.has(value) && missing.has(value)).length;
+  const ops = history.jepsenOps.filter(({ f, value }) => f !== 'broadcast' || !missing.has(value));
+  const set = checkSetFull(
+    ops.map((op, index) => ({ ...op, index })),
+    { add: 'broadcast' },
+  );
+  return {
+    operations,
+    broadcasts: broadcasts.length,
+    messagesPerOp: operations === 0 ? 0 : trafficOf(history).totals.sent / operations,
+    stable: broadcasts.length - lost - neverRead,
+    lost,
+    neverRead,
+    stableLatencies: numbersIn(set['stable-latencies']),
+  };
+}
+
+function numbersIn(value: unknown): Readonly<Record<string, number>> {
+  if (typeof value !== 'object' || value === null) return {};
+  return Object.fromEntries(
+    Object.entries(value).filter(
+      (entry): entry is [string, number] => typeof entry[1] === 'number',
+    ),
+  );
+}
+
+function lastOf({ operations }: BroadcastNodeHistory, wanted: string): number {
+  return operations.findLast(({ f }) => f === wanted)?.at ?? -Infinity;
+}

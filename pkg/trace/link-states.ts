@@ -1,0 +1,147 @@
+/** The part of the timeline that concerns links: what the faults that were in effect together did to them. */
+import type { NodeId } from '../core/ids.ts';
+import { affects, REORDER_MS, type LinkFault } from '../faults/link-switch.ts';
+import { mergeSpans, overlaps, type Span } from './spans.ts';
+
+/** What the schedule adds to the faults of a link. Partitions are not included: see `separations`. */
+export interface LinkQuality {
+  /** The share of messages that are lost. */
+  readonly loss: number;
+  /** The longest extra delay. */
+  readonly delayMs: number;
+}
+
+/** A period in which no fault began or healed. */
+interface Phase extends Span {
+  readonly faults: readonly LinkFault[];
+  /** With cut edges: for each node, the first node of its connected component. */
+  components?: ReadonlyMap<NodeId, NodeId>;
+}
+
+export class LinkStates {
+  /** By their beginning. */
+  readonly faults: readonly (LinkFault & Span)[];
+  /** Only those with faults. */
+  readonly #phases: readonly Phase[];
+
+  constructor(faults: readonly (LinkFault & Span)[]) {
+    this.faults = faults.toSorted((a, b) => a.from - b.from);
+    const times = [...new Set(faults.flatMap(({ from, to }) => [from, to]))];
+    times.sort((a, b) => a - b);
+    this.#phases = times.flatMap((from, i) => {
+      const active = faults.filter((fault) => fault.from <= from && from < fault.to);
+      return active.length === 0 ? [] : { from, to: times[i + 1] ?? Infinity, faults: active };
+    });
+  }
+
+  /**
+   * The periods in which two nodes were on different sides of a partition, or cut edges left no path between them.
+   * @param ids All nodes of the run.
+   */
+  separations(a: NodeId, b: NodeId, ids: readonly NodeId[]): readonly Span[] {
+    return this.#spansWhere((phase) => isSeparated(phase, [a, b], ids));
+  }
+
+  /** The periods in which any two nodes were separated. */
+  splits(ids: readonly NodeId[]): readonly Span[] {
+    const [first] = ids;
+    if (first === undefined) return [];
+    return this.#spansWhere((phase) => ids.some((id) => isSeparated(phase, [first, id], ids)));
+  }
+
+  /** The periods in which the worst link from or to one of `ends` was as bad as `isBad` says. */
+  badSpans(
+    ends: readonly NodeId[],
+    ids: readonly NodeId[],
+    isBad: (quality: LinkQuality) => boolean,
+  ): readonly Span[] {
+    return this.#spansWhere((phase) => isBad(worstLink(phase, ends, ids)));
+  }
+
+  /** The worst loss and the worst delay on the links from and to a node at any time of a span. */
+  worstQuality(id: NodeId, ids: readonly NodeId[], span: Span): LinkQuality {
+    const phases = this.#phases.filter((phase) => overlaps(phase, span));
+    return worseOf(phases.map((phase) => worstLink(phase, [id], ids)));
+  }
+
+  #spansWhere(holds: (phase: Phase) => boolean): readonly Span[] {
+    return mergeSpans(this.#phases.filter(holds).map(({ from, to }) => ({ from, to })));
+  }
+}
+
+function isSeparated(
+  phase: Phase,
+  [a, b]: readonly [NodeId, NodeId],
+  ids: readonly NodeId[],
+): boolean {
+  if (phase.faults.some(({ action }) => action.kind === 'cut')) {
+    phase.components ??= componentsOf(phase.faults, ids);
+    return phase.components.get(a) !== phase.components.get(b);
+  }
+  return isBlocked(phase.faults, a, b);
+}
+
+/** Whether all messages between two nodes are dropped, in at least one direction. */
+function isBlocked(faults: readonly LinkFault[], a: NodeId, b: NodeId): boolean {
+  return faults.some(
+    (fault) =>
+      (fault.action.kind === 'partition' || fault.action.kind === 'cut') &&
+      (affects(fault, { from: a, to: b }) || affects(fault, { from: b, to: a })),
+  );
+}
+
+function componentsOf(
+  faults: readonly LinkFault[],
+  ids: readonly NodeId[],
+): ReadonlyMap<NodeId, NodeId> {
+  const components = new Map<NodeId, NodeId>();
+  const unvisited = new Set(ids);
+  for (const first of unvisited) {
+    unvisited.delete(first);
+    const members = [first];
+    for (const member of members) {
+      components.set(member, first);
+      for (const other of unvisited) {
+        if (!isBlocked(faults, member, other) && unvisited.delete(other)) members.push(other);
+      }
+    }
+  }
+  return components;
+}
+
+/** Losses multiply, and delays add up. A cut counts as the loss of all messages on a link of each node that it names. */
+function worstLink(
+  { faults }: Phase,
+  ends: readonly NodeId[],
+  ids: readonly NodeId[],
+): LinkQuality {
+  const [near, far] = [distinctNodes(ends, faults), distinctNodes(ids, faults)];
+  return worseOf(
+    near.flatMap((a) =>
+      far.map((b) => {
+        let [arriving, delayMs] = [1, 0];
+        for (const { action, nodes } of faults) {
+          if (action.kind === 'cut' && nodes.includes(a)) arriving = 0;
+          if (!nodes.includes(a) && !nodes.includes(b)) continue;
+          if (action.kind === 'loss') arriving *= 1 - action.share;
+          if (action.kind === 'delay') delayMs += action.ms;
+          if (action.kind === 'reorder') delayMs += REORDER_MS;
+        }
+        return { loss: 1 - arriving, delayMs };
+      }),
+    ),
+  );
+}
+
+/** One node for each set of faults that names some: a thousand nodes have a million links, but few different ones. */
+function distinctNodes(ids: readonly NodeId[], faults: readonly LinkFault[]): readonly NodeId[] {
+  const named = faults.map(({ nodes }) => new Set(nodes));
+  return [...new Map(ids.map((id) => [named.map((set) => set.has(id)).join(), id])).values()];
+}
+
+function worseOf(qualities: readonly LinkQuality[]): LinkQuality {
+  return qualities.reduce(
+    (a, b) => ({ loss: Math.max(a.loss, b.loss), delayMs: Math.max(a.delayMs, b.delayMs) }),
+    { loss: 0, delayMs: 0 },
+  );
+}

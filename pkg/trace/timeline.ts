@@ -1,0 +1,382 @@
+/**
+ * The one account of what happened to a run: when nodes were dead, paused or overloaded, which faults were in effect on
+ * which links, and when the run ended. Checks, figures, exports and the playground all ask here.
+ *
+ * Faults that overlap or touch are joined, faults without effect are left out, and a fault that was lifted only because
+ * the run was over has lasted until the end.
+ */
+import { MASTER, type NodeId } from '../core/ids.ts';
+import type { LinkFault } from '../faults/link-switch.ts';
+import { isLinkAction, type LinkAction, type ScheduledAction } from '../faults/schedule.ts';
+import { MASTER_FACTS, MESSAGE_FACTS, type MasterFact } from './facts.ts';
+import { LinkStates } from './link-states.ts';
+import { recordFilter, type TraceRecord } from './record.ts';
+import { END_OF_RUN, mergeSpans, overlaps, type Span } from './spans.ts';
+
+/** A period in the life of one node. */
+export interface NodeSpan extends Span {
+  readonly id: NodeId;
+}
+
+/** An entry of the schedule, from its beginning until it healed. */
+export interface FaultSpan extends Span {
+  readonly action: ScheduledAction;
+  readonly nodes: readonly NodeId[];
+}
+
+export type LinkFaultSpan = LinkFault & Span;
+
+/** Anything that was in effect: a death, a pause, an overload or a fault of links. */
+export interface Disturbance extends Span {
+  readonly kind: 'dead' | 'pause' | 'burn' | LinkAction['kind'];
+  readonly nodes: readonly NodeId[];
+}
+
+interface Entry extends FaultSpan {
+  /** Pairs its beginning with its end. */
+  readonly key: number | string;
+  to: number;
+}
+
+interface Death extends NodeSpan {
+  from: number;
+  to: number;
+  /** The master has seen the process end. */
+  isConfirmed: boolean;
+}
+
+/** A pause or an overload of one process. */
+interface Stall {
+  readonly id: NodeId;
+  readonly entry: Entry;
+  /** A restart became due during it. The next process is not affected. */
+  isOfOldProcess: boolean;
+  /** When its process died, if another has replaced it. */
+  endedAt: number;
+}
+
+/** What follows from the records so far. */
+interface Account {
+  readonly stalls: Readonly<Record<'pause' | 'burn', readonly NodeSpan[]>>;
+  readonly absences: readonly NodeSpan[];
+  readonly links: LinkStates;
+}
+
+/** Traces without the field `plannedMs` have the planned time in the text of `cause`. */
+const PLANNED_MS_IN_CAUSE = /^its (\S+) ms are over$/;
+
+export class Timeline {
+  readonly #entries: Entry[] = [];
+  readonly #deaths: Death[] = [];
+  /** The deaths that no restart has ended. */
+  readonly #dead = new Map<NodeId, Death>();
+  readonly #stalls: Stall[] = [];
+  readonly #unreachable: NodeSpan[] = [];
+  /** The nodes that were paused until the end, and when the lab released them. */
+  readonly #released = new Map<NodeId, number>();
+  #end: MasterFact<'end'> | undefined;
+  #lastAt = 0;
+  #account: Account | undefined;
+
+  static of(records: Iterable<TraceRecord>): Timeline {
+    const timeline = new Timeline();
+    for (const record of records) timeline.observe(record);
+    return timeline;
+  }
+
+  /** Reads the next record of the trace. Malformed ones are ignored. */
+  observe(record: TraceRecord): void {
+    const { node, kind, at } = record;
+    if (node === MASTER) {
+      const fact = MASTER_FACTS.read(record);
+      if (fact !== undefined) this.#observeMaster(fact, at);
+    } else if (kind === 'crash') {
+      this.#die(node, at);
+    } else if (this.#dead.size > 0 && kind !== 'counts') {
+      // A killed node may take further steps before the signal arrives.
+      const death = this.#dead.get(node);
+      if (death?.isConfirmed === false) death.from = Math.max(death.from, at);
+    }
+    if (kind !== 'counts' && kind !== 'end' && at > this.#lastAt) this.#lastAt = at;
+  }
+
+  // The end of the run
+
+  /** The last record; undefined while the trace has none. */
+  get end(): MasterFact<'end'> | undefined {
+    return this.#end;
+  }
+
+  /** The planned time of the run, if it ended because that was over. */
+  get plannedMs(): number | undefined {
+    const [, inCause] = PLANNED_MS_IN_CAUSE.exec(this.#end?.cause ?? '') ?? [];
+    return this.#end?.plannedMs ?? (inCause === undefined ? undefined : Number(inCause));
+  }
+
+  /** When the run ended. If the trace does not say so: the planned time, or that of the last step. */
+  get endMs(): number {
+    return this.#end?.runMs ?? Math.max(this.plannedMs ?? 0, this.#lastAt);
+  }
+
+  /** Whether the record is a step of a node that was paused until the end, and then released. */
+  isAfterEnd({ node, kind, at }: TraceRecord): boolean {
+    if (this.#released.size === 0 || kind === 'counts' || MESSAGE_FACTS.has(kind)) return false;
+    return at >= (this.#released.get(node) ?? Infinity);
+  }
+
+  // What was in effect
+
+  /** Every entry of the schedule that began, in order, whether it had an effect or not. */
+  get scheduled(): readonly FaultSpan[] {
+    return this.#entries;
+  }
+
+  /** From the moment at which a process died, which the master may notice much later, until the node was back. */
+  get deaths(): readonly NodeSpan[] {
+    return this.#deaths;
+  }
+
+  get pauses(): readonly NodeSpan[] {
+    return this.#current.stalls.pause;
+  }
+
+  get burns(): readonly NodeSpan[] {
+    return this.#current.stalls.burn;
+  }
+
+  /** The periods in which a node did not respond because it was dead or paused, by their beginning. */
+  get absences(): readonly NodeSpan[] {
+    return this.#current.absences;
+  }
+
+  /** The periods in which the master could not reach a living node. */
+  get unreachable(): readonly NodeSpan[] {
+    return this.#unreachable;
+  }
+
+  get links(): LinkStates {
+    return this.#current.links;
+  }
+
+  /** Everything that was in effect, by its beginning. */
+  get disturbances(): readonly Disturbance[] {
+    const ofNodes = (kind: Disturbance['kind'], spans: readonly NodeSpan[]): Disturbance[] =>
+      spans.map(({ id, from, to }) => ({ kind, nodes: [id], from, to }));
+    return [
+      ...ofNodes('dead', this.deaths),
+      ...ofNodes('pause', this.pauses),
+      ...ofNodes('burn', this.burns),
+      ...this.links.faults.map(({ action: { kind }, nodes, from, to }) => ({
+        kind,
+        nodes,
+        from,
+        to,
+      })),
+    ].toSorted((a, b) => a.from - b.from);
+  }
+
+  /** Whether a node was dead or paused at any time of the span. */
+  wasAbsent(id: NodeId, span: Span): boolean {
+    return this.absences.some((absence) => absence.id === id && overlaps(absence, span));
+  }
+
+  wasDead(id: NodeId, span: Span): boolean {
+    return this.#deaths.some((death) => death.id === id && overlaps(death, span));
+  }
+
+  /** Whether a node was dead at any time of the span, or had stopped for good by its end. */
+  hasFailed(id: NodeId, span: Span): boolean {
+    const last = this.absences.findLast((absence) => absence.id === id);
+    return this.wasDead(id, span) || (last?.to === Infinity && last.from <= span.to);
+  }
+
+  /** Whether a node is dead after the records so far. */
+  isDead(id: NodeId): boolean {
+    return this.#dead.has(id);
+  }
+
+  /** The nodes that lived to the end, but were paused until then. */
+  get pausedForGood(): readonly NodeId[] {
+    return this.pauses.filter((pause) => overlaps(pause, END_OF_RUN)).map(({ id }) => id);
+  }
+
+  /** When a node was restarted, in order. */
+  restartsOf(id: NodeId): readonly number[] {
+    return this.#deaths.flatMap((death) =>
+      death.id === id && death.to < Infinity ? death.to : [],
+    );
+  }
+
+  // Reading
+
+  #observeMaster(fact: MasterFact, at: number): void {
+    this.#account = undefined;
+    switch (fact.kind) {
+      case 'fault':
+        if (fact.turn === 'begin') this.#begin(fact, at);
+        else this.#heal(fact, at);
+        break;
+      case 'gone':
+        this.#die(fact.id, at).isConfirmed = true;
+        break;
+      case 'back':
+        this.#revive(fact.id, at);
+        break;
+      case 'unreachable':
+        this.#unreachable.push({
+          id: fact.id,
+          from: at - fact.forMs,
+          to: fact.isBack === true ? at : Infinity,
+        });
+        break;
+      case 'end':
+        this.#end = fact;
+        break;
+      case 'run':
+      case 'clocks':
+        break;
+    }
+  }
+
+  #begin(fact: MasterFact<'fault'>, from: number): void {
+    const { action, nodes } = fact;
+    const entry = { key: keyOf(fact), action, nodes, from, to: Infinity };
+    this.#entries.push(entry);
+    for (const id of nodes) {
+      if (action.kind === 'crash' || action.kind === 'restart') this.#die(id, from);
+      else if (!isLinkAction(action))
+        this.#stalls.push({ id, entry, isOfOldProcess: false, endedAt: Infinity });
+    }
+  }
+
+  #heal(fact: MasterFact<'fault'>, at: number): void {
+    const { action, nodes, over } = fact;
+    if (over === true) {
+      if (action.kind !== 'pause') return;
+      for (const id of nodes) if (this.pausedForGood.includes(id)) this.#released.set(id, at);
+      return;
+    }
+    const key = keyOf(fact);
+    const entry = this.#entries.find((open) => open.key === key && open.to === Infinity);
+    if (entry !== undefined) entry.to = at;
+    if (action.kind !== 'restart') return;
+    for (const stall of this.#stalls) if (nodes.includes(stall.id)) stall.isOfOldProcess = true;
+  }
+
+  /** Several records tell of one death, and the earliest has its time. */
+  #die(id: NodeId, at: number): Death {
+    this.#account = undefined;
+    let death = this.#dead.get(id);
+    if (death === undefined) {
+      death = { id, from: at, to: Infinity, isConfirmed: false };
+      this.#deaths.push(death);
+      this.#dead.set(id, death);
+    }
+    death.from = Math.min(death.from, at);
+    return death;
+  }
+
+  #revive(id: NodeId, at: number): void {
+    const death = this.#dead.get(id);
+    if (death === undefined) return;
+    death.to = at;
+    this.#dead.delete(id);
+    for (const stall of this.#stalls) {
+      if (stall.id === id && stall.isOfOldProcess)
+        stall.endedAt = Math.min(stall.endedAt, death.from);
+    }
+  }
+
+  get #current(): Account {
+    if (this.#account !== undefined) return this.#account;
+    const stalls = { pause: this.#stallsOf('pause'), burn: this.#stallsOf('burn') };
+    const absences = mergedBy([...this.#deaths, ...stalls.pause].map(effective), ({ id }) => id);
+    // If the master could not reach a node, no other node could, unless the node was overloaded by plan.
+    const offline = this.#unreachable
+      .filter((span) => !stalls.burn.some((burn) => burn.id === span.id && overlaps(burn, span)))
+      .map(({ id, from, to }): LinkFaultSpan => {
+        return { action: { kind: 'partition', direction: 'both' }, nodes: [id], from, to };
+      });
+    const links = new LinkStates([...this.#linkFaults(), ...offline]);
+    this.#account = { stalls, absences: absences.map(nodeSpanOf), links };
+    return this.#account;
+  }
+
+  #stallsOf(kind: 'pause' | 'burn'): readonly NodeSpan[] {
+    const spans = this.#stalls.flatMap(({ id, entry, endedAt }) => {
+      const to = Math.min(entry.to, endedAt, this.#dead.get(id)?.from ?? Infinity);
+      if (entry.action.kind !== kind || to < entry.from) return [];
+      return [{ id, from: entry.from, to, isIdle: this.#isIdle(entry) }];
+    });
+    return mergedBy(spans, ({ id }) => id).map(nodeSpanOf);
+  }
+
+  /** Equal partitions and cuts are one fault. Equal losses and delays add up while they overlap. */
+  #linkFaults(): readonly LinkFaultSpan[] {
+    const all = this.#entries.flatMap((entry) => {
+      const { action, nodes, from, to } = entry;
+      if (!isLinkAction(action) || isEmpty(action)) return [];
+      const key = JSON.stringify([action, nodes.toSorted()]);
+      return [{ action, nodes, from, to, key, isIdle: this.#isIdle(entry) }];
+    });
+    const joined = mergedBy(all, ({ key }) => key);
+
+    const parts = all.filter(
+      (part) => !dropsAll(part) && joined.some((it) => it.key === part.key && overlaps(it, part)),
+    );
+    return [...joined.filter(dropsAll), ...parts].map(({ action, nodes, from, to }) => {
+      return { action, nodes, from, to };
+    });
+  }
+
+  #isIdle({ key }: Entry): boolean {
+    return typeof key === 'number' && (this.#end?.idleFaults?.includes(key) ?? false);
+  }
+}
+
+/** A stored trace without the steps that nodes took after its end, which older versions allowed. */
+export function* recordsUntilEnd(records: Iterable<TraceRecord>): Generator<TraceRecord> {
+  const timeline = new Timeline();
+  const filter = recordFilter((record) => timeline.isAfterEnd(record));
+  for (const record of records) {
+    timeline.observe(record);
+    yield* filter(record);
+  }
+}
+
+/** Older traces do not number the entries. There, the first of two equal ones heals first. */
+function keyOf({ entry, action, nodes }: MasterFact<'fault'>): number | string {
+  return entry ?? JSON.stringify([action, nodes]);
+}
+
+/** Whether the size of a fault is 0. */
+function isEmpty(action: LinkAction): boolean {
+  if (action.kind === 'partition') return false;
+  if (action.kind === 'cut') return action.edges === 0;
+  return (action.kind === 'delay' ? action.ms : action.share) === 0;
+}
+
+function effective(span: NodeSpan): NodeSpan & { readonly isIdle: boolean } {
+  return { ...span, isIdle: false };
+}
+
+function nodeSpanOf({ id, from, to }: NodeSpan): NodeSpan {
+  return { id, from, to };
+}
+
+/** Joins the spans that have the same key, and leaves out those of which no part had an effect. */
+function mergedBy<S extends Span & { readonly isIdle: boolean }>(
+  spans: readonly S[],
+  groupOf: (span: S) => string,
+): readonly S[] {
+  const groups = new Map<string, S[]>();
+  for (const span of spans) groups.set(groupOf(span), [...(groups.get(groupOf(span)) ?? []), span]);
+  return [...groups.values()]
+    .flatMap((group) => mergeSpans(group, (a, b) => ({ ...a, isIdle: a.isIdle && b.isIdle })))
+    .filter(({ isIdle }) => !isIdle)
+    .toSorted((a, b) => a.from - b.from);
+}
+
+function dropsAll({ action }: LinkFault): boolean {
+  return action.kind === 'partition' || action.kind === 'cut';
+}

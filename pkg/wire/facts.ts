@@ -1,0 +1,89 @@
+/**
+ * Declares the facts that go into a trace. One declaration gives writers their type and readers their parser, which
+ * never throws: a trace may be old, or damaged.
+ */
+import { isRecord, type Json, type JsonObject } from '../core/json.ts';
+import {
+  asInteger,
+  asNumber,
+  asRecord,
+  messages,
+  string,
+  that,
+  tryParse,
+  type Schema,
+  type TypeOf,
+} from './schema.ts';
+
+type Fields = Readonly<Record<string, Schema<unknown>>>;
+
+type OptionalName<F extends Fields> = {
+  [N in keyof F]: undefined extends TypeOf<F[N]> ? N : never;
+}[keyof F];
+
+type Flat<T> = { [N in keyof T]: T[N] };
+
+/** An optional field is left out, never undefined, so that every fact is JSON. */
+type Declared<K extends Readonly<Record<string, Fields>>> = {
+  [Kind in keyof K]: Flat<
+    { readonly kind: Kind } & {
+      readonly [N in Exclude<keyof K[Kind], OptionalName<K[Kind]>>]: TypeOf<K[Kind][N]>;
+    } & { readonly [N in OptionalName<K[Kind]>]?: Exclude<TypeOf<K[Kind][N]>, undefined> }
+  >;
+}[keyof K];
+
+/** A family of facts, such as those of gossip. */
+export interface Facts<F> {
+  /** The typed fact; undefined if the record is of another family, or malformed. */
+  read(record: { readonly kind: string }): F | undefined;
+  /** Whether this kind belongs to the family. */
+  has(kind: string): boolean;
+}
+
+/** The facts of a family, or only those of some kinds. */
+export type FactOf<Family, Kind = string> =
+  Family extends Facts<infer F> ? Extract<F, { readonly kind: Kind }> : never;
+
+/** @param kinds The fields of each kind of fact. */
+export function declareFacts<K extends Readonly<Record<string, Fields>>>(
+  kinds: K,
+): Facts<Declared<K>> {
+  const parse = tryParse(messages(kinds));
+  const names: ReadonlySet<string> = new Set(Object.keys(kinds));
+  return {
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- JSON has no undefined fields
+    read: (record) => (names.has(record.kind) ? (parse(record) as Declared<K>) : undefined),
+    has: (kind) => names.has(kind),
+  };
+}
+
+// The schemas of fields that only facts have
+
+export const natural: Schema<number> = (value, path) => asInteger(value, path);
+
+export const anyText: Schema<string> = string(Infinity);
+
+/** Any value. A missing one is null, because JSON leaves out undefined. */
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- records are JSON
+export const anyJson: Schema<Json> = (value) => (value ?? null) as Json;
+
+export const anyObject: Schema<JsonObject> = that(
+  (value): value is JsonObject => isRecord(value),
+  'an object',
+);
+
+/** A number that may have overflowed: JSON writes null for those that are not finite. */
+export const amount: Schema<number> = (value, path) =>
+  value === null ? Number.NaN : asNumber(value, path);
+
+export function orNull<T>(schema: Schema<T>): Schema<T | null> {
+  return (value, path) => (value === null ? null : schema(value, path));
+}
+
+/** An object with any keys. */
+export function byName<T>(schema: Schema<T>): Schema<Readonly<Record<string, T>>> {
+  return (value, path) =>
+    Object.fromEntries(
+      Object.entries(asRecord(value, path)).map(([name, item]) => [name, schema(item, path)]),
+    );
+}

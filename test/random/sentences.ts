@@ -1,0 +1,162 @@
+/** Compares the sentences of a result, and the titles of its figures, with the numbers beside them. */
+import { numberOf } from '../../pkg/checkers/rounding.ts';
+import type { Result } from '../../pkg/experiments/experiment.ts';
+import type { Figure } from '../../pkg/report/page.ts';
+
+type Demand = (relation: string, holds: boolean, seen: unknown) => void;
+
+/** Demands something of every text that matches; `holds` gets the numbers that the pattern captures. */
+type Says = (name: string, pattern: RegExp, holds: (...numbers: number[]) => boolean) => void;
+
+export function compareSentences(result: Result, figures: readonly Figure[], demand: Demand): void {
+  const { summary = '', cause, checks, traffic, verdict, cutShort } = result;
+  const texts = [
+    summary,
+    cause,
+    'why' in result ? (result.why ?? '') : '',
+    ...checks.flatMap(({ detail, more = '' }) => [detail, more]),
+    ...figures.flatMap(({ title, caption }) => [title, caption]),
+  ];
+  const says: Says = (name, pattern, holds) => {
+    for (const text of texts) {
+      const numbers = pattern
+        .exec(text)
+        ?.slice(1)
+        .map((digits) => Number(digits.replaceAll(',', '')));
+      if (numbers !== undefined) demand(`says: ${name}`, holds(...numbers), text);
+    }
+  };
+  const odd = texts.find((text) =>
+    /NaN|undefined|Infinity|\bnull\b|\bnobody\b|^ | {2}|\b[Aa]ll 0 /.test(text),
+  );
+  demand('says: no NaN, null or empty name', odd === undefined, odd);
+  const { sent, received, lostToCrash, lostToSevered, droppedByFault } = traffic;
+  const isBalanced = sent === received + lostToCrash + lostToSevered + droppedByFault;
+  demand('sent = received + lost', cutShort === true || isBalanced, traffic);
+  says(
+    'as many messages as were sent',
+    /^([\d,]+) messages?(?:, \d+ of them|$)/,
+    (count) => count === sent,
+  );
+  says(
+    'within the guarantee',
+    /slowest round left ([\d.]+) %.*guarantees ([\d.]+) % or less/,
+    (left, limit) => left <= limit,
+  );
+  says(
+    'beyond theory only without a pass',
+    /^In round \d+, .* further apart than theory allows$/,
+    () => verdict !== 'pass',
+  );
+  if (result.experiment === 'agreement') compareAgreement(result, figures, { says, demand });
+  if (result.experiment === 'gossip') compareGossip(result, says);
+  if (result.experiment === 'broadcast') {
+    says(
+      'reached every surviving node',
+      /^All .* reached every surviving node/,
+      () => result.measures.stable === result.measures.broadcasts,
+    );
+  }
+}
+
+function compareAgreement(
+  { config, nodes, rounds, verdict }: Result<'agreement'>,
+  figures: readonly Figure[],
+  { says, demand }: { says: Says; demand: Demand },
+): void {
+  const epsilon = config.experiment === 'agreement' ? numberOf(config.agreement.epsilon)! : 0;
+  const honest = nodes.filter(({ fate }) => fate !== 'byzantine');
+  const decisions = honest.flatMap(({ decision }) => numberOf(decision) ?? []);
+  const inputs = honest.map(({ input }) => numberOf(input)!);
+  const values = rounds.flatMap((round) =>
+    Object.values(round.values).map((value) => numberOf(value)!),
+  );
+  const curve = figures.flatMap((figure) =>
+    figure.kind === 'lines' && figure.y.name === 'spread' ? (figure.series[0]?.points ?? []) : [],
+  );
+  says(
+    'close from that round on',
+    /^After (\d+) rounds?, all values are close/,
+    (first) =>
+      rounds[first]!.spread <= epsilon &&
+      curve.slice(first).every(([, spread]) => spread! <= epsilon),
+  );
+  says(
+    'still apart only beyond epsilon',
+    /still (?:differ by )?(\d[\d.e-]*)/,
+    (apart) => apart > epsilon * 0.95,
+  );
+  says(
+    'no agreement only beyond epsilon',
+    /^No agreement: the decisions.* by (\d[\d.e-]*)/,
+    (apart) => apart > epsilon * 0.95,
+  );
+  says('within the inputs', /^All values stayed within the honest inputs/, () =>
+    values.every((value) => value >= Math.min(...inputs) && value <= Math.max(...inputs)),
+  );
+  says(
+    'as many decisions as there are',
+    /^(?:All|The) (\d+) decisions/,
+    (count) => count === decisions.length,
+  );
+  demand(
+    'says: spread 0 only with equal decisions',
+    curve.at(-1)?.[1] !== 0 || new Set(decisions).size <= 1,
+    decisions,
+  );
+  const beyond = rounds.find(({ spread, bound = Infinity }) => spread > bound);
+  demand(
+    'a pass keeps the bound of every round',
+    verdict !== 'pass' || beyond === undefined,
+    beyond,
+  );
+}
+
+function compareGossip(
+  { measures, checks, rumors: listed, nodes }: Result<'gossip'>,
+  says: Says,
+): void {
+  const { rumors, averaging, membership } = measures;
+  const living = nodes.filter(({ fate }) => fate === 'correct');
+  if (rumors !== undefined) {
+    says(
+      'reached all',
+      /rumors? reached (?:all (?:\d+ )?(?:living |surviving )?nodes?|every living node)/,
+      () => rumors.all === 1 || checks.some(({ detail }) => detail.includes('origin had failed')),
+    );
+    says('did not reach all', /did not reach all nodes/, () => rumors.all < 1);
+    says(
+      'reached the connected',
+      /^(?:All|The) .*reached every node that was alive and connected/,
+      () => listed.every(({ missed }) => missed.length === 0),
+    );
+    says(
+      'reached so many',
+      /^The rumor reached (\d+) of (\d+)/,
+      (informed, all) => all === living.length && Math.abs(informed / all - rumors.coverage) < 1e-9,
+    );
+  }
+  if (averaging !== undefined) {
+    const { mean, range, distance, bias } = averaging;
+    says(
+      'the mean of the inputs',
+      /mean of the inputs(?:,| is) (-?[\d.e-]*\d)/,
+      (shown) => Math.abs(shown - mean) <= 0.01 * range,
+    );
+    says(
+      'close to the mean',
+      /^All nodes come close|computed the mean/,
+      () => distance + Math.abs(bias) <= 0.05 * range,
+    );
+  }
+  if (membership !== undefined) {
+    says('all noticed', /all other(?:s| nodes) noticed/, () =>
+      Object.values(membership.noticed ?? {}).every(({ notBy }) => notBy === 0),
+    );
+    says(
+      'could be reached only if stability fails',
+      /although it could (?:be reached|answer)/,
+      () => checks.some(({ name, verdict }) => name === 'stability' && verdict === 'fail'),
+    );
+  }
+}

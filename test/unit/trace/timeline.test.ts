@@ -1,0 +1,173 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { nodeId } from '../../../pkg/core/ids.ts';
+import type { JsonObject } from '../../../pkg/core/json.ts';
+import { END_OF_RUN, postponedDeadline, WHOLE_RUN, type Span } from '../../../pkg/trace/spans.ts';
+import { recordsUntilEnd, Timeline } from '../../../pkg/trace/timeline.ts';
+import { Trace } from '../../support/records.ts';
+
+const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
+const IDS = [n1, n2, n3];
+
+const PAUSE = { kind: 'pause' };
+const loss = (share: number) => ({ kind: 'loss', share });
+const cut = (...edges: string[][]) => ({ kind: 'cut', edges, seed: 1 });
+const PARTITION = { kind: 'partition', direction: 'both' };
+
+type Fault = readonly [action: JsonObject, nodes: string[], from: number, to?: number];
+
+/** The records of these faults, in order of time. */
+function traceOf(faults: readonly Fault[], isNumbered = true): Trace {
+  const turns = faults.flatMap(([action, nodes, from, to], entry) => {
+    const fields = { action, nodes, ...(isNumbered && { entry }) };
+    const heal = to === undefined ? [] : [{ at: to, turn: 'heal', ...fields }];
+    return [{ at: from, turn: 'begin', ...fields }, ...heal];
+  });
+  const trace = new Trace();
+  for (const { at, ...fields } of turns.toSorted((a, b) => a.at - b.at))
+    trace.add('master', 'fault', fields, at);
+  return trace;
+}
+
+const timelineOf = (...faults: readonly Fault[]) => Timeline.of(traceOf(faults).records);
+const ends = (spans: readonly Span[]) => spans.map(({ from, to }) => [from, to]);
+
+describe('Timeline', () => {
+  it('joins pauses of a node that overlap or touch', () => {
+    const { pauses } = timelineOf(
+      [PAUSE, ['n1'], 10, 50],
+      [PAUSE, ['n1'], 20, 30],
+      [PAUSE, ['n1'], 50, 60],
+      [PAUSE, ['n1'], 70],
+    );
+    expect(ends(pauses)).to.deep.equal([
+      [10, 60],
+      [70, Infinity],
+    ]);
+  });
+
+  it('joins a pause and a death into one absence', () => {
+    const timeline = timelineOf([PAUSE, ['n1'], 10, 50], [{ kind: 'crash' }, ['n1'], 30]);
+    expect(ends(timeline.absences)).to.deep.equal([[10, Infinity]]);
+    expect(ends(timeline.pauses)).to.deep.equal([[10, 30]]);
+  });
+
+  it('ends a pause with the process that it holds', () => {
+    const trace = traceOf([
+      [PAUSE, ['n1'], 10],
+      [{ kind: 'restart' }, ['n1'], 20, 30],
+    ]);
+    const timeline = Timeline.of(trace.add('master', 'back', { id: 'n1' }, 35).records);
+    expect(ends(timeline.absences)).to.deep.equal([[10, 35]]);
+    expect(timeline.pausedForGood).to.deep.equal([]);
+    expect(timeline.restartsOf(n1)).to.deep.equal([35]);
+  });
+
+  for (const isNumbered of [true, false]) {
+    it(`pairs the end of a loss with its own beginning, ${isNumbered ? 'by entry' : 'in a trace without entries'}`, () => {
+      const { links } = Timeline.of(
+        traceOf(
+          [
+            [loss(0.9), ['n1'], 10, 100],
+            [loss(0.01), ['n1'], 20, 30],
+          ],
+          isNumbered,
+        ).records,
+      );
+      expect(ends(links.badSpans([n1], IDS, (link) => link.loss > 0.5))).to.deep.equal([[10, 100]]);
+    });
+  }
+
+  it('multiplies losses and adds delays that meet on a link', () => {
+    const { links } = timelineOf(
+      [{ kind: 'loss', share: 0.5 }, ['n1'], 0, 20],
+      [{ kind: 'loss', share: 0.5 }, ['n2'], 10, 30],
+      [{ kind: 'delay', ms: 3 }, ['n1'], 0, 20],
+      [{ kind: 'delay', ms: 3 }, ['n1'], 5, 20],
+    );
+    expect(links.worstQuality(n1, IDS, WHOLE_RUN)).to.deep.equal({ loss: 0.75, delayMs: 6 });
+    expect(links.worstQuality(n3, IDS, { from: 21, to: 40 })).to.deep.equal({
+      loss: 0.5,
+      delayMs: 0,
+    });
+  });
+
+  it('separates nodes across a partition, and where cuts leave no path', () => {
+    const { links } = timelineOf(
+      [PARTITION, ['n1', 'n2'], 0, 10],
+      [cut(['n1', 'n2']), ['n1', 'n2'], 20, 50],
+      [cut(['n3', 'n1']), ['n1', 'n3'], 40, 60],
+    );
+    expect(ends(links.separations(n1, n2, IDS))).to.deep.equal([[40, 50]]);
+    expect(ends(links.separations(n2, n3, IDS))).to.deep.equal([[0, 10]]);
+    expect(ends(links.splits(IDS))).to.deep.equal([
+      [0, 10],
+      [40, 50],
+    ]);
+  });
+
+  it('leaves out faults of size 0 and idle ones, but not the idle half of a longer one', () => {
+    const trace = traceOf([
+      [{ kind: 'delay', ms: 0 }, ['n1'], 0, 5],
+      [PAUSE, ['n3'], 0, 5],
+      [PARTITION, ['n1'], 10, 20],
+      [PARTITION, ['n1'], 20, 30],
+    ]).add('master', 'end', { orderly: true, idleFaults: [1, 3] }, 99);
+    const timeline = Timeline.of(trace.records);
+    expect(timeline.disturbances).to.deep.equal([
+      { kind: 'partition', nodes: ['n1'], from: 10, to: 30 },
+    ]);
+    expect(timeline.scheduled).to.have.length(4);
+  });
+
+  it('dates a death by the earliest record of it', () => {
+    const trace = new Trace()
+      .add('n2', 'crash', { afterSends: 3 }, 12)
+      .add('master', 'gone', { id: 'n2' }, 30);
+    const timeline = Timeline.of(trace.records);
+    expect(ends(timeline.deaths)).to.deep.equal([[12, Infinity]]);
+    expect([timeline.wasDead(n2, END_OF_RUN), timeline.wasDead(n1, END_OF_RUN)]).to.deep.equal([
+      true,
+      false,
+    ]);
+  });
+
+  it('ignores malformed records', () => {
+    const trace = new Trace()
+      .add('master', 'fault', { turn: 'begin', action: 7 })
+      .add('master', 'gone', { id: [] });
+    expect(Timeline.of(trace.records).disturbances).to.deep.equal([]);
+  });
+});
+
+describe('recordsUntilEnd', () => {
+  it('leaves out what a node did when it was released after the end, without a gap', () => {
+    const trace = traceOf([[PAUSE, ['n1'], 10]])
+      .add(
+        'master',
+        'fault',
+        { turn: 'heal', entry: 0, action: PAUSE, nodes: ['n1'], over: true },
+        90,
+      )
+      .add('n1', 'decide', {}, 90)
+      .add('n2', 'decide', {}, 90)
+      .add('n1', 'counts', {}, 91);
+    const kept = [...recordsUntilEnd(trace.records)].slice(2);
+    expect(kept.map(({ node, seq, kind }) => `${node} ${seq} ${kind}`)).to.deep.equal([
+      'n2 0 decide',
+      'n1 0 counts',
+    ]);
+  });
+});
+
+describe('postponedDeadline', () => {
+  it('follows a chain of faults, but no fault that begins after the deadline', () => {
+    expect(
+      postponedDeadline(100, [
+        { from: 180, to: 300 },
+        { from: 50, to: 200 },
+        { from: 301, to: 900 },
+      ]),
+    ).to.equal(300);
+  });
+});
