@@ -68,8 +68,8 @@ master:
   joinMs: 30000 # give up when a node has not joined after this long
   runMs: 120000 # give up when the run has not ended after this long
 
-security:
-  mode: auth # auth | tls (messages are encrypted) | off (no secret, on 127.0.0.1 only)
+# security:
+#   mode: tls # default: auth on this machine, tls (encrypted) if an address leaves it; off: no secret, on 127.0.0.1 only
 
 # sweep: # many experiments in one: every combination, repeated, into a table, CSV and JSON
 #   repeat: 20

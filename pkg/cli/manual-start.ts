@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
+import { planRun } from '../experiments/planner.ts';
 
 interface SecretArguments {
   readonly secretFile: string | undefined;
@@ -44,4 +45,18 @@ export function demandFixedPort({ master }: ExperimentConfig, file: string): voi
         `--set master.port=7000, or let ${commandText('run')} --print-scripts choose one`,
     },
   ]);
+}
+
+/**
+ * The lab cannot signal processes that it has not started.
+ * @throws {ConfigError} if the experiment kills or pauses nodes.
+ */
+export function demandNoSignals(config: ExperimentConfig, file: string): void {
+  const kinds = planRun(config, config.seed ?? 0).schedule.map(({ action }) => action.kind);
+  const kind = kinds.find((each) => ['crash', 'restart', 'pause'].includes(each));
+  if (kind === undefined) return;
+  const message =
+    `a scheduled ${kind} works only on nodes that the lab has started itself; remove it, or use ` +
+    `${commandText('run')}, with --launch for other machines`;
+  throw new ConfigError(file, [{ path: 'faults', message }]);
 }

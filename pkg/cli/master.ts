@@ -1,7 +1,6 @@
 /** `master`: runs only the master of an experiment whose nodes are started by hand. */
 import { readSecret } from '../lab/launch/secret.ts';
 import { tcpEngine } from '../lab/tcp-engine.ts';
-import { assertPlannable } from '../lab/run.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { withExitCode } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
@@ -10,10 +9,12 @@ import {
   loadSingleExperiment,
   withExperimentOptions,
   withOutputOptions,
+  warnIfUnencrypted,
 } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
-import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
+import { demandFixedPort, demandTcp, withSecretOption, demandNoSignals } from './manual-start.ts';
+import { errorText } from '../core/errors.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('master');
@@ -31,10 +32,22 @@ export function main(argv: readonly string[]): Promise<number> {
     const config = loadSingleExperiment(args);
     demandTcp(config, args.config);
     demandFixedPort(config, args.config);
-    assertPlannable(config);
+    demandNoSignals(config, args.config);
+    warnIfUnencrypted(config);
     const secret = readSecret(args.secretFile, args.config);
-    const folder = RunFolder.create(args.out, config.name, { source: args.config });
-    const engine = tcpEngine({ start: { by: 'hand' }, secret });
+    // A master that finds its port taken must not take `runs/latest` from the one that has it.
+    const folder = RunFolder.create(args.out, config.name, {
+      source: args.config,
+      isLatest: false,
+    });
+    const onListening = (): void => {
+      try {
+        if (args.out === undefined) folder.markLatest();
+      } catch (error) {
+        process.stderr.write(`${errorText(error)}\n`);
+      }
+    };
+    const engine = tcpEngine({ start: { by: 'hand' }, secret, onListening });
     return runAndReport({ ...args, config, folder, engine });
   });
 }

@@ -5,12 +5,18 @@ import { engineFor } from '../lab/engine-for.ts';
 import { assertPlannable, drawSeed } from '../lab/run.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
-import { demandTcp } from './manual-start.ts';
+import { demandTcp, demandNoSignals } from './manual-start.ts';
 import { withExitCode, UsageError } from './command.ts';
 import { catalogueText, withListOption } from './list.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { runAndReport } from './run-and-report.ts';
-import { loadExperiment, withExperimentOptions, withOutputOptions } from './experiment-options.ts';
+import {
+  loadExperiment,
+  withExperimentOptions,
+  withOutputOptions,
+  warnIfUnencrypted,
+  type ExperimentArguments,
+} from './experiment-options.ts';
 import { rejectShardOptions, withShardOptions } from './shard-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
@@ -63,6 +69,7 @@ export function main(argv: readonly string[]): Promise<number> {
     const { printScripts: scripts } = args;
     const startsNodes = scripts === undefined && args.merge === undefined;
     const prefix = startsNodes ? launchPrefixOf(config, args.launch) : undefined;
+    warnIfUnencrypted(config);
     if (config.sweep !== undefined) {
       if (scripts !== undefined) throw new UsageError('a sweep has no launch scripts of its own');
       const { runSweepCommand } = await import('./sweep/sweep.ts');
@@ -72,9 +79,14 @@ export function main(argv: readonly string[]): Promise<number> {
     if (scripts !== undefined) {
       demandTcp(config, args.config);
       const { printScripts } = await import('../lab/launch/scripts.ts');
-      const seed = config.seed ?? drawSeed();
+      const written = {
+        ...config,
+        seed: config.seed ?? drawSeed(),
+        security: portableSecurity(config, args),
+      };
+      demandNoSignals(written, args.config);
       process.stdout.write(
-        await printScripts({ config: { ...config, seed }, source: args.config, folder: scripts }),
+        await printScripts({ config: written, source: args.config, folder: scripts }),
       );
       return EXIT.pass;
     }
@@ -86,6 +98,15 @@ export function main(argv: readonly string[]): Promise<number> {
     const engine = await engineFor(config, folder.logs, prefix);
     return runAndReport({ ...args, config, folder, engine });
   });
+}
+
+/** Scripts may be copied to other machines, so they get the security that the experiment would have there. */
+function portableSecurity(
+  { security }: ExperimentConfig,
+  args: ExperimentArguments,
+): ExperimentConfig['security'] {
+  if (security.mode !== 'auth') return security;
+  return loadExperiment({ ...args, set: [...(args.set ?? []), 'master.listen=0.0.0.0'] }).security;
 }
 
 /** @throws {UsageError} if `--launch` does not fit the experiment. */

@@ -40,12 +40,8 @@ export interface RunMonitor {
   readonly endsAt: Millis;
   /** `endsAt` moves as the run goes on, in virtual time even beyond `master.runMs`. */
   readonly isOpenEnded?: boolean;
-  /** How many nodes are, or once were, dead or Byzantine. */
-  readonly faulty: number;
   /** How many faulty nodes the run tolerates. */
   readonly faultyMax: number;
-  /** Whether a node has announced its planned crash. */
-  isCrashing(id: NodeId): boolean;
   /** Reads a record of a node. */
   observe(record: TraceRecord): MonitorCommand | undefined;
   /**
@@ -82,8 +78,6 @@ export class LastFactMonitor implements RunMonitor {
   readonly faultyMax: number;
   readonly #isLast: LastFactOptions['isLast'];
   readonly #unfinished: Set<NodeId>;
-  readonly #faulty: Set<NodeId>;
-  readonly #crashing = new Set<NodeId>();
 
   constructor({ ids, liars, f, awaited, cause, isLast }: LastFactOptions) {
     this.awaited = awaited;
@@ -91,30 +85,19 @@ export class LastFactMonitor implements RunMonitor {
     this.faultyMax = f;
     this.#isLast = isLast;
     this.#unfinished = new Set(ids.filter((id) => !liars.includes(id)));
-    this.#faulty = new Set(liars);
   }
 
   get unfinished(): ReadonlySet<NodeId> {
     return this.#unfinished;
   }
 
-  get faulty(): number {
-    return this.#faulty.size;
-  }
-
-  isCrashing(id: NodeId): boolean {
-    return this.#crashing.has(id);
-  }
-
   observe(record: TraceRecord): undefined {
     const { node, kind } = record;
-    if (kind === 'crash') this.#crashing.add(node);
     if (kind === 'crash' || this.#isLast(record)) this.#unfinished.delete(node);
   }
 
   /** A death is permanent: kinds that use this monitor have no schedule of faults, and so no restarts. */
   nodeDied(id: NodeId): undefined {
-    this.#faulty.add(id);
     this.#unfinished.delete(id);
   }
 

@@ -21,6 +21,8 @@ interface RunFolderOptions {
   readonly source?: string;
   /** What will be written there. Default: a run. */
   readonly holds?: 'run' | 'sweep' | 'search';
+  /** False: `runs/latest` is left alone until `markLatest`. */
+  readonly isLatest?: boolean;
   readonly now?: Date;
 }
 
@@ -39,7 +41,7 @@ export class RunFolder {
   static create(
     out: string | undefined,
     name: string,
-    { source, holds = 'run', now = new Date() }: RunFolderOptions = {},
+    { source, holds = 'run', isLatest = true, now = new Date() }: RunFolderOptions = {},
   ): RunFolder {
     const { day, time } = localStamp(now);
     const wanted = resolve(out ?? join('runs', `${day}-${time}-${folderName(name)}`));
@@ -49,7 +51,9 @@ export class RunFolder {
       assertNoResults(path, holds);
       assertOwnFolder(path, { mark: 'logs', source });
       makeFolder(join(path, 'logs'));
-      if (out === undefined) linkFolder(join(dirname(path), 'latest'), path);
+      const folder = new RunFolder(path);
+      if (out === undefined && isLatest) folder.markLatest();
+      return folder;
     } catch (error) {
       throw new LabError(
         'ERR_RUN_FOLDER',
@@ -59,7 +63,11 @@ export class RunFolder {
         },
       );
     }
-    return new RunFolder(path);
+  }
+
+  /** Links `latest`, beside this folder, to it. */
+  markLatest(): void {
+    linkFolder(join(dirname(this.path), 'latest'), this.path);
   }
 
   get logs(): string {

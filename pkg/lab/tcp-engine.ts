@@ -15,6 +15,7 @@ interface TcpOptions {
   readonly start: NodeStart;
   /** Known only to the processes of the run. */
   readonly secret: string;
+  readonly onListening?: () => void;
 }
 
 /** An error of the master itself, such as a taken port, ends the run like any other cause. */
@@ -28,6 +29,7 @@ export function tcpEngine(options: TcpOptions): Engine {
       context.log('error', 'the master failed', { code: error.code, text: error.message });
       return recordFailedStart(errorText(error), plan, context);
     }
+    options.onListening?.();
     return runUntilAborted(master, context.signal);
   };
 }

@@ -12,6 +12,7 @@ export class CongestionMonitor {
   readonly #limits: MeshLimits;
   readonly #events: CongestionEvents;
   #active = false;
+  #isStallExpected = false;
   #progressAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -27,7 +28,7 @@ export class CongestionMonitor {
 
   /** @param bytes The size of the queue now. */
   queueGrew(bytes: number): void {
-    if (this.#active || bytes <= this.#limits.congestedBytes) return;
+    if (this.#active || this.#isStallExpected || bytes <= this.#limits.congestedBytes) return;
     this.#active = true;
     this.#progressAt = performance.now();
     this.#watchForStall(this.#limits.stallMs);
@@ -39,6 +40,16 @@ export class CongestionMonitor {
     if (!this.#active) return;
     this.#progressAt = performance.now();
     if (bytes <= this.#limits.congestedBytes / 2) this.end();
+  }
+
+  /**
+   * While a stall is expected, the link is never congested.
+   * @param bytes The size of the queue now.
+   */
+  expectStall(isExpected: boolean, bytes: number): void {
+    this.#isStallExpected = isExpected;
+    if (isExpected) this.end();
+    else this.queueGrew(bytes);
   }
 
   end(): void {

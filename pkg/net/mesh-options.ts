@@ -73,6 +73,8 @@ export interface MeshOptions {
    */
   readonly successors?: 'refuse' | 'accept';
   readonly limits?: Partial<MeshLimits>;
+  /** Other limits for the link to a peer. Both ends must use the same. */
+  readonly limitsOf?: (peer: NodeId) => Partial<MeshLimits> | undefined;
   readonly log?: MeshLog;
   readonly events?: MeshEvents;
   /** A factor in (0, 1] for every backoff between two attempts to connect. Default: always 1. */

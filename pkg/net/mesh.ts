@@ -79,7 +79,7 @@ export class Mesh {
     this.#table = new LinkTable({ ...DEFAULT_LIMITS, ...options.limits }, (link, error) => {
       this.#linkFailed(link, error);
     });
-    this.#sessions = new Sessions(this.#table, options.successors, (peer) => {
+    this.#sessions = new Sessions(this.#table, options, (peer) => {
       this.#log('info', 'peer-replaced', { peer });
       this.#events.peerReplacing?.(peer);
       this.#table.defer(() => this.#events.peerReplaced?.(peer));
@@ -204,6 +204,16 @@ export class Mesh {
     return this.#table.counts(channel);
   }
 
+  /** Changes the option `successors` for peers that dial this process. */
+  acceptSuccessors(on: boolean): void {
+    this.#sessions.successors = on ? 'accept' : 'refuse';
+  }
+
+  /** While a stall is expected, messages wait for the peer up to `queueBytesMax`, and the link is not congested. */
+  expectStall(id: NodeId, isExpected: boolean): void {
+    this.#table.links.get(id)?.expectStall(isExpected);
+  }
+
   /** From now on, data for this peer is written before data for others in the same turn. */
   writeFirstTo(id: NodeId): void {
     this.#table.priorityPeer = id;
@@ -271,7 +281,7 @@ export class Mesh {
 
   #attach(connection: Connection, link: Link, { id, session, received }: AuthenticatedPeer): void {
     const wasUp = link.connected;
-    connection.establish(this.#table.limits.frameBytesMax, {
+    connection.establish(link.limits.frameBytesMax, {
       frame: (type, buffer, start, end) => {
         if (type !== FRAME.refuse) link.receive(type, buffer, start, end);
         else this.#dialers.get(id)?.handleRefusal(connection, buffer.subarray(start, end));

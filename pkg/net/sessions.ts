@@ -4,15 +4,20 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import { ExplainedRefusal, randomToken } from './handshake.ts';
-import type { AuthenticatedPeer, LinkPosition } from './handshake.ts';
+import {
+  ExplainedRefusal,
+  randomToken,
+  type AuthenticatedPeer,
+  type LinkPosition,
+} from './handshake.ts';
 import { Link } from './link.ts';
 import type { MeshOptions } from './mesh-options.ts';
 import type { LinkTable } from './link-table.ts';
 
 export class Sessions {
+  successors: MeshOptions['successors'];
   readonly #table: LinkTable;
-  readonly #successors: MeshOptions['successors'];
+  readonly #limitsOf: MeshOptions['limitsOf'];
   readonly #onReplaced: (id: NodeId) => void;
   readonly #defaultSession = randomToken();
   /** Replaces `#defaultSession` towards peers that were removed: links to them start over. */
@@ -23,11 +28,12 @@ export class Sessions {
   /** @param onReplaced Called when a new process replaces a peer. */
   constructor(
     table: LinkTable,
-    successors: MeshOptions['successors'],
+    { successors, limitsOf }: Pick<MeshOptions, 'successors' | 'limitsOf'>,
     onReplaced: (id: NodeId) => void,
   ) {
     this.#table = table;
-    this.#successors = successors;
+    this.successors = successors;
+    this.#limitsOf = limitsOf;
     this.#onReplaced = onReplaced;
   }
 
@@ -35,7 +41,8 @@ export class Sessions {
   ensureLink(id: NodeId): Link {
     let link = this.#table.links.get(id);
     if (link === undefined) {
-      link = new Link(id, this.#table);
+      const own = this.#limitsOf?.(id);
+      link = new Link(id, this.#table, own && { ...this.#table.limits, ...own });
       this.#table.links.set(id, link);
     }
     return link;
@@ -94,7 +101,7 @@ export class Sessions {
    */
   linkToResume({ id, session }: AuthenticatedPeer): Link {
     const link = this.ensureLink(id);
-    if (!link.acceptsSession(session) && this.#successors === 'accept' && !link.connected) {
+    if (!link.acceptsSession(session) && this.successors === 'accept' && !link.connected) {
       link.close();
       this.#table.links.delete(id);
       this.#table.progressed();

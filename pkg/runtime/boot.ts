@@ -16,6 +16,8 @@ export interface NodeExtension {
   begin(): void;
   /** Ends the node because the process that started it is gone. */
   leave(reason: string): void;
+  /** Handles SIGTERM and SIGHUP. Default: SIGTERM closes the node. */
+  terminate?(): void;
   /** Resolves to the exit code once the node has shut down completely. */
   ended(): Promise<number>;
 }
@@ -53,7 +55,8 @@ export async function boot(options: BootOptions): Promise<NodeExtension> {
     await node.close();
     throw error;
   }
-  process.once('SIGTERM', () => void node.close());
+  if (extension.terminate === undefined) process.once('SIGTERM', () => void node.close());
+  else for (const name of ['SIGTERM', 'SIGHUP']) process.once(name, () => extension.terminate?.());
   return extension;
 }
 

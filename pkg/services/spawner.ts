@@ -164,6 +164,8 @@ export class Spawner {
       if (admitted !== undefined && isCurrent) {
         setBounded(this.#vacant, [ports.keyOf(admitted), true], VACANT_MAX);
         groups.markLost(admitted);
+      } else if (admitted === undefined && node.port !== 0) {
+        setBounded(this.#vacant, [ports.keyOf(node), true], VACANT_MAX);
       }
       process.enqueue(() =>
         answer(spawnError(node, `it ended before it was reachable: ${outcome}`)),

@@ -8,6 +8,7 @@
  *   --first 1           the first seed; each kind takes the next ones in turn
  *   --kind averaging    only this kind
  *   --relations         only the relations
+ *   --pairs             only small experiments in both engines, which must agree: see `pairs.ts`
  *   --lanes 2           so many at a time; over TCP they mostly wait, so more fit beside each other
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -16,6 +17,7 @@ import { parseArgs } from 'node:util';
 import { TOP } from '../support/repository.ts';
 import { drawExperiment, kindsOn, type Kind } from './draw.ts';
 import { runDrawn, type Ran } from './run-drawn.ts';
+import { drawPair, runPair } from './pairs.ts';
 import { testRelations } from './relations.ts';
 import { drawSmallExperiment, SMALL_KINDS } from './small-experiments.ts';
 
@@ -26,6 +28,7 @@ const { values } = parseArgs({
     first: { type: 'string', default: '1' },
     kind: { type: 'string' },
     relations: { type: 'boolean', default: false },
+    pairs: { type: 'boolean', default: false },
     lanes: { type: 'string', default: '2' },
   },
 });
@@ -66,7 +69,7 @@ function count(kind: Kind, what: string): void {
   of?.set(what, (of.get(what) ?? 0) + 1);
 }
 
-function commented({ faults: found }: Ran, fields: object): string {
+function commented({ faults: found }: Pick<Ran, 'faults'>, fields: object): string {
   const comment = found.map(({ detail }) => `# ${detail.replaceAll('\n', '\n# ')}\n`).join('');
   return `${comment}${JSON.stringify(fields, undefined, 2)}\n`;
 }
@@ -95,8 +98,33 @@ async function countRelations(): Promise<void> {
   }
 }
 
-if (smallKinds.length > 0) await countRelations();
-const lanes = values.relations || kinds.length === 0 ? 0 : Number(values.lanes);
+async function countPairs(): Promise<void> {
+  // Clocks exist only in the simulator.
+  const pairKinds = smallKinds.filter((kind) => kind !== 'clocks');
+  const tally = new Map<string, number>();
+  const pairLane = async (): Promise<void> => {
+    while (next < Number(values.runs)) {
+      const index = next++;
+      const kind = pairKinds[index % pairKinds.length] ?? 'agreement';
+      const seed = first + Math.floor(index / pairKinds.length);
+      const fields = drawPair(kind, seed);
+      const pair = await runPair(fields, seed % 3 === 0);
+      const row = `simulator ${pair.sim.toSorted().join(' or ')}, TCP ${pair.tcp}`;
+      tally.set(row, (tally.get(row) ?? 0) + 1);
+      if (pair.faults.length === 0) continue;
+      faults += 1;
+      const file = join(folder, `${kind}-pair-${seed}.yaml`);
+      writeFileSync(file, commented(pair, fields));
+      process.stdout.write(`${file}: ${row}; ${pair.faults.map(({ name }) => name).join(', ')}\n`);
+    }
+  };
+  await Promise.all(Array.from({ length: Number(values.lanes) }, pairLane));
+  for (const [row, times] of tally) process.stdout.write(`${row.padEnd(50)}${times}\n`);
+}
+
+if (values.pairs) await countPairs();
+else if (smallKinds.length > 0) await countRelations();
+const lanes = values.relations || values.pairs || kinds.length === 0 ? 0 : Number(values.lanes);
 await Promise.all(Array.from({ length: lanes }, lane));
 for (const [kind, of] of lanes === 0 ? [] : counts) {
   const texts = [...of]

@@ -7,12 +7,14 @@ import { Bench, running } from '../support/lab-process.ts';
 const HANG_MS = 180_000;
 
 export interface Fault {
-  readonly name: 'wrong verdict' | 'hang' | 'process left' | 'other repetition' | 'error';
+  readonly name:
+    'wrong verdict' | 'hang' | 'process left' | 'other repetition' | 'other verdict' | 'error';
   readonly detail: string;
 }
 
 export interface Ran {
   readonly verdict: string;
+  readonly said: string;
   readonly faults: readonly Fault[];
 }
 
@@ -23,11 +25,11 @@ export async function runDrawn(fields: object, engine: 'tcp' | 'sim'): Promise<R
   try {
     const file = bench.experiment('drawn.yaml', fields);
     const out = bench.path('run');
-    const command = bench.lab('run', ['--config', file, '--out', out, '--quiet']);
+    const command = bench.lab('run', ['--config', file, '--out', out]);
     const ending = await command.end(HANG_MS).catch(() => undefined);
     if (ending === undefined) {
       fault('hang', `it has not ended after ${HANG_MS} ms`);
-      return { verdict: 'none', faults: found };
+      return { verdict: 'none', said: '', faults: found };
     }
     const left = running(command);
     if (left.length > 0) fault('process left', `${left.length} processes are left`);
@@ -48,7 +50,7 @@ export async function runDrawn(fields: object, engine: 'tcp' | 'sim'): Promise<R
       if (!sameJournal(out, again))
         fault('other repetition', `the journal of its repetition differs; ${repeat.stderr}`);
     }
-    return { verdict, faults: found };
+    return { verdict, said, faults: found };
   } finally {
     bench.clear();
   }

@@ -213,7 +213,7 @@ describe('gossip on a graph', () => {
   it('ends although a node is paused for good', async () => {
     const pause = 'faults: {schedule: [{fault: pause, nodes: [n3, n5], atMs: 50}]}';
     const spread = await reportOf([nodes(6), rumor('mode: push, topology: line'), pause]);
-    expect(spread.measures.rumors?.graph).to.include({ missed: 3, cutOff: 3 });
+    expect(spread.measures.rumors?.graph).to.include({ missed: 4, cutOff: 4 });
     expect((await reportOf([nodes(6), pushSum('topology: line'), pause])).verdict).to.equal(
       'unknown',
     );

@@ -164,9 +164,9 @@ describe('the verdict on membership', () => {
       tells: ['n1'],
     },
     {
-      name: 'nobody could be asked to notice, as all were badly linked',
+      name: 'the others noticed in time, although their links were lossy',
       fields: { nodes: { count: 10 }, membership: {}, ...scheduled(loss, pause) },
-      verdict: 'unknown',
+      verdict: 'pass',
       tells: ['n1', 'n2'],
     },
     {
@@ -177,7 +177,7 @@ describe('the verdict on membership', () => {
         ...scheduled({ fault: 'crash', nodes: ['n1', 'n3'], atMs: 2372 }),
       },
       verdict: 'unknown',
-      tells: ['n1', 'n2', 5100, 3000],
+      tells: ['n2', 'n3', 5100, 3000],
     },
     {
       name: 'the only other node that could confirm a death was cut off',

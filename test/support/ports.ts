@@ -27,3 +27,10 @@ export function isFree(ip: string, port: number): Promise<boolean> {
     server.listen(port, ip, () => server.close(() => resolve(true)));
   });
 }
+
+/** Different ports that were free just now. */
+export async function freePorts(length: number): Promise<number[]> {
+  const taken = await Promise.all(Array.from({ length }, occupyPort));
+  await Promise.all(taken.map((each) => each.close()));
+  return taken.map(({ port }) => port);
+}

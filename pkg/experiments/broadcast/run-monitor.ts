@@ -18,8 +18,6 @@ export class BroadcastMonitor implements RunMonitor {
   /** The number of unanswered operations, by node. */
   readonly #unanswered: Map<NodeId, number>;
   readonly #unfinished: Set<NodeId>;
-  readonly #faulty = new Set<NodeId>();
-  readonly #crashing = new Set<NodeId>();
 
   constructor(plan: BroadcastPlan) {
     this.#plan = plan;
@@ -37,14 +35,6 @@ export class BroadcastMonitor implements RunMonitor {
     return timeIsOver(this.#plan.forMs);
   }
 
-  get faulty(): number {
-    return this.#faulty.size;
-  }
-
-  isCrashing(id: NodeId): boolean {
-    return this.#crashing.has(id);
-  }
-
   observe({ node, kind }: TraceRecord): undefined {
     if (kind === 'crash') this.#stopAwaiting(node);
     const left = this.#unanswered.get(node);
@@ -54,19 +44,14 @@ export class BroadcastMonitor implements RunMonitor {
   }
 
   nodeDied(id: NodeId, forNow: boolean): MonitorCommand | undefined {
-    this.#faulty.add(id);
     if (!forNow) this.#stopAwaiting(id);
     return undefined;
   }
 
   /** Requests planned for the downtime are skipped, so the run ends at the planned time. */
-  nodeRestarted(id: NodeId): MonitorCommand | undefined {
-    this.#crashing.delete(id);
-    return undefined;
-  }
+  nodeRestarted(): undefined {}
 
   #stopAwaiting(id: NodeId): void {
-    this.#crashing.add(id);
     this.#unanswered.delete(id);
     this.#unfinished.delete(id);
   }

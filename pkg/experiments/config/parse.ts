@@ -117,7 +117,7 @@ function addDependentDefaults(data: unknown): void {
 }
 
 /** Whether the master or a node has an address that other machines can reach. */
-function leavesMachine(data: unknown): boolean {
+export function leavesMachine(data: unknown): boolean {
   const places = [valueAt(data, ['master']), valueAt(data, ['nodes'])].flat();
   const ips = places.flatMap((place) => [valueAt(place, ['ip']), valueAt(place, ['listen'])]);
   return ips.some((ip) => typeof ip === 'string' && !isLoopback(ip));

@@ -7,6 +7,8 @@ import type { ConfigRule } from '../config/rules/rule.ts';
 import { commonScheduleRules, checkBeforeEnd, scheduleEntries } from '../config/rules/schedule.ts';
 import { checkTopology } from '../config/topology.ts';
 import { type ProtocolExperiment, REQUESTS_MAX } from './schema.ts';
+import { RUN_MS } from '../config/sections/run.ts';
+import { setDefault, valueAt } from '../config/problem.ts';
 
 const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   {
@@ -31,6 +33,14 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
         if (hasNode(experiment, node)) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
         else refuse([...path, 'node'], noSuchNode(experiment));
       }
+    },
+  },
+  {
+    doc: '`protocol.forMs` is below `master.runMs`.',
+    reads: ['protocol.forMs', 'master.runMs'],
+    check(experiment, refuse) {
+      const { forMs } = experiment.protocol;
+      if (forMs !== undefined) checkBeforeEnd(['protocol', 'forMs'], forMs, experiment, refuse);
     },
   },
   {
@@ -82,3 +92,10 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   ...networkRules,
   ...commonScheduleRules,
 ];
+
+/** A protocol that runs for longer than the default of `master.runMs` gets that time on top of its own. */
+export function addDefaultRunMs(data: unknown): void {
+  const forMs = valueAt(data, ['protocol', 'forMs']);
+  if (typeof forMs === 'number' && forMs >= RUN_MS)
+    setDefault(data, 'master', 'runMs', forMs + RUN_MS);
+}

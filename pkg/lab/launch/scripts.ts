@@ -1,7 +1,7 @@
 /** `--print-scripts`: one launch script per process, to be run by hand in any order. */
 import { createServer } from 'node:net';
-import { writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { LabError, errorText } from '../../core/errors.ts';
 import { nodeIds } from '../../experiments/config/nodes.ts';
@@ -46,6 +46,7 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
     );
     writeFileSync(join(path, 'config.yaml'), stringify(stored));
     writeSecret(join(path, 'secret'));
+    removeNodeScripts(path);
     writeScript(join(path, 'master.sh'), 'master.js', '');
     for (const id of ids) writeScript(join(path, `${id}.sh`), 'node.js', ` --id ${id}`);
   } catch (error) {
@@ -58,6 +59,16 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
     'give addresses that the hosts can reach to master.ip and the nodes in its config.yaml.',
     '',
   ].join('\n');
+}
+
+/** Removes the scripts of an earlier experiment, which may have had other nodes. */
+function removeNodeScripts(folder: string): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (!entry.isFile() || !entry.name.endsWith('.sh')) continue;
+    const file = join(folder, entry.name);
+    const mark = `--id ${basename(file, '.sh')} --secret-file "$here/secret"`;
+    if (readFileSync(file, 'utf8').includes(mark)) rmSync(file);
+  }
 }
 
 /**

@@ -3,13 +3,12 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Signal } from '../../runtime/launcher.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
 import type { RunContext } from './run-context.ts';
-import type { LinkFault } from '../../faults/link-switch.ts';
+import { NodeEntry } from './node-table.ts';
 
 interface FaultEvents {
   /** It is time to restart a killed node. */
   readonly restartDue: (id: NodeId) => void;
-  /** A node that was already dead has been killed permanently. */
-  readonly restartCancelled: (id: NodeId) => void;
+  readonly killed: (entry: NodeEntry) => void;
 }
 
 export class FaultInjector {
@@ -17,13 +16,6 @@ export class FaultInjector {
   readonly runner: FaultRunner;
   readonly #run: RunContext;
   readonly #events: FaultEvents;
-  /** Nodes that the schedule has killed and not restarted yet. */
-  readonly #killed = new Set<NodeId>();
-  /** Killed nodes that will restart. A restart may be due before the death is detected. */
-  readonly #returning = new Set<NodeId>();
-  /** How often the schedule has killed each node. */
-  readonly #kills = new Map<NodeId, number>();
-  #links: readonly LinkFault[] = [];
 
   constructor(run: RunContext, events: FaultEvents) {
     this.#run = run;
@@ -31,27 +23,20 @@ export class FaultInjector {
     this.runner = new FaultRunner(run.options.schedule, this.#faultPort());
   }
 
-  /** The link faults that are in force. */
-  get links(): readonly LinkFault[] {
-    return this.#links;
-  }
-
-  isKilled(id: NodeId): boolean {
-    return this.#killed.has(id);
-  }
-
-  willReturn(id: NodeId): boolean {
-    return this.#returning.has(id) || this.runner.willReturn(id);
-  }
-
-  killsOf(id: NodeId): number {
-    return this.#kills.get(id) ?? 0;
-  }
-
-  /** The node is being restarted, so it no longer counts as killed. */
-  clearKill(id: NodeId): void {
-    this.#killed.delete(id);
-    this.#returning.delete(id);
+  /** Lets a ready node begin, under the faults that are in force. One that is being killed takes no step. */
+  release(entry: NodeEntry): void {
+    const { group, clock } = this.#run;
+    const { id } = entry;
+    if (entry.process.kill !== undefined || !entry.fire('go')) return;
+    const faults = this.runner.linkFaults;
+    if (faults.length > 0) group.send(id, { kind: 'links', faults });
+    for (const other of this.runner.pausedNodes)
+      group.send(id, { kind: 'pause', id: other, on: true });
+    // Its peers may have been told of its pause before they had a link to it.
+    if (entry.process.isRestart && this.runner.isPaused(id))
+      this.#run.tellRunning({ kind: 'pause', id, on: true });
+    if (this.runner.isBurning(id)) group.send(id, { kind: 'burn', on: true });
+    group.sendGo(id, clock.epochMs);
   }
 
   /** A node holds back its events, so its process can be stopped, unless the pause is over already. */
@@ -62,7 +47,7 @@ export class FaultInjector {
   signal(id: NodeId, name: Signal): void {
     // A node that has already died needs no signal.
     if (this.#run.group.signal(id, name) || this.#run.group.launchesNodes) return;
-    if (this.#run.nodes.get(id)?.gone === true) return;
+    if (this.#run.nodes.get(id)?.is('dead', 'crashed') === true) return;
     this.#run.waits.abort(
       `cannot send ${name} to ${id}: the lab reaches only nodes that it has launched`,
     );
@@ -72,34 +57,31 @@ export class FaultInjector {
     return {
       now: () => this.#run.clock.now(),
       after: (delay, callback) => void setTimeout(callback, delay).unref(),
-      kill: (id, forNow) => this.#kill(id, forNow),
+      kill: (id, willRestart) => this.#kill(id, willRestart),
       revive: (id) => this.#events.restartDue(id),
       suspend: (id) => {
         // Which events wait in the sockets of a stopped process cannot be seen.
         this.runner.heldEvent(id);
-        this.#run.group.send(id, { kind: 'pause', on: true });
+        this.#run.tellRunning({ kind: 'pause', id, on: true });
       },
       resume: (id) => {
-        this.#run.group.send(id, { kind: 'pause', on: false });
+        this.#run.tellRunning({ kind: 'pause', id, on: false });
         this.signal(id, 'SIGCONT');
       },
-      burn: (id, on) => this.#run.group.send(id, { kind: 'burn', on }),
-      setLinks: (faults) => {
-        this.#links = faults;
-        for (const { id } of this.#run.nodes.liveAddresses())
-          this.#run.group.send(id, { kind: 'links', faults });
+      burn: (id, on) => {
+        if (this.#run.nodes.get(id)?.is('running') === true)
+          this.#run.group.send(id, { kind: 'burn', on });
       },
+      setLinks: (faults) => this.#run.tellRunning({ kind: 'links', faults }),
       record: (fact) => this.#run.recorder.record(fact),
     };
   }
 
-  #kill(id: NodeId, forNow: boolean): void {
-    this.#killed.add(id);
-    this.#kills.set(id, this.killsOf(id) + 1);
-    if (forNow) this.#returning.add(id);
-    else this.#returning.delete(id);
+  #kill(id: NodeId, willRestart: boolean): void {
+    const entry = this.#run.nodes.get(id);
+    if (entry === undefined) return;
+    entry.process.kill = { willRestart };
     this.signal(id, 'SIGKILL');
-    // The node was already dead and waiting for a restart.
-    if (!forNow && this.#run.nodes.get(id)?.gone === true) this.#events.restartCancelled(id);
+    this.#events.killed(entry);
   }
 }

@@ -1,75 +1,100 @@
-/** What the master knows about each node: its address, its phase in the run, and whether it is alive. */
+/** What the master knows about each node: the state of its current process, and how much of its trace has arrived. */
 import type { NodeId } from '../../core/ids.ts';
+import { StateMachine, type Transitions } from '../../core/state-machine.ts';
 import type { NodeAddress } from '../control/messages.ts';
 
-interface Entry {
-  address: NodeAddress | undefined;
-  connected: boolean;
-  gone: boolean;
-  /** A process has been started in place of a dead one, and has not resumed the experiment yet. */
-  reviving: boolean;
-  /** How many processes of this node have been replaced: reports about an older one are ignored. */
-  incarnation: number;
-  /** Its process has ended, if the lab has launched it. */
-  exited: boolean;
-  /** The node died, and the plan did not call for that. */
-  diedUnplanned: boolean;
+type NodeState =
+  /** It is booting, or has yet to be started by hand. */
+  | 'starting'
+  /** Its address is known. */
+  | 'joined'
+  /** It has the setup, and waits for `go`. */
+  | 'ready'
+  | 'running'
+  /** It has carried out its planned crash. The process stays until its last messages are delivered. */
+  | 'crashed'
+  /** It was told that the experiment is over, and owes its message counts. */
+  | 'draining'
+  | 'drained'
+  | 'dead';
+
+type NodeEvent = 'join' | 'ready' | 'go' | 'crash' | 'drain' | 'report' | 'die' | 'restart';
+
+const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
+  starting: { join: 'joined', die: 'dead' },
+  // Before the run, a node that was started by hand may be started again.
+  joined: { join: 'joined', ready: 'ready', die: 'dead' },
+  ready: { go: 'running', die: 'dead' },
+  running: { crash: 'crashed', drain: 'draining', die: 'dead' },
+  crashed: { die: 'dead' },
+  draining: { crash: 'crashed', report: 'drained', die: 'dead' },
+  drained: { die: 'dead' },
+  dead: { restart: 'starting' },
+};
+
+/** One process of a node. A restart replaces it, so reports about an older process change nothing. */
+export interface NodeProcess {
+  readonly isRestart: boolean;
+  address?: NodeAddress;
+  /** The schedule's latest order to kill it. */
+  kill?: { readonly willRestart: boolean };
+  /** The launcher has seen it end. That may come before or after it is declared dead. */
+  hasExited?: true;
+  /** Once it has drained: the nodes from which it got no `fin`. */
+  missing?: readonly NodeId[];
+}
+
+export class NodeEntry extends StateMachine<NodeState, NodeEvent> {
+  readonly id: NodeId;
   /** How many of its records have arrived, and how many of those are also in its stable storage. */
-  records: number;
-  memorable: number;
-  /** Set once it has reported its message counts: the nodes from which it got no `fin`. */
-  missing: readonly NodeId[] | undefined;
+  records = 0;
+  memorable = 0;
+  #process: NodeProcess = { isRestart: false };
+
+  constructor(id: NodeId) {
+    super(TRANSITIONS, 'starting');
+    this.id = id;
+  }
+
+  get process(): NodeProcess {
+    return this.#process;
+  }
+
+  override fire(event: NodeEvent): boolean {
+    const isAccepted = super.fire(event);
+    if (isAccepted && event === 'restart') this.#process = { isRestart: true };
+    return isAccepted;
+  }
 }
 
 export class NodeTable {
-  readonly #entries: ReadonlyMap<NodeId, Entry>;
+  readonly #entries: ReadonlyMap<NodeId, NodeEntry>;
 
   constructor(ids: readonly NodeId[]) {
-    this.#entries = new Map(
-      ids.map((id) => [
-        id,
-        {
-          address: undefined,
-          connected: false,
-          gone: false,
-          reviving: false,
-          incarnation: 0,
-          exited: false,
-          diedUnplanned: false,
-          records: 0,
-          memorable: 0,
-          missing: undefined,
-        },
-      ]),
-    );
+    this.#entries = new Map(ids.map((id) => [id, new NodeEntry(id)]));
   }
 
   /** The entry of a node of the experiment; undefined for unknown ids. */
-  get(id: NodeId): Entry | undefined {
+  get(id: NodeId): NodeEntry | undefined {
     return this.#entries.get(id);
   }
 
-  /** Resets the entry for a process that is started in place of a dead one. */
-  renew(id: NodeId): void {
-    const entry = this.#entries.get(id);
-    if (entry === undefined) return;
-    entry.address = undefined;
-    entry.connected = false;
-    entry.gone = false;
-    entry.exited = false;
-    entry.reviving = true;
-    entry.incarnation += 1;
+  /** The nodes in these states, in plan order. */
+  in(...states: readonly NodeState[]): NodeEntry[] {
+    return [...this.#entries.values()].filter((entry) => entry.is(...states));
   }
 
-  /** Ids of the nodes for which `test` holds, in plan order. */
-  where(test: (entry: Readonly<Entry>) => boolean): NodeId[] {
-    return [...this.#entries].filter(([, entry]) => test(entry)).map(([id]) => id);
+  idsIn(...states: readonly NodeState[]): NodeId[] {
+    return this.in(...states).map(({ id }) => id);
   }
 
-  /** The addresses of the live nodes. */
+  /** The nodes that have a process to which messages can be sent. */
+  get reachable(): NodeId[] {
+    return this.idsIn('joined', 'ready', 'running', 'crashed', 'draining', 'drained');
+  }
+
+  /** The addresses of the nodes that take part in the experiment, or are about to. */
   liveAddresses(): NodeAddress[] {
-    return [...this.#entries.values()].flatMap(({ address, gone }) =>
-      address === undefined || gone ? [] : address,
-    );
+    return this.in('joined', 'ready', 'running').flatMap(({ process }) => process.address ?? []);
   }
 }

@@ -1,7 +1,6 @@
-/** What the parts of the master share during a run: its network node, the nodes, the monitor and the trace. */
+/** What the parts of the master share during a run: its network node, the nodes and the trace. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
-import { monitorOf } from '../../experiments/kind-lookup.ts';
-import type { MonitorCommand, RunMonitor } from '../../experiments/run-monitor.ts';
+import type { MonitorCommand } from '../../experiments/run-monitor.ts';
 import { WallClock } from '../../net/wall-clock.ts';
 import type { ProcessEnd } from '../../runtime/launcher.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
@@ -24,6 +23,9 @@ interface NodeEvents extends NodeGroupEvents {
   readonly linkDown: (id: NodeId) => void;
 }
 
+/** See `master.ts`. Nodes are restarted only while the run is `running`, and deaths count until it is `over`. */
+type Phase = 'joining' | 'connecting' | 'running' | 'draining' | 'over';
+
 export class RunContext {
   readonly options: MasterOptions;
   readonly node: TcpNode;
@@ -32,18 +34,19 @@ export class RunContext {
   readonly nodes: NodeTable;
   readonly hosts: RunHosts | undefined;
   readonly group: NodeGroup;
-  readonly monitor: RunMonitor;
+
   readonly waits = new WaitSet();
   /** When the trace began, by `performance.now()`. */
   startedAt: number | undefined;
-  /** The end of the run has been recorded, so deaths and restarts no longer count. */
-  isOver = false;
+  phase: Phase = 'joining';
+  /** The user has ended the run. The same signal may have hit the nodes, so their deaths no longer count. */
+  isInterrupted = false;
 
   constructor(options: MasterOptions, events: NodeEvents) {
     this.options = options;
     const { setup, start, nodes, observe } = options;
     this.nodes = new NodeTable(setup.plan.ids);
-    this.monitor = monitorOf(setup.plan);
+
     const launch = start.by === 'master' ? start.launch : undefined;
     this.hosts = launch === undefined ? undefined : new RunHosts(launch, nodes);
     this.node = this.#createNetworkNode(events);
@@ -52,16 +55,14 @@ export class RunContext {
     this.recorder = new Recorder(MASTER, () => this.clock.now(), publish);
   }
 
-  /** Records the monitor's command, if there is one, and sends it to all nodes. */
-  issue(order: MonitorCommand | undefined): void {
-    if (order === undefined) return;
-    this.recorder.record(order.fact);
-    this.broadcast({ kind: 'command', name: order.command, args: order.args });
+  /** Sends a message to some nodes. Default: to all that can be reached. */
+  broadcast(message: ToNode, ids = this.nodes.reachable): void {
+    for (const id of ids) this.group.send(id, message);
   }
 
-  broadcast(message: ToNode): void {
-    const present = this.nodes.where(({ address, gone }) => address !== undefined && !gone);
-    for (const id of present) this.group.send(id, message);
+  /** Sends a message to the running nodes. The others learn what they have missed when they start. */
+  tellRunning(message: ToNode): void {
+    this.broadcast(message, this.nodes.idsIn('running'));
   }
 
   #createNetworkNode(events: NodeEvents): TcpNode {

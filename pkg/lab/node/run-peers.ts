@@ -33,6 +33,8 @@ export class RunPeers {
   readonly #living = new Map<NodeId, NodeAddress>();
   /** Live peers that have not sent `fin`. */
   readonly #unfinished = new Set<NodeId>();
+  /** The nodes that the schedule has paused, which may include this one. */
+  readonly #paused = new Set<NodeId>();
   /** Peers whose link has failed. They may be alive, but their messages in flight are lost. */
   readonly #failedLinks = new Set<NodeId>();
   /** Why the last dial of each peer failed, and since when dials have failed for that reason. */
@@ -73,14 +75,24 @@ export class RunPeers {
     for (const id of ids) {
       const peer = peers.get(id);
       if (id === this.#self) continue;
-      if (peer === undefined) this.remove(id, true);
+      if (peer === undefined) this.remove(id);
       else this.add(peer);
     }
   }
 
-  /** The peers among these nodes that are dead. */
-  deadAmong(ids: readonly NodeId[]): readonly NodeId[] {
-    return ids.filter((id) => id !== this.#self && !this.#living.has(id));
+  isLiving(id: NodeId): boolean {
+    return this.#living.has(id);
+  }
+
+  /**
+   * Notes that the schedule pauses a node, or lets it go on. Messages wait on its links meanwhile, which is no reason
+   * to slow the sender down or to give up.
+   */
+  setPaused(id: NodeId, on: boolean): void {
+    if (on) this.#paused.add(id);
+    else this.#paused.delete(id);
+    for (const peer of id === this.#self ? this.#living.keys() : [id])
+      this.#node.mesh.expectStall(peer, this.#paused.has(peer) || this.#paused.has(this.#self));
   }
 
   /** Sends a message to all live peers. */
@@ -95,6 +107,7 @@ export class RunPeers {
   addRestarted(peer: NodeAddress, restart: number): void {
     this.#restarts.set(peer.id, restart);
     this.add(peer);
+    this.setPaused(peer.id, false);
   }
 
   /** The number of the restart, of either side, with which the current link to a peer began; 0 for a first link. */
@@ -169,14 +182,14 @@ export class RunPeers {
 
   /**
    * Removes a dead peer.
-   * @param forNow Another process will take its place.
+   * @param mayReturn Another process may take its place.
    */
-  remove(id: NodeId, forNow: boolean): void {
+  remove(id: NodeId, mayReturn = true): void {
     const disconnect = (): void => {
       clearTimeout(timer);
       this.#lastMessages.delete(id);
       // Its replacement may connect before the master has announced it.
-      this.#node.mesh.removePeer(id, forNow);
+      this.#node.mesh.removePeer(id, mayReturn);
     };
     const timer = setTimeout(disconnect, LAST_MESSAGES_MS).unref();
     this.#lastMessages.get(id)?.();

@@ -146,6 +146,8 @@ export async function serveAgent(lines: AsyncIterableIterator<string>): Promise<
   // The master, which reads this output, is gone.
   process.stdout.on('error', () => undefined);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, leave);
+  // A login script may have printed something without a line end.
+  process.stdout.write('\n');
   const idleTimer = setTimeout(leave, AGENT_IDLE_MS);
   try {
     for await (const line of lines) {

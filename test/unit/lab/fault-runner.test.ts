@@ -73,8 +73,8 @@ describe('FaultRunner', () => {
     expect(carriedOut(faults, { earlyMs: 0.3 })).to.deep.equal([
       'suspend n1 at 5.7',
       'links loss at 7.7',
-      'resume n1 at 26.4',
-      'links  at 28.4',
+      'resume n1 at 25.7',
+      'links  at 27.7',
     ]);
   });
 
@@ -186,5 +186,56 @@ describe('FaultRunner', () => {
       { ...restart, turn: 'begin' },
       { ...burn, turn: 'heal', over: true },
     ]);
+  });
+});
+
+describe('a fault runner on a busy machine', () => {
+  const pause = (ms: number, forMs: number): ScheduledFault => ({
+    action: { kind: 'pause' },
+    nodes: [N1],
+    when: { kind: 'time', ms },
+    forMs,
+  });
+
+  function lateRunner(faults: readonly ScheduledFault[]) {
+    const state = { now: 0, turns: [] as string[], timers: [] as (() => void)[] };
+    const runner = new FaultRunner(faults, {
+      now: () => millis(state.now),
+      after: (_, callback) => void state.timers.push(callback),
+      kill() {},
+      revive() {},
+      suspend() {},
+      resume() {},
+      burn() {},
+      setLinks() {},
+      record: ({ turn, entry }) => void state.turns.push(`${turn} ${entry}`),
+    });
+    runner.begin();
+    return { state, runner };
+  }
+
+  it('has begun the faults at 0 ms when `begin` returns', () => {
+    expect(lateRunner([pause(0, 5), pause(1, 5)]).state.turns).to.deep.equal(['begin 0']);
+  });
+
+  it('keeps the planned order when all timers are late', () => {
+    const { state } = lateRunner([pause(12, 1), pause(10, 1)]);
+    state.now = 50;
+    state.timers[0]?.();
+    expect(state.turns.filter((turn) => turn.startsWith('begin'))).to.deep.equal([
+      'begin 1',
+      'begin 0',
+    ]);
+    expect(state.turns.filter((turn) => turn.startsWith('heal'))).to.have.length(2);
+  });
+
+  it('does not let a timer overtake a turn that a record has found due', () => {
+    const { state, runner } = lateRunner([pause(10, 1)]);
+    state.now = 10;
+    runner.observe({ node: N2, seq: 0, at: 10, kind: 'round' });
+    state.now = 12;
+    state.timers[0]?.();
+    expect(state.turns).to.deep.equal(['begin 0', 'heal 0']);
+    expect(runner.isPaused(N1)).to.equal(false);
   });
 });

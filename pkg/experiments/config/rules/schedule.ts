@@ -143,7 +143,8 @@ export function checkBeforeEnd(
   { master: { runMs } }: Experiment,
   refuse: Refuse,
 ): void {
-  if (ms >= runMs) refuse(path, `the run ends at master.runMs = ${runMs} at the latest`);
+  if (ms >= runMs)
+    refuse(path, `the run ends at master.runMs = ${runMs} at the latest; raise that`);
 }
 
 /** The field `nodes` of an entry selects at least one node, and only nodes that exist. */

@@ -3,6 +3,9 @@ import * as z from 'zod';
 import { SECURITY_MODES } from '../../../net/security-mode.ts';
 import { hostSchema, listenSchema, millisSchema, portSchema } from './values.ts';
 
+/** The default of `master.runMs`. */
+export const RUN_MS = 120_000;
+
 const KEPT =
   'What is kept of the run. `facts`: rounds, decisions, crashes; `full`: also every send and ' +
   'receive, much larger; `off`: nothing is written to disk';
@@ -52,7 +55,7 @@ export const masterSchema = z
       description: 'The run ends as `unknown` when not every node has joined after this long.',
       unit: 'ms',
     }),
-    runMs: millisSchema.gt(0).default(120_000).meta({
+    runMs: millisSchema.gt(0).default(RUN_MS).meta({
       description: 'The run ends as `unknown` when it has not come to an end after this long.',
       unit: 'ms',
     }),

@@ -71,7 +71,7 @@ export class MembershipFaults {
   /** Whether a node was dead, paused, overloaded, badly linked or cut off from `peer`, and so could not do its part. */
   wasInTrouble(id: NodeId, peer: NodeId, span: Span): boolean {
     const { links } = this.#timeline;
-    const severe = this.#severeSpansOf.get(id) ?? links.badSpans([id], this.#ids, this.#isSevere);
+    const severe = this.#severeSpansOf.get(id) ?? links.badSpans([id], [id], this.#isSevere);
     this.#severeSpansOf.set(id, severe);
     const troubles = [...this.#stallsOf(id), ...severe, ...links.separations(id, peer, this.#ids)];
     return this.#timeline.wasDead(id, span) || this.#failsProbes(troubles, span);

@@ -294,7 +294,10 @@ function runOf(history: ProtocolHistory, stopped: readonly NodeId[] = []): objec
     settings: plan.settings,
     f: plan.f,
     nodes,
-    living: nodes.filter(({ dead }) => !dead),
+    // A node that was paused from the start has no state.
+    living: nodes.filter(
+      ({ id, dead }) => !dead && history.nodes.get(id)?.view['unstarted'] !== true,
+    ),
     requests: plan.requests.map((request) => {
       const node = history.nodes.get(request.node);
       const answer = node?.answers.get(request.id);

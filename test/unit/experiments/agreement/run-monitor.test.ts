@@ -51,14 +51,6 @@ describe('AgreementMonitor', () => {
     expect([...master.unfinished]).to.deep.equal([n2]);
   });
 
-  it('takes a planned crash for that of the process that has announced it', () => {
-    const master = monitor('rounds');
-    master.observe(record(n1, { kind: 'crash' }));
-    expect(master.isCrashing(n1)).to.equal(true);
-    master.nodeRestarted(n1);
-    expect(master.isCrashing(n1)).to.equal(false);
-  });
-
   it('waits for a node that gives up after the oracle has named a round', () => {
     const master = monitor('master');
     master.observe(record(n1, round(0, 0)));

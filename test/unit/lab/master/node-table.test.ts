@@ -1,34 +1,49 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { NodeTable } from '../../../../pkg/lab/master/node-table.ts';
+import { NodeEntry, NodeTable } from '../../../../pkg/lab/master/node-table.ts';
 import { ids } from '../../../support/fakes.ts';
 
-describe('Roster', () => {
-  it('knows the nodes of the experiment, and that none has come yet', () => {
-    const roster = new NodeTable(ids('n1', 'n2'));
-    expect(roster.get(nodeId('n2'))).to.deep.include({
-      address: undefined,
-      connected: false,
-      gone: false,
-      diedUnplanned: false,
-      reviving: false,
-      records: 0,
-      memorable: 0,
-      missing: undefined,
-    });
-    expect(roster.get(nodeId('n3'))).to.equal(undefined);
-    expect(roster.liveAddresses()).to.deep.equal([]);
+type Event = Parameters<NodeEntry['fire']>[0];
+
+function after(...events: Event[]): NodeEntry {
+  const entry = new NodeEntry(nodeId('n1'));
+  for (const event of events) expect(entry.fire(event), event).to.equal(true);
+  return entry;
+}
+
+describe('the table of nodes', () => {
+  it('knows only the nodes of the experiment', () => {
+    const table = new NodeTable(ids('n1', 'n2'));
+    expect(table.idsIn('starting')).to.deep.equal(['n1', 'n2']);
+    expect(table.get(nodeId('n3'))).to.equal(undefined);
   });
 
-  it('lists nodes and addresses in the order of the plan, whoever came first', () => {
-    const roster = new NodeTable(ids('n1', 'n2', 'n10'));
-    for (const id of ids('n10', 'n1')) {
-      const entry = roster.get(id);
-      if (entry !== undefined) entry.address = { id, ip: '::1', port: 7 };
+  it('lets a process die once', () => {
+    expect(after('join', 'die').fire('die')).to.equal(false);
+  });
+
+  it('expects no counts from a process that never ran', () => {
+    expect(after('join', 'ready').fire('drain')).to.equal(false);
+  });
+
+  it('starts a new process with a clean slate, and keeps the count of records', () => {
+    const entry = after('join', 'ready', 'go', 'die');
+    entry.records = 7;
+    entry.process.kill = { willRestart: true };
+    entry.fire('restart');
+    expect(entry.process).to.deep.equal({ isRestart: true });
+    expect(entry.records).to.equal(7);
+  });
+
+  it('still reaches a crashed node, but gives nobody its address', () => {
+    const table = new NodeTable(ids('n1', 'n2'));
+    for (const entry of table.in('starting')) {
+      for (const event of ['join', 'ready', 'go'] as const) entry.fire(event);
+      entry.process.address = { id: entry.id, ip: '127.0.0.1', port: 1 };
     }
-    expect(roster.liveAddresses().map(({ id }) => id)).to.deep.equal(['n1', 'n10']);
-    expect(roster.where(({ address }) => address === undefined)).to.deep.equal(['n2']);
-    expect(roster.where(() => true)).to.deep.equal(['n1', 'n2', 'n10']);
+    table.get(nodeId('n1'))?.fire('crash');
+    expect(table.reachable).to.deep.equal(['n1', 'n2']);
+    expect(table.liveAddresses().map(({ id }) => id)).to.deep.equal(['n2']);
   });
 });

@@ -27,7 +27,7 @@ const spread = (from: number, to: number): RunEvent[] =>
   ]);
 
 const average = (node: string, cycle: number, value: number): RunEvent[] =>
-  record(node, 'average', { cycle, value, mass: value, weight: 1 });
+  record(node, 'average', { cycle, value, mass: value, weight: 1, sentMass: 0, receivedMass: 0 });
 
 describe('the headline of gossip', () => {
   const HEADS: readonly (readonly [sections: string, ...told: readonly Fact[]])[] = [
