@@ -1,5 +1,5 @@
 /**
- * How much a test tries. `npm test` tries what finds a mistake within minutes; `npm run test:long` tries all:
+ * How much a test tries. Usually it tries what finds a mistake within minutes; `npm run test:long` tries all:
  * at night, before a release, and after changes of what a test guards.
  */
 import { Random } from '../../pkg/core/random.ts';

@@ -1,7 +1,7 @@
 /** Which values the surviving nodes of a broadcast run have in the end, and Maelstrom's statistics of the run. */
 import type { Json } from '../../core/json.ts';
 import { checkSetFull } from '../../maelstrom/workbench/checkers/set-full.ts';
-import { BroadcastHistory, BroadcastNodeHistory } from './history.ts';
+import type { BroadcastHistory, BroadcastNodeHistory } from './history.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 

@@ -6,9 +6,10 @@ import type { NodeId } from '../../core/ids.ts';
 import { describeProcessEnd, type ProcessEnd } from '../../runtime/launcher.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { RunContext } from './run-context.ts';
-import { type Death, Supervisor } from '../supervisor.ts';
-import { FaultRunner } from '../fault-runner.ts';
-import { NodeEntry } from './node-table.ts';
+import type { Supervisor } from '../supervisor.ts';
+import { type Death } from '../supervisor.ts';
+import type { FaultRunner } from '../fault-runner.ts';
+import type { NodeEntry } from './node-table.ts';
 
 /** How long a dead process's last messages may still be in transit, in ms. */
 const LAST_MESSAGES_MS = 200;

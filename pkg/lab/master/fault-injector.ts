@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Signal } from '../../runtime/launcher.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
 import type { RunContext } from './run-context.ts';
-import { NodeEntry } from './node-table.ts';
+import type { NodeEntry } from './node-table.ts';
 
 interface FaultEvents {
   /** It is time to restart a killed node. */

@@ -7,8 +7,8 @@ import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
 import type { FaultInjector } from './fault-injector.ts';
 import type { RunContext } from './run-context.ts';
-import { NodeEntry } from './node-table.ts';
-import { Supervisor } from '../supervisor.ts';
+import type { NodeEntry } from './node-table.ts';
+import type { Supervisor } from '../supervisor.ts';
 
 export class Restarts {
   readonly #run: RunContext;

@@ -189,37 +189,37 @@ describe('FaultRunner', () => {
   });
 });
 
-describe('a fault runner on a busy machine', () => {
-  const pause = (ms: number, forMs: number): ScheduledFault => ({
-    action: { kind: 'pause' },
-    nodes: [N1],
-    when: { kind: 'time', ms },
-    forMs,
+const pauseAt = (ms: number, forMs: number): ScheduledFault => ({
+  action: { kind: 'pause' },
+  nodes: [N1],
+  when: { kind: 'time', ms },
+  forMs,
+});
+
+function lateRunner(faults: readonly ScheduledFault[]) {
+  const state = { now: 0, turns: [] as string[], timers: [] as (() => void)[] };
+  const runner = new FaultRunner(faults, {
+    now: () => millis(state.now),
+    after: (_, callback) => void state.timers.push(callback),
+    kill() {},
+    revive() {},
+    suspend() {},
+    resume() {},
+    burn() {},
+    setLinks() {},
+    record: ({ turn, entry }) => void state.turns.push(`${turn} ${entry}`),
   });
+  runner.begin();
+  return { state, runner };
+}
 
-  function lateRunner(faults: readonly ScheduledFault[]) {
-    const state = { now: 0, turns: [] as string[], timers: [] as (() => void)[] };
-    const runner = new FaultRunner(faults, {
-      now: () => millis(state.now),
-      after: (_, callback) => void state.timers.push(callback),
-      kill() {},
-      revive() {},
-      suspend() {},
-      resume() {},
-      burn() {},
-      setLinks() {},
-      record: ({ turn, entry }) => void state.turns.push(`${turn} ${entry}`),
-    });
-    runner.begin();
-    return { state, runner };
-  }
-
+describe('a fault runner on a busy machine', () => {
   it('has begun the faults at 0 ms when `begin` returns', () => {
-    expect(lateRunner([pause(0, 5), pause(1, 5)]).state.turns).to.deep.equal(['begin 0']);
+    expect(lateRunner([pauseAt(0, 5), pauseAt(1, 5)]).state.turns).to.deep.equal(['begin 0']);
   });
 
   it('keeps the planned order when all timers are late', () => {
-    const { state } = lateRunner([pause(12, 1), pause(10, 1)]);
+    const { state } = lateRunner([pauseAt(12, 1), pauseAt(10, 1)]);
     state.now = 50;
     state.timers[0]?.();
     expect(state.turns.filter((turn) => turn.startsWith('begin'))).to.deep.equal([
@@ -230,7 +230,7 @@ describe('a fault runner on a busy machine', () => {
   });
 
   it('does not let a timer overtake a turn that a record has found due', () => {
-    const { state, runner } = lateRunner([pause(10, 1)]);
+    const { state, runner } = lateRunner([pauseAt(10, 1)]);
     state.now = 10;
     runner.observe({ node: N2, seq: 0, at: 10, kind: 'round' });
     state.now = 12;

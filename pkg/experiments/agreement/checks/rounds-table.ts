@@ -3,7 +3,8 @@ import { compare, type Rational } from '../../../agreement/rational.ts';
 import { spread } from '../../../agreement/spread.ts';
 import type { Json } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
-import { type AgreementHistory, NodeHistory } from './history.ts';
+import type { NodeHistory } from './history.ts';
+import { type AgreementHistory } from './history.ts';
 
 export interface RoundRow {
   readonly round: number;

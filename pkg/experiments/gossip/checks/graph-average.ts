@@ -10,7 +10,7 @@ import type { DecisionSummary } from '../../../gossip/averaging/monitor.ts';
 import { graphOf } from '../../../gossip/neighbours.ts';
 import { expectedShares } from '../../../gossip/theory/averaging-on-graph.ts';
 import type { AveragingReport } from './averaging.ts';
-import { GossipHistory } from './history.ts';
+import type { GossipHistory } from './history.ts';
 
 /** The history of a run of single nodes, or of a crowd. */
 export type AveragingRun = Pick<GossipHistory, 'plan' | 'isDisturbed'>;

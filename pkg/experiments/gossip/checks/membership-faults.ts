@@ -3,7 +3,7 @@
  * once it outlasts the timeout of a probe.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { GossipHistory } from './history.ts';
+import type { GossipHistory } from './history.ts';
 import type { LinkQuality } from '../../../trace/link-states.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../../membership/settings.ts';
 import { type Span, WHOLE_RUN, coveredMs, overlaps } from '../../../trace/spans.ts';
