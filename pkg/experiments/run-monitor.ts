@@ -26,7 +26,7 @@ export interface Conclusion {
 
 /** The conclusion of a run whose planned time is over. */
 export function timeIsOver(plannedMs: number): Conclusion {
-  return { cause: `the planned ${plannedMs / 1000} s were over`, plannedMs };
+  return { cause: `the planned ${Math.round(plannedMs) / 1000} s were over`, plannedMs };
 }
 
 export interface RunMonitor {

@@ -35,6 +35,7 @@ describe('a run over TCP', () => {
     ['with a pause from before the first message', 'at-zero', 'faults.schedule[0].fault=pause'],
     ['with a crash of a node that waits for its restart', 'down-twice'],
     ['with a crash while a receiver is paused', 'late-death'],
+    ['with a crash just before the end', 'crash-at-end'],
     ['with a restart just before the end', 'restart-at-end'],
     ['with megabytes for a node that is paused for long', 'pause-with-traffic'],
     ['with a pause of a booting node', 'pause-while-booting'],

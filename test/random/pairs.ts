@@ -25,8 +25,8 @@ export function drawPair(kind: SmallKind, seed: number): Fields {
       if (entry.forMs !== undefined) entry.forMs = draw.oneOf(entry.forMs, entry.forMs, 1, 5);
     }
     // A busy machine misses a tight deadline.
-if (fields.protocol?.answerMs !== undefined) fields.protocol.answerMs = 2000;
-const drawn = { ...fields, engine: 'tcp', trace: { level: 'facts' } };
+    if (fields.protocol?.answerMs !== undefined) fields.protocol.answerMs = 2000;
+    const drawn = { ...fields, engine: 'tcp', trace: { level: 'facts' } };
     if (validate(drawn).problems.length === 0) return drawn;
   }
   throw new Error(`seed ${seed} draws no experiment of ${kind} for TCP`);
@@ -48,9 +48,9 @@ export async function runPair(fields: Fields, hasFixedPorts: boolean): Promise<P
     'tcp',
   );
   const found = faults.filter(({ name }) => name !== 'wrong verdict');
-  // Over TCP, a missed deadline is never a failure.
-if (sim.has('fail') && fields.protocol?.answerMs !== undefined) sim.add('unknown');
-if (sim.size === 1 && !sim.has(verdict)) {
+  // Over TCP, a late or missing answer is never a failure.
+  if (sim.has('fail') && fields.protocol?.['load'] !== undefined) sim.add('unknown');
+  if (sim.size === 1 && !sim.has(verdict)) {
     found.push({ name: 'other verdict', detail: `simulator: ${[...sim].join()}; TCP: ${said}` });
   }
   return { tcp: verdict, sim: [...sim], faults: found };

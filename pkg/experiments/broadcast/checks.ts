@@ -62,7 +62,7 @@ function checkNothingLost(history: BroadcastHistory): Outcome {
     violations: shown.length === 0 ? [] : [missingText(shown)],
     doubts: [
       ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
-      ...(survivors === 0 ? ['No node survived.'] : []),
+      ...(survivors === 0 ? [`${NO_SURVIVOR}.`] : []),
       ...(unread.length === 0
         ? []
         : [
@@ -131,3 +131,5 @@ function hasLostMessages(history: BroadcastHistory): boolean {
 function countValues(missing: readonly MissingValue[]): number {
   return new Set(missing.map(({ value }) => value)).size;
 }
+
+export const NO_SURVIVOR = 'No node survived';

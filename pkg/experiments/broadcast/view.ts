@@ -25,6 +25,7 @@ import {
   unreadNodes,
 } from './measures.ts';
 import type { KindView } from '../kind.ts';
+import { NO_SURVIVOR } from './checks.ts';
 
 /** The approximate number of progress lines about answers. */
 const PROGRESS_LINES = 10;
@@ -64,6 +65,7 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
     return `All ${values} reached every surviving node; reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
+  if (checks.some(({ detail }) => detail.includes(NO_SURVIVOR))) return NO_SURVIVOR;
   if (broadcasts === 0) return 'No client broadcast a value';
   if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
   if (lost + neverRead === broadcasts) return 'No value reached every surviving node';

@@ -113,7 +113,7 @@ function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
     const due = postponedDeadline(receivedAt + answerMs, delays);
     if (answeredAt !== undefined) slowest = Math.max(slowest, answeredAt - receivedAt);
     if ((answeredAt ?? lostAt ?? endedAt) > due) {
-      const since = due > receivedAt + answerMs ? ' after the last fault had ended' : '';
+      const since = due > receivedAt + answerMs ? ' after the last fault had begun or ended' : '';
       const took = answeredAt === undefined ? '' : `; it took ${duration(answeredAt - receivedAt)}`;
       late.push({
         what: `${node} did not answer request ${id} (${name}) within ${duration(answerMs)}${since}${took}`,
@@ -192,7 +192,9 @@ function excuseOf(
     return 'a planned fault lasted until the end';
   if (new Set([...dead, ...plan.liars]).size > plan.f)
     return 'more nodes failed than protocol.f allows';
-  return isSimulated
-    ? undefined
-    : 'over TCP, a slow machine can cause it. To find out, add --engine sim';
+  const hadRestart = timeline.scheduled.some(
+    ({ action, from }) => action.kind === 'restart' && from <= due,
+  );
+  const cause = hadRestart ? 'the time that a restarted node takes to boot' : 'a slow machine';
+  return isSimulated ? undefined : `over TCP, ${cause} can cause it. To find out, add --engine sim`;
 }
