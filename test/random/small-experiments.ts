@@ -22,7 +22,7 @@ export interface Fields {
   agreement?: { model: string; epsilon: number; [field: string]: unknown };
   vectors?: { inputs: number[][]; epsilon: number; [field: string]: unknown };
   protocol?: { answerMs?: number; [field: string]: unknown };
-clocks?: { offsetsMs: number[]; [field: string]: unknown };
+  clocks?: { offsetsMs: number[]; [field: string]: unknown };
   gossip?: { topology?: string; [field: string]: unknown };
   averaging?: { topology?: string; [field: string]: unknown };
   [field: string]: unknown;
