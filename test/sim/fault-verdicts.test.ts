@@ -77,6 +77,7 @@ const CASES: readonly Case[] = [
   { title: 'the headline has the true mean, and the value of the nodes', file: 'mean-of-the-inputs', verdict: 'pass', tells: ['summary', 17.875, 6.14] },
   { title: 'a rumor that is cut off does not reach all', file: 'reached-all', verdict: 'pass', tells: ['summary', 1, 10] },
   { title: 'coverage counts living nodes only', file: 'coverage-counts-dead', verdict: 'pass', tells: ['summary', 0, 3], never: /rumor reached every/ },
+  { title: 'a node that died after its deadline has not noticed', file: 'died-after-deadline', verdict: 'fail', never: /Infinity/ },
   { title: 'the headline counts the nodes that noticed', file: 'all-noticed', verdict: 'pass', tells: ['summary', 4, 5] },
   { title: 'a node that could answer is not called unreachable', file: 'could-not-reach', verdict: 'fail', never: /could not reach/ },
   { title: 'the sides of a partition do not see each other', file: 'reunion', verdict: 'pass', never: /see each other as alive/ },

@@ -33,7 +33,7 @@ const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
 };
 
 /** One process of a node. A restart replaces it, so reports about an older process change nothing. */
-export interface NodeProcess {
+export interface Incarnation {
   readonly isRestart: boolean;
   address?: NodeAddress;
   /** The schedule's latest order to kill it. */
@@ -49,14 +49,14 @@ export class NodeEntry extends StateMachine<NodeState, NodeEvent> {
   /** How many of its records have arrived, and how many of those are also in its stable storage. */
   records = 0;
   memorable = 0;
-  #process: NodeProcess = { isRestart: false };
+  #process: Incarnation = { isRestart: false };
 
   constructor(id: NodeId) {
     super(TRANSITIONS, 'starting');
     this.id = id;
   }
 
-  get process(): NodeProcess {
+  get process(): Incarnation {
     return this.#process;
   }
 
