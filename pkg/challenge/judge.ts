@@ -95,6 +95,7 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
     const runs = twice ? 1 : runsFor(attempt);
     // Not `fast`: checks of cost need the encoded size of the messages.
     const found = await searchSeedRange({
+      thorough: true,
       config,
       firstSeed: seed,
       runs,

@@ -1,13 +1,13 @@
 /** The facts that the code of users, and the process around it, write into the trace. */
 import { anyJson, anyText, declareFacts, natural, orNull, type FactOf } from '../wire/facts.ts';
-import { asBoolean, asNumber, list, optional } from '../wire/schema.ts';
+import { asBoolean, asNumber, list, optional, oneOf } from '../wire/schema.ts';
 
 /** `on` describes the event that the node was handling. */
 export const USER_CODE_FACTS = declareFacts({
   /** A call of `node.emit`. */
   fact: { name: anyText, data: anyJson },
-  /** A new state, if invariants watch it. */
-  state: { state: anyJson, on: optional(anyText) },
+  /** A new state, if invariants watch it. A `patch` is left only if it did not fit; see `trace/patches.ts`. */
+  state: { state: anyJson, patch: optional(oneOf()), on: optional(anyText) },
   decide: { value: anyJson },
   /** The node has received a request of a client. */
   request: { id: natural, name: optional(anyText), args: anyJson },

@@ -12,6 +12,12 @@ export const INSTALL_GLOBALS_SOURCE = `(source) => {
   };
   const now = () => Math.floor(source.now());
   Math.random = () => source.random();
+  // The lab makes messages, inputs and settings outside of this realm.
+  const isInstance = Function.prototype[Symbol.hasInstance];
+  for (const [Class, test] of [[Array, Array.isArray], [Object, (value) => Object(value) === value && Object.getPrototypeOf(value) !== null]])
+    Object.defineProperty(Class, Symbol.hasInstance, {
+      value(value) { return this === Class ? test(value) : isInstance.call(this, value); },
+    });
   globalThis.Date = class Date extends RealDate {
     constructor(...args) { if (args.length === 0) super(now()); else super(...args); }
     static now() { return now(); }

@@ -7,6 +7,7 @@ import { isNodeId } from '../core/ids.ts';
 import { LineSplitter } from '../core/line-splitter.ts';
 import type { TraceRecord } from './record.ts';
 import { isRecord } from '../core/json.ts';
+import { RecordPatches } from './patches.ts';
 
 const CHUNK_BYTES = 1_048_576;
 
@@ -22,6 +23,7 @@ export function* readTrace(path: string): Generator<TraceRecord> {
     const decoder = new StringDecoder('utf8');
     const lines: string[] = [];
     const splitter = new LineSplitter((line) => lines.push(line));
+    const patches = new RecordPatches();
     let number = 0;
     for (;;) {
       const bytes = readSync(file, chunk);
@@ -38,11 +40,11 @@ export function* readTrace(path: string): Generator<TraceRecord> {
               `found ${found === '' ? 'an empty line' : found}`,
           );
         }
-        yield record;
+        yield patches.restore(record);
       }
     }
     const last = parse(splitter.unfinished);
-    if (last !== undefined) yield last;
+    if (last !== undefined) yield patches.restore(last);
   } finally {
     closeSync(file);
   }

@@ -7,6 +7,7 @@
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { algorithms, witnessOverTcp } from './algorithms.ts';
+import { baselines } from './baselines.ts';
 import { calls, callsAgainstMoleculer } from './calls.ts';
 import { bareBroadcasts, broadcasts, lossyBroadcasts } from './gossip-broadcast.ts';
 import { burning, detection } from './gossip-detection.ts';
@@ -43,6 +44,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   simulated('simulator: a rumor', rumor),
   simulated('simulator: agreement', agreement),
   algorithms,
+  ...baselines,
   simulated('simulator: averaging', averaging),
 ];
 

@@ -10,6 +10,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import { Recorder } from '../../trace/recorder.ts';
 import type { Resume } from '../control/messages.ts';
 import { asRecord, asString } from '../../wire/schema.ts';
+import { RecordPatches } from '../../trace/patches.ts';
 
 interface JournalOptions {
   readonly id: NodeId;
@@ -25,7 +26,8 @@ export class Journal {
 
   constructor({ id, now, memoryFile, sendRecord }: JournalOptions) {
     this.#storage = memoryFile === undefined ? undefined : new StableStorage(memoryFile);
-    this.#recorder = new Recorder(id, now, sendRecord);
+    const patches = new RecordPatches();
+    this.#recorder = new Recorder(id, now, (record) => sendRecord(patches.shorten(record)));
   }
 
   record(fact: Fact): void {

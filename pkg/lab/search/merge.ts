@@ -1,13 +1,13 @@
 /** Divides the seeds of a search into parts, and merges the results of the parts. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import * as z from 'zod';
 import { LabError } from '../../core/errors.ts';
 import { collectParts } from '../shard-results.ts';
 import { isSameExperiment } from '../same-experiment.ts';
 import { shardSchema, type Shard } from '../shard.ts';
 import type { SearchOutcome } from './search.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import * as z from 'zod';
 
 interface Seeds {
   readonly firstSeed: number;
@@ -49,6 +49,7 @@ const reportSchema = z.object({
   check: z.string().optional(),
   tally: z.object({ pass: count, fail: count, unknown: count }),
   failed: count.optional(),
+  leanRuns: count.optional(),
   unknown: count.optional(),
   seen: z.record(z.string(), count).optional(),
   seconds: z.number(),
@@ -68,9 +69,11 @@ export function mergeSearch(folders: readonly string[], task: SearchTask): Merge
     for (const verdict of ['pass', 'fail', 'unknown'] as const)
       tally[verdict] += part.tally[verdict];
   }
+  const leanRuns = counted.reduce((sum, part) => sum + (part.leanRuns ?? 0), 0);
   return {
     outcome: {
       tally,
+      ...(leanRuns === 0 ? {} : { leanRuns }),
       failed: parts[decisive]?.failed,
       unknown: counted.find(({ unknown }) => unknown !== undefined)?.unknown,
       ...seenIn(counted),

@@ -44,7 +44,9 @@ function describeOrderDependence({
   othersFailing,
   config,
   needsOvertaking,
+  outOfTime,
 }: Counterexample): string {
+  if (outOfTime === true) return 'The time for shrinking was over, so a smaller case may exist.';
   if (needsOvertaking === true) {
     return 'A message has to overtake another one for it: with network.ordered: true, as over one TCP connection, no seed that was tried violates it.';
   }

@@ -1,0 +1,105 @@
+/** The difference of two JSON values as a JSON Patch (RFC 6902), with the operations `add`, `remove` and `replace`. */
+import { isRecord, type Json, type JsonObject } from './json.ts';
+
+export type Operation =
+  | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: Json }
+  | { readonly op: 'remove'; readonly path: string };
+
+/** The operations that turn `before` into `after`. Parts that both share are not visited. */
+export function diff(before: Json, after: Json, path = ''): readonly Operation[] {
+  if (before === after) return [];
+  if (isList(before) && isList(after)) return diffLists(before, after, path);
+  if (isRecord(before) && isRecord(after)) return diffObjects(before, after, path);
+  return [{ op: 'replace', path, value: after }];
+}
+
+function diffLists(before: readonly Json[], after: readonly Json[], path: string): Operation[] {
+  const operations: Operation[] = [];
+  let changed = 0;
+  for (let i = 0; i < after.length; i++) {
+    const [old, value = null] = [before[i], after[i]];
+    if (old === value) continue;
+    const inner: readonly Operation[] =
+      old === undefined
+        ? [{ op: 'add', path: `${path}/${i}`, value }]
+        : diff(old, value, `${path}/${i}`);
+    if (inner.length > 0) changed += 1;
+    for (const operation of inner) operations.push(operation);
+  }
+  for (let i = before.length - 1; i >= after.length; i--) {
+    operations.push({ op: 'remove', path: `${path}/${i}` });
+    changed += 1;
+  }
+  // If the items have moved, the list is shorter than its operations.
+  const isRewritten = changed > 2 && changed > after.length / 2;
+  return isRewritten ? [{ op: 'replace', path, value: after }] : operations;
+}
+
+function diffObjects(before: JsonObject, after: JsonObject, path: string): Operation[] {
+  const pathOf = (key: string): string =>
+    `${path}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+  const operations: Operation[] = Object.keys(before)
+    .filter((key) => !Object.hasOwn(after, key))
+    .map((key) => ({ op: 'remove', path: pathOf(key) }));
+  for (const key of Object.keys(after)) {
+    const [old = null, value = null] = [before[key], after[key]];
+    if (!Object.hasOwn(before, key)) operations.push({ op: 'add', path: pathOf(key), value });
+    else if (old !== value)
+      for (const inner of diff(old, value, pathOf(key))) operations.push(inner);
+  }
+  return operations;
+}
+
+type Container = Json[] | Record<string, Json>;
+
+/**
+ * Applies a patch. `before` stays as it is, and shares its unchanged parts with the result.
+ * @returns undefined if the patch is malformed, or does not fit.
+ */
+export function applyPatch(before: Json, patch: Json): Json | undefined {
+  if (!isList(patch)) return undefined;
+  const root: Container = { '': before };
+  const copies = new Set<unknown>([root]);
+  for (const operation of patch) {
+    if (!isRecord(operation)) return undefined;
+    const { op, path, value } = operation;
+    if (typeof path !== 'string') return undefined;
+    const keys = path.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+    const last = keys.pop() ?? '';
+    let parent: Container | undefined = root;
+    for (const key of keys) parent = parent && ownCopy(parent, key, copies);
+    if (parent === undefined || !change(parent, last, op, value)) return undefined;
+  }
+  return root[''];
+}
+
+/** The container under `key`. It is replaced by a copy, unless it is one already. */
+function ownCopy(parent: Container, key: string, copies: Set<unknown>): Container | undefined {
+  const child: unknown = Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined;
+  if (!isContainer(child)) return undefined;
+  if (copies.has(child)) return child;
+  const copy = Array.isArray(child) ? [...child] : { ...child };
+  copies.add(copy);
+  Reflect.set(parent, key, copy);
+  return copy;
+}
+
+function change(parent: Container, key: string, op: unknown, value: Json | undefined): boolean {
+  const isThere = Object.hasOwn(parent, key);
+  if (op === 'remove' && isThere) {
+    if (Array.isArray(parent)) parent.splice(Number(key), 1);
+    else delete parent[key];
+    return true;
+  }
+  if (value === undefined || key === '__proto__') return false;
+  const isNew = Array.isArray(parent) ? key === String(parent.length) : !isThere;
+  return (op === 'add' ? isNew : op === 'replace' && isThere) && Reflect.set(parent, key, value);
+}
+
+function isContainer(value: unknown): value is Container {
+  return typeof value === 'object' && value !== null;
+}
+
+function isList(value: Json): value is readonly Json[] {
+  return Array.isArray(value);
+}
