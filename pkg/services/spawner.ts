@@ -53,6 +53,8 @@ export class Spawner {
   /** The keys of nodes that were started here and have ended. Their addresses need not be probed. */
   readonly #vacant = new Map<string, true>();
   #booting = 0;
+  /** By key: the started nodes that have replaced an earlier process. */
+  readonly #successors = new Map<string, true>();
   /** Requests that wait until other nodes have booted. */
   readonly #queue: { readonly request: SpawnRequest; readonly reply: Reply }[] = [];
 
@@ -64,6 +66,11 @@ export class Spawner {
   /** The number of nodes that were started and cannot be reached yet. */
   get booting(): number {
     return this.#booting;
+  }
+
+  /** Whether a node that was started here has replaced an earlier process at its address. */
+  isSuccessor(node: NodeInfo): boolean {
+    return this.#successors.has(this.#options.ports.keyOf(node));
   }
 
   /**
@@ -185,9 +192,10 @@ export class Spawner {
     try {
       const node = asNodeInfo(booted, 'node');
       groups.add(ALL, node);
-      if (generations.register(node, born))
+      if (generations.register(node, born)) {
+        setBounded(this.#successors, [this.#options.ports.keyOf(node), true], VACANT_MAX);
         updateLog.readmitSuccessor(node, (error) => answer(error, node));
-      else {
+      } else {
         groups.restore(node);
         answer(null, node);
       }

@@ -188,7 +188,9 @@ export class UpdateLog implements UpdateObserver {
    * @param done Called when the process has rejoined its groups, or is unreachable again.
    */
   readmitSuccessor(node: NodeInfo, done: Reply): void {
-    this.bootstrap(node, this.#gidsOf(node), this.#restoreAfterSync(node, done));
+    const gids = this.#gidsOf(node);
+    const restore = this.#restoreAfterSync(node, done);
+    this.pull(gids, [node], () => this.hand(node, gids, restore));
   }
 
   #restoreAfterSync(node: NodeInfo, done: Reply): Reply {
@@ -204,13 +206,15 @@ export class UpdateLog implements UpdateObserver {
     };
   }
 
-  /**
-   * Sends a new process all updates of its groups. Other programs may have made updates that this node lacks, so it
-   * first pulls those from a few members.
-   */
-  bootstrap(node: NodeInfo, gids: readonly string[], done: Reply): void {
+  /** Sends a new process all updates of its groups. Call `pull` first. */
+  hand(node: NodeInfo, gids: readonly string[], done: Reply): void {
+    this.#push(node, this.#updatesOf(gids), done);
+  }
+
+  /** Other programs may have made updates that this node lacks. Fetches them from a few members that are not new. */
+  pull(gids: readonly string[], newNodes: readonly NodeInfo[], done: () => void): void {
     const { keyOf, self, random } = this.#ports;
-    const excluded = [keyOf(self), keyOf(node)];
+    const excluded = [self, ...newNodes].map(keyOf);
     const others = gids
       .flatMap((gid) => Object.entries(this.#groups.get(gid)))
       .filter(([, other]) => !excluded.includes(keyOf(other)));
@@ -228,7 +232,7 @@ export class UpdateLog implements UpdateObserver {
               this.#store(update);
           });
         }
-        this.#push(node, this.#updatesOf(gids), done);
+        done();
       },
     );
   }

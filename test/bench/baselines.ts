@@ -51,6 +51,8 @@ function beside(
   ours: () => Omit<Usage, 'stdout'>,
   bare: () => number,
 ): Benchmark {
+  const show = (seconds: number) =>
+    `${(unit === 'ms' ? 1000 * seconds : seconds).toPrecision(3)} ${unit}`;
   return {
     name,
     run: async () => {
@@ -61,8 +63,6 @@ function beside(
         return usage.seconds;
       };
       const pairs = await alternate(PAIRS, lab, async () => bare());
-      const show = (seconds: number) =>
-        `${(unit === 'ms' ? 1000 * seconds : seconds).toPrecision(3)} ${unit}`;
       return [
         comparison(name, pairs, { show, target: { atMost } }),
         { name: `${name}: peak memory`, ours: `${Math.round(mib)} MiB` },

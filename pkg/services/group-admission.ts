@@ -1,0 +1,132 @@
+/**
+ * Starts nodes into a group. Nodes that boot together enter it together: if each entered alone, all members would be
+ * called, and would connect to it, while the others still compete for the processor.
+ */
+import { callEach } from './call-each.ts';
+import { type Reply, tryOrReply } from './method.ts';
+import { LabError, errorCode, errorText } from '../core/errors.ts';
+import { millis } from '../core/ids.ts';
+import type { ArgumentBundler } from './argument-bundler.ts';
+import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
+import type { ServicePorts } from './ports.ts';
+import type { Spawner } from './spawner.ts';
+import { type RelayContext, broadcastUpdate } from './group-services.ts';
+
+/** How long `spawn` waits for members that may refuse the new node. */
+const ADMISSION_MS = millis(1000);
+
+/** Booted nodes wait for those that still boot, but only this long for the next one, and no more than so many. */
+const NEXT_BOOT_MS = millis(500);
+const TOGETHER_MAX = 128;
+
+export interface GroupStatusContext extends RelayContext {
+  readonly ports: ServicePorts;
+  readonly spawner: Spawner;
+  readonly bundler: ArgumentBundler;
+}
+
+interface Arrival {
+  readonly node: NodeInfo;
+  readonly reply: Reply;
+}
+
+export class GroupAdmission {
+  readonly #context: GroupStatusContext;
+  readonly #waiting: Arrival[] = [];
+  #booting = 0;
+
+  constructor(context: GroupStatusContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Starts a node, and adds it to the group at the new node, at this one and at all nodes of the group. If any of them
+   * knows another node with its short id, the new node is stopped. Nodes that do not answer learn of it later.
+   */
+  spawn(config: unknown, reply: Reply): void {
+    const { gid, groups, spawner, process } = this.#context;
+    groups.get(gid);
+    spawner.spawn(config, (error, value) => {
+      this.#booting -= 1;
+      if (error === null) this.#waiting.push({ node: asNodeInfo(value, 'node'), reply });
+      else reply(error);
+      const timer = `admit:${gid}`;
+      process.clearTimer(timer);
+      if (this.#booting <= 0 || this.#waiting.length >= TOGETHER_MAX) this.#admitWaiting();
+      else process.setTimer(timer, NEXT_BOOT_MS, () => this.#admitWaiting());
+    });
+    this.#booting += 1;
+  }
+
+  #admitWaiting(): void {
+    const context = this.#context;
+    const { gid, groups, bundler, spawner, updateLog } = context;
+    const added: Arrival[] = [];
+    for (const { node, reply } of this.#waiting.splice(0)) {
+      const settle: Reply = (failure) => {
+        if (failure === null) reply(null, node);
+        else discardNode(context, node, () => reply(failure));
+      };
+      // The group may have been deleted in the meantime.
+      tryOrReply(settle, () => {
+        groups.get(gid);
+        groups.add(gid, node);
+        added.push({ node, reply: settle });
+      });
+    }
+    if (added.length === 0) return;
+
+    updateLog.recordBaseline(gid, bundler.snapshot('groups', 'put', [gid, groups.get(gid)]));
+    const ready: Arrival[] = [];
+    let pending = added.length;
+    const nodes = added.map(({ node }) => node);
+    // A process that replaces an earlier one has an older view of the group, and so must hear of each new node.
+    const informed = nodes
+      .filter((node) => !spawner.isSuccessor(node))
+      .map((node) => groups.sidOf(node));
+    // The new nodes come first: they must know the group before other nodes contact them.
+
+    updateLog.pull([gid], nodes, () => {
+      for (const arrival of added) {
+        updateLog.hand(arrival.node, [gid], (failure) => {
+          if (failure === null) ready.push(arrival);
+          else arrival.reply(failure);
+          pending -= 1;
+          if (pending > 0) return;
+
+          for (const each of ready) this.#announce(each, new Set(informed));
+        });
+      }
+    });
+  }
+
+  #announce({ node, reply }: Arrival, except: ReadonlySet<string>): void {
+    const { gid } = this.#context;
+
+    const target = { service: 'groups', method: 'add' };
+    const update = { target, args: [gid, node], timeoutMs: ADMISSION_MS, except };
+    tryOrReply(reply, () =>
+      broadcastUpdate(this.#context, update, (errors) => reply(findCollision(errors))),
+    );
+  }
+}
+
+/** Removes the node from the group on all reachable nodes, and stops it. */
+function discardNode(context: GroupStatusContext, node: NodeInfo, then: () => void): void {
+  const { gid, groups, process, ports } = context;
+  const group = groups.has(gid) ? groups.get(gid) : {};
+  const rem = { service: 'groups', method: 'rem' };
+  const end = { service: 'status', method: 'stop' };
+  callEach(process, { group, target: rem, args: [gid, sidOf(node, ports.digest)] }, () => {
+    process.call({ node, target: end, args: [] }, then);
+  });
+}
+
+/** An error for the first node that reported a collision of short ids; null if none did. */
+function findCollision(errors: unknown): LabError | null {
+  const all = Object.entries(Object(errors));
+  const [first] = all.filter(([, error]) => errorCode(error) === 'ERR_SID_COLLISION');
+  if (first === undefined) return null;
+  const [sid, error] = first;
+  return new LabError('ERR_SPAWN', `${sid} does not take the node in: ${errorText(error)}`);
+}

@@ -1,0 +1,41 @@
+/** The service `status` of a group. */
+import { callEach } from './call-each.ts';
+import type { Methods, Reply } from './method.ts';
+import { sidOf, type NodeInfo } from './node-info.ts';
+import { GroupAdmission, type GroupStatusContext } from './group-admission.ts';
+import { callAll } from './group-services.ts';
+
+/** The values that are summed over the nodes of a group. */
+const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
+
+/** `<gid>.status`: the status of a group as one system; starts a node in it, and stops all its nodes. */
+export function groupStatus(context: GroupStatusContext): Methods {
+  const admission = new GroupAdmission(context);
+  return {
+    get: ([key], reply) => {
+      const target = { service: 'status', method: 'get' };
+      callAll(context, { target, args: [key] }, (errors, values) => {
+        if (SUMMED_KEYS.includes(key)) reply(errors, sum(values), values);
+        else reply(errors, values);
+      });
+    },
+    spawn: ([config], reply) => admission.spawn(config, reply),
+    stop: (_, reply) => stopGroup(context, reply),
+  };
+}
+
+function sum(values: unknown): number {
+  return Object.values(Object(values)).reduce<number>((total, value) => total + Number(value), 0);
+}
+
+/** Stops all other nodes of the group, and this one when they have answered. */
+function stopGroup({ gid, groups, process, ports }: GroupStatusContext, reply: Reply): void {
+  const { self, keyOf } = ports;
+  const isOther = ([, node]: readonly [string, NodeInfo]): boolean => keyOf(node) !== keyOf(self);
+  const others = Object.entries(groups.getNonEmpty(gid)).filter(isOther);
+  const target = { service: 'status', method: 'stop' };
+  callEach(process, { group: Object.fromEntries(others), target, args: [] }, (errors, values) => {
+    reply(errors, { ...Object(values), [sidOf(self, ports.digest)]: self });
+    ports.stop();
+  });
+}
