@@ -14,6 +14,7 @@ engine: tcp # tcp: one process per node | sim: all in one process, in virtual ti
 
 nodes:
   count: 7 # n1 ... n7. Crashes need n > 2f: with f = 3 at least 7 nodes
+  # ids: [a, b, c, d, e, f, g] # names; default: n1, n2, ...
   inputs: [0.30, 0.40, 0.50, 0.90, 0.10, 0.75, 0.20] # what each starts with, one per node
   # inputs: {uniform: {min: 0, max: 1}}              # or uniformly random
   ip: 127.0.0.1 # where the nodes listen; only this machine reaches 127.0.0.1

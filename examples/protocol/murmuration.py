@@ -12,9 +12,12 @@
 
     run(Leader)
 
-What it prints goes to the log of its node."""
+Messages are JSON: tuples and sets arrive as lists, and the keys of a dict are all strings or all whole numbers.
+What a program prints goes to the log of its node."""
 
+import decimal
 import json
+import numbers
 import random
 import sys
 
@@ -26,7 +29,8 @@ class Node:
         self.now = 0  # milliseconds since the run began
         self.random = random.Random(event["seed"])  # the same numbers in each run with this seed
         self._effects = []
-        self._common = set(vars(self))
+        self._decided = False
+        self._common = {*vars(self), "_common"}
 
     # What happens to a node.
 
@@ -47,7 +51,7 @@ class Node:
     # What a node can do.
 
     def send(self, to, message):
-        self._effects.append({"send": to, "message": message})
+        self._effects.append({"send": to, "message": _sendable(message)})
 
     def broadcast(self, message):
         for peer in self.peers:
@@ -61,18 +65,21 @@ class Node:
         self._effects.append({"cancel": name})
 
     def decide(self, value=None):
-        self._effects.append({"decide": value})
+        if self._decided:
+            raise RuntimeError(f"{self.id} has decided already")
+        self._decided = True
+        self._effects.append({"decide": _shown(value)})
 
     def answer(self, id, value=None):
-        self._effects.append({"answer": id, "value": value})
+        self._effects.append({"answer": id, "value": _shown(value)})
 
     def save(self, value):
         """Keeps a value over a restart. It is on disk before anything that is sent afterwards."""
-        self._effects.append({"save": value})
+        self._effects.append({"save": _sendable(value)})
 
     def emit(self, name, data=None):
         """Writes a fact into the trace, for checks and people."""
-        self._effects.append({"emit": name, "data": data})
+        self._effects.append({"emit": name, "data": _shown(data)})
 
     def state(self):
         """What the debugger shows and invariants see: all attributes that the protocol has added."""
@@ -84,7 +91,7 @@ def run(protocol, checks=None):
     answers, sys.stdout = sys.stdout, sys.stderr
     node = None
     for line in sys.stdin:
-        told = json.loads(line)
+        told = json.loads(line, object_hook=_received)
         event = told["event"]
         kind = event.pop("kind")
         if kind == "init":
@@ -94,18 +101,70 @@ def run(protocol, checks=None):
             answer = {"violations": {name: check(event["run"]) for name, check in (checks or {}).items()}}
         else:
             node.now = told["now"]
+            # Handlers are looked up in the class, as an attribute may be called state, message or timer too.
             if kind == "start":
-                node.start(saved)
+                type(node).start(node, saved)
             elif kind == "message":
-                node.message(event["message"], event["from"])
+                type(node).message(node, event["message"], event["from"])
             elif kind == "timer":
-                node.timer(event["timer"])
+                type(node).timer(node, event["timer"])
             else:
-                getattr(node, kind)(**event)
-            answer = {"effects": node._effects, "state": node.state()}
+                getattr(type(node), kind)(node, **event)
+            answer = {"effects": node._effects, "state": type(node).state(node)}
             node._effects = []
-        print(json.dumps(answer, default=_plain), file=answers, flush=True)
+        try:
+            line = json.dumps(answer, default=_shown)
+        except (TypeError, ValueError, RecursionError):
+            line = json.dumps(_shown(answer))
+        print(line, file=answers, flush=True)
 
 
-def _plain(value):
-    return sorted(value) if isinstance(value, (set, frozenset)) else str(value)
+_SIMPLE = (str, int, float, type(None))
+_NUMBERED = "__keys_are_numbers__"
+
+
+def _sendable(value):
+    """A copy, since the program may change the value after it was sent."""
+    if isinstance(value, _SIMPLE):
+        return value
+    if isinstance(value, (list, tuple, set, frozenset)):
+        return [_sendable(item) for item in _in_order(value)]
+    if not isinstance(value, dict):
+        raise TypeError(f"no message can carry a {type(value).__name__}: send numbers, strings, lists and dicts")
+    copy = {key: _sendable(item) for key, item in value.items()}
+    if all(isinstance(key, str) for key in copy):
+        return copy
+    if all(type(key) is int for key in copy):
+        return {**copy, _NUMBERED: True}
+    raise TypeError("the keys of a dict in a message must be all strings, or all whole numbers")
+
+
+def _received(fields):
+    return {int(key): item for key, item in fields.items()} if fields.pop(_NUMBERED, False) else fields
+
+
+def _shown(value, enclosing=()):
+    """Any value as JSON, for checks and people."""
+    if isinstance(value, _SIMPLE):
+        return value
+    if isinstance(value, (numbers.Real, decimal.Decimal)):
+        return float(value)
+    if id(value) in enclosing or len(enclosing) > 100 or isinstance(value, Node):
+        return "[Circular]"
+    within = (*enclosing, id(value))
+    if isinstance(value, (list, tuple, set, frozenset)):
+        return [_shown(item, within) for item in _in_order(value)]
+    if isinstance(value, dict):
+        return {key if isinstance(key, _SIMPLE) else str(key): _shown(item, within) for key, item in value.items()}
+    if type(value).__repr__ is object.__repr__:
+        return _shown(getattr(value, "__dict__", type(value).__name__), within)
+    return str(value)
+
+
+def _in_order(items):
+    if not isinstance(items, (set, frozenset)):
+        return items
+    try:
+        return sorted(items)
+    except TypeError:
+        return sorted(items, key=repr)

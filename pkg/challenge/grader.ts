@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
 import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
+import { killAtExit } from '../runtime/reaper.ts';
 
 export interface Grade {
   readonly submission: string;
@@ -79,6 +80,7 @@ async function runInProcessGroup(
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  killAtExit(child, true);
   const killGroup = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');

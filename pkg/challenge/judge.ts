@@ -95,7 +95,6 @@ async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult>
     const runs = twice ? 1 : runsFor(attempt);
     // Not `fast`: checks of cost need the encoded size of the messages.
     const found = await searchSeedRange({
-      thorough: true,
       config,
       firstSeed: seed,
       runs,
@@ -134,13 +133,10 @@ async function confirmFailure(
     : result;
 }
 
-/** The detail of a finding, with the program's command line shortened to its name and a traceback to its end. */
+/** The detail of a finding, with the program's command line shortened to its name. */
 export function reasonOf({ detail }: Finding, program: string): string {
   const name = basename(program);
-  const text = detail.replaceAll(commandOf(program).join(' '), name);
-  const [, where, line, error] =
-    /^(.*?): [^:]* has ended.*", line (\d+).*\| (.*)$/s.exec(text) ?? [];
-  const reason = error === undefined ? text : `${where}: ${name}, line ${line}: ${error}`;
+  const reason = detail.replaceAll(commandOf(program).join(' '), name);
   return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 

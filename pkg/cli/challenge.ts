@@ -33,6 +33,7 @@ import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { publishReport } from './publish-report.ts';
 import { labelledLine, VERDICT_MARKS, verdictText } from './view/verdict-lines.ts';
+import { printable } from './view/printable.ts';
 
 const WIDTH = 100;
 
@@ -114,7 +115,7 @@ export function loadChallengeByName(name: string): Promise<Challenge> {
 }
 
 function print(...lines: readonly string[]): void {
-  process.stdout.write(`${lines.join('\n')}\n`);
+  process.stdout.write(`${printable(lines.join('\n'))}\n`);
 }
 
 async function listChallenges(script: string): Promise<number> {

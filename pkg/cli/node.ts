@@ -11,6 +11,7 @@ import { isHelpOrVersion, createParser } from './parser.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
+import { settingsForMaster } from '../lab/control/settings.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
   return isBareNodeCommand(argv) ? runBareNode(argv) : runExperimentNode(argv);
@@ -55,6 +56,10 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
       secret,
       joinMs: config.master.joinMs,
       limits: { frameBytesMax, queueBytesMax },
+      settings: settingsForMaster(config, [
+        ...(args.set ?? []),
+        ...(args.seed === undefined ? [] : ['seed']),
+      ]),
       log: streamLog(place.id, process.stderr),
       signal: interrupt.signal,
     });

@@ -62,6 +62,7 @@ function startMaster(
   const { master, network, faults, security } = plan.config;
   return Master.listen({
     setup: plan.setup,
+    config: plan.config,
     header: traceHeader(plan, 'wall'),
     nodes: plan.nodes,
     schedule: plan.schedule,

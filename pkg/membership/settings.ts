@@ -6,7 +6,7 @@ export const INTRODUCTIONS_MAX = 256;
 export interface MembershipSettings {
   /**
    * The time between two probes of a healthy node. A shorter period detects a crash sooner, by about 1.6 times
-   * the difference, and costs two messages per node and period. More than twice `directMs`.
+   * the difference, and costs two messages per node and period. At least twice `directMs`.
    */
   readonly probeMs: number;
   /**

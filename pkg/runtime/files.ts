@@ -3,13 +3,16 @@
  * `package.json`, so that the same name works in a single module and in a bundle.
  */
 
-import { fileURLToPath } from 'node:url';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
 import { readFileSync } from 'node:fs';
 import { asRecord, asString } from '../wire/schema.ts';
 
 /** @param name `#lib/...`, `#cmd/...`, or any other entry of `imports`. */
 export function packageFile(name: `#${string}`): string {
-  return fileURLToPath(import.meta.resolve(name));
+  // Loaders that turn this module into CommonJS, such as tsx, offer no `import.meta.resolve`.
+  const root = dirname(createRequire(import.meta.url).resolve('#package.json'));
+  return join(root, name.slice(1).replace(/^lib\//, 'dist/lib/'));
 }
 
 /** As `--version` prints it. */

@@ -38,7 +38,7 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
       matrix: () => ({
         message: 'this page reads no files; write the delays as lists: {eu: [1, 40], us: [40, 1]}',
       }),
-      edges: () => ({
+      graph: () => ({
         message: 'this page reads no files; write the edges as a list: ["n1 <> n2", "n2 <> n3"]',
       }),
     },

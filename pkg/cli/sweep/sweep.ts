@@ -38,6 +38,8 @@ import type { ExperimentConfig } from '../../experiments/experiment.ts';
 import type { SweptValue } from '../../experiments/config/combinations.ts';
 import { shellWord } from '../../lab/launch/shell.ts';
 import { configArgumentsText } from '../experiment-options.ts';
+import { notesText } from '../view/progress.ts';
+import { printable, printableData } from '../view/printable.ts';
 
 /** The command-line arguments that printed commands must repeat. */
 interface SweepSource {
@@ -109,7 +111,11 @@ async function sweepInFolder(
   const interrupt = listenForInterrupt();
   const start = performance.now();
   const total = countRuns(plan);
-  if (!quiet) out.write(heading(config, { ...plan, total, known: runs.length, damaged }));
+  if (!quiet)
+    out.write(
+      notesText(config) +
+        printable(heading(config, { ...plan, total, known: runs.length, damaged })),
+    );
   try {
     await runSweep({
       ...plan,
@@ -144,7 +150,14 @@ async function sweepInFolder(
   if (!quiet) {
     const here = displayPath(folder.path);
     const resume = resumeCommand(command, here, shard);
-    out.write(sweepSummary(report, { colour: hasColour(out), folder: here, missing, resume }));
+    out.write(
+      sweepSummary(printableData(report), {
+        colour: hasColour(out),
+        folder: here,
+        missing,
+        resume,
+      }),
+    );
   }
   if (json) process.stdout.write(`${JSON.stringify(sweepJson(report))}\n`);
   // A shard gets no page: it would look like a complete result, and there may be hundreds of shards.

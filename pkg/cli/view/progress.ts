@@ -5,6 +5,7 @@ import { kindOf } from '../../experiments/kind-lookup.ts';
 import type { RunEvent } from '../../experiments/run-event.ts';
 import { canRedraw } from './terminal.ts';
 import type { ExperimentConfig, KindName } from '../../experiments/experiment.ts';
+import { printable, printableData } from './printable.ts';
 
 interface ProgressView {
   observe(event: RunEvent): void;
@@ -24,7 +25,22 @@ const REDRAW_MS = 60;
 
 export function createProgressView(options: ProgressViewOptions): ProgressView {
   if (options.quiet) return { observe: () => undefined, end: () => undefined };
-  return canRedraw(options.out) ? redrawnView(options) : lineByLineView(options);
+  options.out.write(notesText(options.config));
+  const safe = { ...options, config: { ...options.config, name: printable(options.config.name) } };
+  const view = canRedraw(options.out) ? redrawnView(safe) : lineByLineView(safe);
+  return {
+    observe: (event) => view.observe(hasUserText(event) ? printableData(event) : event),
+    end: () => view.end(),
+  };
+}
+
+/** What was read from the files that an experiment names, line by line. */
+export function notesText({ fromFiles }: Pick<ExperimentConfig, 'fromFiles'>): string {
+  return (fromFiles?.notes ?? []).map((note) => `${printable(note)}\n`).join('');
+}
+
+function hasUserText(event: RunEvent): boolean {
+  return event.kind !== 'record' || ['log', 'fact', 'threw', 'request'].includes(event.record.kind);
 }
 
 function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {

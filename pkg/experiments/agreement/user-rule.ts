@@ -2,8 +2,8 @@
 import type { OwnRule, RuleContext } from '../../agreement/own-rule.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import { LabError } from '../../core/errors.ts';
-import { TimeLimitError, findLoopLine, runWithTimeLimit } from '../../protocol/loop-guard.ts';
-import { userCodeTimeouts } from '../../protocol/timeouts.ts';
+import { findLoopLine, runWithTimeLimit } from '../../protocol/loop-guard.ts';
+import { userCodeTimeouts, TimeLimitError } from '../../protocol/timeouts.ts';
 import { Realm, type ThrownError } from '../../protocol/realm.ts';
 
 /** The rule did not give a number. The message says where, and for which values. */
@@ -116,7 +116,7 @@ export class UserRule {
 function loadRule(realm: Realm, file: string): OwnRule {
   let found: unknown;
   try {
-    found = realm.load();
+    found = realm.loadWithTimeLimit();
   } catch (error) {
     const { text, where } = realm.describe(error);
     throw new RuleError(`${where ?? file}: ${text}`);

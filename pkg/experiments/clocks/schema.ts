@@ -63,8 +63,8 @@ export function clockSetting(
   spreadMs: number,
 ): ClockSetting {
   const { f, periodMs } = clocks;
-  const { delayMs, clockDrift: drift } = network;
-  return { f, periodMs, drift, delay: realDelay(delayMs, drift), spreadMs };
+  const { delayMs, clockDrift: drift, latencyMs = LATENCY_MS } = network;
+  return { f, periodMs, drift, delay: realDelay(delayMs, drift, latencyMs), spreadMs };
 }
 
 /**
@@ -74,11 +74,12 @@ export function clockSetting(
 function realDelay(
   delayMs: ClocksExperiment['network']['delayMs'],
   drift: number,
+  latencyMs: number,
 ): ClockSetting['delay'] {
   const held = delayBounds(delayMs);
   return {
-    minMs: LATENCY_MS.min + held.min / (1 + drift),
-    maxMs: LATENCY_MS.max + held.max / (1 - drift),
+    minMs: held.min / (1 + drift),
+    maxMs: latencyMs + held.max / (1 - drift),
   };
 }
 

@@ -41,21 +41,38 @@ export function combinationCount({ sweep }: Pick<Experiment, 'sweep'>): number {
 
 /** All combinations; the last field varies fastest. */
 export function combinationsOf(experiment: Experiment): readonly Combination[] {
-  const { sweep: _, ...data } = experiment;
-  return axesOf(experiment).reduce<readonly Combination[]>(
+  const { sweep: _, fromFiles, ...data } = experiment;
+  const read = fromFiles?.combinations ?? [];
+  const choices = axesOf(experiment).reduce<readonly (readonly SweptValue[])[]>(
     (partial, { name, values }) =>
-      partial.flatMap((base) => values.map((value) => withValue(base, { name, value }))),
-    [{ values: [], data }],
+      partial.flatMap((base) => values.map((value) => [...base, { name, value }])),
+    [[]],
   );
+  return choices.map((values) => {
+    // The values that name files are replaced by what was read from them.
+    const files = read.find((each) =>
+      values.every(
+        ({ name, value }) =>
+          !(name in each.values) || JSON.stringify(each.values[name]) === JSON.stringify(value),
+      ),
+    );
+    const changes = [
+      ...Object.entries(files?.fields ?? {}).map(([name, value]) => ({ name, value })),
+      ...values.filter(({ name }) => files === undefined || !(name in files.values)),
+    ];
+    return { ...changes.reduce(withValue, { data }), values };
+  });
 }
 
-function withValue(base: Combination, swept: SweptValue): Combination {
-  const values = [...base.values, swept];
-  if (base.problem !== undefined) return { ...base, values };
-  const outcome = setAt(base.data, swept.name, swept.value);
+function withValue(
+  base: Omit<Combination, 'values'>,
+  { name, value }: SweptValue,
+): Omit<Combination, 'values'> {
+  if (base.problem !== undefined) return base;
+  const outcome = setAt(base.data, name, value);
   return outcome.problem === undefined
-    ? { values, data: outcome.value }
-    : { values, data: undefined, problem: outcome.problem };
+    ? { data: outcome.value }
+    : { data: undefined, problem: outcome.problem };
 }
 
 type Values =

@@ -3,7 +3,7 @@ import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../../core/errors.ts';
 import { parseExperiment } from './parse.ts';
 import { readColumn } from './tables/column.ts';
-import { readEdges } from './tables/edges.ts';
+import { readGraph } from './graphs/read-graph.ts';
 import { folderName } from './folder-name.ts';
 import { readMatrix } from './tables/matrix.ts';
 import type { Overrides } from './overrides.ts';
@@ -77,7 +77,7 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
     tables: {
       column: (table, selection) => readColumn(resolve(folder, table), selection),
       matrix: (table) => readMatrix(resolve(folder, table)),
-      edges: (table, directed) => readEdges(resolve(folder, table), directed),
+      graph: (table, options) => readGraph(resolve(folder, table), options),
     },
   });
   return resolvePaths(config, folder);

@@ -41,11 +41,11 @@ export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
       ...(host === undefined ? {} : { host }),
     }));
   }
-  const { count, ip, hosts = [], ports } = nodes;
+  const { count, ids, ip, hosts = [], ports } = nodes;
   const first = ports === undefined ? undefined : portsOf(ports)?.first;
   return Array.from({ length: count }, (_, i) => {
     const host = hosts[i % hosts.length];
-    const place = { id: nthId(i), ip, port: first === undefined ? 0 : first + i };
+    const place = { id: ids?.[i] ?? nthId(i), ip, port: first === undefined ? 0 : first + i };
     return host === undefined ? place : { ...place, host };
   });
 }
@@ -62,6 +62,7 @@ export function nodeCount({ nodes }: WithNodes): number {
 /** Whether a node of this name takes part. O(1) where nodes are only counted: there may be a million. */
 export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
   if (!('count' in nodes)) return nodes.some((node, i) => (node.id ?? nthId(i)) === id);
+  if (nodes.ids !== undefined) return nodes.ids.includes(id);
   const number = Number(id.slice(1));
   return number >= 1 && number <= nodes.count && id === `n${number}`;
 }

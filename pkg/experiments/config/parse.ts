@@ -24,6 +24,7 @@ import {
 import { PER_NODE_LISTS } from './nodes.ts';
 import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
+import { inlineWithSweep } from './tables/swept-files.ts';
 
 // Pages are compiled against declarations, and get the types of all kinds through this line.
 export type * from '../registry.ts';
@@ -50,16 +51,27 @@ export function parseExperiment(
   if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
   // The only copy of the data before the validation; the next two steps change it in place.
-  const data = normalize(value, [], value);
-  const unread = inlineTables(data, tables, (numbers, path) => normalize(numbers, path, data));
-  addDependentDefaults(data);
+  const { data, problems: unread } = inlineWithSweep(normalize(value, [], value), (each) => {
+    const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
+    addDependentDefaults(each);
+    return found;
+  });
   const { experiment, problems } = validate(data);
   if (experiment !== undefined && issues.length === 0 && unread.length === 0) {
     return { ...experiment, name: experiment.name ?? name };
   }
   // Other problems in the section of an unreadable table are only its consequences.
   const sections = unread.map(({ path }) => path.slice(0, -1));
-  const others = problems.filter(({ path }) => !sections.some((section) => isUnder(path, section)));
+  // So are unknown nodes, if the graph that names them is missing.
+  const lacksGraph = unread.some(({ path }) => path.at(-1) === 'topology');
+  const others = problems.filter(
+    ({ path, message }) =>
+      !sections.some((section) => isUnder(path, section)) &&
+      !(
+        lacksGraph &&
+        (path[0] === 'faults' || path[0] === 'sweep' || message.includes('no such node'))
+      ),
+  );
   const located = [...unread, ...others].map((problem) => locate(problem, source, applied));
   throw new ConfigError(label, [...located.toSorted((a, b) => rank(a) - rank(b)), ...issues]);
 }
@@ -111,7 +123,8 @@ function addDependentDefaults(data: unknown): void {
   const perNode = PER_NODE_LISTS.map((path) => valueAt(data, path)).find((list) =>
     Array.isArray(list),
   );
-  if (perNode !== undefined) setDefault(data, 'nodes', 'count', perNode.length);
+  const list = perNode ?? valueAt(data, ['nodes', 'ids']);
+  if (Array.isArray(list)) setDefault(data, 'nodes', 'count', list.length);
   if (leavesMachine(data)) setDefault(data, 'security', 'mode', 'tls');
   for (const [, kind] of KIND_LIST) kind.addDefaults?.(data);
 }

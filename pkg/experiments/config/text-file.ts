@@ -1,29 +1,34 @@
 /** Reads an experiment file or a table as text. The path may also be a pipe, a device or a folder. */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import { basename, dirname } from 'node:path';
 import { ConfigError, errorCode, errorText } from '../../core/errors.ts';
 import { suggest } from './suggest.ts';
 
-/** Largest experiment file, in bytes. It leaves room for the 100,000 edges of a graph read from a file. */
-const FILE_BYTES_MAX = 2 ** 22;
+/** The largest file. It leaves room for the edges of the largest graph, which a run folder stores in its experiment. */
+const FILE_MIB_MAX = 128;
+const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20;
 
 /**
- * The text of a file.
+ * The text of a file, which may be compressed with gzip.
  * @throws {ConfigError} when it is missing, unreadable, a directory, too large or no text.
  */
 export function readTextFile(file: string): string {
   let bytes: Uint8Array;
   try {
-    if (statSync(file).isDirectory())
-      throw fileError(file, 'is a directory, not an experiment file');
+    const stats = statSync(file);
+    if (stats.isDirectory()) throw fileError(file, 'is a directory, not a file');
+    if (stats.size > FILE_BYTES_MAX) throw tooLarge(file);
     bytes = readAtMost(file, FILE_BYTES_MAX + 1);
+    if (bytes[0] === 0x1f && bytes[1] === 0x8b)
+      bytes = gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX });
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    throw fileError(file, cannotRead(file, error));
+    throw errorCode(error) === 'ERR_BUFFER_TOO_LARGE'
+      ? tooLarge(file)
+      : fileError(file, cannotRead(file, error));
   }
-  if (bytes.length > FILE_BYTES_MAX) {
-    throw fileError(file, `is larger than ${FILE_BYTES_MAX} bytes; this is not an experiment file`);
-  }
+  if (bytes.length > FILE_BYTES_MAX) throw tooLarge(file);
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
@@ -71,6 +76,13 @@ function siblingFiles(file: string): readonly string[] {
   } catch {
     return [];
   }
+}
+
+function tooLarge(file: string): ConfigError {
+  return fileError(
+    file,
+    `is larger than ${FILE_MIB_MAX} MiB, which is the limit for experiments and their tables`,
+  );
 }
 
 function fileError(file: string, message: string): ConfigError {

@@ -8,7 +8,7 @@ import { abbreviateIds } from './rules/nodes.ts';
 import type { Refuse } from './rules/rule.ts';
 import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';
 import type { Experiment } from '../experiment.ts';
-import type { Graph } from '../../topology/graph.ts';
+import { type Graph, inNeighbours } from '../../topology/graph.ts';
 import { graphOf } from '../../gossip/neighbours.ts';
 
 type WithNodes = Pick<Experiment, 'nodes'>;
@@ -22,6 +22,7 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
     return isImperfect(topology) ? { kind: topology, seed } : { kind: topology };
   }
   if ('kind' in topology) {
+    if ('packed' in topology) return unpack(topology.packed);
     if (!('seed' in topology)) return topology;
     return { ...topology, seed: topology.seed === 'run' ? seed : topology.seed };
   }
@@ -29,6 +30,34 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
   const at = (id: NodeId): number => places.get(id) ?? -1;
   const edges = directedEdges(topology).map(([from, to]): Edge => [at(from), at(to)]);
   return { kind: 'edges', edges };
+}
+
+/** The graph that was unpacked last: validating and planning ask for it several times. */
+let unpacked: { readonly packed: string; readonly spec: TopologySpec } | undefined;
+
+function unpack(packed: string): TopologySpec {
+  if (unpacked?.packed === packed) return unpacked.spec;
+  const edges: Edge[] = [];
+  for (const [, first, way, second] of packed.matchAll(/(\d+)([->])(\d+)/g)) {
+    const [from, to] = [Number(first) - 1, Number(second) - 1];
+    edges.push([from, to]);
+    if (way === '-') edges.push([to, from]);
+  }
+  unpacked = { packed, spec: { kind: 'edges', edges } };
+  return unpacked.spec;
+}
+
+/** An edge without one in the opposite direction, if the graph has any. */
+export function oneWayEdgeOf(topology: TopologyConfig, nodes: WithNodes): string | undefined {
+  const { kind } = topologySpec(topology, nodes);
+  const graph = kind === 'edges' || kind === 'chord' ? (fixedGraphOf(topology, nodes) ?? []) : [];
+  const into = inNeighbours(graph);
+  for (const [from, neighbours] of graph.entries()) {
+    const back = new Set(into[from]);
+    const to = neighbours.find((other) => !back.has(other));
+    if (to !== undefined) return [from, to].map((place) => nodeIds(nodes)[place]).join(' > ');
+  }
+  return undefined;
 }
 
 /** The graph of a topology; undefined if it is complete, depends on the seed of the run, or cannot be built. */
@@ -55,10 +84,15 @@ export function checkTopology(
     return;
   }
   const ids = new Set(nodeIds(experiment));
-  topology.forEach((text: string, i) => {
+  const wrong = topology.flatMap((text: string, i) => {
     const { from, to } = edgeOf(text);
     const unknown = [from, to].find((id) => !ids.has(id));
-    if (unknown === undefined) return;
-    refuse([...path, i], `there is no node ${unknown}; the nodes are ${abbreviateIds([...ids])}`);
+    return unknown === undefined ? [] : [{ i, unknown }];
   });
+  for (const { i, unknown } of wrong.slice(0, SHOWN_MAX))
+    refuse([...path, i], `there is no node ${unknown}; the nodes are ${abbreviateIds([...ids])}`);
+  if (wrong.length > SHOWN_MAX)
+    refuse.withoutValue(path, `${wrong.length - SHOWN_MAX} more edges lead to unknown nodes`);
 }
+
+const SHOWN_MAX = 3;

@@ -6,7 +6,7 @@ import { noSuchNode } from '../config/rules/nodes.ts';
 import type { ConfigRule, FieldName, Refuse } from '../config/rules/rule.ts';
 import { checkBeforeEnd, checkTimedSchedule, scheduleEntries } from '../config/rules/schedule.ts';
 import { CROWD_MAX, NODES_MAX } from '../config/sections/nodes.ts';
-import { checkTopology } from '../config/topology.ts';
+import { checkTopology, oneWayEdgeOf } from '../config/topology.ts';
 import { durationMs, isOpenEnded } from './duration.ts';
 import type { GossipExperiment } from './schema.ts';
 
@@ -62,11 +62,11 @@ export const gossipRules: readonly ConfigRule<GossipExperiment>[] = [
     check({ membership }, refuse) {
       const probeMs = membership?.probeMs ?? MEMBERSHIP_DEFAULTS.probeMs;
       const timeoutMs = membership?.timeoutMs ?? MEMBERSHIP_DEFAULTS.directMs;
-      if (probeMs > 2 * timeoutMs) return;
+      if (probeMs >= 2 * timeoutMs) return;
       refuse(
         membership?.probeMs === undefined ? 'membership.timeoutMs' : 'membership.probeMs',
-        `a probe may take a direct try and one through others: probeMs = ${probeMs} must be more ` +
-          `than twice timeoutMs = ${timeoutMs}`,
+        `a probe may take a direct try and one through others: probeMs = ${probeMs} must be at ` +
+          `least twice timeoutMs = ${timeoutMs}`,
       );
     },
   },
@@ -113,6 +113,26 @@ function checkGraphs(experiment: GossipExperiment, refuse: Refuse): void {
   for (const section of ['gossip', 'averaging'] as const) {
     const topology = experiment[section]?.topology;
     if (topology !== undefined) checkTopology([section, 'topology'], topology, experiment, refuse);
+  }
+  const needsAnswers = [
+    [
+      'gossip.mode',
+      gossip?.mode === 'pull' || gossip?.mode === 'push-pull' ? gossip.topology : undefined,
+      'push',
+    ],
+    [
+      'averaging.protocol',
+      averaging?.protocol === 'push-sum' ? undefined : averaging?.topology,
+      'push-sum',
+    ],
+  ] as const;
+  for (const [field, topology, instead] of needsAnswers) {
+    const edge = topology === undefined ? undefined : oneWayEdgeOf(topology, experiment);
+    if (edge !== undefined)
+      refuse(
+        field,
+        `needs answers, but the edge ${edge} goes one way; use ${instead}, or edges that go both ways`,
+      );
   }
   const gossipOnGraph = gossip?.topology !== undefined;
   const averagingOnGraph = averaging?.topology !== undefined;
@@ -172,7 +192,8 @@ function checkCrowd(experiment: GossipExperiment, refuse: Refuse): void {
   if (averaging !== undefined && inputs !== undefined && !('uniform' in inputs)) {
     fix('nodes.inputs', 'use inputs such as {uniform: {min: 0, max: 1}}');
   }
-  if (!('count' in nodes)) fix('nodes', 'use nodes such as {count: 100}, without names');
+  if (!('count' in nodes) || nodes.ids !== undefined)
+    fix('nodes', 'use nodes such as {count: 100}, without names');
   if (network.delayMs !== 0) fix('network.delayMs', 'use 0, as time is counted in rounds');
   for (const field of ['duplicate', 'reorder', 'clockDrift'] as const) {
     if (network[field] !== 0) fix(['network', field], 'use 0');

@@ -61,7 +61,13 @@ function drawVariant(base: ProtocolConfig, seed: number, random: Random): object
 /** Keeps the number of nodes per fault. A list of nodes or of inputs fits one number only. */
 function drawNodes(base: ProtocolConfig, f: number): ProtocolConfig['nodes'] {
   const { nodes, protocol } = base;
-  if (f === protocol.f || !('count' in nodes) || Array.isArray(nodes.inputs)) return nodes;
+  if (
+    f === protocol.f ||
+    !('count' in nodes) ||
+    Array.isArray(nodes.inputs) ||
+    nodes.ids !== undefined
+  )
+    return nodes;
   const count = Math.ceil(((nodeCount(base) - 1) * f) / protocol.f) + 1;
   return { ...nodes, count };
 }

@@ -2,6 +2,7 @@
 import { distance } from 'fastest-levenshtein';
 import { LabError } from '../../core/errors.ts';
 import { Realm } from '../../protocol/realm.ts';
+import { asRecord } from '../../wire/schema.ts';
 
 /** What the lab expects a user's file to export. */
 export interface ExportShape {
@@ -17,6 +18,9 @@ export interface ExportShape {
   readonly unsupported?: readonly string[];
 }
 
+/** A search plans thousands of runs, and each time limit costs a thread. */
+const evaluated = new WeakMap<Realm, Readonly<Record<string, unknown>>>();
+
 /**
  * Evaluates a bundle and returns its exports.
  * @throws {LabError} `ERR_PROTOCOL` if evaluation fails, or the exports do not fit the shape.
@@ -30,7 +34,8 @@ export function exportsOf(
   const realm = Realm.of(code);
   let parts: Readonly<Record<string, unknown>>;
   try {
-    parts = realm.evaluate();
+    parts = evaluated.get(realm) ?? asRecord(realm.loadWithTimeLimit(), 'export default');
+    evaluated.set(realm, parts);
   } catch (error) {
     const { text, where } = realm.describe(error);
     throw protocolError(`${where ?? file}: ${text}`);

@@ -29,6 +29,8 @@ export type NodeStart =
 
 export interface MasterOptions {
   readonly setup: RunSetup;
+  /** The experiment, with which the settings of nodes that are started by hand are compared. */
+  readonly config?: object;
   /** The fields of the trace's first record. */
   readonly header: JsonObject;
   /** Where each node is to listen; port 0 takes a free one. */

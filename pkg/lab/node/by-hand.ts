@@ -23,6 +23,8 @@ interface JoinOptions {
   /** How long to wait for the master to come up and send the setup. */
   readonly joinMs: number;
   readonly limits: LinkLimits;
+  /** The fields that the node's command line sets, and that the master must have too. */
+  readonly settings?: Readonly<Record<string, string>>;
   readonly log: Log;
   /** Aborting makes the node leave the run, with the signal's reason. */
   readonly signal?: AbortSignal;
@@ -54,6 +56,7 @@ export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
     version: OWN_VERSION,
     master,
     byHand: true,
+    settings: options.settings,
     joinMs,
     log,
   });

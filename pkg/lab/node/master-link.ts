@@ -17,6 +17,8 @@ export interface MasterLinkOptions {
   readonly master: NodeInfo;
   /** The node was started by hand, so it must dial the master and send `join`. */
   readonly byHand: boolean;
+  /** See `join`. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
 }
 
 interface MasterLinkPort {
@@ -100,7 +102,7 @@ export class MasterLink {
     const { ip: own, port } = this.#node.self;
     // Peers cannot dial a wildcard address, so they get the local address of the link to the master.
     const ip = WILDCARDS.has(own) ? (this.#node.mesh.localIpTo(MASTER) ?? own) : own;
-    const { id, version } = this.#options;
-    this.send({ kind: 'join', from: id, ip, port, version });
+    const { id, version, settings } = this.#options;
+    this.send({ kind: 'join', from: id, ip, port, version, ...(settings && { settings }) });
   }
 }

@@ -27,6 +27,8 @@ export function queryInIsolation(query: IsolatedQuery, folder: string): unknown 
   const args = [
     flags.has('--permission') ? '--permission' : '--experimental-permission',
     ...readable.map((path) => `--allow-fs-read=${path}`),
+    // Checks get objects of the lab, whose `constructor.constructor` would compile code that sees `process`.
+    '--disallow-code-generation-from-strings',
     '--no-warnings',
     program,
     query,

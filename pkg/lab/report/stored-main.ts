@@ -19,5 +19,9 @@ function answerTo(query: string | undefined, folder = ''): IsolatedAnswer {
   }
 }
 
+// Node's permissions do not cover all its modules, so code that gets hold of `process` finds no way to load one.
+for (const name of ['getBuiltinModule', 'binding', '_linkedBinding', 'dlopen', 'mainModule'])
+  Reflect.deleteProperty(process, name);
+
 const [, , query, folder] = process.argv;
 process.stdout.write(JSON.stringify(answerTo(query, folder)));

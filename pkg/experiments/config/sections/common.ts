@@ -48,7 +48,26 @@ export function commonFields<K extends string>(experiment: K, doc: string) {
 }
 
 /** The sections that follow `faults` in every file. */
-export const commonSections = { master: masterSchema, security: securitySchema };
+export const commonSections = {
+  master: masterSchema,
+  security: securitySchema,
+  fromFiles: z
+    .strictObject({
+      notes: z.array(z.string()).meta({ description: 'One line for each graph.' }),
+      combinations: z
+        .array(z.record(z.enum(['values', 'fields']), z.record(z.string(), z.unknown())))
+        .optional()
+        .meta({
+          title: 'a list',
+          description: 'In a sweep over files: the fields that each gives.',
+        }),
+    })
+    .optional()
+    .meta({
+      title: 'what the lab writes there',
+      description: 'What the lab has read from the files that the experiment names.',
+    }),
+};
 
 /** The output of a schema, made read-only at every depth. */
 export type DeepReadonly<T> = unknown extends T

@@ -57,6 +57,9 @@ const counted = z.strictObject({
       'takes more',
   }),
   inputs,
+  ids: z.array(nodeIdSchema).min(1).max(NODES_MAX).optional().meta({
+    description: 'Names of the nodes. Default: those of a graph file, else n1, n2, ...',
+  }),
   ip: ip.meta({
     description:
       'Address on which every node listens. 0.0.0.0: on all; the others then use the one from which it ' +

@@ -1,8 +1,10 @@
 /** The forms in which a field refers to a table. `parse.ts` inlines such tables before the validation. */
+import { GRAPH_FORMATS } from '../graphs/named-graph.ts';
 import * as z from 'zod';
 
-/** A reference that reaches the validation can only come from a sweep. */
-export const NO_FILES_IN_SWEEP = 'a sweep reads no files; write the values here';
+/** A reference that reaches the validation can only come from a section that a sweep varies as a whole. */
+export const NO_FILES_IN_SWEEP =
+  'a sweep reads files only as the values of their own field, as in gossip.topology: [a.csv, b.csv]';
 
 function refuseReference(_: unknown, context: z.RefinementCtx): never {
   context.addIssue({ code: 'custom', message: NO_FILES_IN_SWEEP });
@@ -26,10 +28,16 @@ export const edgeFileSchemas = [
   fileName,
   z
     .strictObject({
-      file: z.string().meta({ description: 'A table with the two ends of each edge.' }),
-      directed: z.boolean().default(false).meta({
-        description: 'Whether the first node speaks to the second one, but not the other way.',
+      file: z
+        .string()
+        .meta({ description: 'A graph in one of [these formats](gossip.md#graphs-from-files).' }),
+      directed: z.boolean().optional().meta({
+        description: 'Whether edges go one way. Default: as the format declares it, else false.',
       }),
+      format: z
+        .enum(GRAPH_FORMATS)
+        .optional()
+        .meta({ description: 'How to read a file that fits several forms.' }),
     })
     .transform(refuseReference),
 ] as const;

@@ -45,7 +45,20 @@ export function directedEdges(texts: readonly string[]): readonly (readonly [Nod
 }
 
 /** Most edges of a list. */
-export const EDGES_MAX = 100_000;
+const EDGES_MAX = 100_000;
+
+/** The value of `topology` for these edges, whose ends are places in `ids`. */
+export function edgesField(
+  edges: readonly { readonly from: number; readonly to: number; readonly both: boolean }[],
+  ids: readonly string[],
+): TopologyConfig {
+  if (edges.length <= EDGES_MAX)
+    return edges.map(({ from, to, both }) => `${ids[from]} ${both ? '<>' : '>'} ${ids[to]}`);
+  return {
+    kind: 'edges',
+    packed: edges.map(({ from, to, both }) => `${from + 1}${both ? '-' : '>'}${to + 1}`).join(' '),
+  };
+}
 
 const IMPERFECT = [
   'imperfect-grid',
@@ -133,6 +146,16 @@ const withParameters = <S extends z.ZodType>(seed: S) =>
       radius: z.number().gt(0).max(2).meta({ description: 'How far a node reaches.' }),
       seed,
     }),
+    z.strictObject({
+      kind: kind('edges'),
+      packed: z
+        .string()
+        .regex(/^[\d\s>-]+$/)
+        .meta({
+          title: 'a string',
+          description: 'How the lab stores a large graph, by the places of nodes: `1-2 2>3`.',
+        }),
+    }),
     ...IMPERFECT.map((name) => z.strictObject({ kind: kind(name), seed })),
   ]);
 
@@ -155,10 +178,7 @@ export const topologySchema = forms(fixedSeed)
     description:
       'Who speaks to whom, in sync-graph. The nodes take their places in the order of the file; random graphs have ' +
       'a `seed` of their own. ' +
-      `${Object.entries(TOPOLOGIES)
-        .map(([name, doc]) => `\`${name}\`: ${doc}`)
-        .join('; ')}. ` +
-      'A file has two columns, the ends of each edge; `{file: edges.csv, directed: true}`: one way.',
+      '`run --list topologies` explains each name.',
   });
 
 /** For kinds in which each run may draw its own graph. */

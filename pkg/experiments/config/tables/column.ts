@@ -10,7 +10,13 @@ import {
   type TableError,
 } from './table.ts';
 
-export type Column = { readonly values: readonly unknown[] } | TableError;
+export type Column =
+  | {
+      readonly values: readonly unknown[];
+      /** The other columns, or the titles of a row. One of them may name the nodes. */
+      readonly labels: readonly (readonly string[])[];
+    }
+  | TableError;
 
 /** Selects numbers from a table. A column or row is given by its title or its 1-based position. */
 export interface Selection {
@@ -22,6 +28,11 @@ export interface Selection {
 export function readColumn(file: string, { column, row }: Selection): Column {
   const table = readTable(file);
   if ('message' in table) return table;
+  const [only, second] = table.rows;
+  const isOneLine = second === undefined && only?.cells.every(isNumber) === true;
+  if (isOneLine && column === undefined && (row ?? 1) === 1) {
+    return { values: only.cells.map((cell) => numberIn(cell, table.isDecimalComma)), labels: [] };
+  }
   return row === undefined ? numbersInColumn(table, column) : numbersInRow(table, row);
 }
 
@@ -48,10 +59,11 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   }
   const wrong = rows.slice(first).find((row) => !numberAt(row));
   if (wrong !== undefined) return { message: noNumber(wrong, place) };
-  const last = rows.at(-1);
-  if (place > 0 && TOTAL.test(last?.cells[0] ?? '')) {
+  const summary = rows[rows.findLastIndex((row) => !isSummary(row.cells.slice(0, place))) + 1];
+  if (summary !== undefined) {
+    const label = summary.cells.find((cell) => TOTAL.test(cell));
     return {
-      message: `line ${last?.line} has "${last?.cells[0]}", which is no node: leave it out`,
+      message: `line ${summary.line} has "${label}", which is no node: leave out the rows from there on`,
     };
   }
   const cells = rows.slice(first).map((row) => row.cells[place] ?? '');
@@ -62,7 +74,10 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
         'begins with 0, which may be a title or a number: write {file: ..., column: "0"} for the numbers below it, or column: 1 for all',
     };
   }
-  return { values: cells.map((cell) => numberIn(cell, table.isDecimalComma)) };
+  const labels = data.cells.flatMap((_, other) =>
+    other === place ? [] : [rows.slice(first).map((row) => row.cells[other] ?? '')],
+  );
+  return { values: cells.map((cell) => numberIn(cell, table.isDecimalComma)), labels };
 }
 
 function noNumber({ line, cells }: TableRow, place: number): string {
@@ -73,7 +88,12 @@ function noNumber({ line, cells }: TableRow, place: number): string {
 const UNIT = /^[[(].*[\])]$/;
 
 /** What spreadsheets put below a column. */
-const TOTAL = /^(?:grand )?(?:total|sum|average|mean|median|count|min|max)$/i;
+const TOTAL =
+  /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|average|avg|mean|mittelwert|median|count|min(?:imum)?|max(?:imum)?|range|var(?:iance)?|sd|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?|sem|\d\d%)[.:]?$/i;
+
+function isSummary(labels: readonly string[]): boolean {
+  return labels.some((cell) => TOTAL.test(cell));
+}
 
 /**
  * Titles and units come before the numbers. A row that resembles the first data row is data with a missing
@@ -115,7 +135,7 @@ function findColumn(
   rows: readonly TableRow[],
   column: string | number | undefined,
 ): ColumnPosition | TableError {
-  const width = Math.max(0, ...rows.map(({ cells }) => cells.length));
+  const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   if (typeof column === 'number') {
     if (!Number.isInteger(column) || column < 1 || column > width) {
       return { message: `has ${width} columns, so there is no column ${column}` };
@@ -141,7 +161,7 @@ function findColumn(
       2 * rows.filter(({ cells }) => isNumber(cells[place])).length >= Math.max(1, rows.length - 1),
   );
   const [only = 0] = numeric;
-  if (numeric.length <= 1) return { place: only, below: 0 };
+  if (numeric.length <= 1) return { place: only, below: hasNumberedTitles(rows) ? 1 : 0 };
   const titles = rows.find(({ cells }) => cells.every((cell) => cell !== '' && !isNumber(cell)));
   const names = numeric.map((place) => titles?.cells[place] ?? `${place + 1}`);
   return {
@@ -149,9 +169,20 @@ function findColumn(
   };
 }
 
-/** Whether the titles are numbers, as in `station, 2023, 2024` or `id, 0, 1, 2`: only the first row counts up. */
+/** What the first column of a table is called. */
+const CORNER = /^(?:time(?:stamp)?|date(?:time)?|day|year|id|sensor|station|node|name|index)?$/i;
+
+/**
+ * Whether the titles are numbers, as in `station, 2023, 2024` or `, 70411, 70502`: only the first row counts up, or it
+ * begins like titles and not like the row below.
+ */
 function hasNumberedTitles([head, next]: readonly TableRow[]): boolean {
-  return countsUp(head) && !countsUp(next);
+  const [corner = '', ...titles] = head?.cells ?? [];
+  const isCorner = CORNER.test(corner) && !CORNER.test(next?.cells[0] ?? '') && titles.length > 0;
+  return (
+    (isCorner && titles.every((title) => /^\d+$/.test(title))) ||
+    (countsUp(head) && !countsUp(next))
+  );
 }
 
 function countsUp(row: TableRow | undefined): boolean {
@@ -189,5 +220,10 @@ function numbersInRow({ rows, isDecimalComma }: Table, row: string | number): Co
   }
   const wrong = cells.findIndex((cell) => !isNumber(cell));
   if (wrong >= 0) return { message: noNumber(found, wrong + 1) };
-  return { values: cells.map((cell) => numberIn(cell, isDecimalComma)) };
+  const titles = rows[rows.length - data.length - 1]?.cells.slice(1) ?? [];
+  const summary = titles.at(-1) ?? '';
+  if (TOTAL.test(summary))
+    return { message: `has a column "${summary}", which is no node: leave it out` };
+  const labels = titles.length === cells.length ? [titles] : [];
+  return { values: cells.map((cell) => numberIn(cell, isDecimalComma)), labels };
 }

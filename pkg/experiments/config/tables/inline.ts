@@ -1,14 +1,23 @@
 /** Replaces each reference to a table (of inputs, delays or edges) in the data of an experiment by its content. */
 import type { Column, Selection } from './column.ts';
-import type { Edges } from './edges.ts';
+import {
+  GRAPH_FORMATS,
+  describeGraph,
+  type GraphOptions,
+  type NamedGraph,
+} from '../graphs/named-graph.ts';
 import type { Matrix } from './matrix.ts';
 import { isMapping, setDefault, valueAt, type Path, type Problem } from '../problem.ts';
+import { type GivenNodes, placeGraph, withoutAliases } from '../graphs/placement.ts';
+import type { TableError } from './table.ts';
+import { edgesField } from '../sections/topology.ts';
+import { isArray } from '../../../wire/values/plain.ts';
 
 /** Reads the tables that an experiment names. */
 export interface Tables {
   readonly column: (file: string, selection: Selection) => Column;
   readonly matrix: (file: string) => Matrix;
-  readonly edges: (file: string, directed: boolean) => Edges;
+  readonly graph: (file: string, options: GraphOptions) => NamedGraph | TableError;
 }
 
 /** Treats the numbers of a table like those that stand at this path of the file. */
@@ -26,8 +35,19 @@ const REGIONS: Path = ['network', 'delayMs', 'regions'];
 /** The sections that have a `topology`. */
 const GRAPH_SECTIONS = ['agreement', 'protocol', 'gossip', 'averaging'];
 
-/** `edges.csv`, but not `ring`. */
-const FILE_NAME = /\.\w+$/;
+/** `edges.csv` or `data/karate`, but not `ring`. */
+const FILE_NAME = /[./\\]/;
+
+const GRAPHS = GRAPH_SECTIONS.map((section): Path => [section, 'topology']);
+
+/** Whether this value of a field refers to a file. */
+export function isFileReference(path: Path, value: unknown): boolean {
+  const isField = [INPUTS, REGIONS, ...GRAPHS].some((field) => field.join() === path.join());
+  return (
+    isField &&
+    (typeof value === 'string' ? FILE_NAME.test(value) : valueAt(value, ['file']) !== undefined)
+  );
+}
 
 /**
  * Changes `data` in place. A malformed reference stays, and the validation reports it.
@@ -38,14 +58,22 @@ export function inlineTables(
   tables: Tables,
   normalize: Normalize,
 ): readonly Problem[] {
+  const inputs = inlineInputs(data, tables, normalize);
+  const labels = inputs !== undefined && 'labels' in inputs ? inputs.labels : [];
   return [
-    inlineInputs(data, tables, normalize),
+    inputs !== undefined && 'message' in inputs ? inputs : undefined,
     inlineDelays(data, tables, normalize),
-    ...GRAPH_SECTIONS.map((section) => inlineEdges(data, [section, 'topology'], tables)),
+    ...GRAPHS.map((path) => inlineGraph(data, path, tables, labels)),
   ].filter((problem) => problem !== undefined);
 }
 
-function inlineInputs(data: unknown, tables: Tables, normalize: Normalize): Problem | undefined {
+type Labels = GivenNodes['labels'];
+
+function inlineInputs(
+  data: unknown,
+  tables: Tables,
+  normalize: Normalize,
+): Problem | { readonly labels: Labels } | undefined {
   const { file, column, row } = referenceAt(data, INPUTS, ['column', 'row']);
   if (file === undefined || !isSelector(column) || !isSelector(row)) return undefined;
   const read =
@@ -54,7 +82,7 @@ function inlineInputs(data: unknown, tables: Tables, normalize: Normalize): Prob
       : tables.column(file, { column, row });
   if ('message' in read) return { path: INPUTS, value: file, message: read.message };
   replaceAt(data, INPUTS, normalize(read.values, INPUTS));
-  return undefined;
+  return { labels: read.labels };
 }
 
 function inlineDelays(data: unknown, tables: Tables, normalize: Normalize): Problem | undefined {
@@ -66,19 +94,62 @@ function inlineDelays(data: unknown, tables: Tables, normalize: Normalize): Prob
   return undefined;
 }
 
-/** Also sets the default of `nodes.count` to the number of nodes that the edges need. */
-function inlineEdges(data: unknown, path: Path, tables: Tables): Problem | undefined {
-  const { file, directed = false } = referenceAt(data, path, ['directed']);
-  if (file === undefined || typeof directed !== 'boolean') return undefined;
-  if (valueAt(data, path) === file && !FILE_NAME.test(file)) return undefined;
-  const read = tables.edges(file, directed);
-  if (!Array.isArray(valueAt(data, INPUTS))) {
-    // Without the edges any count will do: it only keeps the validation from reporting a second problem.
-    setDefault(data, 'nodes', 'count', 'message' in read ? 1 : read.nodes);
-  }
-  if ('message' in read) return { path, value: file, message: read.message };
-  replaceAt(data, path, read.edges);
+/** Also gives the experiment the nodes of the graph, and a note on what was read. */
+function inlineGraph(
+  data: unknown,
+  path: Path,
+  tables: Tables,
+  labels: Labels,
+): Problem | undefined {
+  const { file, directed, format: wanted } = referenceAt(data, path, ['directed', 'format']);
+  if (file === undefined || !isMapping(data) || !isFileReference(path, valueAt(data, path)))
+    return undefined;
+  const format = GRAPH_FORMATS.find((name) => name === wanted);
+  const isValid = format === wanted && (directed === undefined || typeof directed === 'boolean');
+  const graph = isValid
+    ? tables.graph(file, { directed, format })
+    : {
+        message: `takes directed: true or false, and as format one of ${GRAPH_FORMATS.join(', ')}`,
+      };
+  const refuse = ({ message }: TableError): Problem => {
+    // Without the graph any count will do: it only keeps the validation from reporting a second problem.
+    if (!Array.isArray(valueAt(data, INPUTS))) setDefault(data, 'nodes', 'count', 1);
+    return { path, value: file, message };
+  };
+  if ('message' in graph) return refuse(graph);
+  const isCounted = valueAt(data, ['trace', 'level']) === 'sums';
+  const placement = placeGraph(graph, { section: data['nodes'], labels, isCounted });
+  if ('message' in placement) return refuse(placement);
+  const { ids, places, aliases, remarks } = placement;
+  for (const section of ['faults', 'network', 'gossip', 'protocol'])
+    if (section in data && aliases.size > 0) data[section] = withoutAliases(data[section], aliases);
+  nameNodes(data, ids);
+  const edges = graph.edges.map(({ from, to, both }) => ({
+    from: places[from] ?? 0,
+    to: places[to] ?? 0,
+    both,
+  }));
+  replaceAt(data, path, edgesField(edges, ids));
+  const note = [
+    `${file.split(/[/\\]/).at(-1)}: ${describeGraph(graph)}`,
+    ...graph.remarks,
+    ...remarks,
+  ].join('; ');
+  const earlier = valueAt(data, ['fromFiles', 'notes']);
+  data['fromFiles'] = { notes: [...new Set([...(isArray(earlier) ? earlier : []), note])] };
   return undefined;
+}
+
+function nameNodes(data: Record<string, unknown>, ids: readonly string[]): void {
+  const { nodes } = data;
+  const areUsual = ids.every((id, i) => id === `n${i + 1}`);
+  if (isArray(nodes)) {
+    if (!areUsual)
+      data['nodes'] = nodes.map((node, i) => (isMapping(node) ? { ...node, id: ids[i] } : node));
+    return;
+  }
+  setDefault(data, 'nodes', 'count', ids.length);
+  if (!areUsual) setDefault(data, 'nodes', 'ids', ids);
 }
 
 /** Reads `data.csv` or `{file: data.csv, ...}`; empty for anything else, or if there are unknown options. */

@@ -36,9 +36,16 @@ export function readTable(file: string): Table | TableError {
   const text = readTableText(file);
   if (typeof text !== 'string') return text;
   if (/^\s*[[{]/.test(text)) return jsonTable(text);
-  const delimiter = delimiterOf(text.split('\n').filter((line) => line.trim() !== ''));
-  const rows = delimiter === ' ' ? spacedRows(text) : separatedRows(text, delimiter);
+  const lines = withoutComments(text.split('\n'));
+  const delimiter = delimiterOf(lines.filter((line) => line.trim() !== ''));
+  const rows =
+    delimiter === ' ' ? spacedRows(lines.join('\n')) : separatedRows(lines.join('\n'), delimiter);
   if ('message' in rows) return rows;
+  const signs = new Set(
+    rows.flatMap(({ cells }) => cells.flatMap((cell) => currencyOf(cell.trim()) ?? [])),
+  );
+  if (signs.size > 1)
+    return { message: `has amounts in ${[...signs].join(' and ')}; convert them to one currency` };
   const filled = rows
     .map(({ line, cells }) => ({ line, cells: cells.map(cleanCell) }))
     .filter(({ cells }) => cells.some((cell) => cell !== ''));
@@ -61,9 +68,35 @@ export function readTableText(file: string): string | TableError {
   }
 }
 
+/** Empties the lines that are commented out. A comment without numbers above the data stays, as it may hold titles. */
+function withoutComments(lines: readonly string[]): readonly string[] {
+  const first = lines.findIndex((line) => !COMMENTED.test(line) && hasNumber(line));
+  // In `#1,21` the sign is a part of the name.
+  if (first < 0) return lines;
+  return lines.map((line, i) =>
+    COMMENTED.test(line) && (i > first || hasNumber(line)) ? '' : line,
+  );
+}
+
+/** Spreadsheets write errors such as `#N/A` and `#DIV/0!`. */
+const COMMENTED = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?])|%|\/\/)/;
+
+function hasNumber(line: string): boolean {
+  return line.split(/[\s,;"#%]+/).some((word) => isNumber(word.replace(/\p{Sc}/u, '')));
+}
+
+/** The sign of the currency, if the cell is an amount such as `$1,200.50` or `3,50 €`. */
+function currencyOf(cell: string): string | undefined {
+  const sign = /\p{Sc}/u.exec(cell)?.[0];
+  return sign !== undefined && isNumber(withAsciiMinus(cell.replace(sign, '').trim()))
+    ? sign
+    : undefined;
+}
+
 /** Trims a cell and removes a comment sign before it, because a comment may hold the titles. */
 function cleanCell(cell: string, place: number): string {
-  return withAsciiMinus(place === 0 ? cell.replace(COMMENT, '').trim() : cell.trim());
+  const bare = place === 0 ? cell.replace(COMMENT, '').trim() : cell.trim();
+  return withAsciiMinus(bare.replace(currencyOf(bare) ?? '', '').trim());
 }
 
 /** A list of numbers in JSON is a table with one column. */

@@ -107,19 +107,19 @@ export function checkNames(code: string): readonly string[] {
 
 /**
  * Describes the first invariant that these states violate; undefined if all invariants hold.
- * It has no time limit: one for each state would make an exploration three times as slow.
+ * @param isLimited Gives each invariant a time limit, which makes an exploration three times as slow.
  */
 export function brokenInvariant(
   code: string,
   nodes: readonly { readonly id: NodeId; readonly state: Json }[],
   plan: ProtocolPlan,
+  isLimited: boolean,
 ): string | undefined {
   const realm = Realm.of(code);
   for (const [name, holds] of userFunctionsOf(code).invariants) {
     try {
-      const found = realm.run(CHECK_CONTEXT, () =>
-        holds({ at: 0, inputs: honestInputs(plan), nodes }),
-      );
+      const ask = (): unknown => holds({ at: 0, inputs: honestInputs(plan), nodes });
+      const found = realm.run(CHECK_CONTEXT, isLimited ? () => runWithTimeLimit(ask) : ask);
       const [text] = violationsIn(found, bareFalseText(name));
       if (text !== undefined) return `${name}: ${text}`;
     } catch (error) {
@@ -169,7 +169,7 @@ function checkRun(
   const ask = (stopped: readonly NodeId[]): unknown => {
     // The check gets a copy, as it may sort or change its argument.
     const run = structuredClone(runOf(history, stopped));
-    return realm.run(CHECK_CONTEXT, () => runWithTimeLimit(() => check(run)));
+    return runWithTimeLimit(() => realm.run(CHECK_CONTEXT, () => check(run)));
   };
   try {
     const found = ask([]);

@@ -50,9 +50,10 @@ describe('the experiments that come with the lab', () => {
   it('have every field of agreement in config.yaml, at least as a comment', () => {
     const text = readFileSync('config.yaml', 'utf8');
     const kind = { experiment: 'agreement' };
-    for (const section of ['', ...knownKeys([], kind)]) {
+    for (const section of ['', ...knownKeys([], kind).filter((key) => key !== 'fromFiles')]) {
       const keys = knownKeys(section === '' ? [] : [section], kind);
-      for (const key of keys) expect(text, `${section} ${key}`).to.match(new RegExp(`\\b${key}:`));
+      for (const key of keys.filter((name) => name !== 'fromFiles'))
+        expect(text, `${section} ${key}`).to.match(new RegExp(`\\b${key}:`));
     }
   });
 

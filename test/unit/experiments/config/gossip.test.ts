@@ -51,13 +51,13 @@ const REFUSED: readonly { name: string; text: string; want: readonly Issue[] }[]
   },
   {
     name: 'probes that overlap',
-    text: gossip('membership: {probeMs: 200, timeoutMs: 100}'),
-    want: [['3: membership.probeMs = 200', 'timeoutMs', 100]],
+    text: gossip('membership: {probeMs: 199, timeoutMs: 100}'),
+    want: [['3: membership.probeMs = 199', 'timeoutMs', 100]],
   },
   {
     name: 'a time-out that does not fit the usual period',
-    text: gossip('membership: {timeoutMs: 125}'),
-    want: [['3: membership.timeoutMs = 125', 'probeMs', 250]],
+    text: gossip('membership: {timeoutMs: 126}'),
+    want: [['3: membership.timeoutMs = 126', 'probeMs', 250]],
   },
   {
     name: 'rounds and decisions as triggers, and f',

@@ -154,7 +154,7 @@ describe('the kind of an experiment', () => {
   it('does not part the sections of the documentation, which stand in the order of the file', () => {
     const sections = [...configMarkdown().matchAll(/^## `(\w+)`$/gm)].map(([, name]) => name);
     expect(sections.join(' ')).to.equal(
-      'nodes agreement gossip membership averaging broadcast vectors clocks protocol network trace faults master security sweep',
+      'nodes agreement gossip membership averaging broadcast vectors clocks protocol network trace faults master security fromFiles sweep',
     );
   });
 });

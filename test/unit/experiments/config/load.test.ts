@@ -1,5 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { gzipSync } from 'node:zlib';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
@@ -102,7 +103,7 @@ describe('loadConfig', () => {
       expectUnreadable(folder);
       expectUnreadable(written('a.yaml', ''), 'experiment', 'nodes');
       expectUnreadable(written('b.yaml', Uint8Array.of(0x61, 0xff)), 'UTF-8');
-      expectUnreadable(written('c.yaml', '#'.repeat(2 ** 22 + 1)), 2 ** 22);
+      expectUnreadable(written('c.yaml', gzipSync(Buffer.alloc(2 ** 27 + 1))), 128);
       expectUnreadable(join(folder, 'a.yaml', 'b'), 'ENOTDIR');
     });
   });

@@ -71,7 +71,7 @@ describe('a table with the inputs of nodes', () => {
 
   for (const [what, text, select, values] of READ) {
     it(`may have ${what}`, () => {
-      expect(readColumn(file(text), select)).to.deep.equal({ values });
+      expect(readColumn(file(text), select)).to.deep.include({ values });
     });
   }
 

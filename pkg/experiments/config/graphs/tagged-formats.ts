@@ -1,0 +1,98 @@
+/** Reads the formats whose lines begin with a banner or a tag: Matrix Market, Pajek and DIMACS. */
+import {
+  GraphBuilder,
+  GraphFileError,
+  isWholeNumber,
+  type GraphOptions,
+  type NamedGraph,
+} from './named-graph.ts';
+import { refuseRows, rowsOf } from './rows.ts';
+import type { TableRow } from '../tables/table.ts';
+
+export function readMatrixMarket(text: string, { directed = false }: GraphOptions): NamedGraph {
+  const [banner = ''] = text.trimStart().toLowerCase().split('\n', 1);
+  if (banner.includes('array')) {
+    throw new GraphFileError(
+      'is a dense matrix of Matrix Market; save it in the form "coordinate"',
+    );
+  }
+  const { rows, comments } = rowsOf(text);
+  // People comment the size out, so that other programs take the file for a list of edges.
+  const hidden = comments.findLast(
+    ({ cells }) => isSquareSize(cells) && Number(cells[2]) === rows.length,
+  );
+  const [size, entries] = hidden === undefined ? [rows[0], rows.slice(1)] : [hidden, rows];
+  if (size === undefined || !isSquareSize(size.cells)) {
+    throw new GraphFileError(
+      `line ${size?.line ?? 2} should have the size of a square matrix, such as "34 34 78"`,
+    );
+  }
+  const [n = 0, , announced] = size.cells.map(Number);
+  if (entries.length !== announced) {
+    throw new GraphFileError(
+      `line ${size.line} announces ${announced} entries, but the file has ${entries.length}`,
+    );
+  }
+  demandNumbers(entries, 0, n);
+  const graph = new GraphBuilder();
+  graph.numberedNodes(1, n);
+  // A symmetric matrix stores one triangle, which stands for both directions.
+  const isGeneral = !/symmetric|hermitian/.test(banner);
+  for (const {
+    cells: [from = '', to = '', ...value],
+  } of entries)
+    if (value.length === 0 || value.some((part) => Number(part) !== 0))
+      graph.edge(from, to, directed && isGeneral);
+  return graph.finish();
+}
+
+function isSquareSize(cells: readonly string[]): boolean {
+  return cells.length === 3 && cells.every(isWholeNumber) && cells[0] === cells[1];
+}
+
+/** Refuses rows whose two cells from `place` on are not among the nodes 1 to n. */
+function demandNumbers(rows: readonly TableRow[], place: number, n: number): void {
+  const isNode = (cell = ''): boolean => /^[1-9]\d*$/.test(cell) && Number(cell) <= n;
+  refuseRows(
+    rows.filter(({ cells }) => !isNode(cells[place]) || !isNode(cells[place + 1])),
+    ({ cells }) => `has "${cells.join(' ')}"`,
+    `an edge has two ends from 1 to ${n}`,
+  );
+}
+
+export function readPajek(text: string, { directed }: GraphOptions): NamedGraph {
+  const graph = new GraphBuilder();
+  const labels = new Map<string, string>();
+  let [section, n] = ['', 0];
+  for (const { line, cells } of rowsOf(text.replaceAll('\t', ' ')).rows) {
+    const [first = '', ...rest] = cells;
+    if (first.startsWith('*')) {
+      section = first.toLowerCase();
+      if (section === '*matrix')
+        throw new GraphFileError(`line ${line}: save this Pajek file with *Edges or *Arcs`);
+      if (section === '*vertices') graph.numberedNodes(1, (n = Number(rest[0])));
+    } else if (section === '*vertices') {
+      labels.set(first, rest[0] ?? '');
+    } else if (/^\*(?:edges|arcs)/.test(section)) {
+      for (const to of section.endsWith('list') ? rest : [rest[0] ?? '']) {
+        demandNumbers([{ line, cells: [first, to] }], 0, n);
+        graph.edge(first, to, directed ?? section.startsWith('*arcs'));
+      }
+    }
+  }
+  return graph.finish(labels);
+}
+
+export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph {
+  const { rows } = rowsOf(text.replaceAll(/^c\b.*/gm, ''));
+  const n = Number(rows.find(({ cells }) => cells[0] === 'p')?.cells[2]);
+  const edges = rows.filter(({ cells: [tag] }) => tag === 'e' || tag === 'a');
+  demandNumbers(edges, 1, n);
+  const graph = new GraphBuilder();
+  graph.numberedNodes(1, n);
+  for (const {
+    cells: [tag, from = '', to = ''],
+  } of edges)
+    graph.edge(from, to, directed ?? tag === 'a');
+  return graph.finish();
+}
