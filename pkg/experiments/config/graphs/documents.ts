@@ -15,10 +15,10 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
     isArray(data) &&
     data.length > 2 &&
     data.every(
-      (row) =>
+      (row, i) =>
         isArray(row) &&
         row.length === data.length &&
-        row.every((entry) => entry === 0 || entry === 1),
+        (row[i] === 0 || row.every((entry) => entry === 0 || entry === 1)),
     );
   if (isSquare)
     return graphOfMatrix(
@@ -26,12 +26,13 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
       options,
     );
   const top = isRecord(data) ? data : { edges: data };
-  const { nodes = [], links, edges = links } = top;
-  const directed = options.directed ?? top['directed'] === true;
+  const { vertices = [], nodes = vertices, links, edges = links } = top;
+  const directed =
+    options.directed ?? (top['directed'] === true || Object(top['options']).type === 'directed');
   const graph = new GraphBuilder();
   if (!isArray(edges) || !isArray(nodes)) {
     for (const [from, neighbours] of Object.entries(top)) {
-      if (!isArray(neighbours))
+      if (!isArray(neighbours) || from === 'nodes' || from === 'vertices')
         throw new GraphFileError(
           'has JSON that is no graph; expected {"nodes": [...], "links": [...]} or a list of pairs',
         );
@@ -195,24 +196,35 @@ export function readDot(text: string, options: GraphOptions): NamedGraph {
   const tree = parse('DOT', () => parseDot(text, { maxInputSize: 0, maxASTNodes: 0 }));
   const top = tree.children.find((child) => child.type === 'Graph');
   const graph = new GraphBuilder();
-  const visit = (statements: readonly dot.ClusterStatementASTNode[]): void => {
+  const visit = (statements: readonly dot.ClusterStatementASTNode[], inherited: string): void => {
+    let usual = inherited;
     for (const statement of statements) {
-      if (statement.type === 'Subgraph') visit(statement.children);
+      if (statement.type === 'Subgraph') visit(statement.children, usual);
       if (statement.type === 'Node') graph.node(statement.id.value);
+      if (statement.type === 'AttributeList' && statement.kind === 'Edge')
+        usual = directionIn(statement.children) ?? usual;
       if (statement.type !== 'Edge') continue;
-      const way = statement.children.find(
-        (child) => child.type === 'Attribute' && child.key.value === 'dir',
-      );
-      const isTwoWay = way?.type === 'Attribute' && ['both', 'none'].includes(way.value.value);
+      const direction =
+        top?.directed === true ? (directionIn(statement.children) ?? usual) : 'none';
       const groups = statement.targets.map((target) =>
         (target.type === 'NodeRef' ? [target] : target.children).map(({ id }) => id.value),
       );
+      if (groups.flat().includes('subgraph'))
+        throw new GraphFileError('has an edge to a subgraph; list its nodes instead: a -- {x y}');
+      if (direction === 'back') groups.reverse();
+      const isDirected = options.directed ?? ['forward', 'back'].includes(direction);
       for (const [i, group] of groups.entries())
         for (const from of group)
-          for (const to of groups[i + 1] ?? [])
-            graph.edge(from, to, options.directed ?? (top?.directed === true && !isTwoWay));
+          for (const to of groups[i + 1] ?? []) graph.edge(from, to, isDirected);
     }
   };
-  visit(top?.children ?? []);
+  visit(top?.children ?? [], 'forward');
   return graph.finish();
+}
+
+function directionIn(
+  attributes: readonly (dot.AttributeASTNode | dot.CommentASTNode)[],
+): string | undefined {
+  const found = attributes.find((child) => child.type === 'Attribute' && child.key.value === 'dir');
+  return found?.type === 'Attribute' ? found.value.value : undefined;
 }

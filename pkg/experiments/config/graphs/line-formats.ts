@@ -16,15 +16,31 @@ import { refuseRows, rowsOf, type Rows } from './rows.ts';
 import { NODES_MAX } from '../sections/nodes.ts';
 
 const SOURCE =
-  /^(?:(?:source|src|from|start|origin|sender|tail|parent)(?:[ _.-]?(?:node|vertex))?(?:[ _.-]?(?:id|name))?|:start_id)$/i;
+  /^(?:(?:source|src|from|start|origin|sender|tail|parent)(?:[ _.-]\w+|node|vertex)?(?:[ _.-]?(?:id|name))?|:start_id|(?:node|vertex)[ _]?[1a])$/i;
 const TARGET =
-  /^(?:(?:target|dst|dest|destination|to|end|receiver|recipient|head|child)(?:[ _.-]?(?:node|vertex))?(?:[ _.-]?(?:id|name))?|:end_id)$/i;
+  /^(?:(?:target|dst|dest|destination|to|end|receiver|recipient|head|child)(?:[ _.-]\w+|node|vertex)?(?:[ _.-]?(?:id|name))?|:end_id|(?:node|vertex)[ _]?[2b])$/i;
+/** Titles of the ends that may also be names of nodes. */
+const LETTERS = [
+  ['u', 'v'],
+  ['i', 'j'],
+] as const;
 /** How many lines a heading may have. */
 const HEADING_LINES = 5;
 
 export function readLines(text: string, options: GraphOptions): NamedGraph {
   const file = rowsOf(text);
   const { format, directed = false } = options;
+  const divider = file.comments.find(({ text: rest }) => rest === '');
+  const declared = file.rows.filter(({ line }) => line < (divider?.line ?? 0));
+  if (
+    format === undefined &&
+    declared.length > 1 &&
+    declared.every(({ cells }) => isWholeNumber(cells[0] ?? '') && !isNumber(cells[1]))
+  ) {
+    throw new GraphFileError(
+      'is in the Trivial Graph Format, which the lab does not read; keep only the edges below "#"',
+    );
+  }
   const graph = new GraphBuilder();
   const titles = format === undefined || format === 'titled-edges' ? findTitles(file) : undefined;
   const matrix =
@@ -53,6 +69,13 @@ export function readLines(text: string, options: GraphOptions): NamedGraph {
     rows.filter(({ cells: [from = '', to = ''] }) => from === '' || to === ''),
     ({ cells: [from = '', to = ''] }) => `has ${cellText(from + to)} alone`,
     'an edge has two ends',
+  );
+  refuseRows(
+    rows.filter(({ cells }) =>
+      cells.slice(0, 2).some((cell) => /^[[{]|[\]}]$|^\d+(?:, ?\d+)+$/.test(cell)),
+    ),
+    ({ cells }) => `has "${cells.join(' ').slice(0, 40)}"`,
+    'write one edge in each line, or neighbours as in "a: b, c"',
   );
   const says = (pattern: RegExp): boolean =>
     file.comments.some((comment) => pattern.test(comment.text));
@@ -90,9 +113,16 @@ function findTitles({ rows, comments }: Rows): { readonly rows: readonly TableRo
     ...rows.slice(0, HEADING_LINES),
     ...(comment === undefined ? [] : [comment]),
   ]) {
-    const [from = -1, to = -1] = [SOURCE, TARGET].map((pattern) =>
-      titles.cells.findIndex((cell) => pattern.test(cell)),
-    );
+    const letters = LETTERS.find((pair) => pair.every((letter) => titles.cells.includes(letter)));
+    const [from = -1, to = -1] =
+      letters?.map((letter) => titles.cells.indexOf(letter)) ??
+      [SOURCE, TARGET].map((pattern) => titles.cells.findIndex((cell) => pattern.test(cell)));
+    // Below the first line, only words that no node is called are titles.
+    if (
+      titles.line > (first?.line ?? 0) &&
+      (letters !== undefined || /\d|[ _][ab]$/i.test(titles.cells[from] ?? ''))
+    )
+      continue;
     if (from < 0 || to < 0) continue;
     const below = rows.filter(({ line }) => line > titles.line);
     // R gives its column of row names no title.
@@ -110,7 +140,10 @@ function findTitles({ rows, comments }: Rows): { readonly rows: readonly TableRo
       SOURCE.test(a) && TARGET.test(b);
     const edges = ends.filter((row) => !isTitle(row));
     const words = new Set([titles.cells[from], titles.cells[to]]);
-    if (!edges.some(({ cells }) => cells.some((cell) => words.has(cell)))) return { rows: edges };
+    const isNode = (cell: string): boolean =>
+      words.has(cell) ||
+      (/^(?:node|vertex)/i.test(cell) && SOURCE.test(`${cell.replace(/\d+$/, '')}1`));
+    if (!edges.some(({ cells }) => cells.some(isNode))) return { rows: edges };
   }
   return undefined;
 }
@@ -134,6 +167,18 @@ function withoutHead(
     return rest;
   }
   if (format === 'titled-edges' || isNumbered || areTitles(first, rest, isSpaced)) {
+    if (first.cells.length > 2) {
+      const shares = (a: number, b: number): boolean => {
+        const values = new Set(rest.map(({ cells }) => cells[a]));
+        return rest.some(({ cells }) => cells[b] !== undefined && values.has(cells[b]));
+      };
+      if (format === undefined && !shares(0, 1) && shares(1, 2)) {
+        throw new GraphFileError(
+          `has the columns ${first.cells.join(', ')}; call the two ends of an edge "source" and "target"`,
+        );
+      }
+      graph.remark(`the ends are the columns ${first.cells.slice(0, 2).join(' and ')}`);
+    }
     // The titles tell that further columns are no neighbours.
     return rest.map(({ line, cells }) => ({ line, cells: cells.slice(0, 2) }));
   }
@@ -261,20 +306,30 @@ function asMatrix(rows: readonly TableRow[]): Matrix | undefined {
       return titled;
   }
   const all = [head, ...below];
-  const areNames = head.every((cell, i) => !isNumber(cell) || cell === `${i}`);
-  return (
-    squareOf(all, undefined, false) ??
-    (areNames && head.length === below.length && head.length > 2
-      ? squareOf(below, head, false)
-      : undefined) ??
-    (isNumber(head[0]) || all.length < 3
+  const withoutLabels = (some: typeof all): typeof all => some.map((cells) => cells.slice(1));
+  const areNames = head.length === below.length && new Set(head).size === head.length;
+  // With other titles than these, or below a line with its size, a matrix must have an empty diagonal.
+  const others = [
+    head.length === 1 || areNames ? squareOf(below, areNames ? head : undefined, false) : undefined,
+    isNumber(head[0]) ? undefined : squareOf(withoutLabels(below), labels, false),
+    isNumber(head[0])
       ? undefined
       : squareOf(
-          all.map((cells) => cells.slice(1)),
+          withoutLabels(all),
           all.map(([label = '']) => label),
           false,
-        ))
+        ),
+  ];
+  return (
+    squareOf(all, undefined, false) ??
+    others.find(
+      (matrix) => matrix !== undefined && matrix.entries.length > 2 && hasEmptyDiagonal(matrix),
+    )
   );
+}
+
+function hasEmptyDiagonal({ entries }: Pick<Matrix, 'entries'>): boolean {
+  return entries.every((row, i) => row[i] === 0);
 }
 
 function squareOf(
@@ -302,8 +357,10 @@ function isMeantAsMatrix({ titles, entries }: Matrix): boolean {
     entries.every((row) => row.every((entry) => entry === 0 || entry === 1))
   )
     return true;
-  if (entries.length > 2 && entries.every((row, i) => row[i] === 0)) return true;
-  if (entries.length <= 3) return false;
+  const isHollow = entries.length > 2 && hasEmptyDiagonal({ entries });
+  const isSymmetric = entries.every((row, i) => row.every((entry, j) => entry === entries[j]?.[i]));
+  if (isHollow && (isSymmetric || entries.length > 3)) return true;
+  if (entries.length <= 3 && !isHollow) return false;
   throw ask(
     'is a square of numbers that may be a matrix, or a list of edges with further columns',
     [

@@ -106,9 +106,13 @@ function withOwnIds(
 /** The number k becomes nk, or the next id if numbers begin at 0. Other names lose what an id cannot contain. */
 function idsOf({ names, hasNumbers }: NamedGraph): readonly string[] {
   if (hasNumbers) return names.map((name) => `n${Number(name) + (names[0] === '0' ? 1 : 0)}`);
-  const taken = new Set<string>([MASTER, ...names.filter((name) => isNodeId(name))]);
+  const taken = new Set<string>([
+    MASTER,
+    ...Object.getOwnPropertyNames(Object.prototype),
+    ...names.filter((name) => isNodeId(name)),
+  ]);
   return names.map((name, place) => {
-    if (isNodeId(name) && name !== MASTER) return name;
+    if (isNodeId(name) && name !== MASTER && !(name in Object.prototype)) return name;
     const plain = name
       .normalize('NFD')
       .replaceAll(/\p{M}/gu, '')
@@ -132,29 +136,55 @@ function findPlaces(
   lists: readonly (readonly string[])[],
 ): readonly number[] | TableError | undefined {
   let lacking: TableError | undefined;
-  for (const list of lists) {
+  const found: (readonly number[])[] = [];
+  // A column that only counts the rows says no more than their order.
+  for (const list of lists.filter(
+    (labels) => !(hasNumbers && lists.length > 1 && countsRows(labels)),
+  )) {
     const exact = new Map(list.map((label, place) => [label, place]));
-    const loose = new Map(list.map((label, place) => [label.toLowerCase(), place]));
+    const loose = new Map(list.map((label, place) => [looseName(label), place]));
     const places = names.map(
-      (name, i) =>
-        exact.get(name) ?? exact.get(own[i] ?? '') ?? loose.get(name.toLowerCase()) ?? -1,
+      (name, i) => exact.get(name) ?? exact.get(own[i] ?? '') ?? loose.get(looseName(name)) ?? -1,
     );
     const missing = names.filter((_, i) => places[i] === -1);
-    if (
-      missing.length === 0 &&
-      exact.size === list.length &&
-      new Set(places).size === places.length
-    )
-      return places;
-    if (hasNumbers || missing.length === names.length) continue;
-    lacking ??= {
-      message:
+    const isDistinct = exact.size === list.length;
+    if (missing.length === 0 && isDistinct && new Set(places).size === places.length)
+      found.push(places);
+    // Some numbers of a table are among those of the nodes by chance.
+    else if (
+      hasNumbers
+        ? isDistinct &&
+          !countsRows(list) &&
+          2 * missing.length < names.length &&
+          list.every((label) => /^\d+(?:\.0+)?$/.test(label))
+        : missing.length < names.length
+    ) {
+      const what =
         missing.length === 0
-          ? 'has nodes that the nodes or inputs of the experiment name twice'
-          : `has ${abbreviate(missing)}, which the nodes or inputs of the experiment lack`,
+          ? 'nodes that the experiment names twice'
+          : `${abbreviate(missing)}, which the nodes or inputs of the experiment lack`;
+      lacking ??= { message: `has ${what}` };
+    }
+  }
+  if (found.some((places) => places.join() !== found[0]?.join())) {
+    return {
+      message:
+        'has nodes that two columns of the inputs name in different orders; leave one of them out',
     };
   }
-  return lacking;
+  return found[0] ?? lacking;
+}
+
+function looseName(name: string): string {
+  return name
+    .normalize()
+    .toLowerCase()
+    .replace(/^(\d+)\.0+$/, '$1');
+}
+
+function countsRows(labels: readonly string[]): boolean {
+  const first = Number(labels[0]);
+  return first <= 1 && labels.every((label, i) => label === `${first + i}`);
 }
 
 function abbreviate(names: readonly string[]): string {

@@ -12,10 +12,16 @@ const SIGNATURES: readonly (readonly [RegExp, Reader])[] = [
   [/^%+ ?MatrixMarket/i, readMatrixMarket],
   [/^</, readXmlGraph],
   [/^(?:\{|\[\s*[[{\]])/, readJsonGraph],
-  [/(?:^|\n)[ \t]*(?:strict\s+)?(?:di)?graph\b[^{[\n]*\s*\{/i, readDot],
+  // A list of pairs, as Python prints it.
+  [
+    /^\[\(/,
+    (text, options) =>
+      readJsonGraph(text.replaceAll('(', '[').replaceAll(')', ']').replaceAll("'", '"'), options),
+  ],
+  [/(?:^|\n|\*\/)[ \t]*(?:strict\s+)?(?:di)?graph\b[^{[\n]*\s*\{/i, readDot],
   [/(?:^|\s)graph\s*\[/, readGml],
   [/^\*vertices\b/im, readPajek],
-  [/^p [a-z]+ +\d+ +\d+ *$/m, readDimacs],
+  [/^p[ \t]+[a-z]+[ \t]+\d+[ \t]+\d+[ \t]*$/m, readDimacs],
 ];
 
 const BEGINNING_CHARS = 16_384;

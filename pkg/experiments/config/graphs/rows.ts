@@ -67,12 +67,13 @@ function cellsOf(line: string, divider: string | RegExp | undefined): readonly s
         return MARK;
       })
     : line;
-  // `a: b, c` lists the neighbours of a.
-  const bare = masked
-    .replace(AFTER_CELLS, '')
-    .replace(/^([^\s,;]+):(?=\s|$)/, typeof divider === 'string' ? `$1${divider}` : '$1');
-  const parts =
-    divider === undefined ? bare.split(ARROW).join(' ').trim().split(/\s+/) : bare.split(divider);
+  const bare = masked.replace(AFTER_CELLS, '');
+  // `a: b, c` and `a: [b, c]` list the neighbours of a.
+  const parts = /^[^\s,;]+:(?:\s|$)/.test(bare)
+    ? bare.replace(/:(?=\s|$)/, ' ').split(/[\s,;[\]]+/)
+    : divider === undefined
+      ? bare.split(ARROW).join(' ').trim().split(/\s+/)
+      : bare.split(divider);
   const cells = parts.map((part) => {
     const cell = (
       enclosed.length === 0 ? part : part.replaceAll(MARK, () => enclosed.shift() ?? '')

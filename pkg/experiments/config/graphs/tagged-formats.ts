@@ -70,6 +70,8 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
       section = first.toLowerCase();
       if (section === '*matrix')
         throw new GraphFileError(`line ${line}: save this Pajek file with *Edges or *Arcs`);
+      if (section === '*vertices' && !isWholeNumber(rest[0] ?? ''))
+        throw new GraphFileError(`line ${line} lacks the number of nodes`);
       if (section === '*vertices') graph.numberedNodes(1, (n = Number(rest[0])));
     } else if (section === '*vertices') {
       labels.set(first, rest[0] ?? '');
@@ -85,8 +87,16 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
 
 export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph {
   const { rows } = rowsOf(text.replaceAll(/^c\b.*/gm, ''));
-  const n = Number(rows.find(({ cells }) => cells[0] === 'p')?.cells[2]);
+  const [n = 0, announced = 0] =
+    rows
+      .find(({ cells }) => cells[0] === 'p')
+      ?.cells.slice(2)
+      .map(Number) ?? [];
   const edges = rows.filter(({ cells: [tag] }) => tag === 'e' || tag === 'a');
+  // Some files count both directions of an edge.
+  if (edges.length < announced && 2 * edges.length !== announced) {
+    throw new GraphFileError(`announces ${announced} edges, but has ${edges.length}`);
+  }
   demandNumbers(edges, 1, n);
   const graph = new GraphBuilder();
   graph.numberedNodes(1, n);

@@ -59,11 +59,11 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   }
   const wrong = rows.slice(first).find((row) => !numberAt(row));
   if (wrong !== undefined) return { message: noNumber(wrong, place) };
-  const summary = rows[rows.findLastIndex((row) => !isSummary(row.cells.slice(0, place))) + 1];
+  const summary = findSummary(rows.slice(first), place);
   if (summary !== undefined) {
-    const label = summary.cells.find((cell) => TOTAL.test(cell));
+    const label = summary.cells.find((cell, i) => i !== place && !isNumber(cell));
     return {
-      message: `line ${summary.line} has "${label}", which is no node: leave out the rows from there on`,
+      message: `line ${summary.line} has ${cellText(label)} as its name, so it seems to be no node: leave it out, or rename it`,
     };
   }
   const cells = rows.slice(first).map((row) => row.cells[place] ?? '');
@@ -89,10 +89,26 @@ const UNIT = /^[[(].*[\])]$/;
 
 /** What spreadsheets put below a column. */
 const TOTAL =
-  /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|average|avg|mean|mittelwert|median|count|min(?:imum)?|max(?:imum)?|range|var(?:iance)?|sd|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?|sem|\d\d%)[.:]?$/i;
+  /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|all|average|avg|mean|mittelwert|median|count|minimum|maximum|variance|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?)[.:]?(?: ?\(.*\))?$/i;
 
-function isSummary(labels: readonly string[]): boolean {
-  return labels.some((cell) => TOTAL.test(cell));
+/** The first row that sums up the others. Max is also a name, unless the row has the largest number. */
+function findSummary(rows: readonly TableRow[], place: number): TableRow | undefined {
+  const labelsOf = ({ cells }: TableRow): readonly string[] =>
+    cells.filter((cell, i) => i !== place && cell !== '');
+  const [last, others] = [rows.at(-1), rows.slice(0, -1)];
+  const isUnnamed =
+    last !== undefined &&
+    labelsOf(last).length === 0 &&
+    others.length > 1 &&
+    others.every((row) => labelsOf(row).length > 0);
+  const repeatsExtreme = (row: TableRow): boolean =>
+    labelsOf(row).some((label) => /^m(?:in|ax)$/i.test(label)) &&
+    rows.some((other) => other !== row && other.cells[place] === row.cells[place]);
+  // A word that many rows have is a category, such as the `mean` of each sensor.
+  const named = rows.filter(
+    (row) => labelsOf(row).some((label) => TOTAL.test(label)) || repeatsExtreme(row),
+  );
+  return (named.length < rows.length ? named[0] : undefined) ?? (isUnnamed ? last : undefined);
 }
 
 /**
@@ -138,7 +154,9 @@ function findColumn(
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   if (typeof column === 'number') {
     if (!Number.isInteger(column) || column < 1 || column > width) {
-      return { message: `has ${width} columns, so there is no column ${column}` };
+      return {
+        message: `has ${width} columns, so there is no column ${column}; for a title, write "${column}"`,
+      };
     }
     return { place: column - 1, below: hasNumberedTitles(rows) ? 1 : 0 };
   }
@@ -176,13 +194,31 @@ const CORNER = /^(?:time(?:stamp)?|date(?:time)?|day|year|id|sensor|station|node
  * Whether the titles are numbers, as in `station, 2023, 2024` or `, 70411, 70502`: only the first row counts up, or it
  * begins like titles and not like the row below.
  */
-function hasNumberedTitles([head, next]: readonly TableRow[]): boolean {
+function hasNumberedTitles(rows: readonly TableRow[]): boolean {
+  const [head, next] = rows;
   const [corner = '', ...titles] = head?.cells ?? [];
+  const areYears =
+    !isNumber(corner) && titles.length > 0 && next !== undefined && titles.every(isYear);
+  if (
+    areYears &&
+    rows
+      .slice(1)
+      .every(({ cells }) =>
+        cells
+          .slice(1)
+          .every((cell) => Math.abs(Number(cell) - 2000) > 1000 || !/^\d{4}/.test(cell)),
+      )
+  )
+    return true;
   const isCorner = CORNER.test(corner) && !CORNER.test(next?.cells[0] ?? '') && titles.length > 0;
   return (
     (isCorner && titles.every((title) => /^\d+$/.test(title))) ||
     (countsUp(head) && !countsUp(next))
   );
+}
+
+function isYear(cell: string): boolean {
+  return /^(?:19|20)\d\d$/.test(cell);
 }
 
 function countsUp(row: TableRow | undefined): boolean {

@@ -46,6 +46,14 @@ export function readTable(file: string): Table | TableError {
   );
   if (signs.size > 1)
     return { message: `has amounts in ${[...signs].join(' and ')}; convert them to one currency` };
+  const pointed = rows
+    .flatMap(({ cells }) => cells)
+    .filter((cell) => currencyOf(cell.trim()) !== undefined && /[.,]/.test(cell));
+  if (pointed.length > 0 && pointed.every((cell) => /^\D*[1-9]\d{0,2}\.\d{3}\D*$/.test(cell))) {
+    return {
+      message: `has ${cellText(pointed[0])}, whose point may separate thousands or decimals; write the amounts without it, or without the sign`,
+    };
+  }
   const filled = rows
     .map(({ line, cells }) => ({ line, cells: cells.map(cleanCell) }))
     .filter(({ cells }) => cells.some((cell) => cell !== ''));
@@ -71,15 +79,14 @@ export function readTableText(file: string): string | TableError {
 /** Empties the lines that are commented out. A comment without numbers above the data stays, as it may hold titles. */
 function withoutComments(lines: readonly string[]): readonly string[] {
   const first = lines.findIndex((line) => !COMMENTED.test(line) && hasNumber(line));
-  // In `#1,21` the sign is a part of the name.
   if (first < 0) return lines;
   return lines.map((line, i) =>
     COMMENTED.test(line) && (i > first || hasNumber(line)) ? '' : line,
   );
 }
 
-/** Spreadsheets write errors such as `#N/A` and `#DIV/0!`. */
-const COMMENTED = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?])|%|\/\/)/;
+/** Spreadsheets write errors such as `#N/A` and `#DIV/0!`, and `#1` is a name. */
+const COMMENTED = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?]|\d)|%|\/\/)/;
 
 function hasNumber(line: string): boolean {
   return line.split(/[\s,;"#%]+/).some((word) => isNumber(word.replace(/\p{Sc}/u, '')));

@@ -51,6 +51,13 @@ describe('edges in a file', () => {
     ['between pairs', '(0, 0) (1, 0) {}\n(1, 0) (1, 1) {}\n(1, 1) (0, 1) {}\n'],
     ['as a matrix', '0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
     ['as a matrix with titles', ',a,b,c,d\na,0,2.5,,\nb,2.5,0,1,\nc,,1,0,1\nd,,,1,0\n'],
+    ['as a matrix of R', '"","V1","V2","V3","V4"\n"1",0,1,0,0\n"2",1,0,1,0\n"3",0,1,0,1\n"4",0,0,1,0\n'],
+    ['as a matrix below its size', '4\n0 1 0 0\n1 0 1 0\n0 1 0 1\n0 0 1 0\n'],
+    ['as a matrix below numbers', '1,2,3,4\n0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
+    ['between u and v', 'edge_id,u,v,length\n0,10,11,5.5\n1,11,12,3.2\n2,12,13,1.1\n'],
+    ['as lists after a colon', '0: [1]\n1: [0, 2]\n2: [1, 3]\n3: [2]\n'],
+    ['as Python prints them', '[(0, 1), (1, 2), (2, 3)]'],
+    ['in DOT, without arrowheads', '/* x */ digraph { edge [dir=none]; a -> b -> c -> d }'],
     ['as neighbours', '1 2\n2 1 3\n3 2 4\n4 3\n'],
     ['as neighbours after a colon', 'a: b\nb: a, c\nc: b, d\nd: c\n'],
     ['of Matrix Market, with its size in a comment', '%%MatrixMarket matrix coordinate pattern symmetric\n%4 4 3\n1 2\n2 3\n3 4\n'],
@@ -170,6 +177,19 @@ describe('edges in a file', () => {
     ]);
   });
 
+  it('matches numbered nodes with their column, not with the numbers of the rows', () => {
+    const file = join(
+      inFolder({ 'g.txt': '1 2\n2 3\n', 'in.csv': '"","id","v"\n"1",3,33\n"2",2,22\n"3",1,11\n' }),
+      'x.yaml',
+    );
+    const text =
+      'experiment: gossip\nnodes: {inputs: {file: in.csv, column: v}}\naveraging: {topology: g.txt}';
+    expect(loadConfig({ file, text }).nodes).to.deep.include({
+      ids: ['n3', 'n2', 'n1'],
+      inputs: [33, 22, 11],
+    });
+  });
+
   it('reads each file of a sweep', () => {
     const file = join(inFolder({ 'a.txt': 'x y\ny z\n', 'b.txt': '1 2\n' }), 'x.yaml');
     const text =
@@ -200,6 +220,10 @@ describe('edges in a file', () => {
     ['serial numbers as titles', ',70411,70502\n00:00,61,63\n00:05,60,62\n', ', row: 1', [61, 63]],
     ['a row that is commented out', 'sensor,temp\ns1,21\n# s2,99\ns3,23\n', '', [21, 23]],
     ['amounts of money', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
+    ['a year as the title', 'city,2024\na,1\nb,2\n', '', [1, 2]],
+    ['a person called Max', 'name,v\nAnna,1\n#2,2\nMax,7\n', '', [1, 2, 7]],
+    ['a sum without a name', 'name,v\na,1\nb,2\n,3\n', '', 'line 4'],
+    ['points that may separate thousands', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
     ['one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],
     ['two rows of summaries', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'line 4'],
     ['two currencies', 'shop,price\na,$1\nb,2 €\n', '', 'one currency'],
