@@ -27,6 +27,7 @@ class Node:
         self.id, self.ids, self.peers = event["self"], event["ids"], event["peers"]
         self.input, self.settings, self.f = event["input"], event["settings"], event["f"]
         self.now = 0  # milliseconds since the run began
+        self._date = 0
         self.random = random.Random(event["seed"])  # the same numbers in each run with this seed
         self._effects = []
         self._decided = False
@@ -81,6 +82,10 @@ class Node:
         """Writes a fact into the trace, for checks and people."""
         self._effects.append({"emit": name, "data": _shown(data)})
 
+    def time_of_day(self):
+        """Like self.now, but the fault `clock` makes it jump."""
+        return self._date
+
     def state(self):
         """What the debugger shows and invariants see: all attributes that the protocol has added."""
         return {name: value for name, value in vars(self).items() if name not in self._common}
@@ -100,7 +105,7 @@ def run(protocol, checks=None):
         elif kind == "check":
             answer = {"violations": {name: check(event["run"]) for name, check in (checks or {}).items()}}
         else:
-            node.now = told["now"]
+            node.now, node._date = told["now"], told.get("date", told["now"])
             # Handlers are looked up in the class, as an attribute may be called state, message or timer too.
             if kind == "start":
                 type(node).start(node, saved)
@@ -168,3 +173,12 @@ def _in_order(items):
         return sorted(items)
     except TypeError:
         return sorted(items, key=repr)
+
+
+if __name__ == "__main__":
+    # python3 murmuration.py mine.py: files beside mine.py can be imported, but hide no standard module.
+    import os
+    import runpy
+
+    sys.path.append(os.path.dirname(os.path.abspath(sys.argv[1])))
+    runpy.run_path(sys.argv[1], run_name="__main__")

@@ -7,6 +7,7 @@ import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
 import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
 import { killAtExit } from '../runtime/reaper.ts';
+import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
 export interface Grade {
   readonly submission: string;
@@ -37,7 +38,9 @@ export async function gradeAttempt(
     packageFile('#cmd/murmuration.js'),
   ];
   const args = ['challenge', challenge.folder, resolve(program), `--seed=${seed}`, '--json'];
-  const { out, err, isLate } = await runInProcessGroup([...node, ...args], limitSeconds, signal);
+  const { out, err, isLate } = await withTemporaryFolder((folder) =>
+    runInProcessGroup([...node, ...args], { folder, limitSeconds, signal }),
+  );
   const results = out
     .split('\n')
     .slice(0, -1)
@@ -71,13 +74,26 @@ export async function gradeAttempt(
   );
 }
 
+/** The row of a submission that an interrupted grading has not reached. */
+export function notGraded({ challenge, program }: Attempt): Grade {
+  const reason = 'Grading was interrupted before its turn.';
+  const of = Object.keys(challenge.worlds).length;
+  return { submission: program, verdict: 'unknown', points: 0, of, world: '', promise: '', reason };
+}
+
+/** @param folder Where the command runs, so that files which a submission writes reach no other. */
 async function runInProcessGroup(
   command: readonly string[],
-  limitSeconds: number,
-  signal: AbortSignal,
+  {
+    folder,
+    limitSeconds,
+    signal,
+  }: { readonly folder: string; readonly limitSeconds: number; readonly signal: AbortSignal },
 ): Promise<{ readonly out: string; readonly err: string; readonly isLate: boolean }> {
   const child = spawn('/bin/sh', ['-c', ULIMIT_SCRIPT, 'sh', ...command], {
     detached: true,
+    cwd: folder,
+    env: { ...process.env, TMPDIR: folder },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   killAtExit(child, true);

@@ -1,22 +1,29 @@
 /** Searches each world of a challenge for a run in which a program breaks a promise. */
-import { existsSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { Finding, Verdict } from '../checkers/check.ts';
-import { ConfigError, LabError } from '../core/errors.ts';
+import { ConfigError, errorText } from '../core/errors.ts';
 import { configOf } from '../experiments/config/load.ts';
 import { assertPlannable } from '../lab/run.ts';
-import { experimentOf } from '../lab/search/job.ts';
-import { searchSeedRange, unmetConditions } from '../lab/search/search.ts';
+import { experimentOf, type SeedResult, runJob } from '../lab/search/job.ts';
 import { simRunner } from '../lab/search/trial.ts';
 import { packageFile } from '../runtime/files.ts';
 import { DEFINITION_FILE, type Challenge } from './definition.ts';
 import type { ExperimentConfig } from '../experiments/experiment.ts';
+import { MASTER } from '../core/ids.ts';
+import { ProgramError } from '../protocol/program-output.ts';
+import { ProgramProcess } from '../protocol/program-process.ts';
+import { Random } from '../core/random.ts';
+import { drawOf } from './draw.ts';
+import { languageOf } from './submission.ts';
+import { planRun } from '../experiments/planner.ts';
 
 export interface Attempt {
   readonly challenge: Challenge;
   /** The path of the learner's file. */
   readonly program: string;
   readonly seed: number;
+  /** Called before each run of a world, with the number of runs that have passed. */
+  readonly progress?: (world: string, runs: number) => void;
 }
 
 export interface WorldResult {
@@ -25,8 +32,8 @@ export interface WorldResult {
   /** For a world that did not pass: the reason, and the check that reported it. */
   readonly reason?: string;
   readonly check?: string;
-  /** The run that failed, and how long it took in real time. */
-  readonly failure?: { readonly config: ExperimentConfig; readonly tookMs: number };
+  /** The run that failed. */
+  readonly failure?: { readonly config: ExperimentConfig };
 }
 
 /** The checks that every protocol gets, worded as promises. A challenge already names its own checks that way. */
@@ -38,13 +45,6 @@ const BUILT_IN_PROMISES: Readonly<Record<string, string>> = {
 
 export function promiseOf(check: string): string {
   return BUILT_IN_PROMISES[check] ?? check;
-}
-
-const JAVASCRIPT = /\.m?[jt]s$/i;
-
-/** The number of seeds per world. A run in another language takes ten times as long, and learners check often. */
-export function runsFor({ challenge, program }: Attempt): number {
-  return JAVASCRIPT.test(program) ? challenge.runs : Math.ceil(challenge.runs / 4);
 }
 
 /** The virtual time after which nodes that are still sending count as never deciding. */
@@ -72,45 +72,71 @@ export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<WorldResul
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
-      assertPlannable(worldConfig({ challenge, program: process.execPath, seed: 1 }, world, false));
+      for (let seed = 1; seed <= 10; seed++)
+        assertPlannable(worldConfig(challenge, { program: [process.execPath] }, world, seed));
     } catch (error) {
-      if (!(error instanceof LabError || error instanceof ConfigError)) throw error;
-      const issue = { path: `worlds.${world}`, message: error.message };
+      const issue = { path: `worlds.${world}`, message: errorText(error) };
       throw new ConfigError(join(challenge.folder, DEFINITION_FILE), [issue]);
     }
   }
 }
 
-async function judgeWorld(attempt: Attempt, world: string): Promise<WorldResult> {
-  const { program, seed } = attempt;
-  // Only the first run checks determinism by running two copies of each node, as that takes twice as long.
-  for (const twice of [true, false]) {
-    const config = worldConfig(attempt, world, twice);
-    try {
-      assertPlannable(config);
-    } catch (error) {
-      if (!(error instanceof LabError)) throw error;
-      return { world, verdict: 'fail', check: 'no-errors', reason: error.message };
-    }
-    const runs = twice ? 1 : runsFor(attempt);
+async function judgeWorld(
+  { challenge, program, seed: first, progress }: Attempt,
+  world: string,
+): Promise<WorldResult> {
+  const code = codeOf(program);
+  const rows: SeedResult[] = [];
+  for (let run = 0; run < challenge.runs; run++) {
+    progress?.(world, run);
+    const seed = first + run;
+    // Only the first run checks determinism by running two copies of each node, as that takes twice as long.
+    const config = worldConfig(challenge, { ...code, twice: run === 0 }, world, seed);
+    const obstacle = run === 0 ? whyNotRunnable(config) : undefined;
+    if (obstacle !== undefined)
+      return { world, verdict: 'unknown', reason: reasonOf({ detail: obstacle }, program) };
     // Not `fast`: checks of cost need the encoded size of the messages.
-    const found = await searchSeedRange({
+    const job = {
       config,
-      firstSeed: seed,
-      runs,
+      seeds: [seed],
       swarm: false,
       fast: false,
-      run: simRunner(false),
-    });
-    const suspect = found.failed ?? (twice ? undefined : found.unknown);
-    if (suspect !== undefined)
-      return { world, ...(await confirmFailure(config, suspect, program)) };
-    // A missing answer is fine: a client may submit a request that needs none.
-    const [missing] = twice ? [] : unmetConditions(found).filter((name) => name !== 'an answer');
-    if (missing !== undefined)
-      return { world, verdict: 'unknown', reason: `No run has seen ${missing}.` };
+      measured: false,
+      untilFailure: true,
+    };
+    rows.push(...(await runJob(job, simRunner(false))));
+    const { verdict, isIdle } = rows.at(-1) ?? {};
+    if (verdict !== 'pass' && isIdle !== true)
+      return { world, ...(await confirmFailure(config, seed, program)) };
   }
-  return { world, verdict: 'pass' };
+  if (rows.every(({ isIdle }) => isIdle)) {
+    const reason =
+      'The liar found nothing to lie about in the messages. Send values as numbers, or in decimal digits.';
+    return { world, verdict: 'unknown', reason };
+  }
+  // A missing answer is fine: a client may submit a request that needs none.
+  const missing = Object.keys(rows[0]?.seen ?? {}).find(
+    (name) => name !== 'an answer' && !rows.some(({ seen }) => seen?.[name]),
+  );
+  return missing === undefined
+    ? { world, verdict: 'pass' }
+    : { world, verdict: 'unknown', reason: `No run has seen ${missing}.` };
+}
+
+/** What keeps a program from being loaded, such as an error of syntax. That says nothing about its ideas. */
+function whyNotRunnable(config: ExperimentConfig): string | undefined {
+  try {
+    const { plan } = planRun(config, 1).setup;
+    if (plan.experiment !== 'protocol' || plan.program === undefined) return undefined;
+    const [self = MASTER] = plan.ids;
+    void new ProgramProcess(
+      { self, plan, random: Random.fromSeed(1), saved: undefined, isReal: true },
+      '',
+    );
+    return undefined;
+  } catch (error) {
+    return error instanceof ProgramError ? `${error.where}: ${error.message}` : errorText(error);
+  }
 }
 
 /** Reruns a seed: a failure counts only if it can be reproduced. */
@@ -120,7 +146,7 @@ async function confirmFailure(
   program: string,
 ): Promise<Omit<WorldResult, 'world'>> {
   const config = { ...experimentOf({ config: searched, swarm: false }, seed), seed };
-  const began = performance.now();
+
   const { verdict, checks } = (await simRunner(false)(config, seed)).judgement;
   const finding = checks.find((check) => check.verdict === verdict);
   if (verdict === 'pass' || finding === undefined) {
@@ -128,38 +154,33 @@ async function confirmFailure(
     return { verdict: 'unknown', reason };
   }
   const result = { verdict, check: finding.name, reason: reasonOf(finding, program) };
-  return verdict === 'fail'
-    ? { ...result, failure: { config, tookMs: performance.now() - began } }
-    : result;
+  return verdict === 'fail' ? { ...result, failure: { config } } : result;
 }
 
 /** The detail of a finding, with the program's command line shortened to its name. */
-export function reasonOf({ detail }: Finding, program: string): string {
+export function reasonOf({ detail }: Pick<Finding, 'detail'>, program: string): string {
   const name = basename(program);
   const reason = detail.replaceAll(commandOf(program).join(' '), name);
   return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 
+/** @param code The fields of `protocol` that name the learner's program. */
 function worldConfig(
-  { challenge, program }: Attempt,
+  challenge: Challenge,
+  code: object,
   world: string,
-  twice: boolean,
+  seed: number,
 ): ExperimentConfig {
   const { name, folder, experiment, worlds } = challenge;
   const defaults = {
     protocol: { checks: './checks.mjs', hideDeaths: true, sendsMax: SENDS_MAX },
     master: { runMs: RUN_MS },
   };
-  const code = JAVASCRIPT.test(program)
-    ? { file: resolve(program) }
-    : { program: commandOf(program) };
-  const sections: Challenge['experiment'] = {};
-  for (const layer of [
-    defaults,
-    experiment,
-    worlds[world] ?? {},
-    { protocol: { ...code, twice } },
-  ]) {
+  const drawn = [experiment, worlds[world] ?? {}].map((layer, i) =>
+    typeof layer === 'function' ? layer(drawOf(seed, `${i} ${world}`)) : layer,
+  );
+  const sections: Record<string, object> = {};
+  for (const layer of [defaults, ...drawn, { protocol: code }]) {
     for (const [section, fields] of Object.entries(layer))
       sections[section] = { ...sections[section], ...fields };
   }
@@ -169,11 +190,15 @@ function worldConfig(
   );
 }
 
+function codeOf(program: string): object {
+  return languageOf(program) === 'javascript'
+    ? { file: resolve(program) }
+    : { program: commandOf(program) };
+}
+
+/** The lab's own module starts Python programs, so that no file beside them replaces it or a standard module. */
 function commandOf(program: string): readonly string[] {
   const path = resolve(program);
-  if (!/\.py$/i.test(path)) return [path];
-  const python = ['python3', '-B', path];
-  // Learners may submit their file without the module that it imports.
-  if (existsSync(join(dirname(path), 'murmuration.py'))) return python;
-  return ['env', `PYTHONPATH=${packageFile('#examples/protocol')}`, ...python];
+  if (languageOf(path) !== 'python') return [path];
+  return ['python3', '-B', packageFile('#examples/protocol/murmuration.py'), path];
 }

@@ -1,5 +1,5 @@
 /** `challenge`: lists the challenges, writes a starter file, and checks a learner's program. */
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import {
   challengeFolder,
@@ -7,6 +7,7 @@ import {
   builtInChallengeFolders,
   starterFileOf,
   type Challenge,
+  nextChallengeOf,
 } from '../challenge/definition.ts';
 import {
   judgeAttempt,
@@ -14,7 +15,6 @@ import {
   reasonOf,
   type Attempt,
   type WorldResult,
-  runsFor,
 } from '../challenge/judge.ts';
 import { storyOf } from '../challenge/story.ts';
 import { count } from '../checkers/wording.ts';
@@ -34,11 +34,12 @@ import { isHelpOrVersion, createParser } from './parser.ts';
 import { publishReport } from './publish-report.ts';
 import { labelledLine, VERDICT_MARKS, verdictText } from './view/verdict-lines.ts';
 import { printable } from './view/printable.ts';
+import { createStatusLine } from './view/status-line.ts';
+import { errorCode, errorText } from '../core/errors.ts';
+import { languageOf, programIn } from '../challenge/submission.ts';
+import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
-const WIDTH = 100;
-
-/** A run that takes longer is not shrunk, as shrinking repeats it about a hundred times. */
-const SHRINKABLE_MS_MAX = 200;
+const WIDTH = 79;
 
 export function main(argv: readonly string[]): Promise<number> {
   const script = commandText('challenge');
@@ -85,13 +86,34 @@ export function main(argv: readonly string[]): Promise<number> {
     const challenge = await loadChallengeByName(name);
     const command = `${script} ${shellWord(name)}`;
     if (program === undefined) return showTask(challenge, command, args.start);
-    if (statSync(program, { throwIfNoEntry: false })?.isFile() !== true) {
+    if (!existsSync(program)) {
       throw new UsageError(
-        `${program} is not a file; name your program, or write one with --start`,
+        `there is no file ${program}; name your program, or write one with --start`,
       );
     }
-    const repeatCommand = `${command} ${shellWord(program)} --seed ${seed}`;
-    return checkProgram({ challenge, program, seed }, { json: args.json, hints, repeatCommand });
+    const options = {
+      json: args.json,
+      hints,
+      repeatCommand: `${command} ${shellWord(program)} --seed ${seed}`,
+    };
+    return withTemporaryFolder(async (scratch) => {
+      try {
+        const found = programIn(program, challenge.name, scratch);
+        return await checkProgram(
+          { challenge, program: found, seed },
+          { ...options, isUnpacked: found.startsWith(scratch) },
+        );
+      } catch (error) {
+        if (errorCode(error) !== 'ERR_SUBMISSION') throw error;
+        const result = {
+          world: Object.keys(challenge.worlds)[0],
+          verdict: 'unknown',
+          reason: errorText(error),
+        };
+        print(args.json ? JSON.stringify(result) : verdictText('unknown', result.reason));
+        return EXIT.unknown;
+      }
+    });
   });
 }
 
@@ -177,6 +199,8 @@ function withTypes(code: string): string {
 interface CheckOptions {
   readonly json: boolean;
   readonly hints: number;
+  /** The program is a temporary copy, which no later command can run. */
+  readonly isUnpacked: boolean;
   /** The command that repeats the same runs. */
   readonly repeatCommand: string;
 }
@@ -186,11 +210,15 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
   const { json } = options;
   if (!json)
     print(
-      `${challenge.title}: ${program}, ${count(runsFor(attempt), 'run')} per world, seed ${seed}`,
+      `${challenge.title}: ${program}, ${count(challenge.runs, 'run')} per world, seed ${seed}`,
       '',
     );
-  for await (const result of judgeAttempt(attempt)) {
+  const line = createStatusLine(process.stdout, json);
+  const progress = (world: string, runs: number): void =>
+    line.show(`     ${printable(world)}: run ${runs + 1} of ${challenge.runs}`);
+  for await (const result of judgeAttempt({ ...attempt, progress })) {
     const { verdict, world } = result;
+    line.clear();
     print(
       json
         ? JSON.stringify({ ...result, failure: undefined })
@@ -200,18 +228,26 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
     if (!json) await explainResult(attempt, result, options);
     return EXIT[verdict];
   }
-  if (!json) print('', verdictText('pass', `All promises held. ${challenge.next}`));
+  if (json) return EXIT.pass;
+  print(
+    '',
+    verdictText('pass', 'All promises held.'),
+    ...wrap(challenge.next, WIDTH - 2).map((text) => `  ${text}`),
+  );
+  const next = nextChallengeOf(challenge);
+  const file = `${next}${languageOf(program) === 'python' ? '.py' : '.mjs'}`;
+  if (next !== undefined)
+    print('', labelledLine('next', `${commandText('challenge')} ${next} --start ${file}`));
   return EXIT.pass;
 }
 
 async function explainResult(
   { challenge, program }: Attempt,
   result: WorldResult,
-  { hints, repeatCommand }: CheckOptions,
+  { hints, repeatCommand, isUnpacked }: CheckOptions,
 ): Promise<void> {
   const { verdict, check: name = '', reason = '', failure } = result;
-  const isSlow = failure !== undefined && failure.tookMs > SHRINKABLE_MS_MAX;
-  const story = failure && (await storyOf(failure.config, name, isSlow ? 0 : undefined));
+  const story = failure && (await storyOf(challenge, failure.config, name));
   const headline =
     verdict === 'fail'
       ? `Broken promise: ${promiseOf(name)}.`
@@ -223,7 +259,7 @@ async function explainResult(
     '',
   );
   if (story !== undefined) {
-    const head = `${isSlow ? 'A run' : 'The smallest run'} that shows it, with ${count(nodeCount(story.config), 'node')}:`;
+    const head = `The smallest run that shows it, with ${count(nodeCount(story.config), 'node')}:`;
     print(
       head,
       ...(story.lines.length > 0 ? story.lines : ['No node does anything.']).map(
@@ -235,7 +271,7 @@ async function explainResult(
   const all = verdict === 'fail' ? (challenge.hints[name] ?? []) : [];
   for (const hint of all.slice(0, hints)) print(...wrap(`Hint: ${hint}`, WIDTH), '');
   if (hints < all.length) print(labelledLine('next hint', `${repeatCommand} --hint ${hints + 1}`));
-  if (story === undefined) return;
+  if (story === undefined || isUnpacked) return;
   const folder = RunFolder.create(undefined, challenge.name, { holds: 'search' }).path;
   const file = displayPath(join(folder, 'shrunk.yaml'));
   writeFileSync(file, minimalYaml(story.config));

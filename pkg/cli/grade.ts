@@ -1,7 +1,7 @@
 /** `grade`: checks the submissions of a class, and writes a table with points and one reason for each. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { gradeAttempt, type Grade } from '../challenge/grader.ts';
+import { gradeAttempt, type Grade, notGraded } from '../challenge/grader.ts';
 import { validateChallenge } from '../challenge/judge.ts';
 import { count } from '../checkers/wording.ts';
 import { csvLine } from '../lab/csv.ts';
@@ -14,6 +14,7 @@ import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { labelledLine } from './view/verdict-lines.ts';
+import { printable } from './view/printable.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
@@ -74,15 +75,23 @@ export function main(argv: readonly string[]): Promise<number> {
         if (signal.aborted) break;
         const grade = await gradeAttempt({ challenge, program, seed }, args.limit, signal);
         grades.push(grade);
-        writeGrades(folder, { challenge: challenge.name, seed }, grades);
+        const waiting = programs
+          .slice(grades.length)
+          .map((other) => notGraded({ challenge, program: other, seed }));
+        writeGrades(folder, { challenge: challenge.name, seed }, [...grades, ...waiting]);
         const { verdict, points, of, reason } = grade;
         process.stdout.write(
-          `  ${program.padEnd(width)}  ${verdict.padEnd(7)}  ${points} of ${of}  ${reason}\n`,
+          printable(
+            `  ${program.padEnd(width)}  ${verdict.padEnd(7)}  ${points} of ${of}  ${reason}\n`,
+          ),
         );
       }
     } finally {
       dispose();
     }
+    const left = programs.slice(grades.length);
+    if (left.length > 0)
+      process.stdout.write(printable(`\nInterrupted. Not graded: ${left.join(', ')}\n`));
     const tables = labelledLine('results', `${displayPath(folder)}: grades.csv, grades.json`);
     const again = labelledLine(
       'explain one',

@@ -36,7 +36,7 @@ function isExact(token: string): boolean {
 function refuseMarked(value: unknown, path: string): void {
   if (typeof value === 'string' && value.startsWith(MARK)) {
     throw new RangeError(
-      `${path} is ${value.slice(1, 40)}, which no message can carry: send it as a string`,
+      `${path} is ${value.slice(1, 40)}${value.length > 40 ? '...' : ''}, which no message can carry: send it as a string`,
     );
   }
   if (typeof value !== 'object' || value === null) return;

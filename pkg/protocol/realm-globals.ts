@@ -10,7 +10,7 @@ export const INSTALL_GLOBALS_SOURCE = `(source) => {
   const refuse = (name, advice) => function () {
     throw new Error(name + ' is not available in a protocol: ' + advice);
   };
-  const now = () => Math.floor(source.now());
+  const now = () => Math.floor(source.date());
   Math.random = () => source.random();
   // The lab makes messages, inputs and settings outside of this realm.
   const isInstance = Function.prototype[Symbol.hasInstance];

@@ -20,7 +20,7 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
       `## \`${name}\`: ${title}`,
       idea,
       `**Your task** (about ${minutes} minutes): ${task}`,
-      `The program that you begin with fails. ${reason}`,
+      `Where you begin: ${reason}`,
       `![The messages of that run](../${image})`,
     );
   }
@@ -31,7 +31,7 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
 async function firstFailure(challenge: Challenge): Promise<{ reason: string; svg: string }> {
   const program = starterFileOf(challenge, '.mjs');
   for await (const { failure, check = '' } of judgeAttempt({ challenge: { ...challenge, runs: 10 }, program, seed: 1 })) {
-    const story = failure && (await storyOf(failure.config, check, 40));
+    const story = failure && (await storyOf(challenge, failure.config, check));
     const figure = story?.page().figures.find((each) => each.kind === 'messages');
     if (story !== undefined && figure !== undefined) return { reason: reasonOf(story.finding, program), svg: figureFile(figure) };
   }

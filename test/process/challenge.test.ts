@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect } from 'chai';
+import { zipSync } from 'fflate';
 import { describe, it } from 'mocha';
 import type { Grade } from '../../pkg/challenge/grader.ts';
 import { command, type Ended } from '../support/command.ts';
@@ -29,7 +30,7 @@ describe('challenges', () => {
     const cwd = folder();
     mkdirSync(cwd, { recursive: true });
     cpSync(join(TOP, 'examples/challenges/3-rounds'), join(cwd, 'own'), { recursive: true });
-    edit(join(cwd, 'own/challenge.mjs'), 'worlds:', `${change} worlds:`);
+    edit(join(cwd, 'own/challenge.mjs'), 'runs: 40,', change);
     return cwd;
   }
 
@@ -38,7 +39,7 @@ describe('challenges', () => {
     expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
     const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
     expect(failed.code, failed.stderr).to.equal(1);
-    expectTold(failed.stdout, 'dies', 'Hint', '--hint 2');
+    expectTold(failed.stdout, '5 nodes', 'dies', 'Hint', '--hint 2');
     const [, shrunk = ''] = /--config (\S+)/.exec(failed.stdout) ?? [];
     expect((await lab(cwd, 'run', '--config', shrunk, '--quiet')).code).to.equal(1);
     edit(join(cwd, 'mine.ts'), 'node.ids.length', 'node.ids.length - node.f');
@@ -65,6 +66,35 @@ describe('challenges', () => {
     expect(grades.map(({ points }) => points)).to.deep.equal([0, 0, 0, 0, 0, 3]);
     expectTold(grades[2]!.reason, 'crashes.py', 'KeyError');
     expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
+  });
+
+  it('grade files of any name, folders and zip files, and do not fail what cannot be run', async () => {
+    const cwd = folder();
+    const [js, py] = ['mjs', 'py'].map((ending) =>
+      readFileSync(join(TOP, `examples/challenges/1-hello/solution.${ending}`)),
+    );
+    const files = {
+      'UPPER.MJS': js!,
+      'ada.py': py!,
+      'json.py': py!,
+      'mine.txt': py!,
+      'bob/src/node.js': js!,
+      'cem.zip': zipSync({ 'cem/a.py': py!, '__MACOSX/cem/._a.py': new Uint8Array(9) }),
+      'notes.pdf': '%PDF-1.4',
+      'typo.mjs': 'export default { start( }',
+      'typo.py': 'def (',
+    };
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(join(cwd, name, '..'), { recursive: true });
+      writeFileSync(join(cwd, name), content);
+    }
+    const names = Object.keys(files).map((name) => name.split('/')[0]!);
+    await lab(cwd, 'grade', 'hello', ...names, '--seed', '1', '--out', 'out');
+    expect(gradesIn(cwd).map(({ verdict }) => verdict)).to.deep.equal([
+      ...Array(6).fill('pass'),
+      ...Array(3).fill('unknown'),
+    ]);
+    expectTold(gradesIn(cwd)[8]!.reason, 'typo.py:1', 'SyntaxError');
   });
 
   it('do not fail a submission for being slow', async () => {

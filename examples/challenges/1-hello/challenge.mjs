@@ -2,17 +2,22 @@ export default {
   title: 'Everybody hears everybody',
   minutes: 5,
   idea: 'A node never waits. It acts when it starts and when a message arrives, and keeps in its state what it needs later.',
-  task: 'Five nodes have a number each. Make each decide on the mean of all five.',
+  task: 'Five nodes have a number each. Make each decide on the mean of all five. A message may take up to 30 s; where messages are quick, you have 20 s.',
 
-  experiment: {
-    nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },
-    network: { delayMs: { min: 1, max: 20 } },
-  },
+  experiment: (draw) => ({
+    nodes: { count: 5, inputs: Array.from({ length: 5 }, () => draw.number(0, 100)) },
+    network: { delayMs: { min: 1, max: draw.number(5, 20) } },
+  }),
   worlds: {
     'no node fails': {},
-    'the inputs are drawn at random': { nodes: { inputs: { uniform: { min: 10, max: 14 } } } },
+    'messages take up to 30 s': (draw) => ({
+      nodes: { inputs: Array.from({ length: 5 }, () => draw.number(-1000, 1000, 0.01)) },
+      network: { delayMs: { min: 1, max: draw.number(10_000, 30_000) } },
+      protocol: { sendsMax: 50_000 },
+      master: { runMs: 600_000 },
+    }),
   },
-
+  runs: 20,
   hints: {
     termination: [
       'In which handler does a node learn that it has heard everybody?',

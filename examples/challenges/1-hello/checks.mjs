@@ -6,7 +6,8 @@ export default {
     'each decides on the mean of all inputs'({ nodes }) {
       const mean = nodes.reduce((sum, { input }) => sum + input, 0) / nodes.length;
       const wrong = nodes.find(
-        ({ decision }) => typeof decision !== 'number' || Math.abs(decision - mean) > 1e-9,
+        ({ decided, decision }) =>
+          decided && (typeof decision !== 'number' || Math.abs(decision - mean) > 1e-9),
       );
       return (
         wrong &&

@@ -1,25 +1,51 @@
+const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Five numbers up to 4 apart, anywhere. */
+function inputs(draw) {
+  const low = draw.number(-1000, 1000, 0.01);
+  const inner = [1, 2, 3].map((i) => draw.number(low + i - 0.4, low + i + 0.4, 0.01));
+  return draw.shuffle([low, ...inner, draw.number(low + 3.6, low + 4, 0.01)]);
+}
+
+/** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
+function slowNode(draw, ids) {
+  const [slow, ms] = [draw.pick(ids), draw.number(10_000, 27_000)];
+  const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
+  return {
+    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter: 0.1, nodes } },
+    protocol: { sendsMax: 50_000 },
+    master: { runMs: 100 * ms },
+  };
+}
+
 export default {
   title: 'Do not wait for the dead',
   minutes: 10,
   from: 'hello',
   idea: 'A dead node looks just like a slow one, so a node that waits for all may wait forever. If f of n nodes may die, you can count on only n - f.',
-  task: 'One of five nodes may die, even in the middle of a broadcast. Make all others decide on a number within the range of the inputs.',
+  task: 'One of five nodes may die, even in the middle of a broadcast, or its messages may take 30 s. Make all living nodes decide on the mean of at least four of the five inputs. Their median, midpoint, minimum or maximum will do too, if all nodes use the same rule. Where messages are quick, you have 20 s.',
 
-  experiment: {
-    nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },
+  experiment: (draw) => ({
+    nodes: { count: 5, inputs: inputs(draw) },
     protocol: { f: 1 },
-    network: { delayMs: { min: 1, max: 20 } },
-  },
+    network: { delayMs: { min: 1, max: draw.number(5, 20) } },
+  }),
   worlds: {
     'no node fails': {},
-    'one node dies while it sends': { faults: { crash: { probability: 0.1 } } },
-    'the inputs are drawn at random': { nodes: { inputs: { uniform: { min: 10, max: 14 } } } },
+    'one node dies while it sends': (draw) => ({
+      faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, 4) }] },
+    }),
+    'one node is very slow': (draw) => slowNode(draw, IDS),
   },
-
+  runs: 30,
   hints: {
     termination: [
       'What is the node still waiting for at the end of this run? Can it know that it waits in vain?',
       'The field f of a node says how many may die. Wait for n - f numbers, including your own.',
+    ],
+    'each decision rests on at least four inputs': [
+      'How many numbers had the node heard when it decided?',
+      'Wait for n - f numbers, including your own. Then take their mean.',
     ],
     'decisions lie within the inputs': [
       'What did the node divide its sum by, and how many numbers did it have?',

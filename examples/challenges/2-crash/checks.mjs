@@ -6,14 +6,43 @@ export default {
     'decisions lie within the inputs'({ nodes, living }) {
       const inputs = nodes.map(({ input }) => input);
       const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
-      const wrong = living.find(({ decision }) => !isWithin(decision, low, high));
+      const wrong = living.find(
+        ({ decided, decision }) => decided && !isWithin(decision, low, high),
+      );
       return (
         wrong &&
         `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
       );
     },
+    'each decision rests on at least four inputs'({ nodes, living }) {
+      const all = nodes.map(({ input }) => input).toSorted((a, b) => a - b);
+      const choices = [all, ...all.map((_, left) => all.toSpliced(left, 1))];
+      const unexplained = RULES.map((rule) =>
+        living.filter(
+          ({ decided, decision }) =>
+            decided && !choices.some((values) => Math.abs(rule(values) - decision) < 1e-9),
+        ),
+      );
+      const [wrong] = unexplained.toSorted((a, b) => a.length - b.length)[0];
+      return (
+        wrong &&
+        `${wrong.id} decided ${short(wrong.decision)}; no one rule gets that and the other decisions from four or five of ${all.join(', ')}`
+      );
+    },
   },
 };
+
+/** The ways to make one number of several, which are in ascending order. */
+const RULES = [
+  (values) => values.reduce((sum, value) => sum + value) / values.length,
+  (values) => values[0],
+  (values) => values.at(-1),
+  (values) => (values[0] + values.at(-1)) / 2,
+  (values) => values[Math.floor(values.length / 2)],
+  (values) => values[Math.floor((values.length - 1) / 2)],
+  (values) =>
+    (values[Math.floor(values.length / 2)] + values[Math.floor((values.length - 1) / 2)]) / 2,
+];
 
 /** Allows for rounding errors. */
 const isWithin = (value, low, high) =>

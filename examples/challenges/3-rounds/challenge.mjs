@@ -1,25 +1,57 @@
+const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Five numbers up to 4 apart, anywhere. */
+function inputs(draw) {
+  const low = draw.number(-1000, 1000, 0.01);
+  const inner = [1, 2, 3].map((i) => draw.number(low + i - 0.4, low + i + 0.4, 0.01));
+  return draw.shuffle([low, ...inner, draw.number(low + 3.6, low + 4, 0.01)]);
+}
+
+/** With random delays, values meet by chance. Here three nodes rarely hear the other two in time. */
+function twoRegions(draw, low, high) {
+  const sides = draw.shuffle([0, 1, 0, 1, 0]);
+  const [ms, values] = [draw.number(30, 60), draw.shuffle([low, high])];
+  const nodes = Object.fromEntries(IDS.map((id, i) => [id, ['here', 'there'][sides[i]]]));
+  return {
+    nodes: { inputs: sides.map((side) => values[side]) },
+    network: { delayMs: { regions: { here: [1, ms], there: [ms, 1] }, jitter: 0.2, nodes } },
+  };
+}
+
+/** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
+function slowNode(draw, ids) {
+  const [slow, ms] = [draw.pick(ids), draw.number(10_000, 27_000)];
+  const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
+  return {
+    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter: 0.1, nodes } },
+    protocol: { sendsMax: 50_000 },
+    master: { runMs: 100 * ms },
+  };
+}
+
 export default {
   title: 'Closer, round by round',
   minutes: 30,
   from: 'crash',
   idea: 'If a node may die and messages may take any time, no deterministic program can guarantee equal decisions. But they can be as close as you like: each exchange of numbers shrinks the spread.',
-  task: 'The inputs are up to 4 apart, and one of five nodes may die. Make the decisions differ by at most 0.01.',
+  task: 'The inputs are up to 4 apart. One of five nodes may die, or its messages may take 30 s. Make the decisions lie within the inputs and differ by at most 0.01. Where messages are quick, you have 20 s.',
 
-  experiment: {
-    nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },
+  experiment: (draw) => ({
+    nodes: { count: 5, inputs: inputs(draw) },
     protocol: { f: 1, settings: { within: 0.01 } },
-    network: { delayMs: { min: 1, max: 20 } },
-  },
+    network: { delayMs: { min: 1, max: draw.number(5, 20) } },
+  }),
   worlds: {
     'no node fails': {},
-    'two regions are far apart': {
-      nodes: { inputs: [10, 14, 10, 14, 10] },
-      // With random delays, values meet by chance. Here n1, n3 and n5 rarely hear n2 and n4 in time.
-      network: { delayMs: { regions: { here: [1, 40], there: [40, 1] }, jitter: 0.2 } },
+    'some nodes are far away': (draw) => {
+      const low = draw.number(-1000, 1000, 0.25);
+      return draw.pick([true, true, false]) ? twoRegions(draw, low, low + 4) : slowNode(draw, IDS);
     },
-    'one node dies while it sends': { faults: { crash: { probability: 0.03 } } },
+    'one node dies while it sends': (draw) => ({
+      faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([4, 40])) }] },
+    }),
   },
-
+  runs: 40,
   hints: {
     'decisions are close': [
       'Which numbers went into these two decisions?',

@@ -6,7 +6,9 @@ export default {
     'decisions lie within the inputs'({ nodes, living }) {
       const inputs = nodes.map(({ input }) => input);
       const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
-      const wrong = living.find(({ decision }) => !isWithin(decision, low, high));
+      const wrong = living.find(
+        ({ decided, decision }) => decided && !isWithin(decision, low, high),
+      );
       return (
         wrong &&
         `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`

@@ -1,30 +1,40 @@
-const lying = {
-  nodes: { inputs: Array(6).fill(20.5) },
-  faults: { liars: { nodes: 1, strategy: { file: './liar.mjs' } } },
-};
+const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+const LIAR = { file: './liar.mjs' };
+
+const liar = (draw, strategy) => ({ liars: { nodes: [draw.pick(IDS)], strategy } });
+
+/** Far from the numbers of rounds, so that the liar can tell which is which. */
+const somewhere = (draw) => draw.pick([-1, 1]) * draw.number(200.125, 5000, 0.25);
+
+const plus = (low) => (step) => low + step;
 
 export default {
   title: 'Make the liar harmless',
   minutes: 20,
   from: 'rounds',
   idea: 'You cannot find out who lies, and you do not have to: a lie that falls between the values of two honest nodes does no harm.',
-  task: 'One of six nodes may tell each of the others something else. Keep your number in node.state.value (Python: self.value). It must always lie within the inputs of the honest nodes, and their decisions must differ by at most 0.01.',
+  task: 'The inputs are up to 5 apart. One of six nodes may die, or tell each of the others any number, and messages may arrive twice. Keep your number in node.state.value (Python: self.value). It must always lie within the inputs of the honest nodes, and their decisions must differ by at most 0.01.',
 
-  experiment: {
-    nodes: { count: 6, inputs: [0, 1, 2, 3, 4, 5] },
+  experiment: (draw) => ({
+    nodes: { count: 6, inputs: draw.shuffle([0, 1, 2, 3, 4, 5]).map(plus(somewhere(draw))) },
     protocol: { f: 1, settings: { within: 0.01 } },
-    network: { delayMs: { min: 1, max: 20 } },
-  },
+    network: { delayMs: { min: 1, max: draw.number(5, 20) } },
+  }),
   worlds: {
-    'all inputs are equal, and one node lies': lying,
-    'the same, and some messages arrive twice': { ...lying, network: { duplicate: 0.3 } },
-    'one node pretends to have two inputs': {
-      faults: { liars: { nodes: 1, strategy: 'equivocate' } },
-    },
-    'one node dies while it sends': { faults: { crash: { probability: 0.03 } } },
+    'all inputs are equal, and one node lies': (draw) => ({
+      nodes: { inputs: Array(6).fill(somewhere(draw)) },
+      faults: liar(draw, LIAR),
+    }),
+    'inputs differ, and some messages arrive twice': (draw) => ({
+      faults: liar(draw, LIAR),
+      network: { duplicate: 0.3 },
+    }),
+    'one node pretends to have two inputs': (draw) => ({ faults: liar(draw, 'equivocate') }),
+    'one node dies while it sends': (draw) => ({
+      faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([5, 50])) }] },
+    }),
   },
   runs: 24,
-
   hints: {
     'values lie within the inputs of honest nodes': [
       'Which of the numbers that the node heard is a lie? Could the node know that?',

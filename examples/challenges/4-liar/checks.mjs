@@ -5,19 +5,21 @@ export default {
   invariants: {
     'values lie within the inputs of honest nodes'({ nodes, inputs }) {
       const [low, high] = [Math.min(...Object.values(inputs)), Math.max(...Object.values(inputs))];
-      const wrong = nodes.find(({ state }) => !isWithin(state?.value, low, high));
+      const wrong = nodes.find(({ state }) => !isWithin(valueIn(state), low, high));
       const range =
         low === high
           ? `all honest inputs are ${low}`
           : `honest inputs lie between ${low} and ${high}`;
-      return wrong && `its value is ${short(wrong.state?.value)}, but ${range}`;
+      return wrong && `its value is ${short(valueIn(wrong.state))}, but ${range}`;
     },
   },
   checks: {
     'decisions lie within the inputs'({ nodes, living }) {
       const inputs = nodes.map(({ input }) => input);
       const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
-      const wrong = living.find(({ decision }) => !isWithin(decision, low, high));
+      const wrong = living.find(
+        ({ decided, decision }) => decided && !isWithin(decision, low, high),
+      );
       return (
         wrong &&
         `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
@@ -33,6 +35,9 @@ export default {
     },
   },
 };
+
+/** In Python, the value may also be kept in `self.state`. */
+const valueIn = (state) => state?.value ?? state?.state?.value;
 
 /** Allows for rounding errors. */
 const isWithin = (value, low, high) =>

@@ -1,10 +1,19 @@
-// Whatever the messages look like: where its value stands, this liar tells some nodes 1000 and the others -1000.
+// Whatever the messages look like: where a value stands, this liar tells some nodes more and the others less, by a
+// thousandth or by a million.
 export default {
+  state: (node) => ({ by: 10 ** (9 * node.random() - 3), side: node.pick([0, 1]) }),
+
   send(node, message, to) {
-    const lie = node.peers.indexOf(to) % 2 === 0 ? 1000 : -1000;
-    node.send(
-      to,
-      JSON.parse(JSON.stringify(message), (_, value) => (value === node.input ? lie : value)),
-    );
+    const { by, side } = node.state;
+    const shift = node.peers.indexOf(to) % 2 === side ? by : -by;
+    const lie = (value) => (Math.abs(value - node.input) <= 5 ? value + shift : value);
+    const distort = (_, part) => {
+      if (typeof part === 'string')
+        return part.replaceAll(/-?\d{3,}(?:\.\d+)?/g, (digits) =>
+          lie(Number(digits)) === Number(digits) ? digits : lie(Number(digits)),
+        );
+      return typeof part === 'number' ? lie(part) : part;
+    };
+    node.send(to, JSON.parse(JSON.stringify(message), distort));
   },
 };

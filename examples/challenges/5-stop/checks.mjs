@@ -6,7 +6,9 @@ export default {
     'decisions lie within the inputs'({ nodes, living }) {
       const inputs = nodes.map(({ input }) => input);
       const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
-      const wrong = living.find(({ decision }) => !isWithin(decision, low, high));
+      const wrong = living.find(
+        ({ decided, decision }) => decided && !isWithin(decision, low, high),
+      );
       return (
         wrong &&
         `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
@@ -31,7 +33,8 @@ export default {
 
 /** Allows for rounding errors. */
 const isWithin = (value, low, high) =>
-  typeof value === 'number' && value >= low - 1e-9 && value <= high + 1e-9;
+  typeof value === 'number' &&
+  Math.max(low - value, value - high) <= 1e-9 + 1e-15 * Math.abs(value);
 
 const short = (value) =>
   typeof value === 'number' ? Number(value.toFixed(4)) : JSON.stringify(value);

@@ -2,22 +2,25 @@ export default {
   title: 'Tell everybody, pay once',
   minutes: 40,
   idea: 'A rumor is large, but saying that you have it is cheap. Announce it, and let those who lack it ask. Then each node gets it about once, and any node can help when the first one dies.',
-  task: 'A client gives n1 a text of 8,000 characters. If any living node has it, all must decide on it within 2 s. One message in ten is lost, and one of eight nodes may die. All messages together may be as large as 3 copies of the text per receiver.',
+  task: 'A client gives n1 a text of 8,000 characters. If any living node has it, all must decide on it within 2 s. Messages take up to 20 ms, one in ten is lost, and one of eight nodes may die. All messages together may be as large as 3 copies of the text per receiver.',
 
-  experiment: {
-    nodes: { count: 8 },
-    protocol: {
-      f: 1,
-      forMs: 2000,
-      requests: [{ atMs: 1, node: 'n1', name: 'publish', args: 'Have you heard? '.repeat(500) }],
-    },
-    network: { delayMs: { min: 1, max: 20 }, loss: 0.1 },
+  experiment: (draw) => {
+    const atMs = draw.number(1, 100);
+    const requests = [{ atMs, node: 'n1', name: 'publish', args: draw.text(8000) }];
+    return {
+      nodes: { count: 8 },
+      protocol: { f: 1, forMs: atMs + 2000, requests },
+      network: { delayMs: { min: 1, max: draw.number(5, 20) }, loss: 0.1 },
+    };
   },
   worlds: {
     'one message in ten is lost': {},
-    'the same, and one node dies while it sends': { faults: { crash: { probability: 0.05 } } },
+    'the same, and one node dies while it sends': (draw) => {
+      const node = draw.pick(['n1', `n${draw.number(1, 8)}`]);
+      return { faults: { plan: [{ node, afterSends: draw.number(1, 20) }] } };
+    },
   },
-
+  runs: 60,
   hints: {
     'if a living node has the text, all have it': [
       'Why did the text not arrive? Which node could have helped?',

@@ -40,7 +40,10 @@ export function notesText({ fromFiles }: Pick<ExperimentConfig, 'fromFiles'>): s
 }
 
 function hasUserText(event: RunEvent): boolean {
-  return event.kind !== 'record' || ['log', 'fact', 'threw', 'request'].includes(event.record.kind);
+  return (
+    event.kind !== 'record' ||
+    ['log', 'fact', 'threw', 'request', 'answer', 'decide'].includes(event.record.kind)
+  );
 }
 
 function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {

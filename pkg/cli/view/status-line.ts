@@ -6,13 +6,15 @@ export interface StatusLine {
   show(text: string): void;
   /** Leaves the last text on the screen. */
   end(): void;
+  /** Removes the text from a terminal. */
+  clear(): void;
 }
 
 /** The minimum time between two updates. It is long for files, where each update adds a line. */
 const REDRAW_MS = { terminal: 100, file: 5000 };
 
 export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {
-  if (quiet) return { show: () => undefined, end: () => undefined };
+  if (quiet) return { show: () => undefined, end: () => undefined, clear: () => undefined };
   const isLive = canRedraw(out);
   const update = isLive ? createLogUpdate(out) : undefined;
   const intervalMs = isLive ? REDRAW_MS.terminal : REDRAW_MS.file;
@@ -29,6 +31,10 @@ export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): Statu
     show: (text) => {
       pending = text;
       if (performance.now() - last >= intervalMs) write();
+    },
+    clear: () => {
+      pending = undefined;
+      update?.clear();
     },
     end: () => {
       write();

@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, relative, resolve } from 'node:path';
-import type * as esbuild from 'esbuild';
+import { dirname, extname, relative, resolve } from 'node:path';
 import { LabError, errorText } from '../../core/errors.ts';
+import type * as esbuild from 'esbuild';
 
 /** The first line of every bundle. A run that is repeated from its folder recognizes it, and does not bundle again. */
 const BUNDLE_MARKER = '// A protocol with all that it imports, bundled by Murmuration.\n';
@@ -59,6 +59,13 @@ function stampOf(files: readonly string[]): string {
   return stamps.join();
 }
 
+const LOADERS = [
+  [/\.[cm]?ts$/i, 'ts'],
+  [/\.tsx$/i, 'tsx'],
+  [/\.jsx$/i, 'jsx'],
+  [/\.json$/i, 'json'],
+] as const;
+
 function build(file: string): Bundle {
   // esbuild is loaded only when it is needed.
   const { buildSync }: typeof esbuild = createRequire(import.meta.url)('esbuild');
@@ -68,6 +75,8 @@ function build(file: string): Bundle {
       entryPoints: [resolve(file)],
       // Module paths in the bundle are relative to this folder, so that they do not depend on the working directory.
       absWorkingDir: folder,
+      // Learners call their files hello.MJS, or hello.txt.
+      loader: { [extname(file)]: LOADERS.find(([pattern]) => pattern.test(file))?.[1] ?? 'js' },
       bundle: true,
       write: false,
       format: 'cjs',

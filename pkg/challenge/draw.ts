@@ -1,0 +1,27 @@
+/** What a challenge draws from the seed, so that a solution cannot know it by heart. */
+import { Random } from '../core/random.ts';
+
+export interface Draw {
+  /** A number from `min` to `max`, in steps of `step`. */
+  readonly number: (min: number, max: number, step?: number) => number;
+  readonly pick: <T>(items: readonly T[]) => T | undefined;
+  readonly shuffle: <T>(items: readonly T[]) => readonly T[];
+  /** Letters and digits. */
+  readonly text: (length: number) => string;
+}
+
+const SIGNS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
+
+/** @param label Separates the draws of one seed. */
+export function drawOf(seed: number, label: string): Draw {
+  const random = Random.fromSeed(seed).fork(`challenge:${label}`);
+  return {
+    number: (min, max, step = 1) => {
+      const steps = Math.floor(random.float() * (Math.floor((max - min) / step + 1e-9) + 1));
+      return Number((min + steps * step).toPrecision(15));
+    },
+    pick: (items) => items[random.integer(Math.max(1, items.length))],
+    shuffle: (items) => random.shuffle(items),
+    text: (length) => Array.from({ length }, () => SIGNS[random.integer(SIGNS.length)]).join(''),
+  };
+}
