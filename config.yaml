@@ -40,6 +40,7 @@ agreement:
 
 network:
   delayMs: { min: 0, max: 20 } # of each message: a number (always the same), {min, max} (uniformly random), {mean} (exponential)
+  # latencyMs: 1 # engine sim: each link adds up to this much to every message
   loss: 0 # share of messages dropped, below 1; nodes ask again after resendMs
   duplicate: 0 # share of messages that arrive twice, 0 to 1
   reorder: 0 # share of messages that later ones may overtake, 0 to 1

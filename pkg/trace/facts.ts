@@ -59,7 +59,14 @@ export const MASTER_FACTS = declareFacts({
     turn: oneOf('begin', 'heal'),
     /** Its place in the schedule. Older traces lack it. */
     entry: optional(natural),
-    action: messages({ crash: {}, restart: {}, pause: {}, burn: {}, ...LINK_ACTIONS }),
+    action: messages({
+      crash: {},
+      restart: {},
+      pause: {},
+      burn: {},
+      clock: { ms: asNumber },
+      ...LINK_ACTIONS,
+    }),
     nodes: list(asNodeId, Infinity),
     /** It heals only because the run is over. */
     over: optional(asBoolean),

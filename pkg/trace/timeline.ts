@@ -244,7 +244,7 @@ export class Timeline {
     this.#entries.push(entry);
     for (const id of nodes) {
       if (action.kind === 'crash' || action.kind === 'restart') this.#die(id, from);
-      else if (!isLinkAction(action))
+      else if (action.kind === 'pause' || action.kind === 'burn')
         this.#stalls.push({ id, entry, isOfOldProcess: false, endedAt: Infinity });
     }
   }

@@ -69,7 +69,9 @@ function spreadingMsMax({ roundMs, roundsMax }: GossipSection): number {
 
 /** When the last fault of the schedule has begun or healed; 0 without one. */
 export function healedAt({ faults }: Pick<GossipExperiment, 'faults'>): number {
-  return Math.max(0, ...faults.schedule.map(endOf));
+  // Before they are drawn, random faults count with their latest end.
+  const { fromMs = 0, forMs = 0, lastMs = 0 } = faults.random ?? {};
+  return Math.max(fromMs + forMs + lastMs, ...faults.schedule.map(endOf));
 }
 
 /** When an entry is healed, or when it begins if it is never healed. */

@@ -79,7 +79,15 @@ export const gossipRules: readonly ConfigRule<GossipExperiment>[] = [
   },
   {
     doc: '`forMs`, or the time that rumors, membership and averaging take, is within `master.runMs`.',
-    reads: ['forMs', 'gossip', 'membership', 'averaging', 'faults.schedule', 'master.runMs'],
+    reads: [
+      'forMs',
+      'gossip',
+      'membership',
+      'averaging',
+      'faults.schedule',
+      'faults.random',
+      'master.runMs',
+    ],
     check(experiment, refuse) {
       const ms = durationMs(experiment);
       if (isOpenEnded(experiment)) return;
@@ -198,6 +206,8 @@ function checkCrowd(experiment: GossipExperiment, refuse: Refuse): void {
   for (const field of ['duplicate', 'reorder', 'clockDrift'] as const) {
     if (network[field] !== 0) fix(['network', field], 'use 0');
   }
+  if (faults.random !== undefined)
+    fix('faults.random', 'let faults.schedule crash a number of nodes');
   if ((faults.plan ?? []).length > 0) {
     fix('faults.plan', 'let faults.schedule crash a number of nodes');
   }

@@ -11,6 +11,7 @@ import { GOSSIP_MODES, ROUNDS_MAX, AVERAGING_PROTOCOLS } from '../../gossip/plan
 import { drawnTopologySchema } from '../config/sections/topology.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../membership/settings.ts';
 import type { MongeringMode } from '../../gossip/mongering/settings.ts';
+import { randomFaultsSchema } from '../config/sections/random-faults.ts';
 
 /** The limits on the number of rumors in an experiment, and on their size. */
 const RUMORS_MAX = 100_000;
@@ -316,7 +317,11 @@ export const gossipExperimentSchema = z.strictObject({
   averaging: averagingSchema,
   network: networkSchema,
   trace: gossipTraceSchema,
-  faults: gossipFaultsSchema,
+  faults: gossipFaultsSchema
+    .unwrap()
+    .extend({ random: randomFaultsSchema })
+    .prefault({})
+    .meta({ description: 'Which nodes fail, and how.' }),
   ...commonSections,
   sweep: sweepSchema,
 });

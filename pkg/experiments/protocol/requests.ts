@@ -5,6 +5,8 @@ import type { PlannedRequest } from '../../protocol/plan.ts';
 import type { ProtocolConfig } from './schema.ts';
 import type { Json } from '../../core/json.ts';
 import { pick, type Random } from '../../core/random.ts';
+import { objectOf } from '../../checkers/record-fields.ts';
+import { stepValueText } from '../view/round-events.ts';
 
 type Section = Pick<ProtocolConfig['protocol'], 'requests' | 'load'>;
 type Load = NonNullable<Section['load']>;
@@ -66,4 +68,13 @@ function drawArgs(name: string, key: string, value: number, random: Random): Jso
   if (name === 'read') return { key };
   if (name === 'cas') return { key, from: random.integer(value), to: value };
   return { key, value };
+}
+
+/** `write k1 = 4`, `read k1`, `cas k1 from 3 to 4`; any other request by its name and its arguments. */
+export function requestText({ name, args }: Pick<PlannedRequest, 'name' | 'args'>): string {
+  const { key, value, from, to } = objectOf(args) ?? {};
+  if (key === undefined) return args === null ? name : `${name} ${stepValueText(args)}`;
+  const what = value === undefined ? '' : ` = ${stepValueText(value)}`;
+  const change = to === undefined ? what : ` from ${stepValueText(from)} to ${stepValueText(to)}`;
+  return `${name} ${typeof key === 'string' ? key : stepValueText(key)}${change}`;
 }

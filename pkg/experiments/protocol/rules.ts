@@ -10,12 +10,15 @@ import { type ProtocolExperiment, REQUESTS_MAX } from './schema.ts';
 import { RUN_MS } from '../config/sections/run.ts';
 import { setDefault, valueAt } from '../config/problem.ts';
 
+/** Stands for the file while other fields are wrong. */
+export const PLACEHOLDER_FILE = '(none)';
+
 const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   {
     doc: 'A protocol is either a `protocol.file` or a `protocol.program`.',
     reads: ['protocol.file', 'protocol.program'],
     check({ protocol: { file, program } }, refuse) {
-      if ((file === undefined) !== (program === undefined)) return;
+      if ((file === undefined) !== (program === undefined) || file === PLACEHOLDER_FILE) return;
       refuse.withoutValue(
         'protocol',
         file === undefined
@@ -41,6 +44,17 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
     check(experiment, refuse) {
       const { forMs } = experiment.protocol;
       if (forMs !== undefined) checkBeforeEnd(['protocol', 'forMs'], forMs, experiment, refuse);
+    },
+  },
+  {
+    doc: '`protocol.settleMs` excludes `protocol.forMs`, and needs faults that begin with `atMs`.',
+    reads: ['protocol.settleMs', 'protocol.forMs', 'faults.schedule'],
+    check({ protocol: { settleMs, forMs }, faults }, refuse) {
+      if (settleMs === undefined) return;
+      if (forMs !== undefined)
+        refuse('protocol.settleMs', 'cannot be combined with forMs; remove one of them');
+      else if (faults.schedule.some(({ atMs }) => atMs === undefined))
+        refuse('protocol.settleMs', 'needs to know when the last fault begins; give each one atMs');
     },
   },
   {
@@ -95,7 +109,7 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
 
 /** A protocol that runs for longer than the default of `master.runMs` gets that time on top of its own. */
 export function addDefaultRunMs(data: unknown): void {
-  const forMs = valueAt(data, ['protocol', 'forMs']);
+  const forMs = valueAt(data, ['protocol', 'forMs']) ?? valueAt(data, ['protocol', 'settleMs']);
   if (typeof forMs === 'number' && forMs >= RUN_MS)
     setDefault(data, 'master', 'runMs', forMs + RUN_MS);
 }

@@ -4,6 +4,7 @@ import type { Swarm } from '../search/kind-search.ts';
 import { unmetNeed } from './needs.ts';
 import type { ProtocolConfig } from './schema.ts';
 import { nodeCount } from '../config/nodes.ts';
+import { faultCount } from '../config/sections/random-faults.ts';
 
 const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 }, { mean: 15 }];
 
@@ -48,10 +49,12 @@ function drawVariant(base: ProtocolConfig, seed: number, random: Random): object
       ...(randomFaults && {
         random: {
           ...randomFaults,
-          restarts: scaleFaults(randomFaults.restarts, random),
-          partitions: scaleFaults(randomFaults.partitions, random),
-          pauses: scaleFaults(randomFaults.pauses, random),
+          restarts: scaleFaults(faultCount(randomFaults, 'restarts'), random),
+          partitions: scaleFaults(faultCount(randomFaults, 'partitions'), random),
+          pauses: scaleFaults(faultCount(randomFaults, 'pauses'), random),
           lastMs: pick([10, 100, randomFaults.lastMs], random),
+          splits: scaleFaults(faultCount(randomFaults, 'splits'), random),
+          clockJumps: scaleFaults(faultCount(randomFaults, 'clockJumps'), random),
         },
       }),
     },

@@ -127,7 +127,7 @@ function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void>
       if (ids.length === 1) break;
       yield withSchedule(config, schedule.with(index, withNodes(entry, ids.toSpliced(place, 1))));
     }
-    if (entry.fault === 'crash' || entry.forMs === undefined || entry.forMs < 2) continue;
+    if (!('forMs' in entry) || entry.forMs === undefined || entry.forMs < 2) continue;
     const forMs = Math.floor(entry.forMs / 2);
     yield withSchedule(config, schedule.with(index, { ...entry, forMs }));
   }

@@ -1,6 +1,6 @@
 /** Removes and renames the nodes of an experiment, which is the core of shrinking. */
 import { nodeId, type NodeId } from '../../core/ids.ts';
-import { asRecord } from '../../wire/schema.ts';
+import { asRecord, asNodeId } from '../../wire/schema.ts';
 import { valueAt } from '../config/problem.ts';
 import {
   nodeIds,
@@ -13,6 +13,7 @@ import {
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
 import type { AnyExperiment } from '../experiment.ts';
+import { isArray } from '../../wire/values/plain.ts';
 
 /**
  * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so
@@ -51,6 +52,9 @@ export function renumberNodes(config: AnyExperiment): object {
     ...config,
     nodes: nodes.map((node, index) => ({ ...node, id: nodeId(`n${index + 1}`) })),
     network: networkOf(config, rename),
+    ...('protocol' in config && {
+      protocol: { ...asRecord(config.protocol, 'protocol'), ...requestsOf(config, rename) },
+    }),
     faults: {
       ...config.faults,
       schedule: schedule.map((entry) => withNodes(entry, nodesOfEntry(entry).map(rename))),
@@ -125,6 +129,16 @@ function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undef
   return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
 }
 
+/** The field `requests`, if the kind has one, with each node under its new id. Requests to other nodes are dropped. */
+function requestsOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undefined): object {
+  const requests = valueAt(config, [config.experiment, 'requests']);
+  if (!isArray(requests)) return {};
+  const renamed = requests
+    .map((given) => asRecord(given, 'request'))
+    .map((request) => ({ ...request, node: rename(asNodeId(request['node'], 'node')) }));
+  return { requests: renamed.filter(({ node }) => node !== undefined) };
+}
+
 /** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
 function ownSection(
   config: AnyExperiment,
@@ -139,7 +153,8 @@ function ownSection(
     return [[field, list.filter((_, index) => keep.has(ids[index] ?? nodeId('none')))] as const];
   });
   const budget = f === undefined || kindSetting(config, 'f') === undefined ? {} : { f };
-  const changes = { ...budget, ...Object.fromEntries(lists) };
+  const asked = requestsOf(config, (id) => (keep.has(id) ? id : undefined));
+  const changes = { ...budget, ...Object.fromEntries(lists), ...asked };
   if (Object.keys(changes).length === 0) return {};
   return { [name]: { ...asRecord(valueAt(config, [name]), name), ...changes } };
 }

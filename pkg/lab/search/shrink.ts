@@ -19,6 +19,7 @@ interface ShrinkOptions<K extends KindName> {
   readonly config: ExperimentConfig<K>;
   /** Whether a valid experiment fails in the same way. Deterministic. */
   readonly fails: (config: ExperimentConfig<K>) => Promise<boolean>;
+  readonly admits?: ((config: ExperimentConfig<K>) => boolean) | undefined;
   /** The maximum number of calls of `fails`. */
   readonly triesMax: number;
   /** Aborting returns the smallest case found so far. */
@@ -39,6 +40,7 @@ export async function shrink<K extends KindName>({
   triesMax,
   signal,
   width = 1,
+  admits: isWanted = () => true,
 }: ShrinkOptions<K>): Promise<ShrinkResult<K>> {
   let current = withExplicitNodes(config);
   let tries = 0;
@@ -51,7 +53,11 @@ export async function shrink<K extends KindName>({
         if (tries + offered.size >= triesMax || signal?.aborted === true) return;
         const text = textOf(candidate);
         if (known.has(text) || offered.has(text)) continue;
-        if (validate(candidate).experiment !== undefined && admits(candidate)) {
+        if (
+          validate(candidate).experiment !== undefined &&
+          admits(candidate) &&
+          isWanted(candidate)
+        ) {
           offered.set(text, candidate);
           yield candidate;
         } else {

@@ -153,13 +153,13 @@ export function drawSchedule(draw: ScheduleDraw): readonly object[] {
   });
 }
 
-type Kind = (typeof ACTION_KINDS)[number];
+type Kind = Exclude<(typeof ACTION_KINDS)[number], 'clock'>;
 
 /** Synchronous models need every message on time; some models need every message. */
 function kindsFor({ model, count }: ScheduleDraw, mayKill: boolean): readonly Kind[] {
   const { retransmits, timing } = ALGORITHMS[model];
-  return ACTION_KINDS.filter((kind) => {
-    if (kind === 'burn' || kind === 'cut') return false;
+  return ACTION_KINDS.filter((kind): kind is Kind => {
+    if (kind === 'burn' || kind === 'cut' || kind === 'clock') return false;
     if (kind === 'crash') return mayKill;
     if (kind === 'restart') return mayKill && retransmits;
     if (kind === 'partition') return retransmits && count > 2;

@@ -15,6 +15,9 @@ import { noSuchNode, abbreviateIds } from './nodes.ts';
 import type { ConfigRule, Refuse } from './rule.ts';
 import { type TopologyConfig, edgeOf } from '../sections/topology.ts';
 
+/** The drawn absences must fit into the schedule of a run folder. */
+const CHURN_MAX = 700;
+
 const SCHEDULE = 'faults.schedule';
 
 const GRAPH_FIELDS = ['gossip', 'averaging', 'agreement.topology', 'protocol.topology'] as const;
@@ -66,6 +69,33 @@ export const commonScheduleRules: readonly ConfigRule[] = [
         if (entry.fault === 'cut' && typeof entry.edges !== 'number') {
           checkTopology([...path, 'edges'], entry.edges, experiment, refuse);
         } else checkSelection([...path, 'nodes'], entry, experiment, refuse);
+      }
+    },
+  },
+  {
+    doc: 'With `faults.random.churn`, nodes leave about 700 times at most.',
+    reads: ['nodes', 'faults.random'],
+    check(experiment, refuse) {
+      const { churn, forMs = 0 } =
+        ('random' in experiment.faults ? experiment.faults.random : undefined) ?? {};
+      const times =
+        churn === undefined ? 0 : (nodeCount(experiment) * forMs) / (churn.stayMs + churn.awayMs);
+      if (times > CHURN_MAX)
+        refuse.withoutValue(
+          'faults.random.churn',
+          `nodes would leave about ${Math.round(times)} times; ${CHURN_MAX} are the most`,
+        );
+    },
+  },
+  {
+    doc: 'A `clock` is for protocols of your own, and begins with `atMs`.',
+    reads: [SCHEDULE],
+    check(experiment, refuse) {
+      for (const [{ fault, atMs }, path] of scheduleEntries(experiment)) {
+        if (fault !== 'clock') continue;
+        if (experiment.experiment !== 'protocol')
+          refuse([...path, 'fault'], 'only protocols of your own read the time of day');
+        else if (atMs === undefined) refuse.withoutValue(path, 'a clock jumps at a time: use atMs');
       }
     },
   },
@@ -157,7 +187,7 @@ function checkSelection(
   const size = selectionSize(nodes, experiment);
   const honest = honestCount(experiment);
   const hasF = kindSetting(experiment, 'f') !== undefined;
-  if (fault === 'partition' && size === nodeCount(experiment)) {
+  if ((fault === 'partition' || fault === 'split') && size === nodeCount(experiment)) {
     refuse(path, 'a partition of all nodes cuts no node off; leave at least one out');
   } else if (typeof nodes === 'object') {
     for (const [i, id] of nodes.entries()) {

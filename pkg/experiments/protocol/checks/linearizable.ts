@@ -11,30 +11,38 @@ import {
 } from '../../../maelstrom/workbench/checkers/register-search.ts';
 import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
+import { requestText } from '../requests.ts';
+import { stepValueText } from '../../view/round-events.ts';
 
 /** A request that a node has received, with the time of its invocation (`from`) and its answer, if any. */
-interface InvokedRequest extends PlannedRequest {
+export interface InvokedRequest extends PlannedRequest {
   readonly from: number;
   readonly answer: { readonly at: number; readonly value: Json } | undefined;
 }
 
 export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
-  const byKey = new Map<string, InvokedRequest[]>();
-  for (const request of invokedRequests(history)) {
-    const key = JSON.stringify(field(request.args, 'key'));
-    byKey.set(key, [...(byKey.get(key) ?? []), request]);
-  }
-  const violations: string[] = [];
+  const byKey = requestsByKey(history);
   const doubts: string[] = [];
+  const broken: (readonly InvokedRequest[])[] = [];
   for (const [key, requests] of byKey) {
-    const values = new Numbering();
-    const initial = values.numberOf(null);
-    const verdict = searchRegister(callsOf(requests, values), initial);
-    if (verdict.kind === 'gave-up')
+    const { kind } = verdictOf(requests);
+    if (kind === 'gave-up')
       doubts.push(
         `Not decided: there are too many possible orders for ${key}. Send fewer requests at the same time.`,
       );
-    if (verdict.kind === 'impossible') violations.push(violationText(key, requests[verdict.call]));
+    if (kind === 'impossible') broken.push(requests);
+  }
+  const [first] = broken;
+  if (first !== undefined) {
+    const core = contradictionIn(first);
+    const last = lastAnswered(core);
+    const others =
+      broken.length === 1
+        ? ''
+        : ` Requests for ${count(broken.length - 1, 'other key')} contradict each other too.`;
+    const moment =
+      last === undefined ? {} : { moment: { at: last.answer?.at ?? last.from, node: last.node } };
+    return { verdict: 'fail', detail: `${violationText(core)}${others}`, ...moment };
   }
   const total = [...byKey.values()].reduce((sum, { length }) => sum + length, 0);
   if (total === 0) {
@@ -48,10 +56,75 @@ export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
     );
   }
   return conclude({
-    violations,
+    violations: [],
     doubts,
     confirmed: `The ${count(total, 'request')} for ${count(byKey.size, 'key')} are linearizable.`,
   });
+}
+
+/** A few requests that contradict each other, in the order of their invocation; none if the history is linearizable. */
+export function contradictingRequests(history: ProtocolHistory): readonly InvokedRequest[] {
+  const broken = [...requestsByKey(history).values()].find(
+    (requests) => verdictOf(requests).kind === 'impossible',
+  );
+  return broken === undefined ? [] : contradictionIn(broken);
+}
+
+function requestsByKey(history: ProtocolHistory): ReadonlyMap<string, readonly InvokedRequest[]> {
+  const byKey = new Map<string, InvokedRequest[]>();
+  for (const request of invokedRequests(history)) {
+    const key = JSON.stringify(field(request.args, 'key'));
+    if (byKey.get(key)?.push(request) === undefined) byKey.set(key, [request]);
+  }
+  return byKey;
+}
+
+function verdictOf(requests: readonly InvokedRequest[]): ReturnType<typeof searchRegister> {
+  const values = new Numbering();
+  const initial = values.numberOf(null);
+  return searchRegister(callsOf(requests, values), initial);
+}
+
+/**
+ * Leaves out requests as long as the rest is not linearizable. A write stays while another request has seen its value,
+ * as leaving it out would make up a contradiction.
+ */
+function contradictionIn(requests: readonly InvokedRequest[]): readonly InvokedRequest[] {
+  let core = requests;
+  for (let size = Math.ceil(core.length / 2); size >= 1;) {
+    const before = core.length;
+    for (let end = core.length; end > 0; end -= size) {
+      const rest = core.toSpliced(Math.max(0, end - size), Math.min(size, end));
+      const seen = new Set(rest.map(seenBy));
+      const isClosed = core
+        .slice(Math.max(0, end - size), end)
+        .every((gone) => gone.name === 'read' || !seen.has(writtenBy(gone)));
+      if (isClosed && verdictOf(rest).kind === 'impossible') core = rest;
+    }
+    if (size > 1 || core.length === before) size = Math.floor(size / 2);
+  }
+  return core;
+}
+
+function seenBy({ name, args, answer }: InvokedRequest): string | undefined {
+  return name === 'write'
+    ? undefined
+    : JSON.stringify(name === 'read' ? answer?.value : field(args, 'from'));
+}
+
+function writtenBy({ name, args }: InvokedRequest): string {
+  return JSON.stringify(field(args, name === 'write' ? 'value' : 'to'));
+}
+
+/** The request whose answer completes a contradiction. */
+export function lastAnswered(requests: readonly InvokedRequest[]): InvokedRequest | undefined {
+  return requests.toSorted((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0)).at(-1);
+}
+
+/** `write k1 = 4`, `read k1 gave 3` */
+export function operationText(request: InvokedRequest): string {
+  const result = request.name === 'read' ? ` gave ${stepValueText(request.answer?.value)}` : '';
+  return `${requestText(request)}${result}`;
 }
 
 /**
@@ -100,15 +173,25 @@ function callsOf(requests: readonly InvokedRequest[], values: Numbering): readon
   });
 }
 
-function violationText(key: string, request: InvokedRequest | undefined): string {
-  if (request === undefined) return `No order of the requests for ${key} explains their answers`;
-  const { id, name, node, answer, from } = request;
-  const requestText = `After ${duration(from)}, a client sent request ${id} to ${node} (${name} ${key})`;
-  const answerText =
-    answer === undefined
-      ? ''
-      : `. The answer after ${duration(answer.at)} was ${JSON.stringify(answer.value)}`;
-  return `${requestText}${answerText}. No order of the requests for ${key} allows this`;
+/** The most requests that a sentence lists. */
+const LISTED_MAX = 5;
+
+function violationText(core: readonly InvokedRequest[]): string {
+  const last = lastAnswered(core);
+  if (last === undefined) return 'No order of the requests explains their answers.';
+  const describe = (request: InvokedRequest): string => {
+    const end =
+      request.answer === undefined ? 'on, without an answer' : `to ${duration(request.answer.at)}`;
+    return `${operationText(request)} at ${request.node} (from ${duration(request.from)} ${end})`;
+  };
+  const others = core.filter((request) => request !== last);
+  const more =
+    others.length > LISTED_MAX ? `, and ${others.length - LISTED_MAX} earlier requests` : '';
+  const reason =
+    others.length === 0
+      ? 'Nobody had written that.'
+      : `That contradicts ${others.slice(-LISTED_MAX).map(describe).join(', ')}${more}.`;
+  return `${last.node} answered wrongly: ${describe(last).replace(` at ${last.node} (`, ' (')}. ${reason}`;
 }
 
 function field(args: Json, name: string): Json {

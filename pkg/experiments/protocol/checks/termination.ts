@@ -1,10 +1,16 @@
 /** The check `termination` of a user's protocol: surviving nodes decide, or answer their requests in time. */
 import { duration } from '../../../checkers/rounding.ts';
-import { conclude, type Outcome, splitByExcuse } from '../../../checkers/check.ts';
+import {
+  conclude,
+  type Outcome,
+  splitByExcuse,
+  type ViolationMoment,
+} from '../../../checkers/check.ts';
 import { count, names } from '../../../checkers/wording.ts';
 import type { PlannedRequest } from '../../../protocol/plan.ts';
 import type { ProtocolHistory } from './history.ts';
 import { postponedDeadline } from '../../../trace/spans.ts';
+import { requestText } from '../requests.ts';
 
 /** Checks `protocol.answerMs` if it is set; otherwise that the run lasted `forMs`, or that all nodes finished. */
 export function checkProtocolTermination(history: ProtocolHistory): Outcome {
@@ -23,7 +29,15 @@ export function checkProtocolTermination(history: ProtocolHistory): Outcome {
     const late = living.filter(({ decisions }) => decisions.length === 0).map(({ id }) => id);
     const decided = honest.filter(({ decisions }) => decisions.length > 0).length;
     const unfinished =
-      late.length === 0 ? [] : [{ what: `${names(late)} did not decide`, due: Infinity }];
+      late.length === 0
+        ? []
+        : [
+            {
+              what: `${names(late)} did not decide`,
+              due: Infinity,
+              moment: { at: history.timeline.endMs, node: late[0] ?? '' },
+            },
+          ];
     const isAll = decided === living.length && decided > 1;
     return terminationOutcome(history, unfinished, {
       confirmed: isAll
@@ -40,8 +54,9 @@ export function checkProtocolTermination(history: ProtocolHistory): Outcome {
   const requests = requestsOf(history);
   const unfinished = requests
     .filter(({ answeredAt, lostAt }) => answeredAt === undefined && lostAt === undefined)
-    .map(({ node, id, name }) => ({
-      what: `${node} did not answer request ${id} (${name})`,
+    .map((request) => ({
+      what: `${request.node} never answered request ${request.id} (${requestText(request)})`,
+      moment: { at: request.receivedAt ?? request.atMs, node: request.node },
       due: Infinity,
     }));
   return terminationOutcome(history, unfinished, {
@@ -108,7 +123,7 @@ function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
   const requests = requestsOf(history);
   const late: Unfinished[] = [];
   let [slowest, open] = [0, 0];
-  for (const { node, id, name, receivedAt, answeredAt, lostAt } of requests) {
+  for (const { node, id, name, args, receivedAt, answeredAt, lostAt } of requests) {
     if (receivedAt === undefined) continue;
     const due = postponedDeadline(receivedAt + answerMs, delays);
     if (answeredAt !== undefined) slowest = Math.max(slowest, answeredAt - receivedAt);
@@ -116,7 +131,8 @@ function checkAnswers(history: ProtocolHistory, answerMs: number): Outcome {
       const since = due > receivedAt + answerMs ? ' after the last fault had begun or ended' : '';
       const took = answeredAt === undefined ? '' : `; it took ${duration(answeredAt - receivedAt)}`;
       late.push({
-        what: `${node} did not answer request ${id} (${name}) within ${duration(answerMs)}${since}${took}`,
+        what: `${node} did not answer request ${id} (${requestText({ name, args })}) within ${duration(answerMs)}${since}${took}`,
+        moment: { at: receivedAt, node },
         due,
       });
     } else if (answeredAt === undefined && lostAt === undefined) {
@@ -151,6 +167,8 @@ interface Unfinished {
   readonly what: string;
   /** Faults that began later cannot have delayed it. */
   readonly due: number;
+  /** When the node was asked, or the end of the run. */
+  readonly moment: ViolationMoment;
 }
 
 /**
@@ -170,11 +188,11 @@ function terminationOutcome(
       excuse: excuseOf(history, due),
     })),
   );
-  return conclude({
-    violations: found.violations,
-    doubts: [...found.doubts, ...doubts],
-    confirmed,
-  });
+  const first = unfinished.find(({ due }) => excuseOf(history, due) === undefined);
+  return {
+    ...conclude({ violations: found.violations, doubts: [...found.doubts, ...doubts], confirmed }),
+    ...(first && { moment: first.moment }),
+  };
 }
 
 /** Why work that was due at this time may be unfinished through no fault of the protocol. */

@@ -287,6 +287,7 @@ function runOf(history: ProtocolHistory, stopped: readonly NodeId[] = []): objec
     input: plan.inputs[id] ?? null,
     dead: dead || stopped.includes(id),
     state: view['state'] ?? null,
+    decided: decisions.length > 0,
     decision: decisions[0]?.value ?? null,
   }));
   return {

@@ -1,0 +1,16 @@
+# yaml-language-server: $schema=../docs/config.schema.json
+# Nodes come and go while they spread rumors and watch each other. How do coverage and false accusations depend on
+# how long a node stays?
+# Run it:  node cmd/run.js --config examples/churn.yaml
+
+experiment: gossip
+engine: sim
+nodes: { count: 12 }
+gossip: { mode: spec, fanOut: 4, messages: { count: 20, perSecond: 4 } }
+membership: { suspicionMs: 300 }
+network: { delayMs: { min: 1, max: 20 }, loss: 0.1 }
+faults:
+  random: { churn: { stayMs: 5000, awayMs: 1000 }, forMs: 5000 }
+sweep:
+  repeat: 5
+  faults.random.churn.stayMs: [1000, 3000, 10000, 100000]

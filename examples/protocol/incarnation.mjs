@@ -1,0 +1,75 @@
+// Membership in the manner of SWIM. Each node owns one record, and of two versions the higher incarnation wins.
+// A node comes back from a restart with other metadata, and counts its incarnations from 1 again.
+//
+// bug 'same incarnation': it objects only to news with a higher incarnation, or that call it suspect or dead.
+// Fix: it also objects when the incarnation is its own and the metadata are not (hashicorp/memberlist, aliveNode).
+const RANK = { alive: 0, suspect: 1, dead: 2 };
+
+export default {
+  state: () => ({ members: {}, probed: null }),
+
+  start(node, saved) {
+    // Stands for a configuration file that somebody edits before each start.
+    const edition = (saved ?? 0) + 1;
+    node.save(edition);
+    node.state.members[node.self] = { incarnation: 1, status: 'alive', meta: `edition ${edition}` };
+    node.emit('started', node.state.members[node.self]);
+    node.after(node.settings.probeMs * node.random(), 'probe');
+  },
+
+  timer(node, name) {
+    const { state, settings } = node;
+    if (name !== 'probe') return demote(node, name, 'suspect', 'dead');
+    if (state.probed !== null) demote(node, state.probed, 'alive', 'suspect');
+    state.probed = node.pick(node.peers);
+    node.send(state.probed, { kind: 'ping', members: state.members });
+    node.after(settings.probeMs, 'probe');
+  },
+
+  message(node, { kind, members }, from) {
+    const { state } = node;
+    for (const [id, news] of Object.entries(members)) {
+      if (id === node.self) object(node, news);
+      else if (isNewer(news, state.members[id])) adopt(node, id, news);
+    }
+    if (kind === 'ping') node.send(from, { kind: 'ack', members: state.members });
+    else if (from === state.probed) state.probed = null;
+  },
+
+  checks: {
+    'same view': ({ living }) =>
+      living.flatMap(({ id, state }) =>
+        living.flatMap((other) => {
+          const [seen, own] = [state.members[other.id], other.state.members[other.id]];
+          if (seen?.status === 'alive' && seen.meta === own.meta) return [];
+          const text = seen === undefined ? 'unknown' : `${seen.status} with ${seen.meta}`;
+          return `${id} has ${other.id} as ${text}, but it is alive with ${own.meta}`;
+        }),
+      ),
+  },
+};
+
+function isNewer(news, known) {
+  if (known === undefined) return true;
+  if (news.incarnation !== known.incarnation) return news.incarnation > known.incarnation;
+  return RANK[news.status] > RANK[known.status];
+}
+
+function adopt(node, id, news) {
+  node.state.members[id] = news;
+  if (news.status === 'suspect') node.after(4 * node.settings.probeMs, id);
+  else node.cancel(id);
+}
+
+function demote(node, id, from, to) {
+  const known = node.state.members[id];
+  if (known?.status === from) adopt(node, id, { ...known, status: to });
+}
+
+/** Outbids what others say about this node, if it is wrong. */
+function object(node, news) {
+  const own = node.state.members[node.self];
+  const isStale = news.incarnation === own.incarnation && news.meta !== own.meta;
+  if (isNewer(news, own) || (isStale && node.settings.bug !== 'same incarnation'))
+    own.incarnation = news.incarnation + 1;
+}

@@ -1,0 +1,70 @@
+/** The section `faults.random`: faults whose times, nodes and durations the seed draws. */
+import type { DeepReadonly } from './common.ts';
+import { millisSchema } from './values.ts';
+import * as z from 'zod';
+
+const times = z.int().min(0).max(100).optional();
+
+const common = z.strictObject({
+  all: times.meta({
+    description: 'The default of each of the following numbers, which is 0 otherwise.',
+  }),
+  restarts: times.meta({
+    description:
+      'How often nodes are killed and started again; in your protocols mostly just after they have sent or saved something.',
+  }),
+  partitions: times.meta({ description: 'How often a minority is cut off from the others.' }),
+  pauses: times.meta({ description: 'How often nodes are stopped for a while.' }),
+  splits: times.meta({ description: 'How often the nodes are divided anew into two groups.' }),
+  churn: z
+    .strictObject({
+      stayMs: millisSchema
+        .gt(0)
+        .meta({ description: 'The mean time for which a node stays.', unit: 'ms' }),
+      awayMs: millisSchema
+        .gt(0)
+        .meta({ description: 'The mean time for which it stays away.', unit: 'ms' }),
+    })
+    .optional()
+    .meta({
+      description:
+        'Every node dies and returns again and again, after exponential times. All are back when `forMs` is over.',
+    }),
+  fromMs: millisSchema.default(0).meta({ description: 'When the first may come.', unit: 'ms' }),
+  forMs: millisSchema
+    .gt(0)
+    .default(1000)
+    .meta({ description: 'For how long they come.', unit: 'ms' }),
+  lastMs: millisSchema
+    .gt(1)
+    .default(1000)
+    .meta({ description: 'How long each of them lasts at most.', unit: 'ms' }),
+});
+
+const about = {
+  description:
+    'Faults at random times, of random nodes. `shrunk.yaml` has them as entries of `faults.schedule`.',
+};
+
+export const randomFaultsSchema = common.optional().meta(about);
+
+/** For protocols, which can read the time of day. */
+export const randomFaultsWithClocksSchema = common
+  .extend({
+    clockJumps: times.meta({
+      description: 'How often the time of day of a node jumps, by 10 ms to 10 s.',
+    }),
+  })
+  .optional()
+  .meta(about);
+
+export type RandomFaults = DeepReadonly<NonNullable<z.output<typeof randomFaultsWithClocksSchema>>>;
+
+export const COUNTED_FAULTS = ['restarts', 'partitions', 'pauses', 'splits', 'clockJumps'] as const;
+
+export function faultCount(
+  faults: RandomFaults | undefined,
+  kind: (typeof COUNTED_FAULTS)[number],
+): number {
+  return faults?.[kind] ?? faults?.all ?? 0;
+}
