@@ -6,6 +6,7 @@
  */
 import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
+import { agreementService } from './agreement-service.ts';
 import { algorithms, witnessOverTcp } from './algorithms.ts';
 import { baselines } from './baselines.ts';
 import { calls, callsAgainstMoleculer } from './calls.ts';
@@ -33,6 +34,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   ...spawningAgainstBrown,
   ...calls,
   ...callsAgainstMoleculer,
+  ...agreementService,
   ...broadcasts,
   ...bareBroadcasts,
   ...lossyBroadcasts,

@@ -17,7 +17,7 @@ export interface Row {
   readonly rival?: string;
   /** Ratios ours / rival of neighbouring runs. */
   readonly ratios?: readonly number[];
-  readonly target?: Target;
+  readonly target?: Target | undefined;
 }
 
 export type Target = { readonly atLeast: number } | { readonly atMost: number };
@@ -53,7 +53,7 @@ export async function alternate(
 export function comparison(
   name: string,
   pairs: readonly Pair[],
-  { show, target }: { readonly show: (value: number) => string; readonly target: Target },
+  { show, target }: { readonly show: (value: number) => string; readonly target?: Target },
 ): Row {
   return {
     name,

@@ -61,6 +61,19 @@ describe('the page on services', () => {
     });
   }
 
+  it('has an example in which processes agree, despite a wrong reading and a kill', async () => {
+    const { code, stdout } = await runModule(read('examples/agree.mjs'));
+    const lists = [...stdout.matchAll(/\[[^\]]*\]/g)].map(([list]): number[] => JSON.parse(list));
+    expect({ code, answers: lists.map((list) => list.length) }).to.deep.equal({
+      code: 0,
+      answers: [7, 6],
+    });
+    for (const values of lists) {
+      expect(Math.max(...values) - Math.min(...values)).to.be.at.most(0.01);
+      for (const value of values) expect(value).to.be.within(20.8, 22.2);
+    }
+  });
+
   it('begins with the example', () => {
     const example = read('examples/services.mjs').replace(/^\/\/.*\n/, '');
     expect(programs[0]?.map(({ code }) => code)).to.deep.equal([example]);

@@ -1,0 +1,83 @@
+/**
+ * Which peers can take part in agreements. A node of a version without them would close its link on their messages,
+ * so each peer is first asked by an ordinary call.
+ */
+import { errorCode } from '../../core/errors.ts';
+import { millis, type NodeId } from '../../core/ids.ts';
+import { setBounded } from '../bounded-map.ts';
+import { isFailure } from '../call-each.ts';
+import { tryOrReply, type Reply } from '../method.ts';
+import type { NodeInfo } from '../node-info.ts';
+import { INTERNAL_RPC } from '../rpc.ts';
+import type { ServiceProcess } from '../service-process.ts';
+
+export interface Participant {
+  /** Its key in the group. */
+  readonly sid: string;
+  readonly node: NodeInfo;
+  readonly peer: NodeId;
+}
+
+type PeerState =
+  | { readonly is: 'ready' | 'asked' }
+  /** It is asked again from `until` on. */
+  | { readonly is: 'unreachable' | 'outdated'; readonly until: number };
+
+export const OUTDATED = 'runs an older version of Murmuration, which has no agreement';
+
+const CAN_AGREE = { service: INTERNAL_RPC.service, method: 'canAgree' };
+const ANSWER_MS = millis(1000);
+const ASK_AGAIN_MS = 250;
+const PEERS_MAX = 16_384;
+
+export class Peers {
+  readonly #process: ServiceProcess;
+  readonly #self: NodeId;
+  readonly #onChange: () => void;
+  readonly #states = new Map<NodeId, PeerState>();
+
+  /** @param onChange A peer has turned out to be ready or outdated. */
+  constructor(process: ServiceProcess, self: NodeId, onChange: () => void) {
+    this.#process = process;
+    this.#self = self;
+    this.#onChange = onChange;
+  }
+
+  isOutdated(peer: NodeId): boolean {
+    return this.#states.get(peer)?.is === 'outdated';
+  }
+
+  /** Whether messages may be sent to a member. If that is not known, it is asked. */
+  checkReady(member: Participant): boolean {
+    const state = this.#states.get(member.peer);
+    if (state === undefined || ('until' in state && this.#process.now >= state.until))
+      this.#ask(member);
+    return state?.is === 'ready';
+  }
+
+  markReady(peer: NodeId): void {
+    if (this.#states.get(peer)?.is === 'ready') return;
+    this.#set(peer, { is: 'ready' });
+    this.#onChange();
+  }
+
+  markLost(peer: NodeId, is: 'unreachable' | 'outdated' = 'unreachable'): void {
+    this.#set(peer, { is, until: this.#process.now + ASK_AGAIN_MS });
+    if (is === 'outdated') this.#onChange();
+  }
+
+  #ask({ node, peer }: Participant): void {
+    this.#set(peer, { is: 'asked' });
+    const reply: Reply = (error) => {
+      if (!isFailure(error)) this.markReady(peer);
+      else if (errorCode(error) === 'ERR_NO_METHOD') this.markLost(peer, 'outdated');
+      else if (this.#states.get(peer)?.is === 'asked') this.markLost(peer);
+    };
+    const call = { node, target: CAN_AGREE, args: [this.#self], timeoutMs: ANSWER_MS };
+    tryOrReply(reply, () => this.#process.call(call, reply));
+  }
+
+  #set(peer: NodeId, state: PeerState): void {
+    setBounded(this.#states, [peer, state], PEERS_MAX);
+  }
+}
