@@ -18,7 +18,7 @@ export function drawOf(seed: number, label: string): Draw {
   return {
     number: (min, max, step = 1) => {
       const steps = Math.floor(random.float() * (Math.floor((max - min) / step + 1e-9) + 1));
-      return Number((min + steps * step).toPrecision(15));
+      return Number((min + steps * step).toFixed(9));
     },
     pick: (items) => items[random.integer(Math.max(1, items.length))],
     shuffle: (items) => random.shuffle(items),

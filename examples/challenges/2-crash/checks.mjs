@@ -26,7 +26,7 @@ export default {
       const [wrong] = unexplained.toSorted((a, b) => a.length - b.length)[0];
       return (
         wrong &&
-        `${wrong.id} decided ${short(wrong.decision)}; no one rule gets that and the other decisions from four or five of ${all.join(', ')}`
+        `${wrong.id} decided ${short(wrong.decision)}. All nodes must apply the same rule, such as the mean, to four or five of the inputs ${all.join(', ')}`
       );
     },
   },

@@ -19,10 +19,13 @@ function twoRegions(draw, low, high) {
 }
 
 /** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
-function slowNode(draw, ids) {
-  const [slow, ms] = [draw.pick(ids), draw.number(10_000, 27_000)];
-  const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
+function slowNode(draw) {
+  const [values, ms] = [inputs(draw), draw.number(10_000, 27_000)];
+  // The others decide without the lowest or the highest input.
+  const slow = values.indexOf(draw.pick([Math.min, Math.max])(...values));
+  const nodes = Object.fromEntries(IDS.map((id, i) => [id, i === slow ? 'far' : 'near']));
   return {
+    nodes: { inputs: values },
     network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter: 0.1, nodes } },
     protocol: { sendsMax: 50_000 },
     master: { runMs: 100 * ms },
@@ -45,7 +48,7 @@ export default {
     'no node fails': {},
     'some nodes are far away': (draw) => {
       const low = draw.number(-1000, 1000, 0.25);
-      return draw.pick([true, true, false]) ? twoRegions(draw, low, low + 4) : slowNode(draw, IDS);
+      return draw.pick([true, true, false]) ? twoRegions(draw, low, low + 4) : slowNode(draw);
     },
     'one node dies while it sends': (draw) => ({
       faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([4, 40])) }] },

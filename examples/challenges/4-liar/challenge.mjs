@@ -8,6 +8,22 @@ const somewhere = (draw) => draw.pick([-1, 1]) * draw.number(200.125, 5000, 0.25
 
 const plus = (low) => (step) => low + step;
 
+/** Two camps that hear each other late. The liar is near both, and may tell each what keeps it away from the other. */
+function twoCamps(draw) {
+  const [between, middle, ms] = [draw.pick(IDS), somewhere(draw), draw.number(30, 60)];
+  const honest = IDS.filter((id) => id !== between);
+  const campOf = (id) => (id === between ? 'between' : ['here', 'there'][honest.indexOf(id) % 2]);
+  const half = draw.pick([-2.5, 2.5]);
+  const inputs = { here: middle - half, there: middle + half, between: middle };
+  const regions = { here: [1, ms, 2], there: [ms, 1, 2], between: [2, 2, 1] };
+  const nodes = Object.fromEntries(IDS.map((id) => [id, campOf(id)]));
+  return {
+    nodes: { inputs: IDS.map((id) => inputs[campOf(id)]) },
+    network: { delayMs: { regions, jitter: 0.2, nodes } },
+    faults: { liars: { nodes: [between], strategy: LIAR } },
+  };
+}
+
 export default {
   title: 'Make the liar harmless',
   minutes: 20,
@@ -29,6 +45,7 @@ export default {
       faults: liar(draw, LIAR),
       network: { duplicate: 0.3 },
     }),
+    'the liar stands between two camps': twoCamps,
     'one node pretends to have two inputs': (draw) => ({ faults: liar(draw, 'equivocate') }),
     'one node dies while it sends': (draw) => ({
       faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([5, 50])) }] },
@@ -44,6 +61,7 @@ export default {
     'decisions are close': [
       'With fewer values in each mean, how much of the spread can a round leave?',
       'A round may leave two thirds now. Take more rounds.',
+      'A median follows the larger camp, and the liar decides which that is. Take the mean of what is left.',
     ],
     termination: [
       'How many values is the node waiting for?',

@@ -53,7 +53,7 @@ export default {
       };
     },
     'the inputs are up to a trillion apart, and some nodes are far away': (draw) => {
-      const [low, apart] = [draw.number(-1e6, 1e6), draw.pick([1e3, 1e6, 1e12, 1e12])];
+      const [low, apart] = [draw.number(-1e6, 1e6), draw.pick([0.2, 0.9, 1e3, 1e6, 1e12, 1e12])];
       const regions = twoRegions(draw, low, low + apart);
       return draw.pick([true, true, false]) ? regions : { ...regions, ...slowNode(draw, IDS) };
     },

@@ -9,6 +9,7 @@ export default {
         .filter(({ decision }) => decision !== request?.args)
         .map(({ id }) => id);
       if (has === undefined || lacking.length === 0) return [];
+      if (lacking.includes(has.id)) return `${has.id} was given the text, but did not decide it`;
       return `${has.id} has the text, but ${lacking.join(', ')} never decided on it`;
     },
     'the text is not sent too often'({ ids, traffic, requests: [request] }) {
