@@ -7,8 +7,8 @@ experiment: gossip
 engine: sim
 nodes: { count: 12 }
 gossip: { mode: spec, fanOut: 4, messages: { count: 20, perSecond: 4 } }
-membership: { suspicionMs: 300 }
-network: { delayMs: { min: 1, max: 20 }, loss: 0.1 }
+membership: { suspicionMs: 100 }
+network: { delayMs: { min: 1, max: 20 }, loss: 0.2 }
 faults:
   random: { churn: { stayMs: 5000, awayMs: 1000 }, forMs: 5000 }
 sweep:

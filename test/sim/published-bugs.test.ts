@@ -48,7 +48,7 @@ describe('in a protocol', () => {
     const { nodes } = await runProtocol(code, {
       faults: { schedule: [{ fault: 'clock', nodes: ['n2'], atMs: 50, ms: -7000 }] },
     });
-    expect(nodes.map(({ decision }) => decision)).to.deep.equal([0, -7000, 0]);
+    expect(nodes.map(({ decision }) => decision)).to.deep.equal([1e12, 1e12 - 7000, 1e12]);
   });
 
   it('a split waits for a fact, cuts the rest of that step off, and ends the split before it', async () => {
@@ -84,6 +84,32 @@ describe('in a protocol', () => {
     const result = await runProtocol(code, { protocol: { requests } });
     expect(result.summary).to.match(/^n2 answered wrongly: read k gave null/);
     expect(saidBy(result, 'linearizable').match(/write k = \d/g)).to.have.length(1);
+  });
+});
+
+describe('faults.random.all', () => {
+  const plans = (sets: readonly string[]) => {
+    const config = loadConfig({ file: 'examples/protocol/generation.yaml', overrides: { sets } });
+    return Array.from({ length: 60 }, (_, seed) => planRun(config, seed).schedule);
+  };
+
+  it('leaves out each kind for some seeds, unless its count is named', () => {
+    const pauses = (sets: readonly string[]) =>
+      new Set(
+        plans(sets).map((faults) => faults.filter(({ action }) => action.kind === 'pause').length),
+      );
+    expect([...pauses([])]).to.have.members([0, 5]);
+    expect([...pauses(['faults.random.pauses=2'])]).to.deep.equal([2]);
+  });
+
+  it('lets at most f nodes die for good, and restarts none of them', () => {
+    const dead = plans([]).map((faults) => {
+      const of = (kind: string) =>
+        faults.flatMap(({ action, nodes }) => (action.kind === kind ? nodes : []));
+      expect(of('restart').filter((id) => of('crash').includes(id))).to.deep.equal([]);
+      return of('crash').length;
+    });
+    expect([...new Set(dead)]).to.have.members([0, 1]);
   });
 });
 

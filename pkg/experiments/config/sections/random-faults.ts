@@ -7,7 +7,8 @@ const times = z.int().min(0).max(100).optional();
 
 const common = z.strictObject({
   all: times.meta({
-    description: 'The default of each of the following numbers, which is 0 otherwise.',
+    description:
+      'The default of each of the following numbers, which is 0 otherwise. Each seed leaves out some of these kinds.',
   }),
   restarts: times.meta({
     description:
@@ -48,9 +49,12 @@ const about = {
 
 export const randomFaultsSchema = common.optional().meta(about);
 
-/** For protocols, which can read the time of day. */
-export const randomFaultsWithClocksSchema = common
+/** For protocols, which can read the time of day, and say how many nodes may die. */
+export const protocolRandomFaultsSchema = common
   .extend({
+    crashes: times.meta({
+      description: 'How many nodes die for good: at most as many as `protocol.f` leaves room for.',
+    }),
     clockJumps: times.meta({
       description: 'How often the time of day of a node jumps, by 10 ms to 10 s.',
     }),
@@ -58,13 +62,19 @@ export const randomFaultsWithClocksSchema = common
   .optional()
   .meta(about);
 
-export type RandomFaults = DeepReadonly<NonNullable<z.output<typeof randomFaultsWithClocksSchema>>>;
+export type RandomFaults = DeepReadonly<NonNullable<z.output<typeof protocolRandomFaultsSchema>>>;
 
-export const COUNTED_FAULTS = ['restarts', 'partitions', 'pauses', 'splits', 'clockJumps'] as const;
+export const COUNTED_FAULTS = [
+  'restarts',
+  'partitions',
+  'pauses',
+  'splits',
+  'clockJumps',
+  'crashes',
+] as const;
 
-export function faultCount(
-  faults: RandomFaults | undefined,
-  kind: (typeof COUNTED_FAULTS)[number],
-): number {
+export type CountedFault = (typeof COUNTED_FAULTS)[number];
+
+export function faultCount(faults: RandomFaults | undefined, kind: CountedFault): number {
   return faults?.[kind] ?? faults?.all ?? 0;
 }
