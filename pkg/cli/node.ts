@@ -2,13 +2,14 @@
 import { isNodeId } from '../core/ids.ts';
 import { nodePlaces } from '../experiments/config/nodes.ts';
 import { readSecret } from '../lab/launch/secret.ts';
-import { streamLog } from '../runtime/log.ts';
+import { streamLog, warningsOnly } from '../runtime/log.ts';
 import { joinRun } from '../lab/node/by-hand.ts';
 import { runBareNode, isBareNodeCommand } from './bare-node.ts';
 import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
 import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
+import { nodeLine } from './view/node-lines.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 import { settingsForMaster } from '../lab/control/settings.ts';
@@ -60,7 +61,11 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
         ...(args.set ?? []),
         ...(args.seed === undefined ? [] : ['seed']),
       ]),
-      log: streamLog(place.id, process.stderr),
+      log: warningsOnly(streamLog(place.id, process.stderr)),
+      observe: (fact) => {
+        const line = nodeLine(place.id, fact);
+        if (line !== undefined) process.stdout.write(`${line}\n`);
+      },
       signal: interrupt.signal,
     });
     interrupt.dispose();

@@ -2,9 +2,7 @@
 import { buildTopology } from './build.ts';
 import { sideOf } from './lattice.ts';
 import type { Edge, TopologyName, TopologySpec } from './spec.ts';
-
-/** Measured from the top left corner. */
-type Position = readonly [x: number, y: number];
+import { relax, type Position } from './stress-layout.ts';
 
 export interface Layout {
   /** The position of each node, centred in the unit square. */
@@ -19,7 +17,7 @@ export interface Layout {
 const NODES_MAX = 200;
 
 /**
- * Lays out a topology in O(n²). `topologyProblem` must have returned undefined.
+ * Lays out a topology. `topologyProblem` must have returned undefined.
  * @returns undefined for too many nodes.
  */
 export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
@@ -27,18 +25,29 @@ export function layoutOf(spec: TopologySpec, n: number): Layout | undefined {
   const shape: Shape =
     spec.kind === 'torus' ? (i) => inRows(i, spec.columns) : (SHAPES[spec.kind] ?? circle);
   const graph = buildTopology(spec, n);
-  const places = fitToUnitSquare(graph.map((_, i) => shape(i, n)));
+
   const neighbourSets = graph.map((neighbours) => new Set(neighbours));
   const edges = graph.flatMap((neighbours, from) =>
     neighbours
       .filter((to) => from < to || neighbourSets[to]?.has(from) !== true)
       .map((to): Edge => [from, to]),
   );
+  const start = graph.map((_, i) => shape(i, n));
+  const places = fitToUnitSquare(IRREGULAR.has(spec.kind) ? relax(start, edges) : start);
   const gaps = places.map(([x, y], i) =>
     Math.min(...places.slice(0, i).map(([u, v]) => Math.hypot(x - u, y - v))),
   );
   return { places, edges, gap: Math.min(1, ...gaps) };
 }
+
+/** On a circle, these graphs would hide their structure. */
+const IRREGULAR: ReadonlySet<TopologyName> = new Set([
+  'edges',
+  'geometric',
+  'erdos-renyi',
+  'barbell',
+  'tree',
+]);
 
 /** The position of node i of n, at any scale. */
 type Shape = (i: number, n: number) => Position;

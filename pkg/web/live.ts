@@ -29,9 +29,9 @@ class RunningPage {
       this.#faultButton(fault, text, explanation),
     );
     const boxes = ids.map((id) =>
-      element('label', {}, element('input', { type: 'checkbox', value: id }), id),
+      element('label', { class: 'node' }, element('input', { type: 'checkbox', value: id }), id),
     );
-    const legend = element('legend', {}, 'Nodes');
+    const legend = element('legend', {}, 'Choose nodes');
     this.#nodes.append(legend, ...boxes);
     const heal = this.#faultButton('heal', 'Heal', 'End all faults that you caused here');
     this.#faults.append(element('legend', {}, 'What happens to them'), ...faults, heal);

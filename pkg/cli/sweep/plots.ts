@@ -2,8 +2,9 @@
 import { kindOf } from '../../experiments/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { Axis, LinesFigure, Series } from '../../report/page.ts';
+import { UsageError } from '../command.ts';
 import { exponentOf } from './exponent.ts';
-import { settingLabel } from './table.ts';
+import { settingLabel, shortFieldName } from './table.ts';
 
 /** More curves than these cannot be told apart. */
 const CURVES_MAX = 6;
@@ -22,9 +23,23 @@ const POWER_PREFIX = '∝ ';
 
 type Panels = NonNullable<LinesFigure['panels']>;
 
+type ScaleName = 'linear' | 'log';
+
+/** What the user wants to see. Everything that is absent is chosen from the data. */
+export interface PlotChoice {
+  /** A swept field. */
+  readonly x?: string | undefined;
+  /** A quantity. */
+  readonly y?: string | undefined;
+  readonly xScale?: ScaleName | undefined;
+  readonly yScale?: ScaleName | undefined;
+}
+
 /** A plotted metric of a combination, with its 95 % interval. */
 interface Measure {
   readonly name: string;
+  /** Its name in `sweep.json`. */
+  readonly key: string;
   /** Whether the values lie between 0 and 1. */
   readonly isShare: boolean;
   readonly of: (cell: CellReport) => {
@@ -45,10 +60,11 @@ interface SweptAxis {
 /**
  * One plot for each metric that differs between combinations. One swept field is the x axis, a second selects the
  * curve, and any others select the panel.
+ * @throws {UsageError} if the sweep does not have what is chosen.
  */
-export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
+export function sweepPlots(report: SweepReport, choice: PlotChoice = {}): readonly LinesFigure[] {
   const { cells, repeat } = report;
-  const axis = chooseXField(cells);
+  const axis = chooseXField(cells, choice.x);
   if (axis === undefined) return [];
   const others = Object.keys(cells[0]?.values ?? {})
     .filter((name) => name !== axis.name)
@@ -65,7 +81,8 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
       .map(({ name }) => `${shortFieldName(name)} ${settingLabel(cell, name, cells)}`)
       .join(', ');
   const panels = [...new Set(cells.map(panelOf))];
-  return measuresOf(report).flatMap((measure): readonly LinesFigure[] => {
+  const measures = choice.y === undefined ? measuresOf(report) : [namedMeasure(report, choice.y)];
+  return measures.flatMap((measure): readonly LinesFigure[] => {
     const plainPanels = panels.map((panel) => ({
       name: panel,
       series: (curve?.values ?? ['']).slice(0, CURVES_MAX).flatMap((value, variant) => {
@@ -82,13 +99,18 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
     const values = plainPanels.flatMap(({ series }) =>
       series.flatMap(({ points }) => points.flatMap(([, value]) => value ?? [])),
     );
-    if (new Set(values).size < 2) return [];
-    const x = xAxisOf(axis, plainPanels);
-    const isScaling =
-      x.logarithmic === true && !measure.isShare && spansFactor(Y_LOGARITHMIC_FROM, values);
-    const finalPanels = isScaling
-      ? plainPanels.map((panel) => withExponents(panel, x.name))
-      : plainPanels;
+    if (new Set(values).size < 2 && choice.y === undefined) return [];
+    const x = xAxisOf(axis, plainPanels, choice.xScale);
+    if (choice.yScale === 'log' && values.some((value) => value < 0))
+      throw new UsageError(`--y-scale log: ${measure.name} has negative values`);
+    const isLogarithmic =
+      choice.yScale === undefined
+        ? x.logarithmic === true && !measure.isShare && spansFactor(Y_LOGARITHMIC_FROM, values)
+        : choice.yScale === 'log';
+    const finalPanels =
+      isLogarithmic && x.logarithmic === true
+        ? plainPanels.map((panel) => withExponents(panel, x.name))
+        : plainPanels;
     const [only] = finalPanels;
     const y = measure.name === 'ms' ? 'duration (ms)' : measure.name;
     return [
@@ -113,8 +135,8 @@ export function sweepPlots(report: SweepReport): readonly LinesFigure[] {
         x,
         y: {
           name: y,
-          ...(isScaling && { logarithmic: true }),
-          ...(!isScaling && !measure.name.startsWith('share') && { fromZero: true }),
+          ...(isLogarithmic && { logarithmic: true }),
+          ...(!isLogarithmic && !measure.name.startsWith('share') && { fromZero: true }),
         },
         series: finalPanels.length > 1 ? [] : (only?.series ?? []),
         ...(finalPanels.length > 1 ? { panels: finalPanels } : {}),
@@ -128,6 +150,7 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
   return [
     {
       name: 'share of runs that passed',
+      key: 'passed',
       isShare: true,
       of: ({ verdicts, runs, passShare }) => {
         return { value: runs === 0 ? null : verdicts.pass / runs, interval: passShare };
@@ -135,26 +158,52 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
     },
     ...[...columns, { head: 'ms', figure: 'runMs' }]
       .filter((column) => !('quantiles' in column))
-      .map(({ head, figure }): Measure => {
-        return {
-          name: head,
-          isShare: figure === 'coverage',
-          of: ({ figures }) => {
-            const { mean = null, low = null, high = null } = figures[figure] ?? {};
-            return { value: mean, interval: low === null || high === null ? null : [low, high] };
-          },
-        };
-      }),
+      .map(({ head, figure }) => meanOf(figure, head)),
   ];
 }
 
+function meanOf(key: string, name: string): Measure {
+  return {
+    name,
+    key,
+    isShare: key === 'coverage',
+    of: ({ figures }) => {
+      const { mean = null, low = null, high = null } = figures[key] ?? {};
+      return { value: mean, interval: low === null || high === null ? null : [low, high] };
+    },
+  };
+}
+
+/** Any quantity of the sweep, also one that has no plot on its page. */
+function namedMeasure(report: SweepReport, wanted: string): Measure {
+  const { cells } = report;
+  const keys = new Set(cells.flatMap(({ figures }) => Object.keys(figures)));
+  const known = [...measuresOf(report), ...[...keys].map((key) => meanOf(key, key))].filter(
+    ({ of }) => cells.some((cell) => of(cell).value !== null),
+  );
+  const found = known.find(({ name, key }) => wanted === name || wanted === key);
+  if (found !== undefined) return found;
+  const names = [...new Set(known.map(({ key }) => key))].join(', ');
+  throw new UsageError(`--y ${wanted}: this sweep has no means of that name; it has ${names}`);
+}
+
 /** Chooses the numeric field with the most values or, if none is numeric, any field with the most values. */
-function chooseXField(cells: readonly CellReport[]): SweptAxis | undefined {
+function chooseXField(
+  cells: readonly CellReport[],
+  wanted: string | undefined,
+): SweptAxis | undefined {
   const fields = Object.keys(cells[0]?.values ?? {}).map((name) => {
     const values = new Set(cells.map(({ values: all }) => all[name]));
     return { name, values, isNumber: [...values].every((value) => typeof value === 'number') };
   });
-  const [best] = fields.toSorted(
+  const allowed = fields.filter(({ name }) =>
+    [undefined, name, shortFieldName(name)].includes(wanted),
+  );
+  if (wanted !== undefined && allowed.length === 0) {
+    const names = fields.map(({ name }) => name).join(', ');
+    throw new UsageError(`--x ${wanted}: this sweep varies only ${names}`);
+  }
+  const [best] = allowed.toSorted(
     (a, b) => Number(b.isNumber) - Number(a.isNumber) || b.values.size - a.values.size,
   );
   if (best === undefined || best.values.size < 2) return undefined;
@@ -192,8 +241,10 @@ function seriesOf(
   };
 }
 
-function xAxisOf({ name: field, names }: SweptAxis, panels: Panels): Axis {
+function xAxisOf({ name: field, names }: SweptAxis, panels: Panels, scale?: ScaleName): Axis {
   const name = shortFieldName(field);
+  if (scale === 'log' && names !== undefined)
+    throw new UsageError(`--x-scale log: the values of ${field} are not numbers`);
   if (names !== undefined) return { name, names };
   const positions = [
     ...new Set(
@@ -201,13 +252,18 @@ function xAxisOf({ name: field, names }: SweptAxis, panels: Panels): Axis {
     ),
   ].toSorted((a, b) => a - b);
   const every = Math.ceil(positions.length / TICKS_MAX);
+  const ticks = positions.filter((_, i) => i % every === 0);
+  // 0 has a place of its own on a logarithmic axis.
+  const others = positions.filter((position) => position !== 0);
+  if (scale === 'log' && others.some((position) => position < 0))
+    throw new UsageError(`--x-scale log: ${field} has negative values`);
   // Numbers such as 1 to 20 are at equal distances on a linear axis, and crowded on a logarithmic one.
-  const isLogarithmic =
-    spansFactor(X_LOGARITHMIC_FROM, positions) &&
-    largestGap(positions.map((position) => Math.log(position))) <= largestGap(positions);
-  if (!isLogarithmic) return { name, ticks: positions.filter((_, i) => i % every === 0) };
+  const suitsLogarithm =
+    spansFactor(X_LOGARITHMIC_FROM, others) &&
+    largestGap(others.map((position) => Math.log(position))) <= largestGap(others);
+  if (scale === 'linear' || (scale === undefined && !suitsLogarithm)) return { name, ticks };
   // With many values, powers of ten make more readable ticks than a sample of the values.
-  return { name, logarithmic: true, ...(every === 1 && { ticks: positions }) };
+  return { name, logarithmic: true, ...((every === 1 || positions[0] === 0) && { ticks }) };
 }
 
 /** Whether all values are positive, and the largest is at least `factor` times the smallest. */
@@ -261,9 +317,4 @@ function panelRankingText(panels: Panels): string {
 
 function twoDigits(value: number): string {
   return Number(value.toPrecision(2)).toLocaleString('en');
-}
-
-/** `f` for `agreement.f`; `n` for `nodes.count`. */
-function shortFieldName(name: string): string {
-  return name === 'nodes.count' ? 'n' : (name.split('.').at(-1) ?? name);
 }

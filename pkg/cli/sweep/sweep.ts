@@ -31,7 +31,7 @@ import { publishReport } from '../publish-report.ts';
 import { shardFrom, type ShardArguments } from '../shard-options.ts';
 import { createStatusLine } from '../view/status-line.ts';
 import { verdictText } from '../view/verdict-lines.ts';
-import { hasColour } from '../view/terminal.ts';
+import { hasColour, terminalWidth, fitText } from '../view/terminal.ts';
 import { sweepPage } from './page.ts';
 import { sweepSentence, sweepSummary } from './table.ts';
 import type { ExperimentConfig } from '../../experiments/experiment.ts';
@@ -113,8 +113,11 @@ async function sweepInFolder(
   const total = countRuns(plan);
   if (!quiet)
     out.write(
-      notesText(config) +
-        printable(heading(config, { ...plan, total, known: runs.length, damaged })),
+      fitText(
+        notesText(config) +
+          printable(heading(config, { ...plan, total, known: runs.length, damaged })),
+        terminalWidth(out),
+      ),
     );
   try {
     await runSweep({
@@ -153,6 +156,7 @@ async function sweepInFolder(
     out.write(
       sweepSummary(printableData(report), {
         colour: hasColour(out),
+        columns: terminalWidth(out),
         folder: here,
         missing,
         resume,

@@ -3,7 +3,7 @@ import { createLogUpdate } from 'log-update';
 import type { RunLines, RunPicture } from '../../experiments/kind.ts';
 import { kindOf } from '../../experiments/kind-lookup.ts';
 import type { RunEvent } from '../../experiments/run-event.ts';
-import { canRedraw } from './terminal.ts';
+import { canRedraw, fitText, knownWidth } from './terminal.ts';
 import type { ExperimentConfig, KindName } from '../../experiments/experiment.ts';
 import { printable, printableData } from './printable.ts';
 
@@ -25,7 +25,7 @@ const REDRAW_MS = 60;
 
 export function createProgressView(options: ProgressViewOptions): ProgressView {
   if (options.quiet) return { observe: () => undefined, end: () => undefined };
-  options.out.write(notesText(options.config));
+  options.out.write(fitText(notesText(options.config), knownWidth(options.out.columns)));
   const safe = { ...options, config: { ...options.config, name: printable(options.config.name) } };
   const view = canRedraw(options.out) ? redrawnView(safe) : lineByLineView(safe);
   return {

@@ -1,6 +1,51 @@
 /** Text tables for terminals and files alike: without colours, and without lines between rows. */
 import Table from 'cli-table3';
+import { hangingIndent } from '../../experiments/view/text.ts';
 
 export function plainTable(head: readonly string[]): Table.Table {
   return new Table({ head: [...head], style: { head: [], border: [], compact: true } });
+}
+
+type Row = readonly string[];
+
+/** A column takes this much besides its text: a border and two spaces. */
+const COLUMN_FRAME = 3;
+
+/**
+ * A table that fits a terminal. If it is too wide, it is continued below, as R does; if not even one column fits
+ * beside the keys, each row becomes a block of lines.
+ * @param keys How many leading columns identify a row.
+ */
+export function fittedTable(
+  head: Row,
+  rows: readonly Row[],
+  keys: number,
+  columns = Infinity,
+): string {
+  const all = [...head.keys()];
+  const widths = all.map((i) => Math.max(...[head, ...rows].map((row) => row[i]?.length ?? 0)));
+  const fits = (part: readonly number[]): boolean =>
+    part.reduce((sum, i) => sum + (widths[i] ?? 0) + COLUMN_FRAME, 1) < columns;
+  const leading = all.slice(0, keys);
+  const parts: number[][] = [];
+  for (const i of all.slice(keys)) {
+    const last = parts.at(-1);
+    if (last !== undefined && fits([...last, i])) last.push(i);
+    else parts.push([...leading, i]);
+  }
+  if (!parts.every(fits)) {
+    const block = (row: Row): string =>
+      all
+        .flatMap((i) => hangingIndent(i < keys ? '' : '  ', `${head[i]}: ${row[i]}`, columns - 1))
+        .join('\n');
+    return rows.map(block).join('\n\n');
+  }
+  return parts
+    .map((part) => {
+      const pick = (row: Row): string[] => part.map((i) => row[i] ?? '');
+      const table = plainTable(pick(head));
+      for (const row of rows) table.push(pick(row));
+      return table.toString();
+    })
+    .join('\n');
 }

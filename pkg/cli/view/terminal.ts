@@ -3,6 +3,7 @@
  * width.
  */
 import { isatty } from 'node:tty';
+import { hangingIndent } from '../../experiments/view/text.ts';
 import colours from 'picocolors';
 
 type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'> & { readonly fd: number };
@@ -35,3 +36,12 @@ function isDumb(term = process.env['TERM']): boolean {
  */
 export const hasColour = (out: { readonly fd: number }): boolean =>
   isatty(out.fd) && !isDumb() && colours.isColorSupported;
+
+/** Breaks the lines of a text between words, and keeps their indentation. Without a width, nothing changes. */
+export function fitText(text: string, columns: number | undefined): string {
+  if (columns === undefined) return text;
+  return text.replaceAll(/^( *)(\S.*)$/gm, (line, indent: string, words: string) =>
+    // The last column stays free: some terminals wrap as soon as it is written.
+    line.length < columns ? line : hangingIndent(indent, words, columns - 1).join('\n'),
+  );
+}

@@ -1,5 +1,6 @@
 /** Runs a node that a user has started by hand. It dials the master, and starts no processes of its own. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
+import type { Fact } from '../../core/process.ts';
 import type { SecurityMode } from '../../net/security-mode.ts';
 import type { LinkLimits } from '../../runtime/cluster.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -26,6 +27,8 @@ interface JoinOptions {
   /** The fields that the node's command line sets, and that the master must have too. */
   readonly settings?: Readonly<Record<string, string>>;
   readonly log: Log;
+  /** Gets each fact of the node. */
+  readonly observe?: (fact: Fact) => void;
   /** Aborting makes the node leave the run, with the signal's reason. */
   readonly signal?: AbortSignal;
 }
@@ -57,6 +60,7 @@ export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
     master,
     byHand: true,
     settings: options.settings,
+    observe: options.observe,
     joinMs,
     log,
   });

@@ -2,7 +2,7 @@
 import { copyFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { LabError, errorText } from '../../core/errors.ts';
-import { figureFile } from '../../report/draw/figure.ts';
+import { figureFile, type FileOptions } from '../../report/draw/figure.ts';
 import type { Figure } from '../../report/page.ts';
 import { exists, makeFolder } from '../../trace/folder.ts';
 import { LineFile } from '../../trace/line-file.ts';
@@ -59,19 +59,27 @@ export function exportSweepTable(folder: string, out = folder): readonly string[
 
 /**
  * Writes an SVG file for each figure, except tables.
- * @param out The folder; default: `figures` in `folder`.
+ * @param out The folder, or a file name that ends in `.svg` if there is one figure. Default: `figures` in `folder`.
  */
 export function exportFigures(
   folder: string,
   figures: readonly Figure[],
   out = join(folder, 'figures'),
+  options: FileOptions = {},
 ): readonly string[] {
+  const isFile =
+    /\.svg$/i.test(out) && statSync(out, { throwIfNoEntry: false })?.isDirectory() !== true;
   return withExportErrors(out, () => {
-    makeFolder(out);
+    const charts = figures.filter(({ kind }) => kind !== 'table').length;
+    if (isFile && charts !== 1)
+      throw new Error(
+        `there are ${charts} figures; name a folder, or choose one with --y or --figure`,
+      );
+    makeFolder(isFile ? dirname(out) : out);
     return figures.flatMap((figure, index) => {
       if (figure.kind === 'table') return [];
-      const path = join(out, `${index + 1}-${figure.kind}.svg`);
-      writeFileSync(path, figureFile(figure));
+      const path = isFile ? out : join(out, `${index + 1}-${figure.kind}.svg`);
+      writeFileSync(path, figureFile(figure, options));
       return [path];
     });
   });

@@ -63,6 +63,19 @@ export interface CellReport {
 /** Returns the command that repeats a run of a sweep. */
 export type ReplayText = (cell: SweepCell, seed: number) => string;
 
+/** The inverse of `sweepJson`, for a file that the lab has written. */
+export function parseSweepJson(text: string): SweepReport {
+  type StoredCell = Omit<CellReport, 'figures'> & CellReport['figures'];
+  const stored: Omit<SweepReport, 'cells'> & { cells: StoredCell[] } = JSON.parse(text);
+  const cells = stored.cells.map((cell) => {
+    const summaries = Object.entries<Summary | null>(cell).filter(
+      ([name, value]) => name !== 'values' && 'mean' in Object(value),
+    );
+    return { ...cell, figures: Object.fromEntries(summaries) };
+  });
+  return { ...stored, cells };
+}
+
 /** The report as stored in `sweep.json`, where the figures of a combination stand beside its other fields. */
 export function sweepJson(report: SweepReport): object {
   const cells = report.cells.map(({ figures, ...cell }) => ({ ...cell, ...figures }));

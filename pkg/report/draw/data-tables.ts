@@ -35,6 +35,18 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
       return [trafficTable(figure), ...eventTables(figure, view), messageTable(figure, view)];
     case 'trees':
       return [treeTable(figure)];
+    case 'graph': {
+      const { nodes, states, edges } = figure;
+      const rows = nodes.map(({ id, state }, node) => [
+        id,
+        states[state]?.text ?? '',
+        edges
+          .flatMap(([a, b]) => (a === node ? [b] : b === node ? [a] : []))
+          .map((other) => nodes[other]?.id)
+          .join(', '),
+      ]);
+      return [{ name: 'nodes', columns: ['node', 'at the end', 'neighbours'], rows }];
+    }
     case 'spans':
       return [spanTable(figure)];
     case 'table':

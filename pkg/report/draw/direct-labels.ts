@@ -37,7 +37,7 @@ interface DirectLabelOptions {
 
 /**
  * Places the labels on the side where they have to be moved least to avoid overlap.
- * @returns undefined if there are no curves or too many, or if the labels are too wide.
+ * @returns undefined if there are no curves or too many, or if the labels do not fit.
  */
 export function placeDirectLabels(
   series: readonly Series[],
@@ -67,7 +67,14 @@ export function placeDirectLabels(
       labels: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
     };
   });
-  const [best] = sides.toSorted((a, b) => a.moved - b.moved);
+  // Plots that compare settings keep their y axis on the left.
+  const isComparison = series.some(({ role }) => role === 'compared');
+  const startTogether = new Set(sides[1]?.labels.map(({ end }) => end)).size <= 1;
+  const [best] = sides
+    .filter(({ side }) => side === 'right' || (startTogether && !isComparison))
+    .toSorted((a, b) => a.moved - b.moved);
+  // A label that had to move far would stand beside another curve.
+  if (isComparison && (best?.moved ?? 0) > GAP_PX) return undefined;
   return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
 }
 

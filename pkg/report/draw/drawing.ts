@@ -29,24 +29,53 @@ export function svgElement({ width, height, body }: Drawing, title: string): str
 }
 
 const PADDING_PX = 16;
+/** Without a background, a margin would only waste space on the paper. */
+const BARE_PADDING_PX = 2;
 const TITLE_PX = 16;
 
-/** A standalone SVG file, with a background and a title. */
-export function svgFile(drawing: Drawing, title: string): string {
-  const width = drawing.width + 2 * PADDING_PX;
-  const height = drawing.height + 2 * PADDING_PX + TITLE_PX + 8;
-  const titleCharsMax = Math.floor(drawing.width / textWidth('n', TITLE_PX));
-  return `${inlineColours(
-    `<svg xmlns="http://www.w3.org/2000/svg" ${sizeAttributes(width, height)} ${FONT_ATTRIBUTES}>\n` +
-      `<title>${escape(title)}</title>\n` +
-      `<rect width="100%" height="100%" fill="${paint('paper')}"/>\n` +
-      `<text x="${PADDING_PX}" y="${PADDING_PX + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(title, titleCharsMax))}</text>\n` +
-      `<g transform="translate(${PADDING_PX} ${PADDING_PX + TITLE_PX + 8})">\n${drawing.body}\n</g>\n</svg>`,
-  )}\n`;
+export interface FileStyle {
+  /** Default: true. */
+  readonly title?: boolean | undefined;
+  /** Default: true. */
+  readonly background?: boolean | undefined;
+  /** Gives the file a size on paper. */
+  readonly mmPerPx?: number | undefined;
 }
 
-function sizeAttributes(width: number, height: number): string {
-  return `width="${px(width)}" height="${px(height)}" viewBox="0 0 ${px(width)} ${px(height)}"`;
+/** The room that a file needs around its drawing. */
+export function framePx({ title = true, background = true }: FileStyle): Omit<Drawing, 'body'> {
+  const width = 2 * (background ? PADDING_PX : BARE_PADDING_PX);
+  return { width, height: width + (title ? TITLE_PX + 8 : 0) };
+}
+
+/** A standalone SVG file. */
+export function svgFile(drawing: Drawing, title: string, style: FileStyle = {}): string {
+  const frame = framePx(style);
+  const padding = frame.width / 2;
+  const size = sizeAttributes(
+    drawing.width + frame.width,
+    drawing.height + frame.height,
+    style.mmPerPx,
+  );
+  const titleCharsMax = Math.floor(drawing.width / textWidth('n', TITLE_PX));
+  const lines = [
+    `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${FONT_ATTRIBUTES}>`,
+    `<title>${escape(title)}</title>`,
+    style.background === false ? '' : `<rect width="100%" height="100%" fill="${paint('paper')}"/>`,
+    style.title === false
+      ? ''
+      : `<text x="${padding}" y="${padding + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(title, titleCharsMax))}</text>`,
+    `<g transform="translate(${padding} ${frame.height - padding})">`,
+    drawing.body,
+    '</g>\n</svg>\n',
+  ];
+  return inlineColours(lines.filter((line) => line !== '').join('\n'));
+}
+
+function sizeAttributes(width: number, height: number, mmPerPx?: number): string {
+  const length = (pixels: number): string =>
+    mmPerPx === undefined ? px(pixels) : `${px(pixels * mmPerPx)}mm`;
+  return `width="${length(width)}" height="${length(height)}" viewBox="0 0 ${px(width)} ${px(height)}"`;
 }
 
 /**
@@ -81,5 +110,14 @@ export function labelSvg(
       ? ` paint-order="stroke" stroke="${paint('paper')}" stroke-width="4" stroke-linejoin="round"`
       : '',
   ].join('');
-  return `<text x="${px(x)}" y="${px(y)}"${attributes}>${escape(text)}</text>`;
+  return `<text x="${px(x)}" y="${px(y)}"${attributes}>${withSuperscript(escape(text))}</text>`;
+}
+
+/** Raises the exponent at the end of `n^0.98`, and of a number such as `1e-4`. */
+function withSuperscript(text: string): string {
+  return text
+    .replace(/^(-?\d(?:\.\d+)?)e(-?\d+)$/, (_, digits: string, power: string) =>
+      digits === '1' ? `10^${power}` : `${digits}×10^${power}`,
+    )
+    .replace(/\^(-?[\d.]+)$/, '<tspan dy="-5" font-size="10">$1</tspan>');
 }

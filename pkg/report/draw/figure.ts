@@ -1,6 +1,7 @@
 /** Renders any figure but a table as SVG. */
 import type { Figure, TableFigure } from '../page.ts';
-import { svgElement, svgFile, type Drawing } from './drawing.ts';
+import { svgElement, svgFile, framePx, type Drawing, type FileStyle } from './drawing.ts';
+import { graphDrawing } from './graph.ts';
 import { linesDrawing } from './lines.ts';
 import { messagesDrawing } from './messages.ts';
 import { spansDrawing } from './spans.ts';
@@ -18,6 +19,8 @@ function drawingOf(figure: ChartFigure, width: number): Drawing {
       return messagesDrawing(figure, width);
     case 'trees':
       return treesDrawing(figure, width);
+    case 'graph':
+      return graphDrawing(figure, width);
     case 'spans':
       return spansDrawing(figure, width);
   }
@@ -28,7 +31,22 @@ export function figureSvg(figure: ChartFigure, width: number): string {
   return svgElement(drawingOf(figure, width), figure.title);
 }
 
-/** A standalone SVG file that includes the title of the figure. */
-export function figureFile(figure: ChartFigure, width = 900): string {
-  return svgFile(drawingOf(figure, width), figure.title);
+export interface FileOptions extends FileStyle {
+  /** Of the whole file, in pixels. */
+  readonly width?: number | undefined;
+  /** Of the whole file, in pixels. Only line charts can be stretched. */
+  readonly height?: number | undefined;
+}
+
+const DRAWING_WIDTH_PX = 900;
+
+/** A standalone SVG file. */
+export function figureFile(figure: ChartFigure, options: FileOptions = {}): string {
+  const frame = framePx(options);
+  const width = options.width === undefined ? DRAWING_WIDTH_PX : options.width - frame.width;
+  const natural = drawingOf(figure, width);
+  if (options.height === undefined || figure.kind !== 'lines')
+    return svgFile(natural, figure.title, options);
+  const stretchPx = options.height - frame.height - natural.height;
+  return svgFile(linesDrawing(figure, width, { stretchPx }), figure.title, options);
 }

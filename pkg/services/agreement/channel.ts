@@ -68,12 +68,11 @@ export class Channel {
     return fresh;
   }
 
-  takeEntry(key: string, terms: string, decision: Coordinates | undefined): InstanceEntry {
+  takeEntry(key: string, decision: Coordinates | undefined): InstanceEntry {
     const [at, sends] = [this.#sent, this.#mustSend];
     const asks = this.#mustAsk || (sends && !this.#hasAsked);
     const entry = {
       key,
-      terms,
       at,
       bodies: sends ? this.#bodies.slice(at) : [],
       want: asks ? this.#received : undefined,

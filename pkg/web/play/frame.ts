@@ -12,6 +12,8 @@ export interface PlayerFrame {
   readonly atMs: number;
   /** A message stays on screen for at least this much run time, so that fast ones can be seen. */
   readonly minVisibleMs: number;
+  /** The run ends badly, so its decisions must not look right. */
+  readonly hasFailed?: boolean;
   /** The node that takes the current step, which is highlighted. */
   readonly node?: string | undefined;
 }

@@ -57,7 +57,7 @@ function nodeSvg(
   node: StageNode,
   at: ScreenPoint,
   radius: number,
-  { atMs, node: chosen }: PlayerFrame,
+  { atMs, node: chosen, hasFailed }: PlayerFrame,
   isLabelled: boolean,
 ): string {
   const dead = isDeadAt(node, atMs);
@@ -69,7 +69,7 @@ function nodeSvg(
   const text = dead ? '✕' : node.lies ? 'lies' : (held?.text ?? '');
   return [
     ...(chosen === node.id ? [circleSvg(at, radius + 7, 'none', 'chosen', 3)] : []),
-    ...(decided ? [circleSvg(at, radius + 2, 'none', 'goal', 4)] : []),
+    ...(decided ? [circleSvg(at, radius + 2, 'none', hasFailed === true ? 'ink' : 'goal', 4)] : []),
     ...(held?.doubted === true ? [circleSvg(at, radius + 2, 'none', 'suspect', 5)] : []),
     circleSvg(at, radius - 1, paint(isFull ? colour : 'paper'), colour, 2),
     isLabelled

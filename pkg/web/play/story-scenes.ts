@@ -15,7 +15,8 @@ interface StoryScene {
 export const STORY: readonly StoryScene[] = [
   {
     change: '7 honest nodes',
-    sentence: 'Seven nodes send each other their numbers, and each takes the average.',
+    sentence:
+      'Seven nodes send each other their numbers, and each takes the average. Watch what n1 gets.',
     outcome: 'All seven agree on VALUE.',
     isGood: true,
     agreement: 'model: sync-crash, f: 2',

@@ -4,6 +4,7 @@ import { quote } from '../../../checkers/wording.ts';
 import type { GossipPlan } from '../../../gossip/plan.ts';
 import type { Figure, NodeEvent } from '../../../report/page.ts';
 import type { TraceRecord } from '../../../trace/record.ts';
+import { graphFigures } from '../../view/graph-figure.ts';
 import { messagesFigure } from '../../view/messages-figure.ts';
 import type { PairedMessage } from '../../view/paired-messages.ts';
 import { indicesById, roundPageMs } from '../../view/time-axis.ts';
@@ -24,6 +25,9 @@ export function gossipFigures(
     ...(plan.rumors === undefined ? [] : rumorFigures(history)),
     ...(plan.membership === undefined ? [] : membershipFigures(history)),
     ...(plan.averaging === undefined ? [] : averagingFigures(history)),
+    ...graphFigures(plan.averaging?.topology, plan.ids, {
+      stateOf: (id) => (history.timeline.isDead(id) ? 'dead' : 'alive'),
+    }),
     ...messageFigures(plan, records),
   ];
 }

@@ -2,6 +2,7 @@
 import { count } from '../../../checkers/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
 import { durationRoundedUp } from '../../../checkers/rounding.ts';
+import { graphFigures } from '../../view/graph-figure.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../view/sample.ts';
 import { indicesById, roundPageMs } from '../../view/time-axis.ts';
 import type { GossipHistory } from '../checks/history.ts';
@@ -35,7 +36,27 @@ export function rumorFigures(history: GossipHistory): readonly Figure[] {
   return [
     informedFigure(history, { timelines, shown: sampleWithSlowest(CURVES_MAX), slowest }),
     treesFigure(history, { timelines, shown: sampleWithSlowest(Infinity), slowest }),
+    ...rumorGraphFigures(history, slowest.spread),
   ];
+}
+
+function rumorGraphFigures(
+  { plan, timeline }: GossipHistory,
+  spread: RumorSpread,
+): readonly Figure[] {
+  const { ids, rumors } = plan;
+  const places = indicesById(ids);
+  const edges = [...spread.delivered].map(
+    ([node, { from }]) => [places.get(from) ?? 0, places.get(node) ?? 0] as const,
+  );
+  return graphFigures(rumors?.topology, ids, {
+    stateOf: (id) => {
+      if (id === spread.origin) return 'origin';
+      if (timeline.isDead(id)) return 'dead';
+      return spread.delivered.has(id) ? 'heard' : 'ignorant';
+    },
+    used: { edges, meaning: ` Over the blue lines, nodes first heard rumor ${spread.id}.` },
+  });
 }
 
 function timelineOf(spread: RumorSpread): RumorTimeline {

@@ -179,6 +179,7 @@ describe('an entry of faults.schedule', () => {
 
   it('may be every fault that the engines can do', () => {
     const kinds = discriminatorValues(schemasAt(['faults', 'schedule', 0, 'fault']));
-    expect(kinds).to.deep.equal(ACTION_KINDS);
+    // The engines run a split as a partition.
+    expect(kinds).to.have.members([...ACTION_KINDS, 'split']);
   });
 });
