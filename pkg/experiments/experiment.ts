@@ -27,11 +27,25 @@ export type ExperimentConfig<K extends KindName = KindName> = Experiment<K> & {
   readonly name: string;
 };
 
+type KeyOfSome<T> = T extends unknown ? keyof T : never;
+type FieldOfSome<T, Key extends PropertyKey> = T extends unknown
+  ? Key extends keyof T
+    ? T[Key]
+    : never
+  : never;
+
+/** The section `faults` of any kind. The fields that only some kinds have are optional. */
+export type CommonFaults = Pick<Experiment['faults'], 'schedule'> & {
+  readonly [Key in Exclude<KeyOfSome<Experiment['faults']>, 'schedule'>]?: FieldOfSome<
+    Experiment['faults'],
+    Key
+  >;
+};
+
 /** The fields that the experiments of all kinds share. */
-export type AnyExperiment = Pick<
-  Experiment,
-  'experiment' | 'seed' | 'nodes' | 'network' | 'faults'
->;
+export type CommonExperiment = Pick<Experiment, 'experiment' | 'seed' | 'nodes' | 'network'> & {
+  readonly faults: CommonFaults;
+};
 
 /** What every node receives before the run, and what the checks judge the run against. */
 export type ExperimentPlan<K extends KindName = KindName> = TypeOfKind<K, 'plan'>;

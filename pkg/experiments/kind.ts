@@ -12,8 +12,8 @@ import type { TraceRecord } from '../trace/record.ts';
 import type { Check } from '../checkers/check.ts';
 import type { ConfigRule } from './config/rules/rule.ts';
 import type { PlanContext, RunSetup } from './plan.ts';
-import type { KindReport } from './common-result.ts';
-import type { RunEvent } from './run-event.ts';
+import type { KindReport, RunEnding } from './common-result.ts';
+import type { RunEvent, RunObserver } from './run-event.ts';
 import type { RunMonitor } from './run-monitor.ts';
 import type { KindSearch } from './search/kind-search.ts';
 import type {
@@ -25,6 +25,7 @@ import type {
   InputsById,
   KindTypes,
 } from './experiment.ts';
+import type { JsonObject } from '../core/json.ts';
 
 export interface Kind<K extends KindName> {
   /** What the kind studies, in one line. */
@@ -68,6 +69,12 @@ export interface Kind<K extends KindName> {
   readonly inputsField?: readonly [section: string, field: string];
   /** Creates the monitor that decides when a run is over. */
   readonly monitor: (plan: ExperimentPlan<K>) => RunMonitor;
+
+  /** Simulates a run that is too large for a process for each node. Returns undefined for all other runs. */
+  readonly simulateCounted?: (
+    plan: ExperimentPlan<K>,
+    context: CountedRunContext,
+  ) => Promise<RunEnding> | undefined;
 
   // Judging and showing
 
@@ -143,4 +150,15 @@ export interface RunPicture {
   observe(event: RunEvent): unknown;
   /** @param columns The width of the terminal, if it is known. */
   draw(columns: number | undefined): string;
+}
+
+/** What the simulator gives to a kind that simulates a run by itself. */
+export interface CountedRunContext {
+  readonly seed: number;
+  /** The fields of the trace's first record. */
+  readonly header: () => JsonObject;
+  readonly observe: RunObserver;
+  readonly signal: AbortSignal;
+  /** Lets the signal be seen. */
+  readonly yieldToEventLoop: () => Promise<void>;
 }

@@ -10,6 +10,7 @@ import type { NodeStart } from './master/options.ts';
 import type { RunPlan } from '../experiments/plan.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { Recorder } from '../trace/recorder.ts';
+import { faultsOf } from '../experiments/config/nodes.ts';
 
 interface TcpOptions {
   readonly start: NodeStart;
@@ -70,7 +71,7 @@ function startMaster(
     listen: master.listen ?? listenAddressFor(start, master.ip),
     port: master.port,
     limits: { frameBytesMax: network.frameBytesMax, queueBytesMax: network.queueBytesMax },
-    allowOverBudget: 'allowOverBudget' in faults && faults.allowOverBudget,
+    allowOverBudget: faultsOf({ faults }).allowOverBudget === true,
     run: runName(secret),
     security: security.mode,
     secret,

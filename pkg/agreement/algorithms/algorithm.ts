@@ -79,6 +79,14 @@ export interface Algorithm {
    * with f > 0. 1 or more when the spread need not shrink.
    */
   factor(setting: AgreementSetting): Rational;
+  /** Set when the factor of a round depends on how many nodes crash in it. */
+  readonly factorByCrashes?: true;
+  /** Set when other nodes vouch for each value, and a node drops a value that gets too few votes. */
+  readonly vouchesForValues?: true;
+  /** Set when a node hears only its neighbours in a graph. */
+  readonly onGraph?: true;
+  /** Set when faults are counted by their kind: asymmetric, symmetric and benign. */
+  readonly mixesFaults?: true;
   /** Present when nodes may differ after a round even if f is 0, because they need not use the same values. */
   readonly differsWithoutFaults?: true;
   /**

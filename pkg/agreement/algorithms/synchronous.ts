@@ -7,6 +7,7 @@ import { allToAll, type Algorithm, type Resilience } from './algorithm.ts';
 /** Synchronous rounds; nodes may crash. */
 export const syncCrash: Algorithm = {
   model: 'sync-crash',
+  factorByCrashes: true,
   doc: 'nodes may crash: averages all received values',
   source: 'Dolev et al. 1986; factors of crash rounds: exhaustive search',
   timing: 'synchronous',
@@ -126,6 +127,7 @@ export const syncByzantine: Algorithm = {
  */
 export const syncMixed: Algorithm = {
   model: 'sync-mixed',
+  mixesFaults: true,
   doc: 'three kinds of faults, n > 3a + 2s + b: drops a + s values on each side, averages the rest',
   source: 'Kieckhafer, Azadmanesh 1994',
   timing: 'synchronous',
@@ -219,6 +221,7 @@ export const syncFca: Algorithm = {
 /** Synchronous gradecasts; nodes may lie, but each can do harm only once. */
 export const syncGradecast: Algorithm = {
   model: 'sync-gradecast',
+  vouchesForValues: true,
   doc: 'nodes may lie, n > 3f: detects nodes that send different values, and ignores them',
   source: 'Ben-Or, Dolev, Hoch 2010; Feldman, Micali 1988',
   timing: 'synchronous',
@@ -256,6 +259,7 @@ export const syncGradecast: Algorithm = {
  */
 export const syncGraph: Algorithm = {
   model: 'sync-graph',
+  onGraph: true,
   doc: 'nodes may lie, incomplete graph: drops extreme values of the neighbours, averages the rest',
   source: 'LeBlanc et al. 2013 (w-msr); Vaidya, Tseng, Liang 2012 (iabc)',
   timing: 'synchronous',

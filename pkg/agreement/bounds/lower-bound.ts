@@ -44,8 +44,8 @@ const NOT_COVERED: readonly Model[] = [
 export function lowerBoundRatio(setting: AgreementSetting, rounds: number): Rational {
   const { model, n } = setting;
   if (rounds === 0) return ONE;
-  const { tolerates }: Algorithm = ALGORITHMS[model];
-  const f = model === 'sync-mixed' ? faultMixOf(setting).asymmetric : setting.f;
+  const { tolerates, mixesFaults }: Algorithm = ALGORITHMS[model];
+  const f = mixesFaults === true ? faultMixOf(setting).asymmetric : setting.f;
   if (NOT_COVERED.includes(model) || rounds > f || n <= f + 1) return ZERO;
   if (tolerates === 'lies')
     return fraction(largestProduct(f, rounds), BigInt(n + f) ** BigInt(rounds));

@@ -31,4 +31,4 @@ export function honestSpread({ ids, liars, inputs, arithmetic }: HonestInputs): 
   return spread(honest.map((id) => read(inputs[id]) ?? ZERO));
 }
 
-type HonestInputs = Pick<AgreementPlan, 'ids' | 'liars' | 'inputs' | 'arithmetic'>;
+export type HonestInputs = Pick<AgreementPlan, 'ids' | 'liars' | 'inputs' | 'arithmetic'>;

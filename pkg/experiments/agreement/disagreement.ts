@@ -130,7 +130,7 @@ function splitByLies(history: AgreementHistory): Disagreement | undefined {
 /** Whether all honest nodes used the same values of honest nodes: then only lies can have made them differ. */
 function heardTheSame({ plan, survivors }: AgreementHistory, round: number): boolean {
   // These rules may treat a node's own value differently from the others.
-  if (plan.model === 'sync-graph' || plan.rule === 'own') return false;
+  if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;
   const heard = survivors.map(({ rounds }) =>
     JSON.stringify(
       (rounds[round]?.heard ?? [])

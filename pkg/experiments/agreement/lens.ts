@@ -21,11 +21,26 @@ export function agreementLens<V>(
   arithmetic: Arithmetic<V>,
   delphi: DelphiSpec = { rho0: 1, delta: 1 },
 ): AgreementLens<V> {
-  if (model === 'async-witness') return witnessLens(arithmetic);
-  if (model === 'sync-gradecast') return gradecastLens(arithmetic);
-  if (model === 'async-delphi') return delphiLens(arithmetic, new DelphiGrid(delphi));
-  return model === 'async-binary' ? binaryLens(arithmetic) : valueLens(arithmetic);
+  return LENSES[model](arithmetic, delphi);
 }
+
+/** Apart from `models/`, because node processes need the lenses, but no checks or rules. */
+const LENSES: Readonly<
+  Record<Model, <V>(arithmetic: Arithmetic<V>, delphi: DelphiSpec) => AgreementLens<V>>
+> = {
+  'sync-crash': valueLens,
+  'async-crash': valueLens,
+  'sync-byzantine': valueLens,
+  'async-byzantine': valueLens,
+  'sync-omission': valueLens,
+  'sync-mixed': valueLens,
+  'sync-fca': valueLens,
+  'sync-graph': valueLens,
+  'async-witness': witnessLens,
+  'sync-gradecast': gradecastLens,
+  'async-binary': binaryLens,
+  'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
+};
 
 /** Whether the messages of a model have this feature. */
 export function hasLensFeature(model: Model, feature: LensFeature): boolean {

@@ -3,7 +3,6 @@ import type { ValueJson } from '../../agreement/arithmetic.ts';
 import type { AgreementPlan } from '../../agreement/plan.ts';
 import { toText } from '../../agreement/rational.ts';
 import { spreadOf } from '../../agreement/spread.ts';
-import { honestSpread } from '../../agreement/bounds/validity-margin.ts';
 import type { CrashPoint } from '../../core/crash-point.ts';
 import { invariant } from '../../core/errors.ts';
 import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
@@ -17,7 +16,7 @@ import { outsideModel } from './rules/registry.ts';
 import { withChosenNodes, permanentlyFaultyNodes } from '../schedule.ts';
 import { type AgreementConfig, inputsOf, settingOf } from './schema.ts';
 import { liarIds } from '../config/nodes.ts';
-import { graphFieldsOf } from './graph.ts';
+import { MODEL_SUPPORT } from './models/registry.ts';
 import { listedOrDrawnCrashes, drawInputs, type PlanContext } from '../plan.ts';
 import { rankedByInput } from './adversaries.ts';
 import { UserRule } from './user-rule.ts';
@@ -68,17 +67,19 @@ function planOf(
       schedule: withChosenNodes(config.faults.schedule, schedule),
     },
   });
+  const honest = { ids, liars, inputs, arithmetic: agreement.arithmetic };
+  // Traces list the fields of a plan in this order.
+  const { delta, ...graphFields } =
+    MODEL_SUPPORT[agreement.model].planFields?.(config, honest) ?? {};
   return {
     experiment: 'agreement',
     ids,
-    ...(agreement.model === 'sync-graph' ? graphFieldsOf(config) : {}),
+    ...graphFields,
     inputs,
     model: agreement.model,
     ...rule,
     f: agreement.f,
-    ...(agreement.model === 'sync-fca'
-      ? { delta: toText(honestSpread({ ids, liars, inputs, arithmetic: agreement.arithmetic })) }
-      : {}),
+    ...(delta === undefined ? {} : { delta }),
     ...(agreement.delphi === undefined ? {} : { delphi: agreement.delphi }),
     ...(agreement.mixed === undefined ? {} : { mixed: agreement.mixed }),
     epsilon: agreement.epsilon,

@@ -23,10 +23,10 @@ export function whyLiarUnusable(name: LiarName, model: Model): string | undefine
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
     return `in ${model} no node lies, messages are only left out; use omit, own-side, silent or silent-after`;
   }
-  if (partial === true && model === 'sync-mixed') {
+  if (partial === true && ALGORITHMS[model].mixesFaults === true) {
     return `${model} has no kind of fault that sends to only some nodes; use silent`;
   }
-  if (sides === 'cut' && model !== 'sync-graph') {
+  if (sides === 'cut' && ALGORITHMS[model].onGraph !== true) {
     return `there is no graph in ${model} that could be cut`;
   }
   if (scheduler !== undefined && isSynchronous({ model })) {

@@ -3,6 +3,7 @@
  * can do in one round (`agreement/bounds/worst-round.ts`).
  */
 import { float } from '../../agreement/arithmetic.ts';
+import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
 import type { OwnRule } from '../../agreement/own-rule.ts';
 import { settingOfPlan, type AgreementPlan, type AgreementSetting } from '../../agreement/plan.ts';
 import { compare, type Rational } from '../../agreement/rational.ts';
@@ -84,7 +85,9 @@ function searchFor(setting: AgreementSetting, rule: OwnRule): RuleSearch {
  * equivalent to one whose messages reach no node.
  */
 function crashesIn({ model, f }: AgreementSetting): readonly number[] {
-  return model === 'sync-crash' ? Array.from({ length: f + 1 }, (_, count) => count) : [f];
+  return ALGORITHMS[model].factorByCrashes === true
+    ? Array.from({ length: f + 1 }, (_, count) => count)
+    : [f];
 }
 
 /** Computes a next value. `stray` describes the call if the result is outside the range of the rule's arguments. */

@@ -3,7 +3,7 @@ import type { ValueJson } from '../../agreement/arithmetic.ts';
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { valueAt } from './problem.ts';
 import { NODES_MAX, portsOf } from './sections/nodes.ts';
-import type { Experiment } from '../experiment.ts';
+import type { Experiment, CommonFaults } from '../experiment.ts';
 
 /** One node and where it listens. */
 export interface NodePlace {
@@ -103,7 +103,7 @@ export function kindSetting(
 
 /** The Byzantine nodes: those named, or the last ones when only their number is given. */
 export function liarIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
-  const liars = ('liars' in config.faults ? config.faults.liars?.nodes : undefined) ?? [];
+  const liars = faultsOf(config).liars?.nodes ?? [];
   if (typeof liars !== 'number') return liars;
   return nodeIds(config).slice(-liars);
 }
@@ -120,4 +120,9 @@ export function honestIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonl
 
 function nthId(index: number): NodeId {
   return nodeId(`n${index + 1}`);
+}
+
+/** The section `faults`, with the fields of all kinds. */
+export function faultsOf({ faults }: { readonly faults: CommonFaults }): CommonFaults {
+  return faults;
 }

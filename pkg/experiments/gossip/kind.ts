@@ -15,6 +15,7 @@ import { gossipSearch } from './search.ts';
 import { gossipView } from './view/view.ts';
 import type { GossipPlan } from '../../gossip/plan.ts';
 import type { GossipNodeMessage } from '../../gossip/node/message.ts';
+import { Crowd } from './crowd/simulation.ts';
 
 declare module '../experiment.ts' {
   interface KindTypes {
@@ -42,6 +43,7 @@ export const gossip: Kind<'gossip'> = {
   mapUserCode: withModeCode,
   plan: (config, context) => ({ plan: gossipPlan(config, context) }),
   inputsOf: ({ averaging }) => averaging?.inputs,
+  simulateCounted: (plan, context) => plan.crowd && new Crowd(plan, plan.crowd, context).run(),
   monitor: (plan) => new GossipMonitor(plan),
   report: ({ plan }, records) => reportGossip(plan, records),
   search: gossipSearch,

@@ -4,7 +4,7 @@
  */
 import { nodeIds, liarIds, kindSetting } from '../config/nodes.ts';
 import { delayBounds } from '../delays.ts';
-import type { AnyExperiment, KindName } from '../experiment.ts';
+import type { CommonExperiment, KindName } from '../experiment.ts';
 import { restrictToNodes, nodesOfEntry, withNodes } from './subset.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
@@ -30,12 +30,12 @@ export function reductionsWith<K extends KindName>(
 }
 
 /** Leaves out liars and crashes, one at a time. */
-function fewerFaults<C extends AnyExperiment>(config: C): Iterable<C>;
-function* fewerFaults(config: AnyExperiment): Generator<object, void> {
-  const faults = { liars: undefined, crash: undefined, ...config.faults };
+function fewerFaults<C extends CommonExperiment>(config: C): Iterable<C>;
+function* fewerFaults(config: CommonExperiment): Generator<object, void> {
+  const { faults } = config;
   const { liars, plan = [] } = faults;
   if (faults.plan?.length === 0 && (faults.crash?.probability ?? 0) === 0) {
-    const { plan: _, liars: __, ...others } = { liars: undefined, ...config.faults };
+    const { plan: _, liars: __, ...others } = config.faults;
     yield { ...config, faults: { ...others, ...(liars === undefined ? {} : { liars }) } };
   }
   for (const [index] of plan.entries()) {
@@ -44,7 +44,7 @@ function* fewerFaults(config: AnyExperiment): Generator<object, void> {
   if (liars === undefined) return;
   const ids = liarIds(config);
   for (const [index] of ids.entries()) {
-    const { liars: _, ...honest } = { liars: undefined, ...config.faults };
+    const { liars: _, ...honest } = config.faults;
     const nodes = ids.toSpliced(index, 1);
     yield {
       ...config,
@@ -54,7 +54,7 @@ function* fewerFaults(config: AnyExperiment): Generator<object, void> {
 }
 
 /** Turns off the link faults one at a time; then tries shorter and constant delays. */
-function* simplerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* simplerLinks<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { network } = config;
   const { delayMs, loss, duplicate, reorder } = network;
   if (loss > 0) yield { ...config, network: { ...network, loss: 0 } };
@@ -74,7 +74,7 @@ function* simplerLinks<C extends AnyExperiment>(config: C): Generator<C, void> {
 }
 
 /** Makes crashes happen after fewer sends. */
-function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* earlierCrashes<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { faults } = config;
   const { plan = [] } = faults;
   for (const [index, { node, afterSends }] of plan.entries()) {
@@ -89,7 +89,7 @@ function* earlierCrashes<C extends AnyExperiment>(config: C): Generator<C, void>
 }
 
 /** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
-function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> {
   const ids = nodeIds(config);
   const f = kindSetting(config, 'f') ?? 0;
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
@@ -102,14 +102,14 @@ function* fewerNodes<C extends AnyExperiment>(config: C): Generator<C, void> {
 }
 
 /** A smaller f among the same nodes. */
-function* smallerF<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* smallerF<C extends CommonExperiment>(config: C): Generator<C, void> {
   const keep = new Set(nodeIds(config));
   const current = kindSetting(config, 'f') ?? 0;
   for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }
 
 /** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
-function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* fewerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < schedule.length; from += size) {
@@ -119,7 +119,7 @@ function* fewerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
 }
 
 /** Makes a schedule entry hit one node fewer, or last half as long. */
-function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* smallerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (const [index, entry] of schedule.entries()) {
     const ids = nodesOfEntry(entry);
@@ -133,7 +133,10 @@ function* smallerEntries<C extends AnyExperiment>(config: C): Generator<C, void>
   }
 }
 
-function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly ScheduleEntry[]): C {
+function withSchedule<C extends CommonExperiment>(
+  config: C,
+  schedule: readonly ScheduleEntry[],
+): C {
   return { ...config, faults: { ...config.faults, schedule } };
 }
 
@@ -141,7 +144,7 @@ function withSchedule<C extends AnyExperiment>(config: C, schedule: readonly Sch
 const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
 /** Extends a reduction so that each of its candidates is also tried with other seeds. */
-export function withOtherSeeds<C extends AnyExperiment>(
+export function withOtherSeeds<C extends CommonExperiment>(
   reduce: (config: C) => Iterable<C>,
 ): (config: C) => Iterable<C> {
   return function* (config) {
@@ -153,6 +156,6 @@ export function withOtherSeeds<C extends AnyExperiment>(
 }
 
 /** Tries seeds that are easy to remember. */
-function* smallerSeed<C extends AnyExperiment>(config: C): Generator<C, void> {
+function* smallerSeed<C extends CommonExperiment>(config: C): Generator<C, void> {
   for (let seed = 1; seed < Math.min(10, config.seed ?? 10); seed++) yield { ...config, seed };
 }

@@ -12,7 +12,7 @@ import {
 } from '../config/nodes.ts';
 import type { ScheduleEntry } from '../config/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
-import type { AnyExperiment } from '../experiment.ts';
+import type { CommonExperiment } from '../experiment.ts';
 import { isArray } from '../../wire/values/plain.ts';
 
 /**
@@ -20,10 +20,10 @@ import { isArray } from '../../wire/values/plain.ts';
  * removing a node afterwards changes nothing for the others.
  * @param config An experiment whose inputs have already been drawn.
  */
-export function withExplicitNodes<C extends AnyExperiment>(config: C): C;
-export function withExplicitNodes(config: AnyExperiment): object {
+export function withExplicitNodes<C extends CommonExperiment>(config: C): C;
+export function withExplicitNodes(config: CommonExperiment): object {
   const inputs = inputsIfAny(config);
-  const { liars } = { liars: undefined, ...config.faults };
+  const { liars } = config.faults;
   return {
     ...config,
     nodes: nodePlaces(config).map(({ id, ip, port }, index) => ({
@@ -41,13 +41,13 @@ export function withExplicitNodes(config: AnyExperiment): object {
 }
 
 /** Renames the nodes to n1, n2, ... by position. This changes their random streams. */
-export function renumberNodes<C extends AnyExperiment>(config: C): C;
-export function renumberNodes(config: AnyExperiment): object {
+export function renumberNodes<C extends CommonExperiment>(config: C): C;
+export function renumberNodes(config: CommonExperiment): object {
   const { nodes } = config;
   if ('count' in nodes) return config;
   const names = new Map(nodeIds(config).map((id, index) => [id, nodeId(`n${index + 1}`)] as const));
   const rename = (id: NodeId): NodeId => names.get(id) ?? id;
-  const { liars, plan, schedule } = { liars: undefined, ...config.faults };
+  const { liars, plan, schedule } = config.faults;
   return {
     ...config,
     nodes: nodes.map((node, index) => ({ ...node, id: nodeId(`n${index + 1}`) })),
@@ -67,8 +67,8 @@ export function renumberNodes(config: AnyExperiment): object {
 }
 
 /** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
-export function withNodeCount<C extends AnyExperiment>(config: C): C;
-export function withNodeCount(config: AnyExperiment): object {
+export function withNodeCount<C extends CommonExperiment>(config: C): C;
+export function withNodeCount(config: CommonExperiment): object {
   const places = nodePlaces(config);
   const inputs = inputsIfAny(config);
   if (places.some(({ id, port }, index) => id !== `n${index + 1}` || port !== 0)) return config;
@@ -86,19 +86,19 @@ export function withNodeCount(config: AnyExperiment): object {
  * @param config As `withExplicitNodes` returns it.
  * @param f The new number of tolerated faults, for kinds that have one.
  */
-export function restrictToNodes<C extends AnyExperiment>(
+export function restrictToNodes<C extends CommonExperiment>(
   config: C,
   keep: ReadonlySet<NodeId>,
   f?: number,
 ): C;
 export function restrictToNodes(
-  config: AnyExperiment,
+  config: CommonExperiment,
   keep: ReadonlySet<NodeId>,
   f?: number,
 ): object {
   const { nodes } = config;
   if ('count' in nodes) return config;
-  const { liars, plan = [], schedule, ...others } = { liars: undefined, ...config.faults };
+  const { liars, plan = [], schedule, ...others } = config.faults;
   const left = liarIds(config).filter((id) => keep.has(id));
   return {
     ...config,
@@ -118,7 +118,7 @@ export function restrictToNodes(
 }
 
 /** The section `network` with each node's region under its new id. Nodes that get no new id are dropped. */
-function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undefined): object {
+function networkOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const { network } = config;
   const { delayMs } = network;
   if (typeof delayMs === 'number' || !('regions' in delayMs)) return network;
@@ -130,7 +130,7 @@ function networkOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undef
 }
 
 /** The field `requests`, if the kind has one, with each node under its new id. Requests to other nodes are dropped. */
-function requestsOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | undefined): object {
+function requestsOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const requests = valueAt(config, [config.experiment, 'requests']);
   if (!isArray(requests)) return {};
   const renamed = requests
@@ -141,7 +141,7 @@ function requestsOf(config: AnyExperiment, rename: (id: NodeId) => NodeId | unde
 
 /** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
 function ownSection(
-  config: AnyExperiment,
+  config: CommonExperiment,
   keep: ReadonlySet<NodeId>,
   f: number | undefined,
 ): object {

@@ -1,4 +1,5 @@
 /** Rules on the strategies of liars and schedulers, and on the crash ladder. */
+import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { schedulerOf } from '../../../faults/adversaries/plan.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
 import { hasNode, honestIds, nodeCount } from '../../config/nodes.ts';
@@ -104,7 +105,7 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       const { model } = experiment.agreement;
       const crashes = ladder.reduce((sum, count) => sum + count, 0);
       const n = nodeCount(experiment);
-      if (model !== 'sync-crash') {
+      if (ALGORITHMS[model].factorByCrashes !== true) {
         refuse('faults.crash.ladder', `a crash ladder needs the model sync-crash, not ${model}`);
       } else if (crashes >= n) {
         refuse('faults.crash.ladder', `${crashes} crashes leave none of the ${n} nodes`);

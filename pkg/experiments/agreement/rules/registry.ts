@@ -8,17 +8,22 @@ import { type ConfigRule, conditionsBroken, outsideModelLabel } from '../../conf
 import { commonScheduleRules } from '../../config/rules/schedule.ts';
 import { adversaryRules } from './adversaries.ts';
 import { faultRules, overBudget } from './faults.ts';
-import { modelRules } from './model.ts';
+import { modelRules, ownRulesOfModels } from './model.ts';
 import { numberRules } from './numbers.ts';
 import { scheduleRules } from './schedule.ts';
-import { topologyRules } from './topology.ts';
+import { checkTopology } from '../../config/topology.ts';
 import type { AgreementExperiment } from '../schema.ts';
 
 export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...nodeRules,
   ...inputRules,
   ...modelRules,
-  ...topologyRules,
+  {
+    reads: ['nodes', 'agreement.topology'],
+    check: (experiment, refuse) =>
+      checkTopology(['agreement', 'topology'], experiment.agreement.topology, experiment, refuse),
+  },
+  ...ownRulesOfModels,
   ...networkRules,
   ...faultRules,
   ...adversaryRules,

@@ -1,4 +1,5 @@
 /** Shrinks a failing agreement experiment towards a textbook example: few nodes, few faults, plain inputs and lies. */
+import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import type { ValueJson } from '../../../agreement/arithmetic.ts';
 import { compare, toNumber } from '../../../agreement/rational.ts';
 import { epsilonOf, exactValue } from '../../../agreement/spread.ts';
@@ -93,7 +94,7 @@ function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, voi
 /** Lowers the round limit. On a graph it is unknown how many rounds a correct run needs. */
 function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
-  if (agreement.model === 'sync-graph') return;
+  if (ALGORITHMS[agreement.model].onGraph === true) return;
   for (const maxRounds of [3, 5, 10, 20, 50, 100]) {
     if (maxRounds >= agreement.maxRounds) return;
     yield { ...config, agreement: { ...agreement, maxRounds } };

@@ -5,6 +5,7 @@
  *
  * Source of the idea: Groce, Zhang, Eide, Chen, Regehr 2012, "Swarm testing"; TigerBeetle's VOPR.
  */
+import { MODEL_SUPPORT } from '../models/registry.ts';
 import { ALGORITHMS } from '../../../agreement/algorithms/registry.ts';
 import { MODELS, type Model } from '../../../agreement/plan.ts';
 import { isSynchronous } from '../../../agreement/protocol.ts';
@@ -29,7 +30,8 @@ export const agreementSwarm: Swarm<'agreement'> = { draw: drawExperiment, admits
 
 function drawExperiment(base: AgreementConfig, seed: number, random: Random): object {
   const model = pick(MODELS, random);
-  const { stops, rules, tolerates } = ALGORITHMS[model];
+  const { stops, rules, tolerates, mixesFaults } = ALGORITHMS[model];
+  const { field, drawField } = MODEL_SUPPORT[model];
   const stop = pick(stops, random);
   const count = 1 + random.integer(NODES_MAX);
   const f = random.integer(maxTolerableFaults(model, count, stop) + 1);
@@ -43,9 +45,7 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
     agreement: {
       model,
       rule: pick(rules, random),
-      ...(model === 'sync-mixed' ? { mixed: drawMix(f, random) } : {}),
-      ...(model === 'sync-graph' ? { topology: drawTopology(f, random) } : {}),
-      ...(model === 'async-delphi' ? { delphi: { rho0: pick([0.5, 2], random), delta: 40 } } : {}),
+      ...(field === undefined ? {} : { [field]: drawField?.(f, random) }),
       f,
       epsilon: base.agreement.epsilon,
       stop,
@@ -55,7 +55,7 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
     },
     network: drawNetwork(base, model, random),
     faults: {
-      crash: { probability: model === 'sync-mixed' ? 0 : pick([0, 0.003, 0.03, 0.3, 1], random) },
+      crash: { probability: mixesFaults === true ? 0 : pick([0, 0.003, 0.03, 0.3, 1], random) },
       schedule: drawSchedule({ model, count, budget: f - liars, random: random.fork('schedule') }),
       ...(liars > 0 ? { liars: { nodes: liars, strategy: pick(usableLiars(model), random) } } : {}),
     },
@@ -64,13 +64,7 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
 }
 
 function isExact(model: Model, count: number, random: Random): boolean {
-  return model === 'sync-fca' || (count <= 5 && random.chance(0.2));
-}
-
-function drawMix(f: number, random: Random): object {
-  const asymmetric = random.integer(f + 1);
-  const symmetric = random.integer(f - asymmetric + 1);
-  return { asymmetric, symmetric, benign: f - asymmetric - symmetric };
+  return MODEL_SUPPORT[model].isExact === true || (count <= 5 && random.chance(0.2));
 }
 
 /** Whether theory guarantees that the run ends, and it is cheap enough to leave time for other seeds. */
@@ -81,16 +75,11 @@ function isWorthTrying(experiment: AgreementExperiment): boolean {
   return promised !== undefined && promised < experiment.agreement.maxRounds;
 }
 
-/** A graph that may tolerate f liars; experiments in which it does not are not valid, and are drawn again. */
-function drawTopology(f: number, random: Random): unknown {
-  return pick(['complete', 'wheel', { kind: 'core', size: 2 * f + 1 }], random);
-}
-
 /** Uniform inputs, two camps, one outlier, all equal, or close together far from zero. */
 function drawInputs(count: number, model: Model, random: Random): unknown {
   const low = random.integer(21) - 10;
   const ids = Array.from({ length: count }, (_, index) => index);
-  switch (model === 'async-binary' ? 1 : random.integer(5)) {
+  switch (MODEL_SUPPORT[model].isBinary === true ? 1 : random.integer(5)) {
     case 0:
       return { uniform: { min: low, max: low + 1 + random.integer(20) } };
     case 1:

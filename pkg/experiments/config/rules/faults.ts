@@ -3,14 +3,14 @@ import { count } from '../../../checkers/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, liarIds, nodeCount, kindSetting } from '../nodes.ts';
+import { hasNode, liarIds, nodeCount, kindSetting, faultsOf } from '../nodes.ts';
 import { noSuchNode } from './nodes.ts';
 import type { Refuse } from './rule.ts';
 
 /** The nodes that crash or lie exist, and each is named once. */
 export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
   const n = nodeCount(experiment);
-  const { plan = [], liars } = { liars: undefined, ...experiment.faults };
+  const { plan = [], liars } = faultsOf(experiment);
   if (typeof liars?.nodes === 'number' && liars.nodes > n) {
     refuse('faults.liars.nodes', `there are only ${n} nodes`);
     return;

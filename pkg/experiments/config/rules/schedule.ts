@@ -1,7 +1,15 @@
 /** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
-import { hasNode, honestCount, liarIds, nodeCount, kindSetting, nodeIds } from '../nodes.ts';
+import {
+  hasNode,
+  honestCount,
+  liarIds,
+  nodeCount,
+  kindSetting,
+  nodeIds,
+  faultsOf,
+} from '../nodes.ts';
 import {
   affectedNodes,
   isKilling,
@@ -76,8 +84,7 @@ export const commonScheduleRules: readonly ConfigRule[] = [
     doc: 'With `faults.random.churn`, nodes leave about 700 times at most.',
     reads: ['nodes', 'faults.random'],
     check(experiment, refuse) {
-      const { churn, forMs = 0 } =
-        ('random' in experiment.faults ? experiment.faults.random : undefined) ?? {};
+      const { churn, forMs = 0 } = faultsOf(experiment).random ?? {};
       const times =
         churn === undefined ? 0 : (nodeCount(experiment) * forMs) / (churn.stayMs + churn.awayMs);
       if (times > CHURN_MAX)

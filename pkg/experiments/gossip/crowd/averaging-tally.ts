@@ -1,6 +1,6 @@
 /** Summarizes averaging in runs so large that only sums and quantiles go into the trace. */
-import type { Fact } from '../../core/process.ts';
-import type { CrowdFact } from '../../gossip/facts.ts';
+import type { Fact } from '../../../core/process.ts';
+import type { CrowdFact } from '../../../gossip/facts.ts';
 
 /** The quantiles of the results that are recorded. */
 const QUANTILES = [0, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1] as const;

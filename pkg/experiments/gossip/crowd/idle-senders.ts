@@ -2,9 +2,9 @@
  * Idle senders are nodes that push rumors forever to neighbours on which they have no effect. On a line of n nodes
  * they send O(n^2) messages, and all other nodes only O(n). So their messages are counted instead of simulated.
  */
-import { graphOf } from '../../gossip/neighbours.ts';
-import { ROUNDS_MAX, type GossipPlan } from '../../gossip/plan.ts';
-import type { Graph } from '../../topology/graph.ts';
+import { graphOf } from '../../../gossip/neighbours.ts';
+import { ROUNDS_MAX, type GossipPlan } from '../../../gossip/plan.ts';
+import type { Graph } from '../../../topology/graph.ts';
 import type { RumorTally } from './rumor-tally.ts';
 
 export class IdleSenders {

@@ -1,9 +1,9 @@
 /** Tracks which nodes know a rumor, in runs so large that only counts go into the trace. */
-import { isSampledStep } from '../../core/step-sampling.ts';
-import { RumorFrontier } from '../../gossip/frontier.ts';
-import type { Expectation } from '../../gossip/theory/growth-on-graph.ts';
-import type { RumorGraph } from '../../gossip/rumor-graph.ts';
-import type { CrowdFact } from '../../gossip/facts.ts';
+import { isSampledStep } from '../../../core/step-sampling.ts';
+import { RumorFrontier } from '../../../gossip/frontier.ts';
+import type { Expectation } from '../../../gossip/theory/growth-on-graph.ts';
+import type { RumorGraph } from '../../../gossip/rumor-graph.ts';
+import type { CrowdFact } from '../../../gossip/facts.ts';
 
 /** The states of a node with respect to the rumor. */
 const [LACKS, FRESH, SPREADS, STOPPED] = [0, 1, 2, 3];

@@ -3,31 +3,31 @@
  * cycles (`sim/cycles.ts`), without hosts, links and latency. Their facts are aggregated at once: the trace has a
  * few records for each step of a rumor and each cycle of averaging.
  */
-import { MASTER, nodeId, type NodeId } from '../../core/ids.ts';
-import type { Fact, Process } from '../../core/process.ts';
-import { Random } from '../../core/random.ts';
-import { quote } from '../../checkers/wording.ts';
-import type { RunPlan } from '../../experiments/plan.ts';
-import { timeIsOver, type Conclusion } from '../../experiments/run-monitor.ts';
-import { GossipAveraging, CONCLUDE } from '../../gossip/averaging/averaging.ts';
-import { MassTable } from '../../gossip/averaging/mass-table.ts';
-import { AveragingMonitor } from '../../gossip/averaging/monitor.ts';
-import { PUBLISH } from '../../gossip/gossip.ts';
-import { graphOf, neighbourhoodOf } from '../../gossip/neighbours.ts';
-import { messageKindOf, type SubProtocolMessage } from '../../gossip/node/message.ts';
-import { createRumorsProcess } from '../../gossip/node/rumors.ts';
-import type { CrowdPlan, GossipPlan, Publication } from '../../gossip/plan.ts';
-import { Cycles } from '../../sim/cycles.ts';
-import { Recorder, recordedMs } from '../../trace/recorder.ts';
-import { traceHeader, yieldToEventLoop, type EngineContext, type RunOutcome } from '../engine.ts';
+import { MASTER, nodeId, type NodeId } from '../../../core/ids.ts';
+import type { Fact, Process } from '../../../core/process.ts';
+import { Random } from '../../../core/random.ts';
+import { quote } from '../../../checkers/wording.ts';
+import { timeIsOver, type Conclusion } from '../../run-monitor.ts';
+import { GossipAveraging, CONCLUDE } from '../../../gossip/averaging/averaging.ts';
+import { MassTable } from '../../../gossip/averaging/mass-table.ts';
+import { AveragingMonitor } from '../../../gossip/averaging/monitor.ts';
+import { PUBLISH } from '../../../gossip/gossip.ts';
+import { graphOf, neighbourhoodOf } from '../../../gossip/neighbours.ts';
+import { messageKindOf, type SubProtocolMessage } from '../../../gossip/node/message.ts';
+import { createRumorsProcess } from '../../../gossip/node/rumors.ts';
+import type { CrowdPlan, GossipPlan, Publication } from '../../../gossip/plan.ts';
+import { Cycles } from '../../../sim/cycles.ts';
+import { Recorder, recordedMs } from '../../../trace/recorder.ts';
 import { AveragingTally } from './averaging-tally.ts';
 import { RumorTally } from './rumor-tally.ts';
-import { EdgeCuts } from '../../gossip/edge-cuts.ts';
-import { RumorGraph } from '../../gossip/rumor-graph.ts';
+import { EdgeCuts } from '../../../gossip/edge-cuts.ts';
+import { RumorGraph } from '../../../gossip/rumor-graph.ts';
 import { IdleSenders } from './idle-senders.ts';
-import { gossipConclusion } from '../../experiments/gossip/run-monitor.ts';
-import type { CrowdFact } from '../../gossip/facts.ts';
-import type { MasterFact } from '../../trace/facts.ts';
+import { gossipConclusion } from '../run-monitor.ts';
+import type { CrowdFact } from '../../../gossip/facts.ts';
+import type { MasterFact } from '../../../trace/facts.ts';
+import type { CountedRunContext } from '../../kind.ts';
+import type { RunEnding } from '../../common-result.ts';
 
 /** One in this many nodes acts at a time, and at most `TOGETHER_MAX`, so that exchanges rarely overlap. */
 const TOGETHER_OF = 10_000;
@@ -37,9 +37,8 @@ const TOGETHER_MAX = 64;
 const IDLE_EVERY = 16;
 
 export class Crowd {
-  readonly #runPlan: RunPlan;
   readonly #plan: GossipPlan;
-  readonly #context: EngineContext;
+  readonly #context: CountedRunContext;
   readonly #ids: readonly NodeId[];
   readonly #driver: Cycles<SubProtocolMessage>;
   readonly #master: Recorder<MasterFact | CrowdFact>;
@@ -69,14 +68,13 @@ export class Crowd {
   #crashes: CrowdPlan['crashes'];
   #publications: readonly Publication[];
 
-  constructor(runPlan: RunPlan, plan: GossipPlan, crowd: CrowdPlan, context: EngineContext) {
-    this.#runPlan = runPlan;
+  constructor(plan: GossipPlan, crowd: CrowdPlan, context: CountedRunContext) {
     this.#plan = plan;
     this.#context = context;
     const { rumors, averaging, loss } = plan;
     const { nodes } = crowd;
     this.#ids = Array.from({ length: nodes }, (_, i) => nodeId(`n${i + 1}`));
-    const random = Random.fromSeed(runPlan.setup.seed).fork('crowd');
+    const random = Random.fromSeed(context.seed).fork('crowd');
     this.#faultRandom = random.fork('faults');
     this.#dead = new Uint8Array(nodes);
     this.#living = nodes;
@@ -127,9 +125,9 @@ export class Crowd {
     );
   }
 
-  async run(): Promise<RunOutcome> {
+  async run(): Promise<RunEnding> {
     const { observe } = this.#context;
-    this.#master.record({ kind: 'run', ...traceHeader(this.#runPlan, 'virtual') });
+    this.#master.record({ kind: 'run', ...this.#context.header() });
     observe({ kind: 'running' });
     const abortReason = await this.#runCycles();
     const orderly = abortReason === undefined;
@@ -166,7 +164,7 @@ export class Crowd {
       this.#endCycle(before);
       if (this.#idle !== undefined) this.#countIdle(this.#idle);
       this.#concludeIfOver();
-      await yieldToEventLoop();
+      await this.#context.yieldToEventLoop();
       if (signal.aborted) return String(signal.reason);
     }
     return undefined;
@@ -203,7 +201,7 @@ export class Crowd {
     while (more && !this.#context.signal.aborted) {
       more = this.#driver.deliver();
       this.#endStep([...this.#rumors.values()].slice(-1));
-      await yieldToEventLoop();
+      await this.#context.yieldToEventLoop();
     }
   }
 
