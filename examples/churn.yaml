@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../docs/config.schema.json
+#
 # Nodes come and go while they spread rumors and watch each other. How do coverage and false accusations depend on
 # how long a node stays?
-# Run it:  node cmd/run.js --config examples/churn.yaml
-
 experiment: gossip
 engine: sim
 nodes: { count: 12 }

@@ -3,7 +3,7 @@ import type { MemberState } from '../membership/claims.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** `join`, `reach` and `state` change independently of each other. */
-export interface Member {
+export interface KnownNode {
   readonly node: NodeInfo;
   /**
    * - `pending`: has to be joined if it is in `all`.
@@ -22,16 +22,16 @@ export interface Member {
 /** What the groups of this node have to do about a member. */
 export type GroupAction = 'remove' | 'readmit' | 'restore' | 'readmit if absent';
 
-export function newMember(node: NodeInfo): Member {
+export function newKnownNode(node: NodeInfo): KnownNode {
   return { node, join: 'pending', reach: 'reachable', state: 'unknown', incarnation: 0 };
 }
 
 /** @param isSuccessor A new process has replaced the member. */
 export function enterState(
-  before: Member,
+  before: KnownNode,
   state: MemberState,
   isSuccessor: boolean,
-): { readonly member: Member; readonly action: GroupAction } {
+): { readonly member: KnownNode; readonly action: GroupAction } {
   const member = { ...before, state };
   if (state === 'dead' || state === 'left') {
     // If it is in `all` again at the next check, it has to be joined again.

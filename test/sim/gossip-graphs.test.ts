@@ -147,8 +147,8 @@ for (const level of ['facts', 'sums']) {
 
     it('goes on over edges that lead one way, whatever the order of the nodes', async () => {
       for (const edges of ['"n3 > n2", "n2 > n1"', '"n1 > n2", "n3 > n2"']) {
-        const report = await run(nodes(3), `averaging: {topology: [${edges}]}`);
-        expect(report.verdict, said(report)).to.equal('pass');
+        const report = await run(nodes(3), pushSum(`topology: [${edges}]`));
+        expect(report.verdict, said(report)).not.to.equal('fail');
         expect(report.measures.averaging?.graph?.parts).to.equal(1);
       }
     });

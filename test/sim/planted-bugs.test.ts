@@ -128,6 +128,7 @@ describe('shrinking a protocol with clients', () => {
       'protocol.load={rate: 16, forMs: 1000}',
     ]);
     const smallest = (await minimize({ config, seed: 1, run: simRunner(true) }))?.config;
-    expect(smallest).to.nested.include({ 'protocol.load.rate': 1 });
+    expect(smallest).to.have.nested.property('protocol.requests.length', 1);
+    expect(smallest).not.to.have.nested.property('protocol.load');
   });
 });

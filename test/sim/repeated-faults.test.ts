@@ -1,13 +1,18 @@
 /** Several faults of the schedule on one node: each pair of them, also while the first one lasts. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ACTION_KINDS } from '../../pkg/faults/schedule.ts';
+import {
+  COMMON_FAULTS,
+  deadIn,
+  experimentsWith,
+  faultOf,
+  twice,
+} from '../support/repeated-faults.ts';
 import { loadConfig } from '../../pkg/experiments/config/load.ts';
-import { deadIn, experimentsWith, faultOf, twice } from '../support/repeated-faults.ts';
 import { simulateResult } from '../support/simulate-result.ts';
 import { experimentOf, simulate, type Simulated } from '../support/simulate.ts';
 
-type Fault = (typeof ACTION_KINDS)[number];
+type Fault = (typeof COMMON_FAULTS)[number];
 
 const entry = (fault: Fault, atMs: number, forMs: number): object =>
   faultOf(fault, { atMs, forMs });
@@ -32,9 +37,9 @@ describe('a node that fails more than once', () => {
   const apart = { name: 'one after the other', second: 90 };
   const overlapping = { name: 'at the same time', second: 40 };
   for (const { name, second } of [apart, overlapping]) {
-    for (const first of ACTION_KINDS) {
+    for (const first of COMMON_FAULTS) {
       it(`tolerates ${first} and then any other fault, ${name}`, async () => {
-        for (const next of ACTION_KINDS) {
+        for (const next of COMMON_FAULTS) {
           const ran = await run([entry(first, 20, 60), entry(next, second, 60)]);
           const what = `${first}, ${next}: ${ran.outcome.cause}`;
           expect(ran.outcome.orderly, what).to.equal(true);
@@ -73,7 +78,7 @@ describe('a node that fails more than once', () => {
 
 describe('the same fault twice on the same node', () => {
   for (const [name, experiment] of Object.entries(experimentsWith(5))) {
-    for (const fault of ACTION_KINDS) {
+    for (const fault of COMMON_FAULTS) {
       it(`is tolerated by ${name}: ${fault}`, async () => {
         const fields = { ...experiment, engine: 'sim', faults: { schedule: twice(fault) } };
         const config = loadConfig({ file: 'test.yaml', text: JSON.stringify(fields) });

@@ -1,5 +1,5 @@
 /** Faults of the schedule that hit a node twice, in every kind of experiment that has a schedule. */
-import type { ScheduledAction } from '../../pkg/faults/schedule.ts';
+import { type ScheduledAction, ACTION_KINDS } from '../../pkg/faults/schedule.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 
 /** What an entry needs besides, by its kind. */
@@ -61,3 +61,6 @@ export function deadIn(records: readonly TraceRecord[]): unknown[] {
   }
   return [...dead];
 }
+
+/** The faults that experiments of every kind have. Only protocols read the time of day. */
+export const COMMON_FAULTS = ACTION_KINDS.filter((kind) => kind !== 'clock');

@@ -49,6 +49,7 @@ const reportSchema = z.object({
   check: z.string().optional(),
   tally: z.object({ pass: count, fail: count, unknown: count }),
   failed: count.optional(),
+  failedCheck: z.string().optional(),
   leanRuns: count.optional(),
   unknown: count.optional(),
   seen: z.record(z.string(), count).optional(),
@@ -69,10 +70,12 @@ export function mergeSearch(folders: readonly string[], task: SearchTask): Merge
     for (const verdict of ['pass', 'fail', 'unknown'] as const)
       tally[verdict] += part.tally[verdict];
   }
+  const failedCheck = parts[decisive]?.failedCheck;
   const leanRuns = counted.reduce((sum, part) => sum + (part.leanRuns ?? 0), 0);
   return {
     outcome: {
       tally,
+      ...(failedCheck === undefined ? {} : { failedCheck }),
       ...(leanRuns === 0 ? {} : { leanRuns }),
       failed: parts[decisive]?.failed,
       unknown: counted.find(({ unknown }) => unknown !== undefined)?.unknown,

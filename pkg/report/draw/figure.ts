@@ -1,7 +1,7 @@
 /** Renders any figure but a table as SVG. */
 import type { Figure, TableFigure } from '../page.ts';
 import { svgElement, svgFile, framePx, type Drawing, type FileStyle } from './drawing.ts';
-import { graphDrawing } from './graph.ts';
+import { graphFigureDrawing } from './graph.ts';
 import { linesDrawing } from './lines.ts';
 import { messagesDrawing } from './messages.ts';
 import { spansDrawing } from './spans.ts';
@@ -20,7 +20,7 @@ function drawingOf(figure: ChartFigure, width: number): Drawing {
     case 'trees':
       return treesDrawing(figure, width);
     case 'graph':
-      return graphDrawing(figure, width);
+      return graphFigureDrawing(figure, width);
     case 'spans':
       return spansDrawing(figure, width);
   }

@@ -13,7 +13,7 @@ const NAME_PX = 11;
 /** With more nodes, names are only in tooltips. */
 const NAMED_MAX = 40;
 
-export function graphDrawing(figure: GraphFigure, width: number): Drawing {
+export function graphFigureDrawing(figure: GraphFigure, width: number): Drawing {
   const { nodes, states, edges, used, gap } = figure;
   const hasNames = nodes.length <= NAMED_MAX;
   const namePx = hasNames ? Math.max(...nodes.map(({ id }) => textWidth(id, NAME_PX))) : 0;

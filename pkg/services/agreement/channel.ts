@@ -10,7 +10,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Coordinates, InstanceEntry } from './message.ts';
 import type { Participant } from './peers.ts';
 
-export class Channel {
+export class MemberChannel {
   readonly member: Participant;
   /** The id of the member in the engine: n1, n2 and so on. */
   readonly id: NodeId;

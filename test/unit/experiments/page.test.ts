@@ -209,7 +209,8 @@ describe('pageOf', () => {
             name: 'n1',
             spans: [
               { fromMs: 20, untilMs: 30, state: 'suspect' },
-              { fromMs: 30, untilMs: 50, state: 'dead' },
+              // The pause is shorter than the timeout of a probe.
+              { fromMs: 30, untilMs: 50, state: 'wrongly dead' },
             ],
           },
           { name: 'n3', spans: [] },

@@ -107,7 +107,9 @@ describe('a figure with two logarithmic axes', () => {
 function legendOf(names: readonly string[]): readonly string[] {
   const panels = names.map((name, i) => ({ name: `panel ${i}`, series: [{ ...scaling, name }] }));
   const { body } = linesDrawing({ ...figure, series: [], panels }, 900);
-  return [...body.matchAll(/>(fanout[^<:]*)</g)].map(([, text = '']) => text);
+  return [...body.replaceAll(/<tspan[^>]*>/g, '^').matchAll(/>(fanout[^<:]*)</g)].map(
+    ([, text = '']) => text,
+  );
 }
 
 describe('panels', () => {

@@ -12,7 +12,7 @@ import {
   type GraphOptions,
   type NamedGraph,
 } from './named-graph.ts';
-import { refuseRows, rowsOf, type Rows } from './rows.ts';
+import { refuseRows, splitRows, type Rows } from './rows.ts';
 import { NODES_MAX } from '../sections/nodes.ts';
 
 const SOURCE =
@@ -28,7 +28,7 @@ const LETTERS = [
 const HEADING_LINES = 5;
 
 export function readLines(text: string, options: GraphOptions): NamedGraph {
-  const file = rowsOf(text);
+  const file = splitRows(text);
   const { format, directed = false } = options;
   const divider = file.comments.find(({ text: rest }) => rest === '');
   const declared = file.rows.filter(({ line }) => line < (divider?.line ?? 0));
@@ -284,14 +284,14 @@ function isMutual(rows: readonly TableRow[]): boolean {
   );
 }
 
-export interface Matrix {
+export interface AdjacencyMatrix {
   /** Absent: the nodes are numbered. */
   readonly titles: readonly string[] | undefined;
   readonly entries: readonly (readonly number[])[];
 }
 
 /** A square of numbers, with the same titles above it, to its left, both or neither. Empty cells are 0. */
-function asMatrix(rows: readonly TableRow[]): Matrix | undefined {
+function asMatrix(rows: readonly TableRow[]): AdjacencyMatrix | undefined {
   const [head = [], ...below] = rows.slice(0, NODES_MAX * 10).map(({ cells }) => cells);
   const labels = below.map(([label = '']) => label);
   const top = head.slice(head.length - labels.length);
@@ -328,7 +328,7 @@ function asMatrix(rows: readonly TableRow[]): Matrix | undefined {
   );
 }
 
-function hasEmptyDiagonal({ entries }: Pick<Matrix, 'entries'>): boolean {
+function hasEmptyDiagonal({ entries }: Pick<AdjacencyMatrix, 'entries'>): boolean {
   return entries.every((row, i) => row[i] === 0);
 }
 
@@ -336,7 +336,7 @@ function squareOf(
   rows: readonly (readonly string[])[],
   titles: readonly string[] | undefined,
   mayBeShort: boolean,
-): Matrix | undefined {
+): AdjacencyMatrix | undefined {
   const n = rows.length;
   const isRow = (cells: readonly string[]): boolean =>
     (mayBeShort ? cells.length <= n : cells.length === n) &&
@@ -351,7 +351,7 @@ function squareOf(
 }
 
 /** Three weighted edges are a square of numbers too. */
-function isMeantAsMatrix({ titles, entries }: Matrix): boolean {
+function isMeantAsMatrix({ titles, entries }: AdjacencyMatrix): boolean {
   if (
     titles !== undefined ||
     entries.every((row) => row.every((entry) => entry === 0 || entry === 1))
@@ -371,7 +371,10 @@ function isMeantAsMatrix({ titles, entries }: Matrix): boolean {
 }
 
 /** An entry that is not 0 is an edge from its row to its column. */
-export function graphOfMatrix({ titles, entries }: Matrix, { directed }: GraphOptions): NamedGraph {
+export function graphOfMatrix(
+  { titles, entries }: AdjacencyMatrix,
+  { directed }: GraphOptions,
+): NamedGraph {
   const graph = new GraphBuilder();
   const names = titles ?? entries.map((_, i) => `${i + 1}`);
   for (const name of names) graph.node(name);

@@ -24,7 +24,7 @@ const DECIMAL = /^\d+\.(?:0+|\d+e\+\d+)$/;
 const MARK = '\u{E000}';
 const SAMPLE_LINES = 200;
 
-export function rowsOf(text: string): Rows {
+export function splitRows(text: string): Rows {
   const lines = text.split('\n', 2 * FILE_EDGES_MAX + SAMPLE_LINES);
   if (lines.length === 2 * FILE_EDGES_MAX + SAMPLE_LINES) throw tooManyEdges();
   const divider = dividerOf(lines);

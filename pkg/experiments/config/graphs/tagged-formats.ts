@@ -6,7 +6,7 @@ import {
   type GraphOptions,
   type NamedGraph,
 } from './named-graph.ts';
-import { refuseRows, rowsOf } from './rows.ts';
+import { refuseRows, splitRows } from './rows.ts';
 import type { TableRow } from '../tables/table.ts';
 
 export function readMatrixMarket(text: string, { directed = false }: GraphOptions): NamedGraph {
@@ -16,7 +16,7 @@ export function readMatrixMarket(text: string, { directed = false }: GraphOption
       'is a dense matrix of Matrix Market; save it in the form "coordinate"',
     );
   }
-  const { rows, comments } = rowsOf(text);
+  const { rows, comments } = splitRows(text);
   // People comment the size out, so that other programs take the file for a list of edges.
   const hidden = comments.findLast(
     ({ cells }) => isSquareSize(cells) && Number(cells[2]) === rows.length,
@@ -64,7 +64,7 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
   const graph = new GraphBuilder();
   const labels = new Map<string, string>();
   let [section, n] = ['', 0];
-  for (const { line, cells } of rowsOf(text.replaceAll('\t', ' ')).rows) {
+  for (const { line, cells } of splitRows(text.replaceAll('\t', ' ')).rows) {
     const [first = '', ...rest] = cells;
     if (first.startsWith('*')) {
       section = first.toLowerCase();
@@ -86,7 +86,7 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
 }
 
 export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph {
-  const { rows } = rowsOf(text.replaceAll(/^c\b.*/gm, ''));
+  const { rows } = splitRows(text.replaceAll(/^c\b.*/gm, ''));
   const [n = 0, announced = 0] =
     rows
       .find(({ cells }) => cells[0] === 'p')

@@ -138,7 +138,7 @@ describe('the figure of a sweep', () => {
     ['a time of 0', SIZES, (n) => n - 64, [true, false]],
     ['numbers at equal distances', evenly, (n) => n, [false, false]],
     ['a small range', [4, 8, 16, 32], (n) => n ** 2, [false, false]],
-    ['a 0 among the numbers', [0, 1, 10, 100], (n) => n + 1, [false, false]],
+    ['a 0 among the numbers', [0, 1, 2, 3], (n) => n + 1, [false, false]],
     ['many sizes', powers, (n) => n, [true, true]],
   ];
   for (const [what, sizes, measure, logarithmic] of axes) {

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { faultText } from '../../../../pkg/experiments/view/fault-text.ts';
-import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
+import { COMMON_FAULTS } from '../../../support/repeated-faults.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
 import { Timeline } from '../../../../pkg/trace/timeline.ts';
 import { actionOf } from '../../../support/records.ts';
@@ -16,12 +16,21 @@ const text = (fields: Readonly<Record<string, Json>>, at = 2000): string | undef
 
 describe('faultText', () => {
   it('has words for the begin and the end of every fault', () => {
-    for (const kind of ACTION_KINDS) {
+    for (const kind of COMMON_FAULTS) {
       const fault = { action: actionOf(kind), nodes: ['n1'] };
       const [begins, ends] = [text(fault), text({ ...fault, turn: 'heal' })];
       for (const said of [begins, ends]) expectTold(said ?? '', 2000, 'n1');
       expect(ends, kind).to.not.equal(begins);
     }
+  });
+
+  it('says by how much a clock jumps', () => {
+    expectTold(
+      text({ action: { kind: 'clock', ms: -300 }, nodes: ['n1'] }) ?? '',
+      'n1',
+      'back',
+      300,
+    );
   });
 
   it('names a few nodes, counts many, and tells short times with two digits', () => {
