@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../docs/config.schema.json
 #
 # Nodes come and go while they spread rumors and watch each other. How do coverage and false accusations depend on
-# how long a node stays?
+# how long a node stays? Coverage falls with shorter stays. False removals come from lost messages instead:
+# try --set network.loss=0.35 --set membership.suspicionMs=50
 experiment: gossip
 engine: sim
 nodes: { count: 12 }

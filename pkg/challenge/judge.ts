@@ -2,20 +2,20 @@
 import { basename, join, resolve } from 'node:path';
 import type { Finding, Verdict } from '../checkers/check.ts';
 import { ConfigError, errorText } from '../core/errors.ts';
-import { configOf } from '../experiments/config/load.ts';
+import { configOf } from '../config/load.ts';
 import { assertPlannable } from '../lab/run.ts';
 import { experimentOf, type SeedResult, runJob } from '../lab/search/job.ts';
 import { simRunner } from '../lab/search/trial.ts';
 import { packageFile } from '../runtime/files.ts';
 import { DEFINITION_FILE, type Challenge } from './definition.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { MASTER } from '../core/ids.ts';
-import { ProgramError } from '../protocol/program-output.ts';
-import { ProgramProcess } from '../protocol/program-process.ts';
+import { ProgramError } from '../user-code/program-output.ts';
+import { ProgramProcess } from '../user-code/program-process.ts';
 import { Random } from '../core/random.ts';
 import { drawOf } from './draw.ts';
 import { languageOf } from './submission.ts';
-import { planRun } from '../experiments/planner.ts';
+import { planRun } from '../lab/planner.ts';
 
 export interface Attempt {
   readonly challenge: Challenge;

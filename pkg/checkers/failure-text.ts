@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
-import { count, names } from './wording.ts';
+import { count, names } from '../core/wording.ts';
 import { type Outcome, notChecked } from './check.ts';
 
 /** `n3 and n5 crashed, n6 crashed and was restarted, and n7 lied` */

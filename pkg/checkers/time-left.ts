@@ -3,7 +3,7 @@
  * that resends lost messages may need several attempts, so it is given time for as many attempts as make it unlikely
  * that all of them fail.
  */
-import { duration } from './rounding.ts';
+import { duration } from '../core/rounding.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 

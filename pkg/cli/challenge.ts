@@ -17,10 +17,10 @@ import {
   type WorldResult,
 } from '../challenge/judge.ts';
 import { storyOf } from '../challenge/story.ts';
-import { count } from '../checkers/wording.ts';
-import { nodeCount } from '../experiments/config/nodes.ts';
-import { suggest } from '../experiments/config/suggest.ts';
-import { wrap } from '../experiments/view/text.ts';
+import { count } from '../core/wording.ts';
+import { nodeCount } from '../experiment/schema/nodes.ts';
+import { suggest } from '../config/suggest.ts';
+import { wrap } from '../experiment/view/text.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';

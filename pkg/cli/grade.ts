@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gradeAttempt, type Grade, notGraded } from '../challenge/grader.ts';
 import { validateChallenge } from '../challenge/judge.ts';
-import { count } from '../checkers/wording.ts';
+import { count } from '../core/wording.ts';
 import { csvLine } from '../lab/csv.ts';
 import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';

@@ -5,7 +5,7 @@ import {
   CATALOGUE_NAMES,
   type CatalogueEntry,
   type CatalogueName,
-} from '../experiments/catalogue.ts';
+} from '../lab/catalogue.ts';
 
 interface ListArguments {
   readonly list: CatalogueName | undefined;

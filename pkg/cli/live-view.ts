@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { errorText } from '../core/errors.ts';
-import { resolveDraws } from '../experiments/config/resolved.ts';
-import { pageOf } from '../experiments/page.ts';
-import type { RunPlan } from '../experiments/plan.ts';
-import { buildResult } from '../experiments/result.ts';
-import type { RunEvent } from '../experiments/run-event.ts';
+import { resolveDraws } from '../config/resolved.ts';
+import { pageOf } from '../lab/page.ts';
+import type { RunPlan } from '../experiment/plan.ts';
+import { buildResult } from '../lab/result.ts';
+import type { RunEvent } from '../experiment/run-event.ts';
 import type { FaultControl } from '../lab/fault-runner.ts';
 import { packPage } from '../report/pack.ts';
 import type { Page } from '../report/page.ts';
@@ -17,8 +17,8 @@ import type { TraceRecord } from '../trace/record.ts';
 import { openInBrowser } from './open-browser.ts';
 import { sendError, sendPage, servePages, type PageServer } from './page-server.ts';
 import { applyFaultRequest, parseFaultRequest } from '../lab/injected-faults.ts';
-import type { ExperimentConfig, Result } from '../experiments/experiment.ts';
-import { drawsOf, planRun } from '../experiments/planner.ts';
+import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
+import { drawsOf, planRun } from '../lab/planner.ts';
 
 /** The minimum time between two snapshots. Records from different nodes arrive up to 200 ms late. */
 const REFRESH_MS = 250;

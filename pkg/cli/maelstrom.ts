@@ -1,6 +1,6 @@
 /** `maelstrom`: runs nodes of the Gossip Glomers challenges, in any language, and judges them. */
 import { withExitCode, UsageError } from './command.ts';
-import { suggest } from '../experiments/config/suggest.ts';
+import { suggest } from '../config/suggest.ts';
 import { createParser } from './parser.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';

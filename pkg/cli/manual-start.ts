@@ -2,8 +2,8 @@
 import type { Argv } from 'yargs';
 import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
-import { planRun } from '../experiments/planner.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
+import { planRun } from '../lab/planner.ts';
 
 interface SecretArguments {
   readonly secretFile: string | undefined;

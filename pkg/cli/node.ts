@@ -1,6 +1,6 @@
 /** `node`: one node of an experiment, started by hand, on any host that reaches the master. */
 import { isNodeId } from '../core/ids.ts';
-import { nodePlaces } from '../experiments/config/nodes.ts';
+import { nodePlaces } from '../experiment/schema/nodes.ts';
 import { readSecret } from '../lab/launch/secret.ts';
 import { streamLog, warningsOnly } from '../runtime/log.ts';
 import { joinRun } from '../lab/node/by-hand.ts';

@@ -1,7 +1,7 @@
 /** The parser of all command lines: it rejects mistakes that yargs silently accepts. */
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
-import { suggest } from '../experiments/config/suggest.ts';
+import { suggest } from '../config/suggest.ts';
 import { UsageError } from './command.ts';
 import { packageVersion } from '../runtime/files.ts';
 import { knownWidth } from './view/terminal.ts';

@@ -12,7 +12,7 @@ import { hasColour, terminalWidth } from './view/terminal.ts';
 import { LiveView } from './live-view.ts';
 import { createProgressView } from './view/progress.ts';
 import { repeatCommandText, runSummary, verdictLine } from './view/summary.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 interface RunAndReportOptions extends OutputArguments {
   readonly config: ExperimentConfig;

@@ -20,7 +20,7 @@ import {
 import { rejectShardOptions, withShardOptions } from './shard-options.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /** Examples go in the epilogue, one command per line: yargs would wrap a command to fit beside its explanation. */
 const EXAMPLES = `Examples:

@@ -1,7 +1,7 @@
 /** Creates the engine that an experiment names. */
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
 import type { Engine } from './engine.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
  * Loads only the code of that engine.

@@ -4,9 +4,9 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
-import { pathText } from '../experiments/config/problem.ts';
-import { validate } from '../experiments/config/validate.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import { pathText } from '../experiment/schema/problem.ts';
+import { validate } from '../config/validate.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 import type { ScheduledAction, ScheduledFault } from '../faults/schedule.ts';
 import type { FaultControl } from './fault-runner.ts';
 import { asRecord } from '../wire/schema.ts';

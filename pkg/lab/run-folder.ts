@@ -11,9 +11,9 @@ import {
   makeFreshFolder,
   replaceFile,
 } from '../trace/folder.ts';
-import { folderName } from '../experiments/config/folder-name.ts';
-import { outputKindIn, type OutputKind } from './report/stored-folder.ts';
-import type { Result } from '../experiments/experiment.ts';
+import { folderName } from '../config/folder-name.ts';
+import { outputKindIn, type OutputKind } from './stored/stored-folder.ts';
+import type { Result } from '../experiment/experiment.ts';
 import { streamLog, type Log } from '../runtime/log.ts';
 
 interface RunFolderOptions {

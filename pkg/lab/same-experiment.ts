@@ -1,8 +1,8 @@
 /** Decides whether stored runs belong to an experiment, before they are continued or merged. */
 import { isDeepStrictEqual } from 'node:util';
-import { axesOf } from '../experiments/config/combinations.ts';
-import { validate } from '../experiments/config/validate.ts';
-import type { Experiment, ExperimentConfig } from '../experiments/experiment.ts';
+import { axesOf } from '../config/combinations.ts';
+import { validate } from '../config/validate.ts';
+import type { Experiment, ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
  * Whether two experiments are equal, apart from the number of runs of their sweep.

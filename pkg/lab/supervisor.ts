@@ -3,11 +3,11 @@
  * and carry messages. A death is recorded and announced once, however often it is reported.
  */
 import type { NodeId } from '../core/ids.ts';
-import { monitorOf } from '../experiments/kind-lookup.ts';
-import type { MonitorCommand, RunMonitor } from '../experiments/run-monitor.ts';
+import { monitorOf } from '../kinds/kind-lookup.ts';
+import type { MonitorCommand, RunMonitor } from '../experiment/run-monitor.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import type { FaultRunner } from './fault-runner.ts';
-import type { ExperimentPlan } from '../experiments/experiment.ts';
+import type { ExperimentPlan } from '../experiment/experiment.ts';
 import type { MasterFact } from '../trace/facts.ts';
 import { idList } from './id-list.ts';
 

@@ -7,10 +7,10 @@ import { traceHeader, type Engine, type EngineContext, type RunOutcome } from '.
 import { Master } from './master/master.ts';
 import { wildcardAddress } from './master/run-hosts.ts';
 import type { NodeStart } from './master/options.ts';
-import type { RunPlan } from '../experiments/plan.ts';
+import type { RunPlan } from '../experiment/plan.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { Recorder } from '../trace/recorder.ts';
-import { faultsOf } from '../experiments/config/nodes.ts';
+import { faultsOf } from '../experiment/schema/nodes.ts';
 
 interface TcpOptions {
   readonly start: NodeStart;

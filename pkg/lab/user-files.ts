@@ -1,7 +1,7 @@
 /** Copies the user's files that a run needs, such as the code of a protocol, beside its experiment file. */
-import { kindOf } from '../experiments/kind-lookup.ts';
-import type { RunPlan } from '../experiments/plan.ts';
-import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiments/experiment.ts';
+import { kindOf } from '../kinds/kind-lookup.ts';
+import type { RunPlan } from '../experiment/plan.ts';
+import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiment/experiment.ts';
 
 /** @returns the experiment with its paths pointing to the copies. */
 export function copyUserFiles<K extends KindName>(

@@ -1,5 +1,5 @@
 /** What a node knows about another one, and how that changes. `roster.ts` acts on it. */
-import type { MemberState } from '../membership/claims.ts';
+import type { MemberState } from '../algorithms/membership/claims.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** `join`, `reach` and `state` change independently of each other. */

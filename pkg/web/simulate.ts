@@ -1,8 +1,8 @@
 /** Runs an experiment in the browser, with the lab's own validation, simulator, checks and figures. */
-import { parseExperiment } from '../experiments/config/parse.ts';
-import { parseYaml } from '../experiments/config/yaml-source.ts';
+import { parseExperiment } from '../config/parse.ts';
+import { parseYaml } from '../config/yaml-source.ts';
 import { play, type PlayedRun, type PlayOptions } from '../lab/play/play.ts';
-import type { ExperimentConfig } from '../experiments/experiment.ts';
+import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /** The seed of experiments that set none. */
 export const PLAYGROUND_SEED = 1;

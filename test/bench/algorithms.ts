@@ -6,17 +6,17 @@
  *
  * `witnessOverTcp`: sixteen nodes, each a process, with reliable broadcast and witnesses.
  */
-import { ALGORITHMS } from '../../pkg/agreement/algorithms/registry.ts';
-import type { Algorithm } from '../../pkg/agreement/algorithms/algorithm.ts';
-import type { Model, AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { count } from '../../pkg/checkers/wording.ts';
+import { ALGORITHMS } from '../../pkg/algorithms/agreement/models/registry.ts';
+import type { Algorithm } from '../../pkg/algorithms/agreement/models/algorithm.ts';
+import type { Model, AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { count } from '../../pkg/core/wording.ts';
 import { ConfigError } from '../../pkg/core/errors.ts';
-import { reportAgreement } from '../../pkg/experiments/agreement/result.ts';
-import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
+import { reportAgreement } from '../../pkg/kinds/agreement/result.ts';
+import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
 import { experimentOf, simulate } from '../support/simulate.ts';
 import { runLab, type LabRun } from './lab.ts';
 import { median, type Benchmark, type Row } from './measure.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 const SIZES = [4, 16, 64, 160];
 

@@ -3,11 +3,11 @@
  * process, whose code is still being compiled, and in one that has run for a while.
  */
 import { MASTER } from '../../pkg/core/ids.ts';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { Master } from '../../pkg/lab/master/master.ts';
 import { alternate, comparison, type Benchmark, type Row } from './measure.ts';
 import { forkScript, said } from './processes.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 const NODES = 16;
 const FAULTY = 5;

@@ -16,7 +16,7 @@ import { SimNetwork } from '../../pkg/sim/sim-network.ts';
 import { gossipConfig } from '../support/config.ts';
 import { TOP } from '../support/repository.ts';
 import { experimentOf, simulate } from '../support/simulate.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface BenchRow {
   readonly name: string;

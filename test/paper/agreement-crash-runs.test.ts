@@ -5,19 +5,11 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { rational } from '../../pkg/agreement/arithmetic.ts';
-import { AVERAGES, type AgreementSetting } from '../../pkg/agreement/plan.ts';
-import {
-  ONE,
-  ZERO,
-  compare,
-  max,
-  sub,
-  toText,
-  type Rational,
-} from '../../pkg/agreement/rational.ts';
-import { worstCaseSpread } from '../../pkg/agreement/bounds/contraction.ts';
-import { nextValue } from '../../pkg/agreement/rules.ts';
+import { rational } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import { AVERAGES, type AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, max, sub, toText, type Rational } from '../../pkg/core/rational.ts';
+import { worstCaseSpread } from '../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { nextValue } from '../../pkg/algorithms/agreement/rules.ts';
 import { setting } from '../support/settings.ts';
 
 describe('whole runs of sync-crash', () => {

@@ -4,13 +4,13 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { rational } from '../../pkg/agreement/arithmetic.ts';
-import { reduce, selectEvery } from '../../pkg/agreement/multiset.ts';
-import type { AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { compare } from '../../pkg/agreement/rational.ts';
-import { selectStepOf, trimOf } from '../../pkg/agreement/rules.ts';
-import { builtInNextValue, worstRound } from '../../pkg/agreement/bounds/worst-round.ts';
-import type { NextValue } from '../../pkg/agreement/bounds/worst-round.ts';
+import { rational } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import { reduce, selectEvery } from '../../pkg/algorithms/agreement/multiset.ts';
+import type { AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { compare } from '../../pkg/core/rational.ts';
+import { selectStepOf, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
+import { builtInNextValue, worstRound } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/settings.ts';
 
 /** How a rule goes wrong: from the setting and what a correct node would average. */

@@ -4,22 +4,25 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { rational } from '../../pkg/agreement/arithmetic.ts';
-import { provenFactor } from '../../pkg/agreement/bounds/contraction.ts';
-import { crashRoundFactor } from '../../pkg/agreement/algorithms/factors.ts';
-import { reduce } from '../../pkg/agreement/multiset.ts';
-import { AVERAGES } from '../../pkg/agreement/plan.ts';
-import type { FaultMix, Model, AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { ONE, ZERO, compare, div, fraction, sub, toText } from '../../pkg/agreement/rational.ts';
-import type { Rational } from '../../pkg/agreement/rational.ts';
-import { maxTolerableFaults, checkResilience } from '../../pkg/agreement/bounds/resilience.ts';
-import { nextValue, trimOf } from '../../pkg/agreement/rules.ts';
+import { rational } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import { provenFactor } from '../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { crashRoundFactor } from '../../pkg/algorithms/agreement/models/factors.ts';
+import { reduce } from '../../pkg/algorithms/agreement/multiset.ts';
+import { AVERAGES } from '../../pkg/algorithms/agreement/plan.ts';
+import type { FaultMix, Model, AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, div, fraction, sub, toText } from '../../pkg/core/rational.ts';
+import type { Rational } from '../../pkg/core/rational.ts';
+import {
+  maxTolerableFaults,
+  checkResilience,
+} from '../../pkg/algorithms/agreement/bounds/resilience.ts';
+import { nextValue, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
 import {
   builtInNextValue,
   staysInEveryRange,
   worstRound,
-} from '../../pkg/agreement/bounds/worst-round.ts';
-import type { NextValue } from '../../pkg/agreement/bounds/worst-round.ts';
+} from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import {
   REPEATING_MODELS,
   STEADY_MODELS,

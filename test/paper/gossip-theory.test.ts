@@ -9,10 +9,13 @@ import {
   quantileOf,
   sigmaOf,
   type Probabilities,
-} from '../../pkg/gossip/theory/distribution.ts';
-import { infectAndDieReach } from '../../pkg/gossip/theory/infect-and-die.ts';
-import { asymptoticResidue, pushMongeringReach } from '../../pkg/gossip/theory/residue.ts';
-import { roundsFormula, roundsToInformAll } from '../../pkg/gossip/theory/rounds.ts';
+} from '../../pkg/algorithms/gossip/theory/distribution.ts';
+import { infectAndDieReach } from '../../pkg/algorithms/gossip/theory/infect-and-die.ts';
+import {
+  asymptoticResidue,
+  pushMongeringReach,
+} from '../../pkg/algorithms/gossip/theory/residue.ts';
+import { roundsFormula, roundsToInformAll } from '../../pkg/algorithms/gossip/theory/rounds.ts';
 import {
   mongered,
   reached,

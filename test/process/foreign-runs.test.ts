@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../pkg/lab/index.ts';
-import { judgeStored, pageOfStored } from '../../pkg/lab/report/judge.ts';
-import { StoredRun } from '../../pkg/lab/report/stored-run.ts';
+import { judgeStored, pageOfStored } from '../../pkg/lab/stored/judge.ts';
+import { StoredRun } from '../../pkg/lab/stored/stored-run.ts';
 import { temporaryFolders } from '../support/temporary.ts';
 
 describe('the code in a run folder', () => {

@@ -3,10 +3,10 @@
  * verdict `fail` is always wrong. Agreement is drawn by the search of the lab (`search/swarm.ts`).
  */
 import { Random, pick } from '../../pkg/core/random.ts';
-import { validate } from '../../pkg/experiments/config/validate.ts';
+import { validate } from '../../pkg/config/validate.ts';
 import { swarm } from '../../pkg/lab/search/job.ts';
 import { experimentOf } from '../support/simulate.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 export const KINDS = [
   'agreement',

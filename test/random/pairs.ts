@@ -3,8 +3,8 @@
  * is, where the simulator gives the same one for other seeds, later faults and slower restarts.
  */
 import { Random } from '../../pkg/core/random.ts';
-import { validate } from '../../pkg/experiments/config/validate.ts';
-import { configOf } from '../../pkg/experiments/config/load.ts';
+import { validate } from '../../pkg/config/validate.ts';
+import { configOf } from '../../pkg/config/load.ts';
 import { freePorts } from '../support/ports.ts';
 import { simulateResult } from '../support/simulate-result.ts';
 import { runDrawn, type Fault } from './run-drawn.ts';

@@ -4,12 +4,12 @@
  */
 import { isDeepStrictEqual as same } from 'node:util';
 import { Random } from '../../pkg/core/random.ts';
-import { configOf } from '../../pkg/experiments/config/load.ts';
-import { validate } from '../../pkg/experiments/config/validate.ts';
-import type { ExperimentPlan, Result } from '../../pkg/experiments/experiment.ts';
-import { pageOf } from '../../pkg/experiments/page.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
-import { reportOf } from '../../pkg/experiments/result.ts';
+import { configOf } from '../../pkg/config/load.ts';
+import { validate } from '../../pkg/config/validate.ts';
+import type { ExperimentPlan, Result } from '../../pkg/experiment/experiment.ts';
+import { pageOf } from '../../pkg/lab/page.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
+import { reportOf } from '../../pkg/lab/result.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { Timeline } from '../../pkg/trace/timeline.ts';
 import { simulateResult } from '../support/simulate-result.ts';

@@ -1,6 +1,6 @@
 /** Compares the sentences of a result, and the titles of its figures, with the numbers beside them. */
-import { numberOf } from '../../pkg/checkers/rounding.ts';
-import type { Result } from '../../pkg/experiments/experiment.ts';
+import { numberOf } from '../../pkg/core/rounding.ts';
+import type { Result } from '../../pkg/experiment/experiment.ts';
 import type { Figure } from '../../pkg/report/page.ts';
 
 type Demand = (relation: string, holds: boolean, seen: unknown) => void;

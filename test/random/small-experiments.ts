@@ -1,6 +1,6 @@
 /** Draws small experiments of every kind, with faults that overlap and with settings under which some of them fail. */
 import { pick, Random } from '../../pkg/core/random.ts';
-import { validate } from '../../pkg/experiments/config/validate.ts';
+import { validate } from '../../pkg/config/validate.ts';
 import { TOP } from '../support/repository.ts';
 
 export interface Entry {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
 import { runSummary } from '../../pkg/cli/view/summary.ts';
-import { configOf } from '../../pkg/experiments/config/load.ts';
+import { configOf } from '../../pkg/config/load.ts';
 import { play, type PlayedRun } from '../../pkg/lab/play/play.ts';
 import { expectTold } from '../support/facts.ts';
 

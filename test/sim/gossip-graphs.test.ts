@@ -1,7 +1,7 @@
 /** Rumors and averages on graphs, with records of each node and with sums. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { reportGossip } from '../../pkg/experiments/gossip/result.ts';
+import { reportGossip } from '../../pkg/kinds/gossip/result.ts';
 import { complaints, gossipConfig } from '../support/config.ts';
 import { tries } from '../support/effort.ts';
 import { expectTold } from '../support/facts.ts';

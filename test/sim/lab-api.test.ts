@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorText } from '../../pkg/core/errors.ts';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { ConfigError, LabError, run, type ExperimentInput } from '../../pkg/lab/index.ts';
 import { expectRefusal } from '../support/refusal.ts';
 import { temporaryFolders } from '../support/temporary.ts';

@@ -1,8 +1,8 @@
 /** Runs in the simulator without faults send what the formula of their algorithm says, to the message. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Model } from '../../pkg/agreement/plan.ts';
-import { reportAgreement } from '../../pkg/experiments/agreement/result.ts';
+import type { Model } from '../../pkg/algorithms/agreement/plan.ts';
+import { reportAgreement } from '../../pkg/kinds/agreement/result.ts';
 import { experimentOf, simulate } from '../support/simulate.ts';
 
 interface Case {

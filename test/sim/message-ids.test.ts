@@ -1,7 +1,7 @@
 /** Simulated runs that record every message: each receipt names its sending, whatever happens on the way. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { demandLinked } from '../support/links.ts';
 import { faultOf } from '../support/repeated-faults.ts';

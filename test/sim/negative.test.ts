@@ -8,9 +8,9 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ALGORITHMS } from '../../pkg/agreement/algorithms/registry.ts';
-import type { Model } from '../../pkg/agreement/plan.ts';
-import { outsideModelOf } from '../../pkg/experiments/kind-lookup.ts';
+import { ALGORITHMS } from '../../pkg/algorithms/agreement/models/registry.ts';
+import type { Model } from '../../pkg/algorithms/agreement/plan.ts';
+import { outsideModelOf } from '../../pkg/kinds/kind-lookup.ts';
 import { expectTold } from '../support/facts.ts';
 import { expectRefused } from '../support/refusal.ts';
 import { mutated } from '../support/search.ts';

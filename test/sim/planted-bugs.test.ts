@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { experimentOf } from '../../pkg/lab/search/job.ts';
 import { simRunner } from '../../pkg/lab/search/trial.ts';
 import { TOP } from '../support/repository.ts';
 import { tries } from '../support/effort.ts';
 import { expectTold } from '../support/facts.ts';
 import { minimize } from '../../pkg/lab/search/minimize.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 /** Seeds among which each has to show. */
 const SEEDS = 150;

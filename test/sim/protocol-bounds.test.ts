@@ -1,7 +1,7 @@
 /** What users' protocols do too much of is told as their mistake: it neither stops the lab nor hides. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { userCodeTimeouts } from '../../pkg/protocol/timeouts.ts';
+import { userCodeTimeouts } from '../../pkg/user-code/timeouts.ts';
 import { expectTold, type Fact } from '../support/facts.ts';
 import { protocolRunner, saidBy } from '../support/own-protocol.ts';
 

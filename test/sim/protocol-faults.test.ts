@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorText } from '../../pkg/core/errors.ts';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { explore, run, search } from '../../pkg/lab/index.ts';
 import { expectTold } from '../support/facts.ts';
 import { protocolRunner, saidBy } from '../support/own-protocol.ts';

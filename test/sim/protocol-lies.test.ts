@@ -1,7 +1,7 @@
 /** A liar counts when it has lied: a run in which nobody did says nothing of liars. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { searchSeedRange } from '../../pkg/lab/search/search.ts';
 import { simRunner } from '../../pkg/lab/search/trial.ts';
 import { expectTold } from '../support/facts.ts';

@@ -1,9 +1,9 @@
 /** Splits, clocks and churn do what the manual says, and searches find published bugs and keep them while shrinking. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
-import { resolveDraws } from '../../pkg/experiments/config/resolved.ts';
-import { drawsOf, planRun } from '../../pkg/experiments/planner.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
+import { resolveDraws } from '../../pkg/config/resolved.ts';
+import { drawsOf, planRun } from '../../pkg/lab/planner.ts';
 import { minimize } from '../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../pkg/lab/search/search.ts';
 import { simRunner } from '../../pkg/lab/search/trial.ts';

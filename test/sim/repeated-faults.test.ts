@@ -8,7 +8,7 @@ import {
   faultOf,
   twice,
 } from '../support/repeated-faults.ts';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { simulateResult } from '../support/simulate-result.ts';
 import { experimentOf, simulate, type Simulated } from '../support/simulate.ts';
 

@@ -3,7 +3,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
 import { run } from '../../pkg/lab/index.ts';
 import { experimentOf } from '../../pkg/lab/search/job.ts';
 import { minimize } from '../../pkg/lab/search/minimize.ts';

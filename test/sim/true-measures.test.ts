@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { run } from '../../pkg/lab/index.ts';
 import { detailsOf, expectTold } from '../support/facts.ts';
-import type { KindName, Result } from '../../pkg/experiments/experiment.ts';
+import type { KindName, Result } from '../../pkg/experiment/experiment.ts';
 
 async function simulated<K extends KindName>(
   experiment: K,

@@ -3,11 +3,14 @@ import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Fact } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import { linkRules } from '../../pkg/faults/link-rules.ts';
-import { GossipAveraging, type AveragingMode } from '../../pkg/gossip/averaging/averaging.ts';
+import {
+  GossipAveraging,
+  type AveragingMode,
+} from '../../pkg/algorithms/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
-} from '../../pkg/gossip/averaging/message.ts';
+} from '../../pkg/algorithms/gossip/averaging/message.ts';
 import { Host } from '../../pkg/host/host.ts';
 import { SimNetwork } from '../../pkg/sim/sim-network.ts';
 

@@ -1,6 +1,9 @@
-import { type AgreementMessage, agreementProcess } from '../../pkg/agreement/protocol.ts';
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import type { ValueMessage } from '../../pkg/agreement/engines/value-message.ts';
+import {
+  type AgreementMessage,
+  agreementProcess,
+} from '../../pkg/algorithms/agreement/protocol.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
+import type { ValueMessage } from '../../pkg/algorithms/agreement/rounds/value-message.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event, Fact } from '../../pkg/core/process.ts';

@@ -1,5 +1,5 @@
 /** The conditions on graphs as their papers state them, tried on every partition. For a few nodes only. */
-import type { Graph } from '../../pkg/topology/graph.ts';
+import type { Graph } from '../../pkg/algorithms/topology/graph.ts';
 
 /** Every way to give each of n nodes one of `groups` labels. */
 function* labellings(n: number, groups: number): Generator<readonly number[], void> {

@@ -1,14 +1,14 @@
 /** Runs of clock synchronization in the simulator: by the book, or with nodes that are handed something else. */
-import type { ClocksPlan } from '../../pkg/agreement/clocks/plan.ts';
-import { ClocksHistory } from '../../pkg/experiments/clocks/history.ts';
-import { judgeClocks } from '../../pkg/experiments/clocks/checks.ts';
+import type { ClocksPlan } from '../../pkg/algorithms/clocks/plan.ts';
+import { ClocksHistory } from '../../pkg/kinds/clocks/history.ts';
+import { judgeClocks } from '../../pkg/kinds/clocks/checks.ts';
 import type { Judgement } from '../../pkg/checkers/check.ts';
 import { nodeId } from '../../pkg/core/ids.ts';
-import { loadConfig, type LoadOptions } from '../../pkg/experiments/config/load.ts';
-import type { ClocksConfig } from '../../pkg/experiments/clocks/schema.ts';
+import { loadConfig, type LoadOptions } from '../../pkg/config/load.ts';
+import type { ClocksConfig } from '../../pkg/kinds/clocks/schema.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface ClockRun {
   readonly plan: ClocksPlan;

@@ -1,10 +1,10 @@
 /** Small experiments as YAML text, and what the lab says about them. */
 import { expect } from 'chai';
 import { ConfigError, type ConfigIssue } from '../../pkg/core/errors.ts';
-import { loadConfig, type LoadOptions } from '../../pkg/experiments/config/load.ts';
-import type { Overrides } from '../../pkg/experiments/config/overrides.ts';
-import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
-import type { GossipConfig } from '../../pkg/experiments/gossip/schema.ts';
+import { loadConfig, type LoadOptions } from '../../pkg/config/load.ts';
+import type { Overrides } from '../../pkg/config/overrides.ts';
+import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
+import type { GossipConfig } from '../../pkg/kinds/gossip/schema.ts';
 import { expectTold, type Fact } from './facts.ts';
 
 /** The smallest valid experiment: line 3 is `count`, 4 `inputs`, 6 `f`; more may be appended. */

@@ -1,10 +1,10 @@
 /** Experiments of every kind, drawn from a seed: whatever a file may hold, within a small run. */
 import { Random, pick } from '../../pkg/core/random.ts';
-import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
-import { validate } from '../../pkg/experiments/config/validate.ts';
+import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
+import { validate } from '../../pkg/config/validate.ts';
 import { swarm } from '../../pkg/lab/search/job.ts';
 import { experimentOf } from './simulate.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 type Kind = ExperimentConfig['experiment'];
 

@@ -1,10 +1,10 @@
 /** Sound runs of gossip in the simulator, that tests of the checks start from. */
 import { expect } from 'chai';
 import { it } from 'mocha';
-import { GossipHistory } from '../../pkg/experiments/gossip/checks/history.ts';
-import { judgeGossip } from '../../pkg/experiments/gossip/checks/registry.ts';
+import { GossipHistory } from '../../pkg/kinds/gossip/checks/history.ts';
+import { judgeGossip } from '../../pkg/kinds/gossip/checks/registry.ts';
 import type { Finding, Verdict } from '../../pkg/checkers/check.ts';
-import type { GossipPlan } from '../../pkg/gossip/plan.ts';
+import type { GossipPlan } from '../../pkg/algorithms/gossip/plan.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { detailsOf, expectTold, type Fact } from './facts.ts';
 import { simulateGossip, type SimulatedGossip } from './simulate-gossip.ts';

@@ -18,7 +18,7 @@ import {
   suspectClaim,
   type MemberClaim,
   type MemberState,
-} from '../../pkg/membership/claims.ts';
+} from '../../pkg/algorithms/membership/claims.ts';
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 

@@ -1,14 +1,14 @@
 /** Liars of a test, each with what it has heard. */
-import { float, type Arithmetic } from '../../pkg/agreement/arithmetic.ts';
-import type { AgreementMessage } from '../../pkg/agreement/protocol.ts';
-import type { Model } from '../../pkg/agreement/plan.ts';
+import { float, type Arithmetic } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import type { AgreementMessage } from '../../pkg/algorithms/agreement/protocol.ts';
+import type { Model } from '../../pkg/algorithms/agreement/plan.ts';
 import { nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import { Random } from '../../pkg/core/random.ts';
 import type { Sides, LiarBehaviour } from '../../pkg/faults/adversaries/adversary.ts';
 import type { LiarName } from '../../pkg/faults/adversaries/names.ts';
 import { LIARS } from '../../pkg/faults/adversaries/registry.ts';
 import { Knowledge } from '../../pkg/faults/knowledge.ts';
-import { agreementLens } from '../../pkg/experiments/agreement/lens.ts';
+import { agreementLens } from '../../pkg/kinds/agreement/lens.ts';
 
 export type Message = AgreementMessage;
 

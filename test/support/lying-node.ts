@@ -1,13 +1,13 @@
 /** A node that lies around an honest half which follows a script. */
-import { float, rational, type ValueJson } from '../../pkg/agreement/arithmetic.ts';
-import type { ValueMessage } from '../../pkg/agreement/engines/value-message.ts';
+import { float, rational, type ValueJson } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import type { ValueMessage } from '../../pkg/algorithms/agreement/rounds/value-message.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Effect, Event, Process } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import type { LiarName } from '../../pkg/faults/adversaries/names.ts';
 import { LIARS } from '../../pkg/faults/adversaries/registry.ts';
 import { LyingProcess, type Rush } from '../../pkg/faults/liar.ts';
-import { agreementLens } from '../../pkg/experiments/agreement/lens.ts';
+import { agreementLens } from '../../pkg/kinds/agreement/lens.ts';
 import { ids } from './fakes.ts';
 
 export type Message = ValueMessage;

@@ -3,14 +3,17 @@ import { millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
-import { Membership } from '../../pkg/membership/membership.ts';
+import { Membership } from '../../pkg/algorithms/membership/membership.ts';
 import type {
   MembershipMessage,
   MessageHeader,
   MemberStatus,
   MemberUpdate,
-} from '../../pkg/membership/message.ts';
-import { MEMBERSHIP_DEFAULTS, type MembershipSettings } from '../../pkg/membership/settings.ts';
+} from '../../pkg/algorithms/membership/message.ts';
+import {
+  MEMBERSHIP_DEFAULTS,
+  type MembershipSettings,
+} from '../../pkg/algorithms/membership/settings.ts';
 import { idOf } from './membership.ts';
 
 /** What others claim of themselves. */

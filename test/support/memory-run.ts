@@ -3,11 +3,14 @@
  * faults over a transport that is a queue. It yields the trace that a master would gather.
  */
 import { expect } from 'chai';
-import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
-import { byzantineNodesOf } from '../../pkg/agreement/bounds/resilience.ts';
-import { type AgreementMessage, agreementProcess } from '../../pkg/agreement/protocol.ts';
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { STOP_COMMAND } from '../../pkg/agreement/engines/round-engine.ts';
+import { judgeAgreement } from '../../pkg/kinds/agreement/checks/registry.ts';
+import { byzantineNodesOf } from '../../pkg/algorithms/agreement/bounds/resilience.ts';
+import {
+  type AgreementMessage,
+  agreementProcess,
+} from '../../pkg/algorithms/agreement/protocol.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
+import { STOP_COMMAND } from '../../pkg/algorithms/agreement/rounds/round-process.ts';
 import { MASTER, millis, type Millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Process } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
@@ -15,7 +18,7 @@ import type { LiarName } from '../../pkg/faults/adversaries/names.ts';
 import { linkRules, type LinkRule, type NetworkFaults } from '../../pkg/faults/link-rules.ts';
 import { Host } from '../../pkg/host/host.ts';
 import type { Transport, TransportHandlers } from '../../pkg/host/transport.ts';
-import { lyingProcess } from '../../pkg/experiments/agreement/node-program.ts';
+import { lyingProcess } from '../../pkg/kinds/agreement/node-program.ts';
 import { TRACE_VERSION, type TraceRecord } from '../../pkg/trace/record.ts';
 import { Recorder } from '../../pkg/trace/recorder.ts';
 import { EventQueue } from './event-queue.ts';

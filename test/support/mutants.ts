@@ -1,10 +1,10 @@
 /** Nodes that do one thing wrong. Each must be caught by a check, end to end. */
-import { float } from '../../pkg/agreement/arithmetic.ts';
-import { AsyncEngine, SyncEngine } from '../../pkg/agreement/engines/value-engine.ts';
-import type { EngineOptions } from '../../pkg/agreement/engines/round-engine.ts';
-import type { ReceivedValue } from '../../pkg/agreement/inbox.ts';
-import type { AgreementMessage } from '../../pkg/agreement/protocol.ts';
-import type { AgreementPlan, AgreementSetting } from '../../pkg/agreement/plan.ts';
+import { float } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import { AsyncEngine, SyncEngine } from '../../pkg/algorithms/agreement/rounds/value-process.ts';
+import type { EngineOptions } from '../../pkg/algorithms/agreement/rounds/round-process.ts';
+import type { ReceivedValue } from '../../pkg/algorithms/agreement/inbox.ts';
+import type { AgreementMessage } from '../../pkg/algorithms/agreement/protocol.ts';
+import type { AgreementPlan, AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
 import type { NodeId } from '../../pkg/core/ids.ts';
 import type { Json } from '../../pkg/core/json.ts';
 import type { Effect, Event, Fact, Process } from '../../pkg/core/process.ts';

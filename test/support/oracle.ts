@@ -1,6 +1,6 @@
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { compare, type Rational } from '../../pkg/agreement/rational.ts';
-import { exactReader, spread } from '../../pkg/agreement/spread.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
+import { compare, type Rational } from '../../pkg/core/rational.ts';
+import { exactReader, spread } from '../../pkg/algorithms/agreement/spread.ts';
 import type { NodeId } from '../../pkg/core/ids.ts';
 
 /** Sees all values at once and names the first round in which the living lie within epsilon. */

@@ -1,7 +1,7 @@
 /** Protocols that a test writes as text, simulated. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ProtocolResult } from '../../pkg/experiments/protocol/result.ts';
+import type { ProtocolResult } from '../../pkg/kinds/protocol/result.ts';
 import { run } from '../../pkg/lab/index.ts';
 import { detailsOf } from './facts.ts';
 import { temporaryFolders } from './temporary.ts';

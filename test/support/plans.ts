@@ -1,8 +1,8 @@
 /** Plans for tests: whole ones from the few fields that a test is about. */
-import { withArithmetic, type ArithmeticName } from '../../pkg/agreement/arithmetic.ts';
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { roundsToReach } from '../../pkg/agreement/bounds/contraction.ts';
-import { spread } from '../../pkg/agreement/spread.ts';
+import { withArithmetic, type ArithmeticName } from '../../pkg/algorithms/agreement/arithmetic.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
+import { roundsToReach } from '../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { spread } from '../../pkg/algorithms/agreement/spread.ts';
 import { millis, nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Random } from '../../pkg/core/random.ts';
 

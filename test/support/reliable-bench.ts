@@ -6,7 +6,7 @@ import {
   ReliableGossip,
   type ReliableMessage,
   type ReliableOptions,
-} from '../../pkg/gossip/reliable/reliable.ts';
+} from '../../pkg/algorithms/gossip/reliable/reliable.ts';
 
 export const [A, B, C, D] = ['a', 'b', 'c', 'd'].map(nodeId) as [NodeId, NodeId, NodeId, NodeId];
 

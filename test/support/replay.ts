@@ -3,9 +3,12 @@
  * its events in the order in which its trace says that it had them; what it hears is what the others
  * say in the replay, not what the trace says that they said.
  */
-import { STOP_COMMAND } from '../../pkg/agreement/engines/round-engine.ts';
-import { type AgreementMessage, agreementProcess } from '../../pkg/agreement/protocol.ts';
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
+import { STOP_COMMAND } from '../../pkg/algorithms/agreement/rounds/round-process.ts';
+import {
+  type AgreementMessage,
+  agreementProcess,
+} from '../../pkg/algorithms/agreement/protocol.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
 import { millis, type NodeId } from '../../pkg/core/ids.ts';
 import type { Fact } from '../../pkg/core/process.ts';
 import { Host } from '../../pkg/host/host.ts';

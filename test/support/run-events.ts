@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { nodeId } from '../../pkg/core/ids.ts';
 import type { Json, JsonObject } from '../../pkg/core/json.ts';
-import type { RunEvent } from '../../pkg/experiments/run-event.ts';
+import type { RunEvent } from '../../pkg/experiment/run-event.ts';
 import { expectTold, type Fact } from './facts.ts';
 import { Trace } from './records.ts';
 

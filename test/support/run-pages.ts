@@ -1,11 +1,11 @@
 /** Pages of simulated runs, and what must be so of any page. */
 import { expect } from 'chai';
-import { pageOf } from '../../pkg/experiments/page.ts';
+import { pageOf } from '../../pkg/lab/page.ts';
 import type { Figure, LinesFigure, MessagesFigure, Page } from '../../pkg/report/page.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { simulateResult } from './simulate-result.ts';
-import type { ExperimentConfig, ExperimentPlan, Result } from '../../pkg/experiments/experiment.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import type { ExperimentConfig, ExperimentPlan, Result } from '../../pkg/experiment/experiment.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface Shown {
   readonly page: Page;

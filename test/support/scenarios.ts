@@ -1,8 +1,8 @@
 /** Sound runs, one for each way of working, that tests of the checks start from. */
 import { expect } from 'chai';
 import { it } from 'mocha';
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
-import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
+import { judgeAgreement } from '../../pkg/kinds/agreement/checks/registry.ts';
 import type { Finding, Verdict } from '../../pkg/checkers/check.ts';
 import { millis, nodeId } from '../../pkg/core/ids.ts';
 import type { Random } from '../../pkg/core/random.ts';

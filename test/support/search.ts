@@ -1,10 +1,10 @@
 /** Searching in tests: in this thread, with the program as it is or with a mutant of it. */
-import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
+import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
 import { minimize, type Counterexample } from '../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../pkg/lab/search/search.ts';
 import { simRunner, type Runner } from '../../pkg/lab/search/trial.ts';
 import { agreementConfig } from './config.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 export interface Hunt {
   readonly config: ExperimentConfig;

@@ -1,8 +1,8 @@
 /** Settings to try rules on. */
-import type { Model, RuleName, AgreementSetting } from '../../pkg/agreement/plan.ts';
-import { ONE, ZERO, compare } from '../../pkg/agreement/rational.ts';
-import type { Rational } from '../../pkg/agreement/rational.ts';
-import { maxTolerableFaults } from '../../pkg/agreement/bounds/resilience.ts';
+import type { Model, RuleName, AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare } from '../../pkg/core/rational.ts';
+import type { Rational } from '../../pkg/core/rational.ts';
+import { maxTolerableFaults } from '../../pkg/algorithms/agreement/bounds/resilience.ts';
 
 export function setting(model: Model, rule: RuleName, n: number, f: number): AgreementSetting {
   return { model, rule, n, f };

@@ -1,7 +1,7 @@
 /** Experiments of broadcast in the simulator. */
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
-import type { BroadcastConfig } from '../../pkg/experiments/broadcast/schema.ts';
-import type { BroadcastResult } from '../../pkg/experiments/broadcast/result.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
+import type { BroadcastConfig } from '../../pkg/kinds/broadcast/schema.ts';
+import type { BroadcastResult } from '../../pkg/kinds/broadcast/result.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { simulateResult } from './simulate-result.ts';
 

@@ -1,9 +1,9 @@
 /** Experiments of gossip in the simulator, for tests of the checks. */
-import type { GossipPlan } from '../../pkg/gossip/plan.ts';
+import type { GossipPlan } from '../../pkg/algorithms/gossip/plan.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { gossipConfig } from './config.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface SimulatedGossip {
   readonly plan: GossipPlan;

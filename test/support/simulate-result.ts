@@ -1,9 +1,9 @@
 /** Experiments of any kind in the simulator: from a configuration to the result that a user gets. */
-import { buildResult } from '../../pkg/experiments/result.ts';
+import { buildResult } from '../../pkg/lab/result.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
-import type { ExperimentConfig, Result } from '../../pkg/experiments/experiment.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import type { ExperimentConfig, Result } from '../../pkg/experiment/experiment.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export async function simulateResult(
   config: ExperimentConfig,

@@ -1,7 +1,7 @@
 /** Experiments of vectors in the simulator. */
-import type { VectorsResult } from '../../pkg/experiments/vectors/result.ts';
+import type { VectorsResult } from '../../pkg/kinds/vectors/result.ts';
 import { simulateResult } from './simulate-result.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 export async function simulateVectors(
   config: ExperimentConfig,

@@ -1,14 +1,14 @@
 /** Experiments of agreement in the simulator, for tests and benchmarks: from a configuration to a verdict. */
-import type { AgreementPlan } from '../../pkg/agreement/plan.ts';
+import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
 import type { Judgement } from '../../pkg/checkers/check.ts';
-import { judgeAgreement } from '../../pkg/experiments/agreement/checks/registry.ts';
-import type { AgreementConfig } from '../../pkg/experiments/agreement/schema.ts';
+import { judgeAgreement } from '../../pkg/kinds/agreement/checks/registry.ts';
+import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
 import type { RunOutcome } from '../../pkg/lab/engine.ts';
-import type { RunPlan } from '../../pkg/experiments/plan.ts';
+import type { RunPlan } from '../../pkg/experiment/plan.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { agreementConfig } from './config.ts';
-import { planRun } from '../../pkg/experiments/planner.ts';
+import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface Simulated {
   readonly plan: RunPlan<AgreementPlan>;

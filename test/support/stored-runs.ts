@@ -1,11 +1,11 @@
 /** Run folders of simulated experiments. */
 import { join } from 'node:path';
-import { loadConfig } from '../../pkg/experiments/config/load.ts';
-import { StoredRun } from '../../pkg/lab/report/stored-run.ts';
+import { loadConfig } from '../../pkg/config/load.ts';
+import { StoredRun } from '../../pkg/lab/stored/stored-run.ts';
 import { RunFolder } from '../../pkg/lab/run-folder.ts';
 import { runExperiment } from '../../pkg/lab/run.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
-import type { ExperimentConfig } from '../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 export async function store(
   config: ExperimentConfig,

@@ -2,7 +2,7 @@
  * Runs over TCP whose nodes are children of the test's own process. A command costs half a second of processor time
  * more: it is for tests of exit codes, signals and texts.
  */
-import type { AgreementResult as Result } from '../../pkg/experiments/agreement/result.ts';
+import type { AgreementResult as Result } from '../../pkg/kinds/agreement/result.ts';
 import { run, type ExperimentInput, type RunOptions } from '../../pkg/lab/index.ts';
 
 /**

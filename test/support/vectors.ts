@@ -1,14 +1,14 @@
 /** Agreement on vectors without hosts: any order of messages, any crashes, any process in a node's place. */
-import { type PointMessage, VectorNode } from '../../pkg/agreement/vectors/vector-node.ts';
-import type { VectorsPlan } from '../../pkg/agreement/vectors/plan.ts';
-import type { PointJson } from '../../pkg/agreement/vectors/point.ts';
+import { type PointMessage, VectorNode } from '../../pkg/algorithms/vectors/vector-node.ts';
+import type { VectorsPlan } from '../../pkg/algorithms/vectors/plan.ts';
+import type { PointJson } from '../../pkg/algorithms/vectors/point.ts';
 import { MASTER, millis, nodeId, type NodeId } from '../../pkg/core/ids.ts';
 import type { Effect, Fact, Process } from '../../pkg/core/process.ts';
 import { Random } from '../../pkg/core/random.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import type { Judgement } from '../../pkg/checkers/check.ts';
-import { VectorsHistory } from '../../pkg/experiments/vectors/history.ts';
-import { judgeVectors } from '../../pkg/experiments/vectors/checks.ts';
+import { VectorsHistory } from '../../pkg/kinds/vectors/history.ts';
+import { judgeVectors } from '../../pkg/kinds/vectors/checks.ts';
 
 type Node = Process<PointMessage>;
 

@@ -9,7 +9,7 @@ import { isHelpOrVersion } from '../parser.ts';
 import { plainTable } from '../view/table.ts';
 import { GLOMERS_CHALLENGES, type GlomersChallenge } from './challenges.ts';
 import { parseOptions, TEST_OPTIONS, positionalArgumentNotes, splitArguments } from './options.ts';
-import { suggest } from '../../experiments/config/suggest.ts';
+import { suggest } from '../../config/suggest.ts';
 import { runAndStoreTest, problemLines } from './perform.ts';
 import { testSettingsOf } from './settings.ts';
 import { displayPath } from '../invocation.ts';

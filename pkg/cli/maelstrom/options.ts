@@ -9,7 +9,7 @@ import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
 import { createParser } from '../parser.ts';
 import { UsageError } from '../command.ts';
-import { suggest } from '../../experiments/config/suggest.ts';
+import { suggest } from '../../config/suggest.ts';
 
 const TEXT = { type: 'string', requiresArg: true } as const;
 const NUMBER = { type: 'number', requiresArg: true } as const;

@@ -10,7 +10,7 @@ import { WORKLOADS, findWorkload } from '../../maelstrom/workbench/workloads/reg
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
 import { UsageError } from '../command.ts';
 import type { parseOptions, TEST_OPTIONS } from './options.ts';
-import { suggest } from '../../experiments/config/suggest.ts';
+import { suggest } from '../../config/suggest.ts';
 
 type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
 

@@ -1,5 +1,5 @@
 /** The plots of a sweep: how each metric depends on the swept fields. */
-import { kindOf } from '../../experiments/kind-lookup.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { Axis, LinesFigure, Series } from '../../report/page.ts';
 import { UsageError } from '../command.ts';

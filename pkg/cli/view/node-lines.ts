@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Fact } from '../../core/process.ts';
-import { count } from '../../checkers/wording.ts';
+import { count } from '../../core/wording.ts';
 import { printable } from './printable.ts';
 
 const VALUE_CHARACTERS_MAX = 48;

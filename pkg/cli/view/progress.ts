@@ -1,10 +1,10 @@
 /** Shows the progress of a run: redrawn in place on a terminal, and line by line in files and pipes. */
 import { createLogUpdate } from 'log-update';
-import type { RunLines, RunPicture } from '../../experiments/kind.ts';
-import { kindOf } from '../../experiments/kind-lookup.ts';
-import type { RunEvent } from '../../experiments/run-event.ts';
+import type { RunLines, RunPicture } from '../../experiment/kind.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
-import type { ExperimentConfig, KindName } from '../../experiments/experiment.ts';
+import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 import { printable, printableData } from './printable.ts';
 
 interface ProgressView {

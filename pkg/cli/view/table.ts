@@ -1,6 +1,6 @@
 /** Text tables for terminals and files alike: without colours, and without lines between rows. */
 import Table from 'cli-table3';
-import { hangingIndent } from '../../experiments/view/text.ts';
+import { hangingIndent } from '../../experiment/view/text.ts';
 
 export function plainTable(head: readonly string[]): Table.Table {
   return new Table({ head: [...head], style: { head: [], border: [], compact: true } });

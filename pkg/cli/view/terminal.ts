@@ -3,7 +3,7 @@
  * width.
  */
 import { isatty } from 'node:tty';
-import { hangingIndent } from '../../experiments/view/text.ts';
+import { hangingIndent } from '../../experiment/view/text.ts';
 import colours from 'picocolors';
 
 type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'> & { readonly fd: number };

@@ -113,7 +113,7 @@ function clamp(value: number): number {
  *
  * It attains the proven factor of sync-fca in every round, when n - 2t of the correct inputs are 0 and the
  * other t are 1. Both sides accept the lie, and their means are 2t/n apart, again with n - 2t nodes on one
- * side and t on the other. With n = 3t nodes sync-fca makes no progress (`agreement/fca.ts`).
+ * side and t on the other. With n = 3t nodes sync-fca makes no progress (`algorithms/agreement/fca.ts`).
  */
 export const fringe: LiarStrategy = {
   kind: 'liar',

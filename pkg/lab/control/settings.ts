@@ -2,8 +2,8 @@
  * The master decides what the nodes do. A setting on the command line of a node is either about the node's own
  * connections, or must be the master's too: it would be ignored otherwise.
  */
-import { parsePath } from '../../experiments/config/overrides.ts';
-import { valueAt } from '../../experiments/config/problem.ts';
+import { parsePath } from '../../config/overrides.ts';
+import { valueAt } from '../../experiment/schema/problem.ts';
 
 /** The fields that a node uses itself. */
 const OWN_FIELDS =

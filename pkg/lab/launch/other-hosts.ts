@@ -1,7 +1,7 @@
 /** Checks that an experiment's hosts and the launch command fit together. */
 import { LabError } from '../../core/errors.ts';
 import { parseLaunch, type LaunchPrefix } from '../../runtime/hosts/launch.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 /**
  * @param launch The command that starts programs on a host, such as `ssh {host}`.

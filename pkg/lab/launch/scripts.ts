@@ -4,15 +4,15 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { LabError, errorText } from '../../core/errors.ts';
-import { nodeIds } from '../../experiments/config/nodes.ts';
+import { nodeIds } from '../../experiment/schema/nodes.ts';
 import { makeFolder } from '../../trace/folder.ts';
 import { packageFile } from '../../runtime/files.ts';
 import { copyUserFiles } from '../user-files.ts';
 import { assertOwnFolder } from '../run-folder.ts';
 import { writeSecret } from './secret.ts';
 import { shellWord } from './shell.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
-import { planRun } from '../../experiments/planner.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { planRun } from '../planner.ts';
 
 /** The least time to wait for nodes to join, as a person starts them one by one. */
 const BY_HAND_JOIN_MS = 600_000;

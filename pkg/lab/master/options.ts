@@ -1,8 +1,8 @@
 /** The options of a run's master. */
 import { devNull } from 'node:os';
 import { join } from 'node:path';
-import type { NodePlace } from '../../experiments/config/nodes.ts';
-import type { RunSetup } from '../../experiments/plan.ts';
+import type { NodePlace } from '../../experiment/schema/nodes.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { ScheduledFault } from '../../faults/schedule.ts';
@@ -12,7 +12,7 @@ import type { LaunchPrefix } from '../../runtime/hosts/launch.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { ChildFiles } from '../../runtime/child-nodes.ts';
 import type { FaultControl } from '../fault-runner.ts';
-import type { RunObserver } from '../../experiments/run-event.ts';
+import type { RunObserver } from '../../experiment/run-event.ts';
 
 /**
  * How the nodes are started: by the master, each writing a log into a folder, or nowhere; or by

@@ -1,6 +1,6 @@
 /** What the parts of the master share during a run: its network node, the nodes and the trace. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
-import type { MonitorCommand } from '../../experiments/run-monitor.ts';
+import type { MonitorCommand } from '../../experiment/run-monitor.ts';
 import { WallClock } from '../../net/wall-clock.ts';
 import type { ProcessEnd } from '../../runtime/launcher.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';

@@ -2,7 +2,7 @@
  * The master's waits: each has a timeout, names what it waits for, and ends when the run is
  * aborted.
  */
-import { duration } from '../../checkers/rounding.ts';
+import { duration } from '../../core/rounding.ts';
 
 /** Thrown from a wait of the master that has timed out or was aborted. It ends the run. */
 export class RunEnded extends Error {}

@@ -1,15 +1,15 @@
 /** Simulates one run for the playground, and collects its result, report, animation and debugger steps. */
-import { pageOf } from '../../experiments/page.ts';
-import { resolveDraws } from '../../experiments/config/resolved.ts';
-import { buildResult } from '../../experiments/result.ts';
+import { pageOf } from '../page.ts';
+import { resolveDraws } from '../../config/resolved.ts';
+import { buildResult } from '../result.ts';
 import type { Page } from '../../report/page.ts';
 import { sortRecords, type TraceRecord, recordFilter } from '../../trace/record.ts';
 import { simEngine } from '../sim/simulate.ts';
 import { flightsOf, type Flight } from './flights.ts';
 import { stageOf, type Stage } from './stage.ts';
 import { StepLog, type Steps } from './steps.ts';
-import type { ExperimentConfig, Result } from '../../experiments/experiment.ts';
-import { drawsOf, planRun } from '../../experiments/planner.ts';
+import type { ExperimentConfig, Result } from '../../experiment/experiment.ts';
+import { drawsOf, planRun } from '../planner.ts';
 import { MESSAGE_FACTS } from '../../trace/facts.ts';
 import { withoutMessages } from '../../trace/messages.ts';
 

@@ -2,21 +2,24 @@
  * The data for the playground: a run, how many faults its algorithm tolerates, and the command that
  * opened the page.
  */
-import { validate } from '../../experiments/config/validate.ts';
+import { validate } from '../../config/validate.ts';
 import type { Page } from '../../report/page.ts';
 import type { Flight } from './flights.ts';
 import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';
 import type { Steps } from './steps.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
-import { ALGORITHMS } from '../../agreement/algorithms/registry.ts';
-import { maxTolerableFaults, checkResilience } from '../../agreement/bounds/resilience.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
+import {
+  maxTolerableFaults,
+  checkResilience,
+} from '../../algorithms/agreement/bounds/resilience.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { count as counted, names } from '../../checkers/wording.ts';
-import { settingOf } from '../../experiments/agreement/schema.ts';
-import { liarIds, nodeCount, kindSetting } from '../../experiments/config/nodes.ts';
-import type { AgreementConfig } from '../../experiments/agreement/schema.ts';
-import { outsideModelOf } from '../../experiments/kind-lookup.ts';
+import { count as counted, names } from '../../core/wording.ts';
+import { settingOf } from '../../kinds/agreement/schema.ts';
+import { liarIds, nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
+import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
+import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
 /** Everything that the page shows of a run. */
 export interface PlayScene {

@@ -3,7 +3,7 @@
  * so only a window of a long run is kept at a time.
  */
 import type { Effect, Event } from '../../core/process.ts';
-import type { ExperimentMessage } from '../../experiments/node-program.ts';
+import type { ExperimentMessage } from '../../experiment/node-program.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { PendingStep, StepInterceptor } from '../sim/step-interceptor.ts';
 import { formatInline, abbreviate } from './inline-format.ts';

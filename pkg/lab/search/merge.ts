@@ -6,7 +6,7 @@ import { collectParts } from '../shard-results.ts';
 import { isSameExperiment } from '../same-experiment.ts';
 import { shardSchema, type Shard } from '../shard.ts';
 import type { SearchOutcome } from './search.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import * as z from 'zod';
 
 interface Seeds {

@@ -1,8 +1,8 @@
 /** Formats an experiment as minimal YAML, without the settings that equal their defaults. */
 import { Document, isScalar, visit } from 'yaml';
-import { validate } from '../../experiments/config/validate.ts';
-import { kindOf } from '../../experiments/kind-lookup.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import { validate } from '../../config/validate.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { isRecord } from '../../core/json.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;

@@ -4,15 +4,11 @@
  *
  * Source of the idea: Zeller, Hildebrandt 2002, "Simplifying and isolating failure-inducing input".
  */
-import { validate } from '../../experiments/config/validate.ts';
-import { kindOf } from '../../experiments/kind-lookup.ts';
-import type { Reduction } from '../../experiments/search/kind-search.ts';
-import {
-  withNodeCount,
-  withExplicitNodes,
-  renumberNodes,
-} from '../../experiments/search/subset.ts';
-import type { ExperimentConfig, KindName } from '../../experiments/experiment.ts';
+import { validate } from '../../config/validate.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import type { Reduction } from '../../experiment/search/kind-search.ts';
+import { withNodeCount, withExplicitNodes, renumberNodes } from '../../experiment/search/subset.ts';
+import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 
 interface ShrinkOptions<K extends KindName> {
   /** Resolved: seed, inputs and crashes as they were drawn. */

@@ -2,12 +2,12 @@
  * The text of `shrunk.yaml`: the smallest failing experiment, below a comment on the violation and how to replay
  * it.
  */
-import { nodeCount } from '../../experiments/config/nodes.ts';
-import { validate } from '../../experiments/config/validate.ts';
-import { outsideModelOf } from '../../experiments/kind-lookup.ts';
+import { nodeCount } from '../../experiment/schema/nodes.ts';
+import { validate } from '../../config/validate.ts';
+import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 import { minimalYaml } from './minimal-yaml.ts';
 import { OTHER_SEEDS, type Counterexample } from './minimize.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 const COLUMNS = 100;
 

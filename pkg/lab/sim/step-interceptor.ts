@@ -2,7 +2,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
-import type { ExperimentMessage, NodeProgram } from '../../experiments/node-program.ts';
+import type { ExperimentMessage, NodeProgram } from '../../experiment/node-program.ts';
 
 export interface PendingStep {
   readonly node: NodeId;

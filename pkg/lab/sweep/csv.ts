@@ -1,7 +1,7 @@
 /** `sweep.csv`: the outcome of a sweep as a table, one line per combination. */
-import { metricsOf } from '../../experiments/kind-lookup.ts';
+import { metricsOf } from '../../kinds/kind-lookup.ts';
 import { csvLine } from '../csv.ts';
-import type { Metric } from '../../experiments/search/kind-search.ts';
+import type { Metric } from '../../experiment/search/kind-search.ts';
 import type { CellReport, SweepReport } from './report.ts';
 import type { Summary } from './stats.ts';
 

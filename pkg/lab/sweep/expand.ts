@@ -1,18 +1,10 @@
 /** The experiments of a sweep: one per combination of values. */
 import { LabError } from '../../core/errors.ts';
-import {
-  combinationsOf,
-  type Combination,
-  type SweptValue,
-} from '../../experiments/config/combinations.ts';
-import { resolvePaths } from '../../experiments/config/load.ts';
-import {
-  combinationText,
-  combinationProblems,
-  validate,
-} from '../../experiments/config/validate.ts';
+import { combinationsOf, type Combination, type SweptValue } from '../../config/combinations.ts';
+import { resolvePaths } from '../../config/load.ts';
+import { combinationText, combinationProblems, validate } from '../../config/validate.ts';
 import { assertPlannable } from '../run.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 export interface SweepCell {
   /** Its number, from 0, in the order of the file. */

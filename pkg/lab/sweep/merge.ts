@@ -1,9 +1,9 @@
 /** Merges the parts of a sweep that `--shard` has divided. */
 import { join } from 'node:path';
 import { collectParts } from '../shard-results.ts';
-import { readSweepPart, type SweepRun } from './journal.ts';
+import { readSweepPart, type SweepRun } from './runs-file.ts';
 import { missingRuns, type SweepPlan } from './plan.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 /**
  * @returns the runs of the complete sweep.

@@ -1,7 +1,7 @@
 /** The list of a sweep's runs, and how it is divided into parts. */
 import { UNSHARDED, type Shard } from '../shard.ts';
 import type { SweepCell } from './expand.ts';
-import type { SweepRun } from './journal.ts';
+import type { SweepRun } from './runs-file.ts';
 
 export interface SweepPlan {
   /** The combinations that can be run. */

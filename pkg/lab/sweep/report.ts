@@ -1,15 +1,15 @@
 /** The outcome of a sweep: `sweep.json`, one entry per combination. */
 import type { Verdict } from '../../checkers/check.ts';
-import type { SweptValue } from '../../experiments/config/combinations.ts';
-import { metricsOf, outsideModelOf } from '../../experiments/kind-lookup.ts';
-import type { Versions } from '../../experiments/common-result.ts';
+import type { SweptValue } from '../../config/combinations.ts';
+import { metricsOf, outsideModelOf } from '../../kinds/kind-lookup.ts';
+import type { Versions } from '../../experiment/common-result.ts';
 import { UNSHARDED, shardField, type Shard } from '../shard.ts';
 import type { SweepCell, SweepCells } from './expand.ts';
 import { intervalOfShare, type Interval } from './intervals.ts';
-import type { SweepRun } from './journal.ts';
+import type { SweepRun } from './runs-file.ts';
 import { countRuns } from './plan.ts';
 import { summarize, type Summary } from './stats.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 export interface SweepReport {
   readonly version: 1;

@@ -2,7 +2,7 @@
  * A message in the form that a node's host transports: the body, with its type as the `kind` under which the host
  * counts it. The host adds the addresses.
  */
-import { isPayload } from '../../gossip/rumor.ts';
+import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import type { Body } from '../message.ts';
 
 export interface Envelope {

@@ -1,6 +1,6 @@
 /** The fan-out of gossip in a group: its configuration, and the resulting number of nodes. */
 import { LabError } from '../../core/errors.ts';
-import { fanOutOf, type FanOutPolicy } from '../../gossip/fan-out.ts';
+import { fanOutOf, type FanOutPolicy } from '../../algorithms/gossip/fan-out.ts';
 import { badShape } from '../../wire/schema.ts';
 import type { Callable } from '../../wire/values/callable.ts';
 import type { GroupGossipMode } from './message.ts';

@@ -1,12 +1,12 @@
-/** The gossip of one group in one mode: a process of `pkg/gossip` that runs beside the calls of a node. */
+/** The gossip of one group in one mode: a process of `pkg/algorithms/gossip` that runs beside the calls of a node. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Effect, Event, Fact } from '../../core/process.ts';
 import type { Random } from '../../core/random.ts';
-import { PEERS, PUBLISH, RENAME, type Gossip } from '../../gossip/gossip.ts';
-import { SpecGossip } from '../../gossip/mongering/spec.ts';
-import { ReliableGossip, type ReliableOptions } from '../../gossip/reliable/reliable.ts';
-import type { RumorId } from '../../gossip/rumor.ts';
-import { watchedBy } from '../../membership/rings.ts';
+import { PEERS, PUBLISH, RENAME, type Gossip } from '../../algorithms/gossip/gossip.ts';
+import { SpecGossip } from '../../algorithms/gossip/mongering/spec.ts';
+import { ReliableGossip, type ReliableOptions } from '../../algorithms/gossip/reliable/reliable.ts';
+import type { RumorId } from '../../algorithms/gossip/rumor.ts';
+import { watchedBy } from '../../algorithms/membership/rings.ts';
 import { ALL, type Groups } from '../groups.ts';
 import type { NodeInfo } from '../node-info.ts';
 import type { ServicePorts } from '../ports.ts';

@@ -1,6 +1,9 @@
 /** A gossip message between the services of two nodes, with its group and its protocol. */
-import { parseSpecMessage, type SpecMessage } from '../../gossip/mongering/spec.ts';
-import { parseReliableMessage, type ReliableMessage } from '../../gossip/reliable/reliable.ts';
+import { parseSpecMessage, type SpecMessage } from '../../algorithms/gossip/mongering/spec.ts';
+import {
+  parseReliableMessage,
+  type ReliableMessage,
+} from '../../algorithms/gossip/reliable/reliable.ts';
 import {
   anything,
   oneOf,

@@ -3,7 +3,7 @@
  * from all nodes of the group.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { RumorId } from '../../gossip/rumor.ts';
+import type { RumorId } from '../../algorithms/gossip/rumor.ts';
 import type { AnswerCollector } from './answer-collector.ts';
 
 export interface PendingRumor {

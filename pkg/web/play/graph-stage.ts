@@ -1,8 +1,8 @@
 /** The data that the graph drawing needs in addition to the stage: the layout, and when each node stopped. */
 import type { PlayedRun } from '../../lab/play/play.ts';
-import { layoutOf, type Layout } from '../../topology/layout.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
-import { planRun } from '../../experiments/planner.ts';
+import { layoutOf, type Layout } from '../../algorithms/topology/layout.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { planRun } from '../../lab/planner.ts';
 
 export interface GraphStage extends Layout {
   /** For each node: when it decided, or when it stopped spreading each rumor. */

@@ -8,7 +8,7 @@ import { applyChoice, controlsOf } from './controls.ts';
 import { setYamlValue } from './yaml-edit.ts';
 import { graphStageOf } from './graph-stage.ts';
 import type { WorkerReply, WorkerRequest } from './simulator.ts';
-import type { ExperimentConfig } from '../../experiments/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 // zod would compile validators from strings, which the page's content security policy forbids.
 z.config({ jitless: true });

@@ -1,6 +1,6 @@
 /** `docs/adversaries.md`: all adversaries, and what each achieves against each algorithm. */
-import type { GraphRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
-import { compare, toNumber, toText } from '../../../pkg/agreement/rational.ts';
+import type { GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
+import { compare, toNumber, toText } from '../../../pkg/core/rational.ts';
 import { POINT_LIAR_NAMES } from '../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import type { Cell, Column, Row } from './matrix.ts';

@@ -2,16 +2,16 @@
  * Every adversary against every algorithm: the worst factor that any round had. What is measured may
  * never exceed what is proven, which the check `contraction` of each run demands.
  */
-import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import type { GraphRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
-import type { Model, AgreementSetting } from '../../../pkg/agreement/plan.ts';
-import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/agreement/rational.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import type { GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
+import type { Model, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, max, type Rational } from '../../../pkg/core/rational.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../pkg/faults/adversaries/names.ts';
-import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/experiments/agreement/usable-adversaries.ts';
+import { whyLiarUnusable, whySchedulerUnusable } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { measure, paceOf } from './measure.ts';
 import { exactExperiment, worstInputs } from './worst-case.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 /** What adversaries are measured against. */
 export interface Column {

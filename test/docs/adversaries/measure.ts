@@ -1,17 +1,17 @@
 /** By how much each round of a run brought the nodes together, exactly. */
-import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
-import { fcaSpreadBound } from '../../../pkg/agreement/fca.ts';
-import { provenGraphRate, type GraphRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
-import { settingOfPlan, type AgreementPlan } from '../../../pkg/agreement/plan.ts';
-import { ZERO, compare, div, type Rational } from '../../../pkg/agreement/rational.ts';
-import { AgreementHistory } from '../../../pkg/experiments/agreement/checks/history.ts';
+import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { fcaSpreadBound } from '../../../pkg/algorithms/agreement/fca.ts';
+import { provenGraphRate, type GraphRate } from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
+import { settingOfPlan, type AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ZERO, compare, div, type Rational } from '../../../pkg/core/rational.ts';
+import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
 import type { Judgement } from '../../../pkg/checkers/check.ts';
-import { judgeHistory } from '../../../pkg/experiments/agreement/checks/registry.ts';
-import { roundsTable } from '../../../pkg/experiments/agreement/checks/rounds-table.ts';
+import { judgeHistory } from '../../../pkg/kinds/agreement/checks/registry.ts';
+import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
+import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 export interface Measured extends Judgement {
   /**

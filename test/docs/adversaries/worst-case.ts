@@ -4,13 +4,13 @@
  *
  * `test/paper/agreement-attained.test.ts` demands equality.
  */
-import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import type { AgreementSetting } from '../../../pkg/agreement/plan.ts';
-import { ONE, compare, mul, toText, type Rational } from '../../../pkg/agreement/rational.ts';
-import { loadConfig } from '../../../pkg/experiments/config/load.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import type { AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, compare, mul, toText, type Rational } from '../../../pkg/core/rational.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
 import { invariant } from '../../../pkg/core/errors.ts';
-import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
-import type { ExperimentConfig } from '../../../pkg/experiments/experiment.ts';
+import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 /** Below every spread that may be left but 0. */
 const TINY = '1e-300';
@@ -29,7 +29,7 @@ export function worstInputs(setting: AgreementSetting): readonly number[] {
  * and afterwards each is where its values were, so that the next round is as bad.
  *
  * - mean and midpoint: the sound nodes are low, the faulty ones high. Low: 0. High: f/n, and 1/2.
- * - select: with q, r and both cases of `selectCrashFactor` (`agreement/algorithms/factors.ts`).
+ * - select: with q, r and both cases of `selectCrashFactor` (`algorithms/agreement/models/factors.ts`).
  *   2/(q + 1): (q - 1)f sound and one faulty node are low. Low: s + 1 <= qf values, q selected, all 0. High:
  *   s + f - 1 > qf values, q + 1 selected, of them q - 1 times 0.
  *   1/q or 1/(q + 1): one faulty node alone is low. Low: s + 1 values, one 0 among those selected. High: 1.

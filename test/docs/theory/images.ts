@@ -1,17 +1,17 @@
 /** The images of `docs/theory.md`: guarantees compared, and a simulated run beside what is proven of it. */
 import { fileURLToPath } from 'node:url';
-import { lowerBoundRatio } from '../../../pkg/agreement/bounds/lower-bound.ts';
-import type { AgreementSetting } from '../../../pkg/agreement/plan.ts';
-import { ZERO, toNumber } from '../../../pkg/agreement/rational.ts';
-import { worstCaseSpread } from '../../../pkg/agreement/bounds/contraction.ts';
+import { lowerBoundRatio } from '../../../pkg/algorithms/agreement/bounds/lower-bound.ts';
+import type { AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ZERO, toNumber } from '../../../pkg/core/rational.ts';
+import { worstCaseSpread } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { invariant } from '../../../pkg/core/errors.ts';
-import { reportClocks } from '../../../pkg/experiments/clocks/result.ts';
-import { loadConfig } from '../../../pkg/experiments/config/load.ts';
-import type { RunPlan } from '../../../pkg/experiments/plan.ts';
+import { reportClocks } from '../../../pkg/kinds/clocks/result.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import type { RunPlan } from '../../../pkg/experiment/plan.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { curvesSvg, type Curve } from './plot.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 const SEED = 7;
 const CLOCKS = new URL('../../../../examples/clocks.yaml', import.meta.url);

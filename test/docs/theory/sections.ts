@@ -1,20 +1,20 @@
 /** The parts of `docs/theory.md` that follow from registries and formulas in `pkg`. */
-import type { Algorithm } from '../../../pkg/agreement/algorithms/algorithm.ts';
-import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import { provenFactor, roundsToReach } from '../../../pkg/agreement/bounds/contraction.ts';
-import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/bounds/lower-bound.ts';
-import type { RuleName, AgreementSetting } from '../../../pkg/agreement/plan.ts';
-import { ONE, fraction, toNumber, toText } from '../../../pkg/agreement/rational.ts';
-import { checkResilience } from '../../../pkg/agreement/bounds/resilience.ts';
+import type { Algorithm } from '../../../pkg/algorithms/agreement/models/algorithm.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import { provenFactor, roundsToReach } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/algorithms/agreement/bounds/lower-bound.ts';
+import type { RuleName, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, fraction, toNumber, toText } from '../../../pkg/core/rational.ts';
+import { checkResilience } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import {
   vectorRounds,
   VECTOR_RULES,
   VECTOR_RULE_NAMES,
   type VectorRule,
-} from '../../../pkg/agreement/vectors/rules.ts';
-import { meanOf, quantileOf } from '../../../pkg/gossip/theory/distribution.ts';
-import { infectAndDieReach } from '../../../pkg/gossip/theory/infect-and-die.ts';
-import { roundsFormula, roundsToInformAll } from '../../../pkg/gossip/theory/rounds.ts';
+} from '../../../pkg/algorithms/vectors/rules.ts';
+import { meanOf, quantileOf } from '../../../pkg/algorithms/gossip/theory/distribution.ts';
+import { infectAndDieReach } from '../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
+import { roundsFormula, roundsToInformAll } from '../../../pkg/algorithms/gossip/theory/rounds.ts';
 
 /** The sections by name, in the order of the page. */
 export const SECTIONS: Readonly<Record<string, () => string>> = {

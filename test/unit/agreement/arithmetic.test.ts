@@ -7,8 +7,8 @@ import {
   float,
   rational,
   withArithmetic,
-} from '../../../pkg/agreement/arithmetic.ts';
-import { fraction, fromNumber, toText } from '../../../pkg/agreement/rational.ts';
+} from '../../../pkg/algorithms/agreement/arithmetic.ts';
+import { fraction, fromNumber, toText } from '../../../pkg/core/rational.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';
 
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });

@@ -9,14 +9,14 @@ import {
   roundBounds,
   steadyBound,
   type ClockSetting,
-} from '../../../pkg/agreement/clocks/bounds.ts';
+} from '../../../pkg/algorithms/clocks/bounds.ts';
 import {
   ClockNode,
   parseClockMessage,
   type ClockMessage,
   faultTolerantMidpoint,
-} from '../../../pkg/agreement/clocks/clock-node.ts';
-import { TwoFacedClock } from '../../../pkg/agreement/clocks/two-faced.ts';
+} from '../../../pkg/algorithms/clocks/clock-node.ts';
+import { TwoFacedClock } from '../../../pkg/algorithms/clocks/two-faced.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Fact } from '../../../pkg/core/process.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';

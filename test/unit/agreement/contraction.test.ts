@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
-import { crashRoundFactor } from '../../../pkg/agreement/algorithms/factors.ts';
-import { AVERAGES } from '../../../pkg/agreement/plan.ts';
+import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { crashRoundFactor } from '../../../pkg/algorithms/agreement/models/factors.ts';
+import { AVERAGES } from '../../../pkg/algorithms/agreement/plan.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
-import type { Model, RuleName } from '../../../pkg/agreement/plan.ts';
-import { ONE, compare, toText } from '../../../pkg/agreement/rational.ts';
+import type { Model, RuleName } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, compare, toText } from '../../../pkg/core/rational.ts';
 
 const factor = (model: Model, rule: RuleName, n: number, f: number): string | undefined => {
   const proven = provenFactor({ model, rule, n, f });

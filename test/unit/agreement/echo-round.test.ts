@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { EchoRound, type EchoVote } from '../../../pkg/agreement/engines/binary.ts';
+import { EchoRound, type EchoVote } from '../../../pkg/algorithms/agreement/rounds/binary.ts';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { idsOf } from '../../support/plans.ts';

@@ -1,8 +1,8 @@
 /** The gradecast engine, step by step: n1 of two nodes, its events fed by hand. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { GradecastMessage } from '../../../pkg/agreement/engines/gradecast.ts';
-import { agreementProcess } from '../../../pkg/agreement/protocol.ts';
+import type { GradecastMessage } from '../../../pkg/algorithms/agreement/rounds/gradecast.ts';
+import { agreementProcess } from '../../../pkg/algorithms/agreement/protocol.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import { sends } from '../../support/bench.ts';
 import { planOf } from '../../support/plans.ts';

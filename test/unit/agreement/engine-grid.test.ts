@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import { it } from 'mocha';
-import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
-import { AVERAGES, type Model } from '../../../pkg/agreement/plan.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import { AVERAGES, type Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
-import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
-import { maxTolerableFaults } from '../../../pkg/agreement/bounds/resilience.ts';
-import { judgeAgreement } from '../../../pkg/experiments/agreement/checks/registry.ts';
+import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { maxTolerableFaults } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
 import { drawCrashPlan } from '../../../pkg/faults/crash-plan.ts';
-import { usableLiars } from '../../../pkg/experiments/agreement/usable-adversaries.ts';
+import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { memoryRun } from '../../support/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../support/plans.ts';
 

@@ -1,12 +1,12 @@
 /** Whole runs in memory, on networks and under adversaries of all kinds: every check must pass. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { provenFactor } from '../../../pkg/agreement/bounds/contraction.ts';
-import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
-import { div } from '../../../pkg/agreement/rational.ts';
-import { AgreementHistory } from '../../../pkg/experiments/agreement/checks/history.ts';
-import { judgeAgreement } from '../../../pkg/experiments/agreement/checks/registry.ts';
-import { roundsTable } from '../../../pkg/experiments/agreement/checks/rounds-table.ts';
+import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import { div } from '../../../pkg/core/rational.ts';
+import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
+import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
+import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { trafficOf } from '../../../pkg/checkers/traffic.ts';
 import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';

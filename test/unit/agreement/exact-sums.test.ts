@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { exactMean, exactSum } from '../../../pkg/agreement/rational.ts';
+import { exactMean, exactSum } from '../../../pkg/core/rational.ts';
 
 const finite = fc.double({ noNaN: true, noDefaultInfinity: true });
 

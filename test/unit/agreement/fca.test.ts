@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { rational } from '../../../pkg/agreement/arithmetic.ts';
+import { rational } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import {
   meanOfAcceptable,
   fcaSpreadBound,
   fcaInputMargin,
   fcaRoundMargin,
-} from '../../../pkg/agreement/fca.ts';
-import { ONE, ZERO, compare, fraction, max, sub, toText } from '../../../pkg/agreement/rational.ts';
-import type { Rational } from '../../../pkg/agreement/rational.ts';
+} from '../../../pkg/algorithms/agreement/fca.ts';
+import { ONE, ZERO, compare, fraction, max, sub, toText } from '../../../pkg/core/rational.ts';
+import type { Rational } from '../../../pkg/core/rational.ts';
 import { idsOf } from '../../support/plans.ts';
 
 const thirds = (count: number): Rational => fraction(BigInt(count), 3n);

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { ValueMessage } from '../../../pkg/agreement/engines/value-message.ts';
-import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
-import { agreementProcess } from '../../../pkg/agreement/protocol.ts';
+import type { ValueMessage } from '../../../pkg/algorithms/agreement/rounds/value-message.ts';
+import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import { agreementProcess } from '../../../pkg/algorithms/agreement/protocol.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Event } from '../../../pkg/core/process.ts';
 import { planOf } from '../../support/plans.ts';

@@ -1,9 +1,12 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { provenGraphRate, roundsAtRate } from '../../../pkg/agreement/bounds/graph-rate.ts';
-import { ONE, compare, fraction, mul, toText } from '../../../pkg/agreement/rational.ts';
-import type { TopologySpec } from '../../../pkg/topology/spec.ts';
+import {
+  provenGraphRate,
+  roundsAtRate,
+} from '../../../pkg/algorithms/agreement/bounds/graph-rate.ts';
+import { ONE, compare, fraction, mul, toText } from '../../../pkg/core/rational.ts';
+import type { TopologySpec } from '../../../pkg/algorithms/topology/spec.ts';
 import { wiring } from '../../support/graphs.ts';
 import { idsOf } from '../../support/plans.ts';
 

@@ -1,11 +1,17 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { lowerBoundRatio, lowerBoundRounds } from '../../../pkg/agreement/bounds/lower-bound.ts';
-import { MODELS, type AgreementSetting } from '../../../pkg/agreement/plan.ts';
-import { ONE, ZERO, compare, fraction, toText } from '../../../pkg/agreement/rational.ts';
-import { maxTolerableFaults } from '../../../pkg/agreement/bounds/resilience.ts';
-import { roundsToReach, worstCaseSpread } from '../../../pkg/agreement/bounds/contraction.ts';
-import { ALGORITHMS } from '../../../pkg/agreement/algorithms/registry.ts';
+import {
+  lowerBoundRatio,
+  lowerBoundRounds,
+} from '../../../pkg/algorithms/agreement/bounds/lower-bound.ts';
+import { MODELS, type AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, fraction, toText } from '../../../pkg/core/rational.ts';
+import { maxTolerableFaults } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import {
+  roundsToReach,
+  worstCaseSpread,
+} from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';
 
 const setting = (model: AgreementSetting['model'], n: number, f: number): AgreementSetting => {

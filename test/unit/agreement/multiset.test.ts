@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { reduce, selectEvery, selectedCount } from '../../../pkg/agreement/multiset.ts';
+import { reduce, selectEvery, selectedCount } from '../../../pkg/algorithms/agreement/multiset.ts';
 
 describe('reduce', () => {
   const cases: readonly (readonly [given: number[], t: number, want: number[]])[] = [

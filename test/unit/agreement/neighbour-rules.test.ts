@@ -1,10 +1,17 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { float, rational } from '../../../pkg/agreement/arithmetic.ts';
-import { NEIGHBOUR_RULES, applyNeighbourRule } from '../../../pkg/agreement/neighbour-rules.ts';
-import { RULES, isAverage, type NeighbourRuleName } from '../../../pkg/agreement/plan.ts';
-import { fraction, toText } from '../../../pkg/agreement/rational.ts';
+import { float, rational } from '../../../pkg/algorithms/agreement/arithmetic.ts';
+import {
+  NEIGHBOUR_RULES,
+  applyNeighbourRule,
+} from '../../../pkg/algorithms/agreement/neighbour-rules.ts';
+import {
+  RULES,
+  isAverage,
+  type NeighbourRuleName,
+} from '../../../pkg/algorithms/agreement/plan.ts';
+import { fraction, toText } from '../../../pkg/core/rational.ts';
 
 const next = (rule: NeighbourRuleName, f: number, own: number, others: readonly number[]): number =>
   applyNeighbourRule(float, { rule, f }, own, others);

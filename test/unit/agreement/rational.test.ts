@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import * as q from '../../../pkg/agreement/rational.ts';
-import type { Rational } from '../../../pkg/agreement/rational.ts';
+import * as q from '../../../pkg/core/rational.ts';
+import type { Rational } from '../../../pkg/core/rational.ts';
 
 const anyRational: fc.Arbitrary<Rational> = fc
   .tuple(fc.bigInt(-(10n ** 30n), 10n ** 30n), fc.bigInt(1n, 10n ** 30n))

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import {
   ReliableBroadcast,
   type BroadcastStep,
-} from '../../../pkg/agreement/engines/reliable-broadcast.ts';
+} from '../../../pkg/algorithms/agreement/rounds/reliable-broadcast.ts';
 import { nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 

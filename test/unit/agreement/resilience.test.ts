@@ -1,9 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { STOPS } from '../../../pkg/agreement/plan.ts';
-import type { Model, StopKind } from '../../../pkg/agreement/plan.ts';
-import { maxTolerableFaults, checkResilience } from '../../../pkg/agreement/bounds/resilience.ts';
-import { quorumOf, trimOf } from '../../../pkg/agreement/rules.ts';
+import { STOPS } from '../../../pkg/algorithms/agreement/plan.ts';
+import type { Model, StopKind } from '../../../pkg/algorithms/agreement/plan.ts';
+import {
+  maxTolerableFaults,
+  checkResilience,
+} from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import { quorumOf, trimOf } from '../../../pkg/algorithms/agreement/rules.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import { expectTold, tells } from '../../support/facts.ts';
 

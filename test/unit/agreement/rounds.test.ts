@@ -5,14 +5,14 @@ import {
   targetSpread,
   roundsToReach,
   worstCaseSpread,
-} from '../../../pkg/agreement/bounds/contraction.ts';
+} from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import {
   AVERAGES,
   type Model,
   type RuleName,
   type AgreementSetting,
-} from '../../../pkg/agreement/plan.ts';
-import { ONE, ZERO, fraction, fromText, toText } from '../../../pkg/agreement/rational.ts';
+} from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, fraction, fromText, toText } from '../../../pkg/core/rational.ts';
 
 const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementSetting => ({
   model,

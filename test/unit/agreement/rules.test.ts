@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { float, rational } from '../../../pkg/agreement/arithmetic.ts';
-import { reduce, selectedCount } from '../../../pkg/agreement/multiset.ts';
-import { AVERAGES } from '../../../pkg/agreement/plan.ts';
+import { float, rational } from '../../../pkg/algorithms/agreement/arithmetic.ts';
+import { reduce, selectedCount } from '../../../pkg/algorithms/agreement/multiset.ts';
+import { AVERAGES } from '../../../pkg/algorithms/agreement/plan.ts';
 import { InvariantError } from '../../../pkg/core/errors.ts';
 import { PLAIN_MODELS } from '../../support/settings.ts';
 import type {
@@ -11,16 +11,16 @@ import type {
   Model,
   RuleName,
   AgreementSetting,
-} from '../../../pkg/agreement/plan.ts';
-import { ZERO, add, compare, fraction, max, mul, sub } from '../../../pkg/agreement/rational.ts';
-import type { Rational } from '../../../pkg/agreement/rational.ts';
+} from '../../../pkg/algorithms/agreement/plan.ts';
+import { ZERO, add, compare, fraction, max, mul, sub } from '../../../pkg/core/rational.ts';
+import type { Rational } from '../../../pkg/core/rational.ts';
 import {
   AVERAGING_RULES,
   nextValue,
   quorumOf,
   selectStepOf,
   trimOf,
-} from '../../../pkg/agreement/rules.ts';
+} from '../../../pkg/algorithms/agreement/rules.ts';
 
 const setting = (model: Model, rule: RuleName, n: number, f: number): AgreementSetting => ({
   model,

@@ -1,10 +1,10 @@
 /** The trace of a run in memory: repeatable, and judged alike in whatever form it comes. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { compare } from '../../../pkg/agreement/rational.ts';
-import { AgreementHistory } from '../../../pkg/experiments/agreement/checks/history.ts';
-import { judgeAgreement } from '../../../pkg/experiments/agreement/checks/registry.ts';
-import { roundsTable } from '../../../pkg/experiments/agreement/checks/rounds-table.ts';
+import { compare } from '../../../pkg/core/rational.ts';
+import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
+import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
+import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../pkg/core/json.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';

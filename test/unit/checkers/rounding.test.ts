@@ -7,7 +7,7 @@ import {
   duration,
   formatShort,
   durationRoundedUp,
-} from '../../../pkg/checkers/rounding.ts';
+} from '../../../pkg/core/rounding.ts';
 
 const positive = fc.double({ min: 1e-12, max: 1e12, noNaN: true });
 const any = fc.double({ min: -1e6, max: 1e6, noNaN: true });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { fromText } from '../../../pkg/agreement/rational.ts';
-import { interval, names } from '../../../pkg/checkers/wording.ts';
+import { fromText } from '../../../pkg/core/rational.ts';
+import { interval, names } from '../../../pkg/core/wording.ts';
 import { expectTold, tells } from '../../support/facts.ts';
 import { idsOf } from '../../support/plans.ts';
 

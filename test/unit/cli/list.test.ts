@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { MODELS } from '../../../pkg/agreement/plan.ts';
+import { MODELS } from '../../../pkg/algorithms/agreement/plan.ts';
 import { main as run } from '../../../pkg/cli/run.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
-import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/experiments/catalogue.ts';
-import { KIND_NAMES } from '../../../pkg/experiments/kind-lookup.ts';
+import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/lab/catalogue.ts';
+import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
 import { captured } from '../../support/capture.ts';
 import { expectTold } from '../../support/facts.ts';
 

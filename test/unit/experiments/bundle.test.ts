@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { bundle, isSameCode } from '../../../pkg/experiments/user-code/bundle.ts';
+import { bundle, isSameCode } from '../../../pkg/experiment/user-code/bundle.ts';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

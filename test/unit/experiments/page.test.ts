@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { pageOf } from '../../../pkg/experiments/page.ts';
-import { buildResult } from '../../../pkg/experiments/result.ts';
+import { pageOf } from '../../../pkg/lab/page.ts';
+import { buildResult } from '../../../pkg/lab/result.ts';
 import type { Page } from '../../../pkg/report/page.ts';
 import { agreementConfig, gossipConfig, SMALL } from '../../support/config.ts';
 import { expectTold, tells } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
 import { expectSound, figureOf } from '../../support/run-pages.ts';
-import type { ExperimentConfig, Result } from '../../../pkg/experiments/experiment.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import type { ExperimentConfig, Result } from '../../../pkg/experiment/experiment.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 const agreement = (...sets: string[]): ExperimentConfig =>
   agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } });

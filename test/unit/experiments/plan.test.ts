@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
-import type { RunPlan } from '../../../pkg/experiments/plan.ts';
+import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import type { RunPlan } from '../../../pkg/experiment/plan.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 /** The plan of the smallest experiment with some fields changed. */
 function planned(sets: readonly string[] = [], seed = 7, text = SMALL): RunPlan<AgreementPlan> {

@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { AgreementPlan } from '../../../pkg/agreement/plan.ts';
-import { judgeAgreement } from '../../../pkg/experiments/agreement/checks/registry.ts';
+import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import type { JsonObject } from '../../../pkg/core/json.ts';
-import type { AgreementResult } from '../../../pkg/experiments/agreement/result.ts';
-import type { RunPlan } from '../../../pkg/experiments/plan.ts';
-import { buildResult } from '../../../pkg/experiments/result.ts';
+import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
+import type { RunPlan } from '../../../pkg/experiment/plan.ts';
+import { buildResult } from '../../../pkg/lab/result.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 function planned(...sets: string[]): RunPlan<AgreementPlan> {
   return planRun(agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } }), 7);

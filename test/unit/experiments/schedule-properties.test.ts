@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { maxTolerableFaults } from '../../../pkg/agreement/bounds/resilience.ts';
-import { outsideModel } from '../../../pkg/experiments/agreement/rules/registry.ts';
-import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
-import { resolveDraws, toYaml } from '../../../pkg/experiments/config/resolved.ts';
-import { validate } from '../../../pkg/experiments/config/validate.ts';
-import { permanentlyFaultyNodes } from '../../../pkg/experiments/schedule.ts';
+import { maxTolerableFaults } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
+import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
+import { resolveDraws, toYaml } from '../../../pkg/config/resolved.ts';
+import { validate } from '../../../pkg/config/validate.ts';
+import { permanentlyFaultyNodes } from '../../../pkg/experiment/schedule.ts';
 import { agreementConfig } from '../../support/config.ts';
-import { drawsOf, planRun } from '../../../pkg/experiments/planner.ts';
+import { drawsOf, planRun } from '../../../pkg/lab/planner.ts';
 
 const someIds = fc.uniqueArray(
   fc.integer({ min: 1, max: 9 }).map((i) => `n${i}`),

@@ -2,10 +2,10 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import type { AgreementConfig } from '../../../pkg/experiments/agreement/schema.ts';
-import { resolveSchedule } from '../../../pkg/experiments/schedule.ts';
+import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
+import { resolveSchedule } from '../../../pkg/experiment/schedule.ts';
 import { agreementConfig } from '../../support/config.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 interface Given {
   readonly nodes?: number;

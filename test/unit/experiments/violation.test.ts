@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { violationIn } from '../../../pkg/experiments/violation.ts';
+import { violationIn } from '../../../pkg/lab/violation.ts';
 import { agreementConfig, SMALL } from '../../support/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { Trace } from '../../support/records.ts';
-import { planRun } from '../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
 
 const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 7).setup;
 

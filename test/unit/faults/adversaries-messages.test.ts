@@ -1,7 +1,7 @@
 /** Liars that add or omit messages, or change fields other than the value. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { float } from '../../../pkg/agreement/arithmetic.ts';
+import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import { ids } from '../../support/fakes.ts';
 import { init, liar, n, value, type Message } from '../../support/liars.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { float, rational } from '../../../pkg/agreement/arithmetic.ts';
-import { add, compare, fraction, toText } from '../../../pkg/agreement/rational.ts';
+import { float, rational } from '../../../pkg/algorithms/agreement/arithmetic.ts';
+import { add, compare, fraction, toText } from '../../../pkg/core/rational.ts';
 import {
   CRASHES_NAMES,
   LIAR_NAMES,

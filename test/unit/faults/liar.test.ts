@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { float } from '../../../pkg/agreement/arithmetic.ts';
+import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Effect, Event, Process } from '../../../pkg/core/process.ts';
 import type { Rush } from '../../../pkg/faults/liar.ts';
 import type { LiarName } from '../../../pkg/faults/adversaries/names.ts';
-import { agreementLens } from '../../../pkg/experiments/agreement/lens.ts';
+import { agreementLens } from '../../../pkg/kinds/agreement/lens.ts';
 import {
   CORRECT,
   LIAR,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { fanOutOf, type FanOutPolicy } from '../../../pkg/gossip/fan-out.ts';
+import { fanOutOf, type FanOutPolicy } from '../../../pkg/algorithms/gossip/fan-out.ts';
 
 const TABLE: readonly {
   readonly policy: FanOutPolicy;

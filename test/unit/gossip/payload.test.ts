@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { payloadBytes } from '../../../pkg/gossip/rumor.ts';
+import { payloadBytes } from '../../../pkg/algorithms/gossip/rumor.ts';
 import { encode } from '../../../pkg/wire/codec.ts';
 
 describe('payloadBytes', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { parseRumorId, rumorId } from '../../../pkg/gossip/rumor.ts';
+import { parseRumorId, rumorId } from '../../../pkg/algorithms/gossip/rumor.ts';
 
 describe('parseRumorId', () => {
   for (const name of [

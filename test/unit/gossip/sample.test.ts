@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
 import { nodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { samplePeers } from '../../../pkg/gossip/fan-out.ts';
+import { samplePeers } from '../../../pkg/algorithms/gossip/fan-out.ts';
 
 const idsOf = (n: number) => Array.from({ length: n }, (_, index) => nodeId(`n${index + 1}`));
 

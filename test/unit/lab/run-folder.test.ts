@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { RunFolder } from '../../../pkg/lab/run-folder.ts';
-import type { AgreementResult as Result } from '../../../pkg/experiments/agreement/result.ts';
+import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import { expectRefused } from '../../support/refusal.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

@@ -8,7 +8,7 @@ import {
   joinClaims,
   type MemberClaim,
   type MemberState,
-} from '../../../pkg/membership/claims.ts';
+} from '../../../pkg/algorithms/membership/claims.ts';
 
 const STATES: readonly MemberState[] = ['alive', 'suspect', 'dead', 'left'];
 const CLAIMS: readonly MemberClaim[] = [0, 1, 2, 3].flatMap((incarnation) =>

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis } from '../../../pkg/core/ids.ts';
-import { MembershipEffects } from '../../../pkg/membership/effects.ts';
-import { LocalHealth } from '../../../pkg/membership/local-health.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../../pkg/membership/settings.ts';
+import { MembershipEffects } from '../../../pkg/algorithms/membership/effects.ts';
+import { LocalHealth } from '../../../pkg/algorithms/membership/local-health.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../../pkg/algorithms/membership/settings.ts';
 
 function healthOf() {
   const effects = new MembershipEffects();

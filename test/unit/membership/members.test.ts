@@ -3,8 +3,8 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { MemberTable, type Member } from '../../../pkg/membership/members.ts';
-import type { MemberState } from '../../../pkg/membership/claims.ts';
+import { MemberTable, type Member } from '../../../pkg/algorithms/membership/members.ts';
+import type { MemberState } from '../../../pkg/algorithms/membership/claims.ts';
 import { idOf } from '../../support/membership.ts';
 
 const member = (state: MemberState, incarnation = 1): Member => ({

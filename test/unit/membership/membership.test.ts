@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { MessageHeader } from '../../../pkg/membership/message.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../../pkg/membership/settings.ts';
+import type { MessageHeader } from '../../../pkg/algorithms/membership/message.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../../pkg/algorithms/membership/settings.ts';
 import { Alone, ME, says } from '../../support/membership-alone.ts';
 import { idOf } from '../../support/membership.ts';
 import { expectTold } from '../../support/facts.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { NewsQueue, transmitLimit } from '../../../pkg/membership/news-queue.ts';
+import { NewsQueue, transmitLimit } from '../../../pkg/algorithms/membership/news-queue.ts';
 import { idOf } from '../../support/membership.ts';
 
 const [A, B, C] = [idOf(1), idOf(2), idOf(3)];

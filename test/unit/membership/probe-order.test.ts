@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
-import { ProbeOrder } from '../../../pkg/membership/probe-order.ts';
+import { ProbeOrder } from '../../../pkg/algorithms/membership/probe-order.ts';
 import { idOf } from '../../support/membership.ts';
 
 const IDS = Array.from({ length: 10 }, (_, index) => idOf(index + 1));

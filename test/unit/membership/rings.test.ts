@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { NodeId } from '../../../pkg/core/ids.ts';
-import { RINGS, watchedBy } from '../../../pkg/membership/rings.ts';
+import { RINGS, watchedBy } from '../../../pkg/algorithms/membership/rings.ts';
 import { idOf } from '../../support/membership.ts';
 
 /** Whom each of n nodes watches. */

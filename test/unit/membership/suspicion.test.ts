@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../pkg/core/ids.ts';
-import { Suspicion, suspicionMs } from '../../../pkg/membership/suspicion.ts';
+import { Suspicion, suspicionMs } from '../../../pkg/algorithms/membership/suspicion.ts';
 
 const [A, B, C, D, E] = ['a', 'b', 'c', 'd', 'e'].map(nodeId);
 

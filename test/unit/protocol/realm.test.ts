@@ -1,7 +1,7 @@
 /** A rejection in user code must fail only that protocol, so its promises have to be told from those of the lab. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { Realm } from '../../../pkg/protocol/realm.ts';
+import { Realm } from '../../../pkg/user-code/realm.ts';
 
 const CODE = 'exports.default = Promise.resolve();';
 

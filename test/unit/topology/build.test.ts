@@ -2,9 +2,9 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { Random } from '../../../pkg/core/random.ts';
-import { buildTopology, topologyProblem } from '../../../pkg/topology/build.ts';
-import { inNeighbours, diameter, leastInDegree } from '../../../pkg/topology/graph.ts';
-import type { TopologySpec } from '../../../pkg/topology/spec.ts';
+import { buildTopology, topologyProblem } from '../../../pkg/algorithms/topology/build.ts';
+import { inNeighbours, diameter, leastInDegree } from '../../../pkg/algorithms/topology/graph.ts';
+import type { TopologySpec } from '../../../pkg/algorithms/topology/spec.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 
 /** Every kind, on as many nodes: how many edges (each way counts), least in-degree and diameter it has. */

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { buildTopology } from '../../../pkg/topology/build.ts';
-import { iabcCut } from '../../../pkg/topology/conditions.ts';
-import { inNeighbours, type Graph } from '../../../pkg/topology/graph.ts';
-import { cutAtAnySize } from '../../../pkg/topology/conditions-any-size.ts';
-import type { TopologySpec } from '../../../pkg/topology/spec.ts';
+import { buildTopology } from '../../../pkg/algorithms/topology/build.ts';
+import { iabcCut } from '../../../pkg/algorithms/topology/conditions.ts';
+import { inNeighbours, type Graph } from '../../../pkg/algorithms/topology/graph.ts';
+import { cutAtAnySize } from '../../../pkg/algorithms/topology/conditions-any-size.ts';
+import type { TopologySpec } from '../../../pkg/algorithms/topology/spec.ts';
 
 /** Directed graphs on 1 to 9 nodes, of any density, with some nodes that speak to all and hear all. */
 const anyGraph: fc.Arbitrary<Graph> = fc

@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { buildTopology } from '../../../pkg/topology/build.ts';
+import { buildTopology } from '../../../pkg/algorithms/topology/build.ts';
 import {
   DECIDABLE_NODES_MAX,
   iabcCut,
   robustness,
   robustnessCut,
   type Cut,
-} from '../../../pkg/topology/conditions.ts';
-import { inNeighbours, type Graph, leastInDegree } from '../../../pkg/topology/graph.ts';
+} from '../../../pkg/algorithms/topology/conditions.ts';
+import { inNeighbours, type Graph, leastInDegree } from '../../../pkg/algorithms/topology/graph.ts';
 import { bearsByzantine, isRobust } from '../../support/brute-force-graphs.ts';
 
 /** The chord network that is to tolerate f faults. */

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { layoutOf } from '../../../pkg/topology/layout.ts';
+import { layoutOf } from '../../../pkg/algorithms/topology/layout.ts';
 
 describe('layoutOf', () => {
   it('gives up to 200 nodes a place of their own in the square', () => {

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { buildTopology } from '../../../pkg/topology/build.ts';
-import { DECIDABLE_NODES_MAX, iabcCut } from '../../../pkg/topology/conditions.ts';
-import type { Graph } from '../../../pkg/topology/graph.ts';
-import { propagationRounds } from '../../../pkg/topology/propagation.ts';
-import type { TopologySpec } from '../../../pkg/topology/spec.ts';
+import { buildTopology } from '../../../pkg/algorithms/topology/build.ts';
+import { DECIDABLE_NODES_MAX, iabcCut } from '../../../pkg/algorithms/topology/conditions.ts';
+import type { Graph } from '../../../pkg/algorithms/topology/graph.ts';
+import { propagationRounds } from '../../../pkg/algorithms/topology/propagation.ts';
+import type { TopologySpec } from '../../../pkg/algorithms/topology/spec.ts';
 import { roundsToCross } from '../../support/brute-force-graphs.ts';
 
 /** A ring that can be walked in one direction only. */

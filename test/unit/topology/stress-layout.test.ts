@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { relax } from '../../../pkg/topology/stress-layout.ts';
+import { relax } from '../../../pkg/algorithms/topology/stress-layout.ts';
 
 describe('relax', () => {
   it('stretches a path that begins on a circle, and keeps a node without edges apart', () => {

@@ -3,8 +3,11 @@
  * the gossip engine. It may also carry its sender's digest.
  */
 import type { BigJson } from '../../json.ts';
-import { asIdSpans, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
-import { parseReliableMessage, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
+import { asIdSpans, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
+import {
+  parseReliableMessage,
+  type ReliableMessage,
+} from '../../../algorithms/gossip/reliable/reliable.ts';
 import { asArray, asOneOf, badShape } from '../../../wire/schema.ts';
 import type { Body } from '../../message.ts';
 

@@ -13,9 +13,9 @@
  * that node sends it a batch. A hub that does not reply is replaced (`HubSelector`).
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { DelayEstimate } from '../../../gossip/reliable/delays.ts';
-import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
-import type { StoredRumor } from '../../../gossip/reliable/store.ts';
+import { DelayEstimate } from '../../../algorithms/gossip/reliable/delays.ts';
+import { spansCover, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
+import type { StoredRumor } from '../../../algorithms/gossip/reliable/store.ts';
 import type { Node } from '../../node/node.ts';
 import { LaggardDetector } from './laggards.ts';
 import type { GossipBatch } from './batch.ts';

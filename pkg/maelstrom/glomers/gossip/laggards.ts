@@ -4,7 +4,7 @@
  * The node then sends its own digest, and the peer requests the missing rumors.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import { spansCover, type IdSpan } from '../../../gossip/reliable/id-spans.ts';
+import { spansCover, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
 import type { Node } from '../../node/node.ts';
 import type { GossipBatch } from './batch.ts';
 import type { GossipOutbox } from './strategy.ts';

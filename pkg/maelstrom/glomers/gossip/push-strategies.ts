@@ -9,8 +9,8 @@
  * | `direct`   | all nodes, from the origin                  | digests                            |
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { RumorRoutes } from '../../../gossip/reliable/context.ts';
-import { tree as treeGraph } from '../../../topology/maelstrom-graphs.ts';
+import type { RumorRoutes } from '../../../algorithms/gossip/reliable/context.ts';
+import { tree as treeGraph } from '../../../algorithms/topology/maelstrom-graphs.ts';
 import type { Node } from '../../node/node.ts';
 import { LaggardDetector } from './laggards.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';

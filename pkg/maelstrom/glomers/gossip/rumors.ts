@@ -1,5 +1,5 @@
 /**
- * Runs the project's gossip engine (`pkg/gossip/reliable`) in a node of a challenge: what one node publishes, all
+ * Runs the project's gossip engine (`pkg/algorithms/gossip/reliable`) in a node of a challenge: what one node publishes, all
  * others receive exactly once. The engine provides ids, storage, repair and anti-entropy. The strategy
  * (`GossipStrategy`) decides to which peers rumors are pushed, and when batches are sent.
  *
@@ -9,11 +9,14 @@
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json as Payload, JsonObject } from '../../../core/json.ts';
 import type { Effect, Event, Fact } from '../../../core/process.ts';
-import { PUBLISH } from '../../../gossip/gossip.ts';
-import { isPayload } from '../../../gossip/rumor.ts';
-import type { IdSpan } from '../../../gossip/reliable/id-spans.ts';
-import { ReliableGossip, type ReliableMessage } from '../../../gossip/reliable/reliable.ts';
-import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
+import { PUBLISH } from '../../../algorithms/gossip/gossip.ts';
+import { isPayload } from '../../../algorithms/gossip/rumor.ts';
+import type { IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
+import {
+  ReliableGossip,
+  type ReliableMessage,
+} from '../../../algorithms/gossip/reliable/reliable.ts';
+import type { ReliableSettings } from '../../../algorithms/gossip/reliable/settings.ts';
 import { asArray, asNodeId, asRecord } from '../../../wire/schema.ts';
 import { jsonText, parseJson, type BigJson } from '../../json.ts';
 import type { Node } from '../../node/node.ts';

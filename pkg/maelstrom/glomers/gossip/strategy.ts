@@ -3,9 +3,9 @@
  * losses are repaired.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { IdSpan } from '../../../gossip/reliable/id-spans.ts';
-import type { RumorRoutes } from '../../../gossip/reliable/context.ts';
-import type { ReliableSettings } from '../../../gossip/reliable/settings.ts';
+import type { IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
+import type { RumorRoutes } from '../../../algorithms/gossip/reliable/context.ts';
+import type { ReliableSettings } from '../../../algorithms/gossip/reliable/settings.ts';
 import type { Node } from '../../node/node.ts';
 import type { GossipBatch, RoundRole } from './batch.ts';
 

@@ -13,7 +13,7 @@ import type { Random } from '../../../core/random.ts';
 import type { Body } from '../../message.ts';
 import { envelope, type Envelope } from '../../node/envelope.ts';
 import { Node } from '../../node/node.ts';
-import { isPayload } from '../../../gossip/rumor.ts';
+import { isPayload } from '../../../algorithms/gossip/rumor.ts';
 import { GLOMERS } from '../registry.ts';
 import type { BroadcastPlan, ClientOperation } from './plan.ts';
 import { type FactOf, anyJson, declareFacts } from '../../../wire/facts.ts';

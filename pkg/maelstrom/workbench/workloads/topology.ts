@@ -1,6 +1,6 @@
 /** The topologies that the workload `broadcast` proposes to the nodes. Source: Maelstrom, `workload/broadcast.clj`. */
-import { grid, line, completeGraph, tree } from '../../../topology/maelstrom-graphs.ts';
-import type { Graph } from '../../../topology/graph.ts';
+import { grid, line, completeGraph, tree } from '../../../algorithms/topology/maelstrom-graphs.ts';
+import type { Graph } from '../../../algorithms/topology/graph.ts';
 import type { MaelstromTopology } from '../settings.ts';
 
 /** The neighbours by node, in the form of a `topology` request. */

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { createProgressView } from '../../../../pkg/cli/view/progress.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { SMALL, SMALL_GOSSIP } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { ending, round, startUp } from '../../../support/run-events.ts';

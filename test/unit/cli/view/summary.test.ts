@@ -3,11 +3,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { runSummary, verdictLine } from '../../../../pkg/cli/view/summary.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import type {
   AgreementResult as Result,
   NodeResult,
-} from '../../../../pkg/experiments/agreement/result.ts';
+} from '../../../../pkg/kinds/agreement/result.ts';
 import { SMALL } from '../../../support/config.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { VERDICT_LINES } from '../../../support/texts.ts';

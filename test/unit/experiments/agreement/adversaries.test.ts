@@ -1,16 +1,16 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ZERO, fromText, max, toText } from '../../../../pkg/agreement/rational.ts';
+import { ZERO, fromText, max, toText } from '../../../../pkg/core/rational.ts';
 import { splitInputs } from '../../../docs/adversaries/worst-case.ts';
-import { reportAgreement } from '../../../../pkg/experiments/agreement/result.ts';
-import { sidesOf } from '../../../../pkg/experiments/agreement/adversaries.ts';
-import { usableLiars } from '../../../../pkg/experiments/agreement/usable-adversaries.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { toYaml } from '../../../../pkg/experiments/config/resolved.ts';
+import { reportAgreement } from '../../../../pkg/kinds/agreement/result.ts';
+import { sidesOf } from '../../../../pkg/kinds/agreement/adversaries.ts';
+import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { toYaml } from '../../../../pkg/config/resolved.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { idsOf } from '../../../support/plans.ts';
 import { experimentOf, simulate } from '../../../support/simulate.ts';
-import { planRun, drawsOf } from '../../../../pkg/experiments/planner.ts';
+import { planRun, drawsOf } from '../../../../pkg/lab/planner.ts';
 
 const six = { count: 6, inputs: [3, 0, 1, 2, 9, 5] };
 

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { ArithmeticName } from '../../../../pkg/agreement/arithmetic.ts';
+import type { ArithmeticName } from '../../../../pkg/algorithms/agreement/arithmetic.ts';
 import type { Fact } from '../../../../pkg/core/process.ts';
-import { agreementProgram } from '../../../../pkg/experiments/agreement/node-program.ts';
+import { agreementProgram } from '../../../../pkg/kinds/agreement/node-program.ts';
 import { asLocalServices } from '../../../../pkg/runtime/public-types.ts';
 import { SimCluster } from '../../../support/sim-cluster.ts';
 import { planOf } from '../../../support/plans.ts';

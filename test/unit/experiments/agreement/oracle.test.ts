@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { AgreementPlan } from '../../../../pkg/agreement/plan.ts';
+import type { AgreementPlan } from '../../../../pkg/algorithms/agreement/plan.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { Oracle } from '../../../../pkg/experiments/agreement/run-monitor.ts';
+import { Oracle } from '../../../../pkg/kinds/agreement/run-monitor.ts';
 import { agreementConfig, SMALL } from '../../../support/config.ts';
 import { Trace } from '../../../support/records.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const PLAN: AgreementPlan = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 1).setup.plan;
 

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
-import { AgreementMonitor } from '../../../../pkg/experiments/agreement/run-monitor.ts';
-import type { MonitorCommand } from '../../../../pkg/experiments/run-monitor.ts';
+import { AgreementMonitor } from '../../../../pkg/kinds/agreement/run-monitor.ts';
+import type { MonitorCommand } from '../../../../pkg/experiment/run-monitor.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { agreementConfig } from '../../../support/config.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];
 

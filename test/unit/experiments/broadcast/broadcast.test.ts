@@ -4,16 +4,16 @@ import {
   broadcastProgress,
   broadcastOutcome,
   broadcastView,
-} from '../../../../pkg/experiments/broadcast/view.ts';
+} from '../../../../pkg/kinds/broadcast/view.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { BroadcastMonitor } from '../../../../pkg/experiments/broadcast/run-monitor.ts';
+import { BroadcastMonitor } from '../../../../pkg/kinds/broadcast/run-monitor.ts';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { expectLines } from '../../../support/run-events.ts';
 import { broadcastConfig, simulateBroadcast } from '../../../support/simulate-broadcast.ts';
 import { didYouMean, PROGRESS } from '../../../support/texts.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const SMALL = {
   nodes: { count: 5 },

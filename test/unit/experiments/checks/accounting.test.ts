@@ -2,7 +2,7 @@ import { CUT_SHORT } from '../../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { AgreementHistory } from '../../../../pkg/experiments/agreement/checks/history.ts';
+import { AgreementHistory } from '../../../../pkg/kinds/agreement/checks/history.ts';
 import { trafficOf } from '../../../../pkg/checkers/traffic.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { declareDead, edit, insert, interrupt, remove } from '../../../support/doctor.ts';

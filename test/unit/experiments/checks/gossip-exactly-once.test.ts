@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { checkExactlyOnce } from '../../../../pkg/experiments/gossip/checks/delivery.ts';
-import { GossipHistory } from '../../../../pkg/experiments/gossip/checks/history.ts';
-import { spreadsOf } from '../../../../pkg/experiments/gossip/checks/rumor-spread.ts';
+import { checkExactlyOnce } from '../../../../pkg/kinds/gossip/checks/delivery.ts';
+import { GossipHistory } from '../../../../pkg/kinds/gossip/checks/history.ts';
+import { spreadsOf } from '../../../../pkg/kinds/gossip/checks/rumor-spread.ts';
 import { SMALL_GOSSIP } from '../../../support/config.ts';
 import { edit, find, insert, interrupt } from '../../../support/doctor.ts';
 import { detailsOf, expectTold } from '../../../support/facts.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { GossipHistory } from '../../../../pkg/experiments/gossip/checks/history.ts';
-import { checkKnowledge } from '../../../../pkg/experiments/gossip/checks/delivery.ts';
+import { GossipHistory } from '../../../../pkg/kinds/gossip/checks/history.ts';
+import { checkKnowledge } from '../../../../pkg/kinds/gossip/checks/delivery.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { SMALL_GOSSIP } from '../../../support/config.ts';
 import { edit, interrupt, remove } from '../../../support/doctor.ts';

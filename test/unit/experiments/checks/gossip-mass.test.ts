@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { checkMass } from '../../../../pkg/experiments/gossip/checks/averaging.ts';
-import { GossipHistory } from '../../../../pkg/experiments/gossip/checks/history.ts';
+import { checkMass } from '../../../../pkg/kinds/gossip/checks/averaging.ts';
+import { GossipHistory } from '../../../../pkg/kinds/gossip/checks/history.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { edit, find, interrupt } from '../../../support/doctor.ts';
 import { expectTold } from '../../../support/facts.ts';

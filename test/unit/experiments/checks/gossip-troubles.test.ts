@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { before, describe, it } from 'mocha';
-import { GossipHistory } from '../../../../pkg/experiments/gossip/checks/history.ts';
-import { judgeGossip } from '../../../../pkg/experiments/gossip/checks/registry.ts';
+import { GossipHistory } from '../../../../pkg/kinds/gossip/checks/history.ts';
+import { judgeGossip } from '../../../../pkg/kinds/gossip/checks/registry.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { edit, find } from '../../../support/doctor.ts';
 import { simulateGossip, type SimulatedGossip } from '../../../support/simulate-gossip.ts';

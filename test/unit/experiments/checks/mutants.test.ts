@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { AgreementPlan } from '../../../../pkg/agreement/plan.ts';
-import { judgeAgreement } from '../../../../pkg/experiments/agreement/checks/registry.ts';
+import type { AgreementPlan } from '../../../../pkg/algorithms/agreement/plan.ts';
+import { judgeAgreement } from '../../../../pkg/kinds/agreement/checks/registry.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { CUT_SHORT } from '../../../support/texts.ts';
 import { expectTold } from '../../../support/facts.ts';

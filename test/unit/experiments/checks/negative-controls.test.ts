@@ -4,7 +4,7 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { judgeAgreement } from '../../../../pkg/experiments/agreement/checks/registry.ts';
+import { judgeAgreement } from '../../../../pkg/kinds/agreement/checks/registry.ts';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { memoryRun, type MemoryRunOptions } from '../../../support/memory-run.ts';
 import { idsOf, planOf } from '../../../support/plans.ts';

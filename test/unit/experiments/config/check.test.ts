@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { ALGORITHMS } from '../../../../pkg/agreement/algorithms/registry.ts';
-import { KIND_LIST } from '../../../../pkg/experiments/kind-lookup.ts';
-import { checkConfig } from '../../../../pkg/experiments/config/validate.ts';
+import { ALGORITHMS } from '../../../../pkg/algorithms/agreement/models/registry.ts';
+import { KIND_LIST } from '../../../../pkg/kinds/kind-lookup.ts';
+import { checkConfig } from '../../../../pkg/config/validate.ts';
 import {
   agreementConfig,
   complaints,

@@ -2,15 +2,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { nodeIds } from '../../../../pkg/experiments/config/nodes.ts';
+import { nodeIds } from '../../../../pkg/experiment/schema/nodes.ts';
 import { run } from '../../../../pkg/lab/index.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expectIssues, type Issue } from '../../../support/config.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
-import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 
 describe('edges in a file', () => {
   const folder = temporaryFolders();

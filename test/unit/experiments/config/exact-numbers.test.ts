@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { agreementConfig, expectRefused } from '../../../support/config.ts';
-import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
-import { inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
+import { inputsOf } from '../../../../pkg/kinds/agreement/schema.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const agreement = (inputs: string, arithmetic: string): string =>
   `experiment: agreement

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { outsideModel } from '../../../../pkg/experiments/agreement/rules/registry.ts';
-import { knownKeys } from '../../../../pkg/experiments/config/schema.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { outsideModel } from '../../../../pkg/kinds/agreement/rules/registry.ts';
+import { knownKeys } from '../../../../pkg/config/schema.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const EXAMPLES = yamlIn('examples');
 /** Experiments that must fail, for the search to find. */

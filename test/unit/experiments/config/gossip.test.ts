@@ -1,7 +1,7 @@
 /** The rules on what a gossip experiment consists of. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { durationMs } from '../../../../pkg/experiments/gossip/duration.ts';
+import { durationMs } from '../../../../pkg/kinds/gossip/duration.ts';
 import { complaints, expectRefused, gossipConfig, type Issue } from '../../../support/config.ts';
 
 /** Four nodes; `nodes` stands on line 2, what is given on line 3. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { ConfigError } from '../../../../pkg/core/errors.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { complaints, expectIssues, SMALL } from '../../../support/config.ts';
 import type { Fact } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { codeNamedIn } from '../../../../pkg/experiments/config/named-code.ts';
+import { codeNamedIn } from '../../../../pkg/config/named-code.ts';
 
 const FOUND: readonly (readonly [experiment: object, code: readonly string[]])[] = [
   [{ protocol: { program: ['python3', './a.py'] } }, ['python3 ./a.py']],

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { outsideModel } from '../../../../pkg/experiments/agreement/rules/registry.ts';
+import { outsideModel } from '../../../../pkg/kinds/agreement/rules/registry.ts';
 import { agreementConfig, SMALL } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 

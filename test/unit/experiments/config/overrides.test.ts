@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Overrides } from '../../../../pkg/experiments/config/overrides.ts';
-import type { AgreementConfig } from '../../../../pkg/experiments/agreement/schema.ts';
+import type { Overrides } from '../../../../pkg/config/overrides.ts';
+import type { AgreementConfig } from '../../../../pkg/kinds/agreement/schema.ts';
 import {
   agreementConfig,
   complaints,

@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expectIssues, expectRefused, type Issue } from '../../../support/config.ts';
 import type { Fact } from '../../../support/facts.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 import { didYouMean } from '../../../support/texts.ts';
-import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 
 const REGIONS = { eu: [1, 40, 110.5], us: [45, 1, 75], asia: [110, 1075, 0] };
 

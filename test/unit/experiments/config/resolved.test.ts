@@ -2,9 +2,9 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { resolveDraws, toYaml } from '../../../../pkg/experiments/config/resolved.ts';
-import { liarIds, nodePlaces } from '../../../../pkg/experiments/config/nodes.ts';
-import { type AgreementConfig, inputsOf } from '../../../../pkg/experiments/agreement/schema.ts';
+import { resolveDraws, toYaml } from '../../../../pkg/config/resolved.ts';
+import { liarIds, nodePlaces } from '../../../../pkg/experiment/schema/nodes.ts';
+import { type AgreementConfig, inputsOf } from '../../../../pkg/kinds/agreement/schema.ts';
 import { agreementConfig, expectIssues, SMALL } from '../../../support/config.ts';
 
 const load = (text: string, file = 'x.yaml'): AgreementConfig => agreementConfig({ file, text });

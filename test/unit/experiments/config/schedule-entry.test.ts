@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
-import { discriminatorValues, schemasAt } from '../../../../pkg/experiments/config/schema.ts';
+import { discriminatorValues, schemasAt } from '../../../../pkg/config/schema.ts';
 import { expectRefused, scheduleText, type Issue } from '../../../support/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 

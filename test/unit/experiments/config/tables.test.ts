@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { readColumn, type Selection } from '../../../../pkg/experiments/config/tables/column.ts';
-import { readMatrix } from '../../../../pkg/experiments/config/tables/matrix.ts';
+import { readColumn, type Selection } from '../../../../pkg/config/tables/column.ts';
+import { readMatrix } from '../../../../pkg/config/tables/matrix.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 

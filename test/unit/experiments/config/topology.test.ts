@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { TOPOLOGIES } from '../../../../pkg/topology/spec.ts';
+import { TOPOLOGIES } from '../../../../pkg/algorithms/topology/spec.ts';
 import {
   findCut,
   agreementGraphOf,
   topologyOf,
   graphFieldsOf,
-} from '../../../../pkg/experiments/agreement/graph.ts';
+} from '../../../../pkg/kinds/agreement/graph.ts';
 import { agreementConfig, complaints, expectRefused, type Issue } from '../../../support/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { GossipPlan } from '../../../../pkg/gossip/plan.ts';
-import type { RunPlan } from '../../../../pkg/experiments/plan.ts';
+import type { GossipPlan } from '../../../../pkg/algorithms/gossip/plan.ts';
+import type { RunPlan } from '../../../../pkg/experiment/plan.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/config.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 /** The run of the smallest experiment of gossip with some fields changed. */
 function run(

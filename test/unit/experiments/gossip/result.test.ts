@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { JsonObject } from '../../../../pkg/core/json.ts';
-import type { GossipResult } from '../../../../pkg/experiments/gossip/result.ts';
-import { buildResult } from '../../../../pkg/experiments/result.ts';
+import type { GossipResult } from '../../../../pkg/kinds/gossip/result.ts';
+import { buildResult } from '../../../../pkg/lab/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { Trace } from '../../../support/records.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 /** The result of an experiment with this trace, as a script reads it. */
 function result(trace: Trace, text = SMALL_GOSSIP, ...sets: string[]): GossipResult {

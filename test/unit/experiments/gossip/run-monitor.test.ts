@@ -2,11 +2,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { monitorOf } from '../../../../pkg/experiments/kind-lookup.ts';
-import { GossipMonitor } from '../../../../pkg/experiments/gossip/run-monitor.ts';
+import { monitorOf } from '../../../../pkg/kinds/kind-lookup.ts';
+import { GossipMonitor } from '../../../../pkg/kinds/gossip/run-monitor.ts';
 import { gossipConfig } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const [N1, N2, N3] = ['n1', 'n2', 'n3'].map(nodeId) as [NodeId, NodeId, NodeId];
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 function plansOf(schedule: string): ReturnType<typeof planRun>[] {
   const text = `

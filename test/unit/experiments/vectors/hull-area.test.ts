@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { hullArea } from '../../../../pkg/experiments/vectors/hull-area.ts';
+import { hullArea } from '../../../../pkg/kinds/vectors/hull-area.ts';
 
 describe('hullArea', () => {
   it('is the hull of points, by the first coordinate', () => {

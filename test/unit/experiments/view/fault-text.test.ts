@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { faultText } from '../../../../pkg/experiments/view/fault-text.ts';
+import { faultText } from '../../../../pkg/experiment/view/fault-text.ts';
 import { COMMON_FAULTS } from '../../../support/repeated-faults.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
 import { Timeline } from '../../../../pkg/trace/timeline.ts';

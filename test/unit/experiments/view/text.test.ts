@@ -1,8 +1,8 @@
-import { count } from '../../../../pkg/checkers/wording.ts';
+import { count } from '../../../../pkg/core/wording.ts';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { truncate, formatSignificant, wrap } from '../../../../pkg/experiments/view/text.ts';
+import { truncate, formatSignificant, wrap } from '../../../../pkg/experiment/view/text.ts';
 
 describe('formatSignificant', () => {
   const cases: readonly [value: number, want: string][] = [

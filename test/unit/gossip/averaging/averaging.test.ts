@@ -2,12 +2,15 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import { Random } from '../../../../pkg/core/random.ts';
-import { MassTable } from '../../../../pkg/gossip/averaging/mass-table.ts';
-import { GossipAveraging, type AveragingMode } from '../../../../pkg/gossip/averaging/averaging.ts';
+import { MassTable } from '../../../../pkg/algorithms/gossip/averaging/mass-table.ts';
+import {
+  GossipAveraging,
+  type AveragingMode,
+} from '../../../../pkg/algorithms/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
-} from '../../../../pkg/gossip/averaging/message.ts';
+} from '../../../../pkg/algorithms/gossip/averaging/message.ts';
 import { Stepper, factsIn, sendsIn } from '../../../support/step.ts';
 
 function averaging(mode: AveragingMode, self = 'n1', value = 8) {

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import {
   RumorMongering,
   parseMongeringMessage,
-} from '../../../../pkg/gossip/mongering/mongering.ts';
+} from '../../../../pkg/algorithms/gossip/mongering/mongering.ts';
 import { GossipRig } from '../../../support/gossip.ts';
 
 const MODES = ['push', 'pull', 'push-pull'] as const;

@@ -6,9 +6,9 @@ import {
   RumorMongering,
   parseMongeringMessage,
   type MongeringMessage,
-} from '../../../../pkg/gossip/mongering/mongering.ts';
-import type { MongeringOptions } from '../../../../pkg/gossip/mongering/settings.ts';
-import { payloadBytes } from '../../../../pkg/gossip/rumor.ts';
+} from '../../../../pkg/algorithms/gossip/mongering/mongering.ts';
+import type { MongeringOptions } from '../../../../pkg/algorithms/gossip/mongering/settings.ts';
+import { payloadBytes } from '../../../../pkg/algorithms/gossip/rumor.ts';
 import { Stepper, factsIn, sendsIn, timersIn } from '../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);

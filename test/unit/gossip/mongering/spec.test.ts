@@ -6,8 +6,8 @@ import {
   SpecGossip,
   parseSpecMessage,
   type SpecMessage,
-} from '../../../../pkg/gossip/mongering/spec.ts';
-import { payloadBytes } from '../../../../pkg/gossip/rumor.ts';
+} from '../../../../pkg/algorithms/gossip/mongering/spec.ts';
+import { payloadBytes } from '../../../../pkg/algorithms/gossip/rumor.ts';
 import { Stepper, factsIn, sendsIn } from '../../../support/step.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'].map(nodeId);

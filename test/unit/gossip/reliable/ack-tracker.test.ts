@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { AckTracker } from '../../../../pkg/gossip/reliable/ack-tracker.ts';
+import { AckTracker } from '../../../../pkg/algorithms/gossip/reliable/ack-tracker.ts';
 
 const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 const name = (counter: number) => ({ origin: 'o', counter });

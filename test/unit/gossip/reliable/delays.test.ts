@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../pkg/core/random.ts';
-import { DelayEstimate, RunningMedian } from '../../../../pkg/gossip/reliable/delays.ts';
+import { DelayEstimate, RunningMedian } from '../../../../pkg/algorithms/gossip/reliable/delays.ts';
 
 describe('DelayEstimate', () => {
   const bounds = { minMs: 50, maxMs: 2000 };

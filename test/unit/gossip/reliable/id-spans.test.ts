@@ -7,8 +7,8 @@ import {
   namesIn,
   spansCover,
   spansOf,
-} from '../../../../pkg/gossip/reliable/id-spans.ts';
-import { rumorId } from '../../../../pkg/gossip/rumor.ts';
+} from '../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
+import { rumorId } from '../../../../pkg/algorithms/gossip/rumor.ts';
 
 const names = fc.array(
   fc.record({

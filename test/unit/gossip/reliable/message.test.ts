@@ -5,7 +5,7 @@ import { nodeId } from '../../../../pkg/core/ids.ts';
 import {
   parseReliableMessage,
   type ReliableMessage,
-} from '../../../../pkg/gossip/reliable/message.ts';
+} from '../../../../pkg/algorithms/gossip/reliable/message.ts';
 import { decode, encode } from '../../../../pkg/wire/codec.ts';
 
 const ids = [{ origin: 'n1', runs: [1, 3, 7, 7] }];

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { MissingRumors } from '../../../../pkg/gossip/reliable/missing.ts';
-import { RELIABLE_DEFAULTS } from '../../../../pkg/gossip/reliable/settings.ts';
+import { MissingRumors } from '../../../../pkg/algorithms/gossip/reliable/missing.ts';
+import { RELIABLE_DEFAULTS } from '../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 const name = (counter: number) => ({ origin: 'o', counter });

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { type ReliableMessage } from '../../../../pkg/gossip/reliable/reliable.ts';
+import { type ReliableMessage } from '../../../../pkg/algorithms/gossip/reliable/reliable.ts';
 import { A, B, C, D, ReliableBench, ids, rumor, texts } from '../../../support/reliable-bench.ts';
-import { RELIABLE_DEFAULTS } from '../../../../pkg/gossip/reliable/settings.ts';
+import { RELIABLE_DEFAULTS } from '../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('Reliable', () => {
   it('delivers a rumor once and passes it on to those who cannot have it', () => {

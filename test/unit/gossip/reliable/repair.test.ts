@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { B, C, ReliableBench, ids, rumor, texts } from '../../../support/reliable-bench.ts';
-import { RELIABLE_DEFAULTS } from '../../../../pkg/gossip/reliable/settings.ts';
+import { RELIABLE_DEFAULTS } from '../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
 describe('Reliable, when something is lacking', () => {
   it('sends what it is asked for, and from then on pushes if it is to', () => {

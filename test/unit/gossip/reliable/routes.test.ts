@@ -3,13 +3,13 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { millis } from '../../../../pkg/core/ids.ts';
-import { CounterSet, SeenIds } from '../../../../pkg/gossip/reliable/seen.ts';
-import { namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
+import { CounterSet, SeenIds } from '../../../../pkg/algorithms/gossip/reliable/seen.ts';
+import { namesIn, spansOf } from '../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
 import {
   ReliableGossip,
   parseReliableMessage,
   type ReliableMessage,
-} from '../../../../pkg/gossip/reliable/reliable.ts';
+} from '../../../../pkg/algorithms/gossip/reliable/reliable.ts';
 import { GossipRig } from '../../../support/gossip.ts';
 
 const SETTINGS = { originsMax: 10, runsMax: 100, horizonMs: 1e9 };

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { SeenIds, CounterSet } from '../../../../pkg/gossip/reliable/seen.ts';
+import { SeenIds, CounterSet } from '../../../../pkg/algorithms/gossip/reliable/seen.ts';
 
 const name = (counter: number, origin = 'n1') => ({ origin, counter });
 

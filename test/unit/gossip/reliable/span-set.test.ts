@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
-import { SpanSet, namesIn, spansOf } from '../../../../pkg/gossip/reliable/id-spans.ts';
-import { rumorId, type RumorName } from '../../../../pkg/gossip/rumor.ts';
+import { SpanSet, namesIn, spansOf } from '../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
+import { rumorId, type RumorName } from '../../../../pkg/algorithms/gossip/rumor.ts';
 
 const name = fc.record({
   origin: fc.constantFrom('a', 'b'),

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import * as fc from 'fast-check';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { namesIn } from '../../../../pkg/gossip/reliable/id-spans.ts';
-import { RumorStore, type StoredRumor } from '../../../../pkg/gossip/reliable/store.ts';
+import { namesIn } from '../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
+import { RumorStore, type StoredRumor } from '../../../../pkg/algorithms/gossip/reliable/store.ts';
 
 function rumor(counter: number, { bytes = 10, bornAt = 0 } = {}): StoredRumor {
   const name = { origin: 'n1', counter };

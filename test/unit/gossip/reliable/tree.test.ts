@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import { BroadcastTree } from '../../../../pkg/gossip/reliable/broadcast.ts';
+import { BroadcastTree } from '../../../../pkg/algorithms/gossip/reliable/broadcast.ts';
 
 const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 const FRESH = { fresh: true, now: 0 };

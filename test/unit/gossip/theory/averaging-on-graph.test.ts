@@ -2,11 +2,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { Random } from '../../../../pkg/core/random.ts';
-import type { AveragingProtocol } from '../../../../pkg/gossip/plan.ts';
-import { expectedShares } from '../../../../pkg/gossip/theory/averaging-on-graph.ts';
-import { expectedVarianceFactor } from '../../../../pkg/gossip/theory/averaging.ts';
-import { buildTopology } from '../../../../pkg/topology/build.ts';
-import type { TopologySpec } from '../../../../pkg/topology/spec.ts';
+import type { AveragingProtocol } from '../../../../pkg/algorithms/gossip/plan.ts';
+import { expectedShares } from '../../../../pkg/algorithms/gossip/theory/averaging-on-graph.ts';
+import { expectedVarianceFactor } from '../../../../pkg/algorithms/gossip/theory/averaging.ts';
+import { buildTopology } from '../../../../pkg/algorithms/topology/build.ts';
+import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
 
 const shares = (
   protocol: AveragingProtocol,

@@ -1,8 +1,12 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { binomial, meanOf, tailBound } from '../../../../pkg/gossip/theory/distribution.ts';
-import { infectAndDieReach } from '../../../../pkg/gossip/theory/infect-and-die.ts';
+import {
+  binomial,
+  meanOf,
+  tailBound,
+} from '../../../../pkg/algorithms/gossip/theory/distribution.ts';
+import { infectAndDieReach } from '../../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
 
 /** The distribution of the sum of so many draws, by definition. */
 function sumOf(distribution: readonly number[], times: number): number[] {

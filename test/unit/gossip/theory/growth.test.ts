@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { binomial, meanOf } from '../../../../pkg/gossip/theory/distribution.ts';
+import { binomial, meanOf } from '../../../../pkg/algorithms/gossip/theory/distribution.ts';
 import {
   growthTailBound,
   hearingProbability,
@@ -9,9 +9,9 @@ import {
   stepTailBound,
   type MeasuredStep,
   type SpreadingModel,
-} from '../../../../pkg/gossip/theory/growth.ts';
-import { infectAndDieReach } from '../../../../pkg/gossip/theory/infect-and-die.ts';
-import { roundsToInformAll } from '../../../../pkg/gossip/theory/rounds.ts';
+} from '../../../../pkg/algorithms/gossip/theory/growth.ts';
+import { infectAndDieReach } from '../../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
+import { roundsToInformAll } from '../../../../pkg/algorithms/gossip/theory/rounds.ts';
 
 const SPEC: SpreadingModel = { mode: 'spec', n: 300, fanOut: 6, loss: 0.1 };
 

@@ -5,13 +5,13 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { printScripts } from '../../../../pkg/lab/launch/scripts.ts';
 import { SMALL } from '../../../support/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { expectRefusal } from '../../../support/refusal.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
-import type { ExperimentConfig } from '../../../../pkg/experiments/experiment.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 
 const load = (...sets: string[]): ExperimentConfig =>
   loadConfig({ file: 'x.yaml', text: SMALL, overrides: { sets, seed: 7 } });

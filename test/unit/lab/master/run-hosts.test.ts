@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
-import type { NodePlace } from '../../../../pkg/experiments/config/nodes.ts';
+import type { NodePlace } from '../../../../pkg/experiment/schema/nodes.ts';
 import { RunHosts, wildcardAddress } from '../../../../pkg/lab/master/run-hosts.ts';
 import { SMALL, agreementConfig } from '../../../support/config.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const place = (fields: Partial<NodePlace>): NodePlace => ({
   id: nodeId('n1'),

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { loadProgram } from '../../../../pkg/experiments/node-programs.ts';
-import type { AgreementMessage } from '../../../../pkg/agreement/protocol.ts';
+import { loadProgram } from '../../../../pkg/kinds/node-programs.ts';
+import type { AgreementMessage } from '../../../../pkg/algorithms/agreement/protocol.ts';
 import type { NodeId } from '../../../../pkg/core/ids.ts';
 import { LinkSwitch } from '../../../../pkg/faults/link-switch.ts';
 import { createExperimentHost } from '../../../../pkg/lab/node/experiment.ts';
 import { FakeClock, FakeTransport } from '../../../support/fakes.ts';
 import { experimentOf } from '../../../support/simulate.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const { setup } = planRun(
   experimentOf({

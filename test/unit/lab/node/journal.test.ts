@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Fact } from '../../../../pkg/core/process.ts';
-import { Journal } from '../../../../pkg/lab/node/journal.ts';
+import { Journal } from '../../../../pkg/lab/node/node-recorder.ts';
 
 const ROUND: Fact = { kind: 'round', round: 0, value: 0.5, heard: [] };
 

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { StoredRun } from '../../../../pkg/lab/report/stored-run.ts';
+import { StoredRun } from '../../../../pkg/lab/stored/stored-run.ts';
 import { expectRefused } from '../../../support/refusal.ts';
 import { TOP } from '../../../support/repository.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';

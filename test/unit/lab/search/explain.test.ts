@@ -2,14 +2,14 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { findingsOf } from '../../../../pkg/checkers/check.ts';
-import { AGREEMENT_CHECKS } from '../../../../pkg/experiments/agreement/checks/registry.ts';
-import { AgreementHistory } from '../../../../pkg/experiments/agreement/checks/history.ts';
+import { AGREEMENT_CHECKS } from '../../../../pkg/kinds/agreement/checks/registry.ts';
+import { AgreementHistory } from '../../../../pkg/kinds/agreement/checks/history.ts';
 import { MASTER, nodeId } from '../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../pkg/core/json.ts';
-import { explainFinding } from '../../../../pkg/experiments/agreement/search/explain.ts';
+import { explainFinding } from '../../../../pkg/kinds/agreement/search/explain.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { experiment } from '../../../support/search.ts';
-import { planRun } from '../../../../pkg/experiments/planner.ts';
+import { planRun } from '../../../../pkg/lab/planner.ts';
 
 type Told = readonly [node: string, fact: JsonObject & { readonly kind: string }];
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
-import { loadConfig } from '../../../../pkg/experiments/config/load.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { expectRefused } from '../../../support/refusal.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { millis, nodeId } from '../../../../pkg/core/ids.ts';
-import type { IdSpan } from '../../../../pkg/gossip/reliable/id-spans.ts';
+import type { IdSpan } from '../../../../pkg/algorithms/gossip/reliable/id-spans.ts';
 import { LaggardDetector } from '../../../../pkg/maelstrom/glomers/gossip/laggards.ts';
 
 const N1 = nodeId('n1');

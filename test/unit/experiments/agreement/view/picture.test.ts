@@ -2,9 +2,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { drawProgress, logScale } from '../../../../../pkg/experiments/agreement/view/picture.ts';
-import { AgreementProgress } from '../../../../../pkg/experiments/agreement/view/progress.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import { drawProgress, logScale } from '../../../../../pkg/kinds/agreement/view/picture.ts';
+import { AgreementProgress } from '../../../../../pkg/kinds/agreement/view/progress.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
 import {
   ending,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { PlainLines } from '../../../../../pkg/experiments/agreement/view/view.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import { PlainLines } from '../../../../../pkg/kinds/agreement/view/view.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { agreementConfig, SMALL } from '../../../../support/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { ending, expectLines, record, round, startUp } from '../../../../support/run-events.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { AgreementProgress } from '../../../../../pkg/experiments/agreement/view/progress.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import { AgreementProgress } from '../../../../../pkg/kinds/agreement/view/progress.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { agreementConfig, SMALL } from '../../../../support/config.ts';
 import {
   connected,

@@ -2,8 +2,8 @@
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { averagingReport } from '../../../../../pkg/experiments/gossip/checks/averaging.ts';
-import { GossipHistory } from '../../../../../pkg/experiments/gossip/checks/history.ts';
+import { averagingReport } from '../../../../../pkg/kinds/gossip/checks/averaging.ts';
+import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import { edit, insert, interrupt, remove } from '../../../../support/doctor.ts';
 import { averaging, itJudgesGossip } from '../../../../support/gossip-scenarios.ts';

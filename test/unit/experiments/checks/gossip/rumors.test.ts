@@ -1,7 +1,7 @@
 /** The checks on rumors, on traces that were doctored to break what they look at. */
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { describe } from 'mocha';
-import { timeIsOver } from '../../../../../pkg/experiments/run-monitor.ts';
+import { timeIsOver } from '../../../../../pkg/experiment/run-monitor.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import {
   edit,

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { gossipHeadline } from '../../../../../pkg/experiments/gossip/view/headline.ts';
-import { GossipLines } from '../../../../../pkg/experiments/gossip/view/lines.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import { gossipHeadline } from '../../../../../pkg/kinds/gossip/view/headline.ts';
+import { GossipLines } from '../../../../../pkg/kinds/gossip/view/lines.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { gossipConfig } from '../../../../support/config.ts';
 import { expectTold, type Fact } from '../../../../support/facts.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';

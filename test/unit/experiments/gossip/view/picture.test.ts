@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { GossipPicture } from '../../../../../pkg/experiments/gossip/view/picture.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import { GossipPicture } from '../../../../../pkg/kinds/gossip/view/picture.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { gossipConfig } from '../../../../support/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { GossipProgress } from '../../../../../pkg/experiments/gossip/view/progress.ts';
+import { GossipProgress } from '../../../../../pkg/kinds/gossip/view/progress.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
-import type { RunEvent } from '../../../../../pkg/experiments/run-event.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { ending, expectLines, record, startUp } from '../../../../support/run-events.ts';
 import { actionOf, averageOf } from '../../../../support/records.ts';

@@ -6,9 +6,9 @@ import type {
   GossipMeasures,
   RumorMeasures,
   RumorTheory,
-} from '../../../../../pkg/experiments/gossip/checks/measures.ts';
+} from '../../../../../pkg/kinds/gossip/checks/measures.ts';
 import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
-import type { GossipResult } from '../../../../../pkg/experiments/gossip/result.ts';
+import type { GossipResult } from '../../../../../pkg/kinds/gossip/result.ts';
 import { gossipConfig, SMALL_GOSSIP } from '../../../../support/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { expectLines } from '../../../../support/run-events.ts';

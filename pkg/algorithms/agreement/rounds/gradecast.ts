@@ -1,0 +1,281 @@
+/**
+ * Agreement by gradecast: synchronous, with liars, n > 3t, and faster than any rule without memory.
+ *
+ * An iteration (a round of this lab) has three phases of `roundMs`. Each node sends its value to all (cast). All
+ * nodes send what they have received to all (heard). For each node, they vote for the value that n - t nodes
+ * have received (vote). A value with n - t votes gets grade 2, and one with t + 1 votes grade 1. If one correct
+ * node gives grade 2, all correct nodes give at least grade 1 to the same value. So a liar that makes correct
+ * nodes differ gets a grade below 2 from all of them, and they ignore its later values: every liar can do harm
+ * only once. A node continues with the trimmed mean of the graded values. Values without a grade count as 0 at
+ * all nodes.
+ *
+ * The messages of all n gradecasts of a phase are combined: an iteration takes 3 n (n - 1) messages.
+ *
+ * Source: M. Ben-Or, D. Dolev, E. Hoch, "Simple gradecast based algorithms", 2010 (arXiv 1007.1049); gradecast:
+ * Feldman and Micali 1988.
+ */
+import { millis, type Millis, type NodeId } from '../../../core/ids.ts';
+import type { Json, JsonObject } from '../../../core/json.ts';
+import {
+  tryParse,
+  list,
+  messages,
+  pair,
+  type TypeOf,
+  asInteger,
+  asNodeId,
+} from '../../../wire/schema.ts';
+import { zeroCounters, type ReceivedValue } from '../inbox.ts';
+import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { aValue, valueOfRound } from './value-message.ts';
+import type { AgreementFact } from '../facts.ts';
+
+/** A node, and the value that the sender attributes to it. */
+const quote = pair(asNodeId, aValue);
+type Quote = TypeOf<typeof quote>;
+
+/** More nodes than any experiment has. */
+const QUOTES_MAX = 10_000;
+const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
+
+/** `cast`: the sender's value. `heard`: the casts that it received. `vote`: the values that n - t nodes received. */
+const gradecastMessage = messages({ cast: valueOfRound, heard: quoteFields, vote: quoteFields });
+export type GradecastMessage = TypeOf<typeof gradecastMessage>;
+export const parseGradecastMessage = tryParse(gradecastMessage);
+
+export const GRADECAST_SHAPE =
+  'a message {kind: cast, round, value} or {kind: heard | vote, round, quotes: [[id, value], ...]}';
+
+/** The phases, named after their messages. */
+const PHASES = ['cast', 'heard', 'vote'] as const;
+const LAST_PHASE = PHASES.length - 1;
+
+const DEADLINE_TIMER = 'deadline';
+
+export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
+  readonly #ids: ReadonlySet<NodeId>;
+  readonly #key: (value: V) => string;
+  /** The messages of the current and later phases, by step (3 round + phase) and sender. */
+  readonly #messagesByStep = new Map<number, Map<NodeId, GradecastMessage>>();
+  /** Nodes that got a grade below 2, and so are known to be faulty. */
+  readonly #caught = new Set<NodeId>();
+  /** Nodes that missed a deadline, which proves a fault in this model. The node no longer waits for them. */
+  readonly #silent = new Set<NodeId>();
+  readonly #counters = zeroCounters();
+  #phase = 0;
+  #startedAt: Millis | undefined;
+  #deadlinePassed = false;
+
+  constructor(options: EngineOptions<V>) {
+    super(options);
+    const { toJson } = options.arithmetic;
+    this.#ids = new Set(options.plan.ids);
+    this.#key = (value) => String(toJson(value));
+  }
+
+  protected override onRoundStart(): void {
+    // The step depends on the phase: only now is the step before it the vote of the last round.
+    this.#phase = 0;
+    this.#messagesByStep.delete(this.#step - 1);
+  }
+
+  protected override sendValue(now: Millis): void {
+    const value = this.history[this.round];
+    if (value === undefined) return;
+    const body = { kind: 'cast', round: this.round, value: this.arithmetic.toJson(value) } as const;
+    this.#sendPhase(body, now);
+  }
+
+  protected override receive(from: NodeId, message: GradecastMessage): void {
+    const step = message.round * PHASES.length + PHASES.indexOf(message.kind);
+    if (!this.acceptsValues || step < this.#step) {
+      this.#counters.late += 1;
+    } else if (message.round > this.plan.maxRounds) {
+      this.#counters.beyond += 1;
+    } else {
+      const bySender = this.#messagesOf(step);
+      if (bySender.has(from)) {
+        this.#counters.duplicate += 1;
+        return;
+      }
+      if (step > this.#step) this.#counters.early += 1;
+      bySender.set(from, message);
+    }
+  }
+
+  protected override gather(own: V, now: Millis): readonly ReceivedValue<V>[] | undefined {
+    while (this.#isPhaseComplete()) {
+      const tally = this.#tally();
+      this.#deadlinePassed = false;
+      if (this.#phase === LAST_PHASE) return this.#grade(tally, own);
+      this.#messagesByStep.delete(this.#step);
+      this.#phase += 1;
+      // Values of nodes known to be faulty are not quoted, so their casts fail everywhere.
+      const quotes =
+        this.#phase === 1
+          ? this.#quotesWithSupport(tally, 1)
+          : this.#quotesWithSupport(tally, this.#quorum);
+      const kind = this.#phase === 1 ? 'heard' : 'vote';
+      this.#sendPhase({ kind, round: this.round, quotes }, now);
+    }
+    return undefined;
+  }
+
+  protected override onTimer(timer: string): void {
+    if (timer !== DEADLINE_TIMER) return;
+    this.#deadlinePassed = true;
+    const bySender = this.#messagesOf(this.#step);
+    const from = this.peers.filter((peer) => !bySender.has(peer) && !this.#silent.has(peer));
+    if (from.length === 0) return;
+    this.addEffect({
+      kind: 'emit',
+      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
+    });
+    for (const peer of from) this.#silent.add(peer);
+  }
+
+  protected override clearTimers(): void {
+    this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
+  }
+
+  protected override counters(): JsonObject {
+    return { ...this.#counters, caught: [...this.#caught] };
+  }
+
+  protected override engineFingerprint(): Json {
+    return {
+      said: [...this.#messagesByStep].map(([step, bySender]): Json => [
+        step,
+        JSON.stringify([...bySender]),
+      ]),
+      caught: [...this.#caught],
+      silent: [...this.#silent],
+      phase: this.#phase,
+      over: this.#deadlinePassed,
+    };
+  }
+
+  /** n - t: any set of this many nodes contains a majority of the correct nodes. */
+  get #quorum(): number {
+    return this.setting.n - this.setting.f;
+  }
+
+  get #step(): number {
+    return this.round * PHASES.length + this.#phase;
+  }
+
+  /** Sends this node's message of the current phase, counts it locally too, and sets the deadline of the phase. */
+  #sendPhase(body: GradecastMessage, now: Millis): void {
+    this.#messagesOf(this.#step).set(this.self, body);
+    this.sendTo(this.peers, Object.freeze(body));
+    this.#startedAt ??= now;
+    const deadline = this.#startedAt + (this.#step + 1) * this.plan.roundMs;
+    const afterMs = millis(Math.max(0, deadline - now));
+    this.addEffect({ kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
+  }
+
+  #isPhaseComplete(): boolean {
+    const bySender = this.#messagesOf(this.#step);
+    return (
+      this.#deadlinePassed ||
+      this.peers.every((peer) => bySender.has(peer) || this.#silent.has(peer))
+    );
+  }
+
+  /** Counts the values that this phase's messages attribute to each origin, one per sender. */
+  #tally(): GradecastTally<V> {
+    const tally = new GradecastTally<V>(this.#key);
+    for (const [from, message] of this.#messagesOf(this.#step)) {
+      const quotes: readonly Quote[] =
+        message.kind === 'cast' ? [[from, message.value]] : message.quotes;
+      const quoted = new Set<NodeId>();
+      for (const [origin, json] of quotes) {
+        const value = this.arithmetic.parse(json);
+        if (value === undefined || !this.#ids.has(origin) || quoted.has(origin)) {
+          this.#counters.malformed += 1;
+        } else {
+          quoted.add(origin);
+          tally.add(origin, value);
+        }
+      }
+    }
+    return tally;
+  }
+
+  /** For each origin not known to be faulty, its most reported value if `atLeast` nodes report that value. */
+  #quotesWithSupport(tally: GradecastTally<V>, atLeast: number): readonly Quote[] {
+    const quotes: Quote[] = [];
+    for (const id of this.plan.ids) {
+      const best = tally.best(id);
+      if (best === undefined || best.count < atLeast || this.#caught.has(id)) continue;
+      quotes.push([id, this.arithmetic.toJson(best.value)]);
+    }
+    return quotes;
+  }
+
+  /**
+   * Returns the values of grade 1 or 2, and marks nodes with a grade below 2 as faulty. The node's own value
+   * always counts: other nodes lack it only if the network is too slow.
+   */
+  #grade(tally: GradecastTally<V>, own: V): readonly ReceivedValue<V>[] {
+    const heard: ReceivedValue<V>[] = [[this.self, own]];
+    for (const id of this.peers) {
+      const { value, count = 0 } = tally.best(id) ?? {};
+      if (value !== undefined && count > this.setting.f) heard.push([id, value]);
+      if (count < this.#quorum && !this.#caught.has(id)) {
+        this.#caught.add(id);
+        this.addEffect({
+          kind: 'emit',
+          fact: { kind: 'caught', round: this.round, liar: id } satisfies AgreementFact,
+        });
+      }
+    }
+    return heard;
+  }
+
+  #messagesOf(step: number): Map<NodeId, GradecastMessage> {
+    let bySender = this.#messagesByStep.get(step);
+    if (bySender === undefined) {
+      bySender = new Map<NodeId, GradecastMessage>();
+      this.#messagesByStep.set(step, bySender);
+    }
+    return bySender;
+  }
+}
+
+/** A reported value, and how many nodes report it. */
+interface Support<V> {
+  readonly value: V;
+  readonly count: number;
+}
+
+/** Counts reports about values: one report of each sender about each origin. */
+class GradecastTally<V> {
+  readonly #key: (value: V) => string;
+  readonly #supportByOrigin = new Map<NodeId, Map<string, { readonly value: V; count: number }>>();
+
+  constructor(key: (value: V) => string) {
+    this.#key = key;
+  }
+
+  add(origin: NodeId, value: V): void {
+    let supports = this.#supportByOrigin.get(origin);
+    if (supports === undefined) {
+      supports = new Map<string, { readonly value: V; count: number }>();
+      this.#supportByOrigin.set(origin, supports);
+    }
+    const key = this.#key(value);
+    const support = supports.get(key);
+    if (support === undefined) supports.set(key, { value, count: 1 });
+    else support.count += 1;
+  }
+
+  /** The most frequently reported value of `origin`; undefined when there is none. */
+  best(origin: NodeId): Support<V> | undefined {
+    let best: Support<V> | undefined;
+    for (const support of this.#supportByOrigin.get(origin)?.values() ?? []) {
+      if (best === undefined || support.count > best.count) best = support;
+    }
+    return best;
+  }
+}

@@ -1,0 +1,236 @@
+/**
+ * The algorithms in which each node simply sends its value to all: those of Dolev, Lynch, Pinter, Stark, Weihl
+ * 1986 and their relatives. `ValueEngine` exchanges the values; `SyncEngine` and `AsyncEngine` decide when a
+ * round is complete.
+ *
+ * A node that halts by its own estimate announces that once. Its value is frozen from then on, and receivers use
+ * it in place of the messages that the node no longer sends.
+ */
+
+import { type Millis, type NodeId, compareNodeIds, millis } from '../../../core/ids.ts';
+import type { Json, JsonObject } from '../../../core/json.ts';
+import { Inbox, type ReceivedValue } from '../inbox.ts';
+import { RoundEngine, type EngineOptions } from './round-process.ts';
+import type { ValueMessage } from './value-message.ts';
+import { quorumOf } from '../rules.ts';
+import { ALGORITHMS } from '../models/registry.ts';
+import type { AgreementFact } from '../facts.ts';
+
+/** All nodes of a simulation share one plan, and on a complete graph one set. */
+const setCache = new WeakMap<readonly NodeId[], ReadonlySet<NodeId>>();
+
+function setOf(ids: readonly NodeId[]): ReadonlySet<NodeId> {
+  const set = setCache.get(ids) ?? new Set(ids);
+  setCache.set(ids, set);
+  return set;
+}
+
+export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
+  protected readonly inbox: Inbox<V>;
+  /** May contain this node. */
+  readonly #senderSet: ReadonlySet<NodeId>;
+  /** Frozen values of nodes that have decided, with the round from which they are valid. */
+  readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();
+
+  constructor(options: EngineOptions<V>) {
+    super(options);
+    this.inbox = new Inbox<V>(options.plan.maxRounds);
+    this.#senderSet = setOf(this.plan.speaksTo === undefined ? this.plan.ids : this.senders);
+  }
+
+  /** Called once the value of the current round has been sent. */
+  protected abstract startTimer(now: Millis): void;
+  /** The parts of the inbox and of the timing model that affect future behaviour. */
+  protected abstract inboxFingerprint(): Json;
+
+  protected override onRoundStart(): void {
+    this.inbox.open(this.round);
+    for (const [from, halted] of this.#halted) {
+      if (halted.round <= this.round) this.inbox.recordFrozen(from, halted.value);
+    }
+  }
+
+  protected override sendValue(now: Millis): void {
+    this.#send(this.peers, 'value', this.round);
+    this.startTimer(now);
+  }
+
+  /** Asks the peers to repeat what they sent to this node's previous process. */
+  protected override onResume(now: Millis): void {
+    this.#send(this.peers, 'again', this.round);
+    this.startTimer(now);
+  }
+
+  protected override onHalt(): void {
+    if (this.plan.stop === 'local') this.#send(this.peers, 'halted', this.round);
+  }
+
+  protected override receive(from: NodeId, message: ValueMessage): void {
+    const value = this.arithmetic.parse(message.value);
+    const isSelf = from === this.self && this.plan.speaksTo === undefined;
+    const isSender = !isSelf && this.#senderSet.has(from);
+    if (value === undefined || !isSender) {
+      this.inbox.counters.malformed += 1;
+    } else if (message.kind === 'halted') {
+      if (!this.#halted.has(from)) this.#halted.set(from, { round: message.round, value });
+      if (message.round <= this.round) this.inbox.recordFrozen(from, value);
+    } else {
+      this.inbox.record(message.round, from, value);
+    }
+    if (message.kind === 'again' && isSender) this.#resendValue(from, message.round);
+  }
+
+  protected override counters(): JsonObject {
+    return { ...this.inbox.counters };
+  }
+
+  protected override engineFingerprint(): Json {
+    const { toJson } = this.arithmetic;
+    return {
+      halted: this.hasDecided
+        ? []
+        : [...this.#halted].map(([id, { round, value }]) => [id, round, toJson(value)]),
+      expectations: this.acceptsValues ? this.inboxFingerprint() : null,
+    };
+  }
+
+  /** Received values as plain data, for a fingerprint. */
+  protected valuesToJson(heard: readonly ReceivedValue<V>[]): Json {
+    return heard.map(([from, value]) => [from, this.arithmetic.toJson(value)]);
+  }
+
+  /** Resends the current value to one peer, and requests that peer's value. */
+  protected requestValue(to: NodeId): void {
+    this.#send([to], 'again', this.round);
+  }
+
+  /** Replies to a peer that lacks this node's value of `round`, if the node has reached that round. */
+  #resendValue(to: NodeId, round: number): void {
+    if (this.hasDecided && this.plan.stop === 'local' && round >= this.round) {
+      this.#send([to], 'halted', this.round);
+    } else if (round <= this.round) {
+      this.#send([to], 'value', round);
+    }
+  }
+
+  #send(peers: readonly NodeId[], kind: ValueMessage['kind'], round: number): void {
+    const value = this.history[round];
+    if (value === undefined) return;
+    this.sendTo(peers, Object.freeze({ kind, round, value: this.arithmetic.toJson(value) }));
+  }
+}
+
+const RESEND_TIMER = 'resend';
+
+/**
+ * Asynchronous rounds: a round is complete with the first n - f values, including the node's own. Timers are
+ * used only if the network may lose messages (`plan.resendMs`): a node that makes no progress then requests the
+ * missing values again, which turns a fair-lossy link into a reliable one.
+ */
+export class AsyncEngine<V> extends ValueEngine<V> {
+  protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
+    const others = quorumOf(this.setting) - 1;
+    if (this.inbox.size < others) return undefined;
+    return [[this.self, own], ...this.inbox.take(others)];
+  }
+
+  protected override startTimer(): void {
+    this.#armResend();
+  }
+
+  protected override onTimer(timer: string, _now: Millis): void {
+    if (timer !== RESEND_TIMER) return;
+    for (const peer of this.peers) if (!this.inbox.has(peer)) this.requestValue(peer);
+    this.#armResend();
+  }
+
+  protected override clearTimers(): void {
+    if (this.plan.resendMs !== undefined)
+      this.addEffect({ kind: 'clearTimer', timer: RESEND_TIMER });
+  }
+
+  /** A round uses the first n - f - 1 values from peers, in any order, and ignores later values. */
+  protected override inboxFingerprint(): Json {
+    const others = quorumOf(this.setting) - 1;
+    return this.inbox
+      .pending(others)
+      .map(([round, heard]) => [
+        round,
+        this.valuesToJson(heard.toSorted(([a], [b]) => compareNodeIds(a, b))),
+      ]);
+  }
+
+  #armResend(): void {
+    const afterMs = this.plan.resendMs;
+    if (afterMs !== undefined) this.addEffect({ kind: 'setTimer', timer: RESEND_TIMER, afterMs });
+  }
+}
+
+const DEADLINE_TIMER = 'deadline';
+
+/**
+ * Synchronous rounds: round r ends when all expected values have arrived, and at the latest at
+ * `start + (r + 1) * roundMs`.
+ *
+ * The deadlines are absolute, so that a node that had to wait for a silent peer is still in time for nodes that
+ * did not have to wait. Every correct node begins round r by `start + r * roundMs`. So its value arrives before
+ * the deadline of the others if `roundMs` covers the longest delay plus the skew of the starts.
+ *
+ * In a synchronous model silence proves a fault, so a node never waits again for a peer that missed a deadline
+ * (but uses the values that the peer still sends in time). If the network may lose messages, silence proves
+ * nothing, and nodes wait for all others in every round.
+ *
+ * If nodes may lie, a missing value is replaced by the node's own (Dolev et al. 1986: "default"). So the rule
+ * always gets one value per sender, plus the node's own.
+ *
+ * On an incomplete graph a node sends only to its out-neighbours, and waits only for its in-neighbours.
+ */
+export class SyncEngine<V> extends ValueEngine<V> {
+  readonly #silent = new Set<NodeId>();
+  #startedAt: Millis | undefined;
+  #deadlinePassed = false;
+
+  protected override startTimer(now: Millis): void {
+    this.#startedAt ??= now;
+    this.#deadlinePassed = false;
+    const deadline = this.#startedAt + (this.round + 1) * this.plan.roundMs;
+    const afterMs = millis(Math.max(0, deadline - now));
+    this.addEffect({ kind: 'setTimer', timer: DEADLINE_TIMER, afterMs });
+  }
+
+  protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
+    const complete = this.senders.every((peer) => this.inbox.has(peer) || this.#silent.has(peer));
+    if (!complete && !this.#deadlinePassed) return undefined;
+    const heard: ReceivedValue<V>[] = [[this.self, own], ...this.inbox.take(this.senders.length)];
+    if (ALGORITHMS[this.plan.model].missing !== 'own') return heard;
+    const missing = this.senders.length + 1 - heard.length;
+    return [...heard, ...Array.from({ length: missing }, (): ReceivedValue<V> => [this.self, own])];
+  }
+
+  protected override onTimer(timer: string, _now: Millis): void {
+    if (timer !== DEADLINE_TIMER) return;
+    this.#deadlinePassed = true;
+    const from = this.senders.filter((peer) => !this.inbox.has(peer) && !this.#silent.has(peer));
+    if (from.length === 0) return;
+    this.addEffect({
+      kind: 'emit',
+      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
+    });
+    if (this.plan.resendMs === undefined) for (const peer of from) this.#silent.add(peer);
+  }
+
+  protected override clearTimers(): void {
+    this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
+  }
+
+  protected override inboxFingerprint(): Json {
+    return {
+      inbox: this.inbox
+        .pending(this.senders.length)
+        .map(([round, heard]) => [round, this.valuesToJson(heard)]),
+      silent: [...this.#silent],
+      startedAt: this.#startedAt ?? null,
+      over: this.#deadlinePassed,
+    };
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * Acknowledgements in both directions. As a receiver, this node acknowledges rumors to their origins. As an
+ * origin, it records which peers have its rumors, requests acks from silent peers, and reports when a rumor has
+ * reached all nodes.
+ *
+ * Only stored rumors are acknowledged, not ids that merely count as seen: a rumor is complete only when all
+ * nodes have delivered it.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
+import { AckTracker } from './ack-tracker.ts';
+import type { Repair } from './repair.ts';
+import type { ReliableContext } from './context.ts';
+import type { StoredRumor } from './store.ts';
+
+/** How often the origin checks, within `askMs`, whether a request for acks is due. */
+const CHECKS_PER_ASK = 4;
+
+export class Acknowledgement {
+  readonly #context: ReliableContext;
+  readonly #repair: Repair;
+  readonly #tracker: AckTracker;
+  readonly #queuedAcks = new IdBatches();
+
+  constructor(context: ReliableContext, repair: Repair) {
+    this.#context = context;
+    this.#repair = repair;
+    this.#tracker = new AckTracker(context.settings);
+  }
+
+  /** The number of this node's rumors that some node has not acknowledged. */
+  get pending(): number {
+    return this.#tracker.size;
+  }
+
+  /** Begins to wait for the acks of all peers for a rumor that starts at this node. O(n). */
+  expectAcks({ id, name, bornAt }: StoredRumor): void {
+    const { peers, settings } = this.#context;
+    if (!settings.receipts) return;
+    const others = peers.others();
+    if (others.length === 0) {
+      this.#reportComplete(id);
+    } else {
+      this.#tracker.expect(name, others, bornAt);
+      this.#scheduleAckRequests();
+    }
+  }
+
+  /**
+   * Queues the ack that the root of a received rumor needs. For a direct rumor, the announcement serves as the
+   * ack. If the root is unknown and is not the sender, no ack is queued until the root requests one: the sender
+   * may have invented the root.
+   */
+  queueAck({ name, root, direct }: StoredRumor, from: NodeId): void {
+    const { effects, peers, settings } = this.#context;
+    if (!settings.receipts || root === peers.self) return;
+    if (peers.has(root) ? direct : root !== from) return;
+    this.#queuedAcks.add(root, name);
+    effects.wakeAfter('ack', settings.ackMs);
+  }
+
+  /** Sends the queued acks. Called for the timer `ack`. */
+  flushAcks(): void {
+    for (const [root, ids] of this.#queuedAcks.take())
+      this.#context.effects.send(root, { kind: 'ack', ids });
+  }
+
+  /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
+  receiveAck(from: NodeId, ids: readonly IdSpan[]): void {
+    const { effects, origin, settings } = this.#context;
+    // Without acks, a list may contain more ids than can be processed.
+    if (!settings.receipts) return;
+    const own = ids.find((span) => span.origin === origin);
+    if (own === undefined) return;
+    for (const name of namesIn([own])) {
+      const id = rumorId(name);
+      const { news, complete } = this.#tracker.recordAck(id, from, effects.now);
+      if (news) effects.emit({ kind: 'acked', id, from, fresh: true });
+      if (complete) this.#reportComplete(id);
+    }
+  }
+
+  /** Called when a peer requests rumors, which shows that it is alive. */
+  markAlive(from: NodeId): void {
+    this.#tracker.markAlive(from, this.#context.effects.now);
+  }
+
+  /** Requests the acks that are overdue. Called for the timer `ask`. */
+  requestAcks(): void {
+    const { effects, store } = this.#context;
+    this.#tracker.giveUp((id) => store.get(id) !== undefined);
+    for (const { to, names } of this.#tracker.takeDueRequests(effects.now, this.#ackDelayMs)) {
+      effects.send(to, { kind: 'ask', ids: spansOf(names) });
+    }
+    this.#scheduleAckRequests();
+  }
+
+  /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
+  receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
+    const { effects, store } = this.#context;
+    const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
+    for (const name of namesIn(ids)) {
+      (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
+    }
+    stored.push(...this.#queuedAcks.takeFor(by));
+    if (stored.length > 0) effects.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
+    this.#repair.receiveOffer(by, lacking);
+  }
+
+  /** Expects acks from the peers that joined, and no longer from those that left. */
+  changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
+    for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
+  }
+
+  #scheduleAckRequests(): void {
+    const { effects, settings } = this.#context;
+    const quietUntil = this.#tracker.quietUntil(this.#ackDelayMs);
+    if (quietUntil === Infinity) return;
+    effects.wakeAt('ask', Math.max(quietUntil, effects.now + settings.askMs / CHECKS_PER_ASK));
+  }
+
+  /** How long peers may delay their acks for rumors of this node. */
+  get #ackDelayMs(): number {
+    const { effects, controlDelay, peers } = this.#context;
+    return peers.reachesAll ? controlDelay.waitMs(effects.now, peers.size) : 0;
+  }
+
+  #reportComplete(id: RumorId): void {
+    const { effects, peers } = this.#context;
+    effects.emit({ kind: 'complete', id, nodes: peers.size });
+  }
+}
+
+/** Collects ids for a while and then sends them in one message per receiver: at most the latest `IDS_MAX`. */
+class IdBatches {
+  #byPeer: Map<NodeId, RumorName[]> | undefined;
+
+  add(peer: NodeId, name: RumorName): void {
+    const byPeer = (this.#byPeer ??= new Map<NodeId, RumorName[]>());
+    const names = byPeer.get(peer);
+    if (names === undefined) byPeer.set(peer, [name]);
+    else names.push(name);
+  }
+
+  /** Removes and returns the ids for one receiver. */
+  takeFor(peer: NodeId): readonly RumorName[] {
+    const names = this.#byPeer?.get(peer) ?? [];
+    this.#byPeer?.delete(peer);
+    return names;
+  }
+
+  /** The receivers for which there are ids. */
+  get addressees(): readonly NodeId[] {
+    return [...(this.#byPeer?.keys() ?? [])];
+  }
+
+  /** Removes and returns all ids, by receiver. */
+  take(): (readonly [peer: NodeId, ids: readonly IdSpan[]])[] {
+    const taken = Array.from(
+      this.#byPeer ?? [],
+      ([peer, names]) => [peer, spansOf(names.slice(-IDS_MAX))] as const,
+    );
+    this.#byPeer = undefined;
+    return taken;
+  }
+}

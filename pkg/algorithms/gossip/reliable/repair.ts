@@ -1,0 +1,154 @@
+/**
+ * Announces what this node has received, requests what others have, and answers requests.
+ *
+ * Announcements go to new random peers each time, so a node outside the tree of a root learns of that root's
+ * rumors. By requesting one (a graft) the node gets a parent in that tree.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
+import type { TreeBroadcast } from './broadcast.ts';
+import { IDS_MAX, namesIn, spansOf, type IdSpan } from './id-spans.ts';
+import { MissingRumors, type Announcement } from './missing.ts';
+import type { ReliableContext } from './context.ts';
+import type { StoredRumor } from './store.ts';
+
+/** The wait for a large payload grows by 1 ms per this many bytes: 10 MB/s. */
+const BYTES_PER_MS = 10_000;
+
+export class Repair {
+  readonly #context: ReliableContext;
+  readonly #broadcast: TreeBroadcast;
+  readonly #missing: MissingRumors;
+  /** The rumors received since the last announcement. */
+  #unannounced: RumorName[] = [];
+  /** The roots of the direct rumors among them. The announcement serves as the ack to these roots. */
+  readonly #roots = new Set<NodeId>();
+  /** The number of payloads requested. */
+  grafts = 0;
+
+  constructor(context: ReliableContext, broadcast: TreeBroadcast) {
+    this.#context = context;
+    this.#broadcast = broadcast;
+    this.#missing = new MissingRumors(context.settings);
+  }
+
+  /** The number of rumors that this node knows it lacks. */
+  get missing(): number {
+    return this.#missing.size;
+  }
+
+  /** Records the first arrival of a rumor. */
+  recordArrival({ id }: StoredRumor, from: NodeId, at: number): void {
+    this.#missing.recordArrival(id, from, at);
+  }
+
+  /** Adds a new rumor to the next announcement. */
+  queueAnnouncement({ name, root, direct }: StoredRumor): void {
+    const { peers, settings } = this.#context;
+    const notifyRoot = direct && settings.receipts && peers.has(root);
+    if (settings.lazyPeers === 0 && !notifyRoot) return;
+    this.#unannounced.push(name);
+    if (notifyRoot) this.#roots.add(root);
+    this.scheduleAnnouncement(direct);
+  }
+
+  /**
+   * Sets the timer `lazy` for the next announcement.
+   * @param direct Whether it is only about direct rumors, so that no other node waits for it.
+   */
+  scheduleAnnouncement(direct: boolean): void {
+    const { effects, controlDelay, peers, settings } = this.#context;
+    // The wait for direct rumors never becomes shorter than for those before them.
+    if (direct && effects.isSet('lazy')) return;
+    const { ackMs, lazyMs } = settings;
+    effects.wakeAfter(
+      'lazy',
+      direct ? Math.max(ackMs, controlDelay.waitMs(effects.now, peers.size)) : lazyMs,
+    );
+  }
+
+  /** Removes and returns the ids of the next announcement. The caller sends them, alone or with a payload. */
+  takeUnannounced(): readonly IdSpan[] {
+    const { effects, settings } = this.#context;
+    // Rumors that are no longer stored are useless to others.
+    const fresh = this.#unannounced.slice(-settings.storeMax);
+    this.#unannounced = [];
+    this.#roots.clear();
+    effects.cancel('lazy');
+    return spansOf(fresh);
+  }
+
+  /** Records the push of a rumor that this node already has. */
+  recordLatePush(id: RumorId): void {
+    this.#missing.recordLatePush(id, this.#context.effects.now);
+  }
+
+  /** Notes the announced rumors that this node lacks. Their payloads may already be in flight. */
+  receiveAnnouncement(by: NodeId, ids: readonly IdSpan[]): void {
+    const { origin, seen } = this.#context;
+    let left = IDS_MAX;
+    for (const span of ids) {
+      if (span.origin === origin || seen.hasAllUpTo(span)) continue;
+      for (const name of seen.unseenIn(span)) {
+        if (left-- === 0) return;
+        this.#markMissing(name, { by, offered: false, slackMs: 0 });
+      }
+    }
+  }
+
+  /** Requests offered rumors at once, as the peer sends them only on request. */
+  receiveOffer(by: NodeId, names: Iterable<RumorName>, bytes = 0): void {
+    const slackMs = bytes / BYTES_PER_MS;
+    for (const name of names) this.#markMissing(name, { by, offered: true, slackMs });
+    this.sendGrafts();
+  }
+
+  /** Sends `ihave` to random peers, and to the roots of direct rumors. Called for the timer `lazy`. */
+  announce(): void {
+    const { effects, peers, settings } = this.#context;
+    const to = new Set([...this.#roots, ...peers.draw(settings.lazyPeers)]);
+    const message = { kind: 'ihave', ids: this.takeUnannounced() } as const;
+    if (message.ids.length === 0) return;
+    for (const peer of to) effects.send(peer, message);
+  }
+
+  /** Sends all requests that are due. Called for the timer `graft`. */
+  sendGrafts(): void {
+    const { effects } = this.#context;
+    for (const { to, names, adopt } of this.#missing.takeDueRequests(effects.now)) {
+      this.grafts += names.length;
+      if (adopt) for (const { origin } of names) this.#broadcast.onGraftSent(origin, to);
+      effects.send(to, { kind: 'graft', ids: spansOf(names), adopt });
+    }
+    if (this.#missing.size > 0) effects.wakeAt('graft', this.#missing.dueAt);
+  }
+
+  /** Sends the requested rumors, up to `graftsMax` and `answerBytesMax`. With `adopt`, the peer becomes a child. */
+  receiveGraft(peer: NodeId, ids: readonly IdSpan[], adopt: boolean): void {
+    const { effects, routes, store, settings } = this.#context;
+    let [left, bytesLeft] = [settings.graftsMax, settings.answerBytesMax];
+    for (const name of namesIn(ids)) {
+      const rumor = store.get(rumorId(name));
+      if (rumor === undefined) continue;
+      if (left === 0 || bytesLeft <= 0) return;
+      left -= 1;
+      bytesLeft -= rumor.bytes;
+      // If routes are given, nodes do not adopt children. A direct rumor needs no tree: its root will send the
+      // next rumor to this peer again.
+      const child = adopt && routes === undefined && !rumor.direct;
+      if (child) this.#broadcast.addChild(rumor, peer);
+      effects.send(peer, this.#broadcast.rumorMessage(rumor, child));
+    }
+  }
+
+  /** Removes the peers that are no longer participants. */
+  dropDepartedPeers(): void {
+    this.#missing.retainPeers((id) => this.#context.peers.has(id));
+  }
+
+  #markMissing(name: RumorName, announcement: Announcement): void {
+    const { effects, origin, seen } = this.#context;
+    if (name.origin === origin || seen.has(name, effects.now)) return;
+    effects.wakeAt('graft', this.#missing.recordAnnouncement(name, announcement, effects.now));
+  }
+}

@@ -1,0 +1,93 @@
+/** Collects the effects of one step from the parts of reliable gossip, and tracks when their timers are due. */
+import { millis, type NodeId } from '../../../core/ids.ts';
+import type { Effect } from '../../../core/process.ts';
+import type { ReliableMessage } from './message.ts';
+import type { GossipFact } from '../facts.ts';
+
+/** The timers of the protocol. At most one of each runs. */
+type TimerName = 'lazy' | 'graft' | 'ack' | 'ask' | 'sync';
+
+/** A timer that fires slightly too early is set again for this long, and not for 0 ms. */
+const TIMER_MIN_MS = 1;
+
+/** The timers that request something that has not arrived. */
+const REQUEST_TIMERS: readonly TimerName[] = ['graft', 'ask'];
+
+/** If a timer is later than this, the process was busy, and what the timer would request may have arrived. */
+const LATE_MS = 20;
+
+export class StepEffects {
+  #effects: Effect<ReliableMessage>[] = [];
+  /** When each running timer is due. */
+  readonly #dueAt = new Map<TimerName, number>();
+  /** Timers that were late and wait once more. */
+  readonly #postponed = new Set<TimerName>();
+  #now = 0;
+
+  /** Begins a step. */
+  begin(now: number): void {
+    this.#now = now;
+  }
+
+  get now(): number {
+    return this.#now;
+  }
+
+  send(to: NodeId, body: ReliableMessage): void {
+    this.#effects.push({ kind: 'send', to, body });
+  }
+
+  emit(fact: GossipFact): void {
+    this.#effects.push({ kind: 'emit', fact });
+  }
+
+  isSet(timer: TimerName): boolean {
+    return this.#dueAt.has(timer);
+  }
+
+  /** Sets a timer, unless it fires by then anyway. */
+  wakeAt(timer: TimerName, at: number): void {
+    if ((this.#dueAt.get(timer) ?? Infinity) <= at) return;
+    this.#dueAt.set(timer, at);
+    const afterMs = millis(Math.max(TIMER_MIN_MS, at - this.#now));
+    this.#effects.push({ kind: 'setTimer', timer, afterMs });
+  }
+
+  /** Like `wakeAt`, relative to now. */
+  wakeAfter(timer: TimerName, afterMs: number): void {
+    this.wakeAt(timer, this.#now + afterMs);
+  }
+
+  cancel(timer: TimerName): void {
+    if (this.#dueAt.delete(timer)) this.#effects.push({ kind: 'clearTimer', timer });
+  }
+
+  /**
+   * Records that a timer has fired. A request timer that is late is postponed once, so that the messages queued
+   * behind it are processed first.
+   * @returns the timer's name; undefined if it was postponed, or belongs to another protocol.
+   */
+  onTimer(timer: string): TimerName | undefined {
+    for (const [name, dueAt] of this.#dueAt) {
+      if (name !== timer) continue;
+      this.#dueAt.delete(name);
+      const waited = this.#postponed.delete(name);
+      const late = this.#now - dueAt > LATE_MS && REQUEST_TIMERS.includes(name);
+      if (waited || !late) return name;
+      this.#postponed.add(name);
+      this.wakeAfter(name, TIMER_MIN_MS);
+      return undefined;
+    }
+    return undefined;
+  }
+
+  /**
+   * Ends the step.
+   * @returns its effects.
+   */
+  take(): readonly Effect<ReliableMessage>[] {
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * The rumors that this node can send again: the latest ones, bounded by number, bytes and age. A rumor that no
+ * live node stores any more cannot be repaired.
+ */
+import type { NodeId } from '../../../core/ids.ts';
+import type { Json } from '../../../core/json.ts';
+import { textHash } from '../../../core/random.ts';
+import type { RumorId, RumorName } from '../rumor.ts';
+import { SpanSet } from './id-spans.ts';
+import type { ReliableSettings } from './settings.ts';
+
+type StoreSettings = Pick<ReliableSettings, 'storeMax' | 'storeBytesMax' | 'horizonMs'>;
+
+/** A rumor as this node stores it. */
+export interface StoredRumor {
+  readonly id: RumorId;
+  readonly name: RumorName;
+  readonly root: NodeId;
+  /** Whether the root sends the rumor to all nodes itself, so that others forward it only on request. */
+  readonly direct: boolean;
+  /** The number of links that the rumor crossed to reach this node. */
+  readonly hops: number;
+  readonly payload: Json;
+  readonly bytes: number;
+  /** When the rumor started, by this node's clock. */
+  readonly bornAt: number;
+}
+
+/** Distinguishes stores with different rumors: equal stores have equal checksums, different ones rarely. */
+export interface Checksum {
+  readonly count: number;
+  /** The sum of 32-bit hashes of the ids, modulo 2^32. */
+  readonly sum: number;
+}
+
+export class RumorStore {
+  readonly #settings: StoreSettings;
+  readonly #rumors = new Map<RumorId, StoredRumor>();
+  readonly #ids = new SpanSet();
+  #bytes = 0;
+  #sum = 0;
+
+  constructor(settings: StoreSettings) {
+    this.#settings = settings;
+  }
+
+  get size(): number {
+    return this.#rumors.size;
+  }
+
+  get(id: RumorId): StoredRumor | undefined {
+    return this.#rumors.get(id);
+  }
+
+  /** Stores a rumor. If there is no room, the oldest ones are dropped. */
+  add(rumor: StoredRumor): void {
+    const { storeMax, storeBytesMax } = this.#settings;
+    this.#rumors.set(rumor.id, rumor);
+    this.#ids.add(rumor.name);
+    this.#updateTotals(rumor, 1);
+    for (const oldest of this.#rumors.values()) {
+      if (oldest === rumor) return;
+      if (this.#rumors.size <= storeMax && this.#bytes <= storeBytesMax) return;
+      this.#remove(oldest);
+    }
+  }
+
+  /** Drops the rumors beyond the horizon. O(size). */
+  expire(now: number): void {
+    for (const rumor of this.#rumors.values()) {
+      if (now - rumor.bornAt > this.#settings.horizonMs) this.#remove(rumor);
+    }
+  }
+
+  /** The ids of all stored rumors. */
+  get ids(): SpanSet {
+    return this.#ids;
+  }
+
+  get checksum(): Checksum {
+    return { count: this.#rumors.size, sum: this.#sum };
+  }
+
+  #remove(rumor: StoredRumor): void {
+    this.#rumors.delete(rumor.id);
+    this.#ids.delete(rumor.name);
+    this.#updateTotals(rumor, -1);
+  }
+
+  #updateTotals({ id, bytes }: StoredRumor, sign: 1 | -1): void {
+    this.#bytes += sign * bytes;
+    this.#sum = (this.#sum + sign * textHash(id)) >>> 0;
+  }
+}

@@ -1,0 +1,95 @@
+/** Composes and sends messages: a header, this node's claim about itself, and piggybacked updates about others. */
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { Member, MemberTable } from './members.ts';
+import {
+  SYNC_UPDATES_MAX,
+  type MessageHeader,
+  type MemberStatus,
+  type MemberUpdate,
+} from './message.ts';
+import { transmitLimit, type NewsQueue } from './news-queue.ts';
+import type { MembershipSettings } from './settings.ts';
+import type { Suspicion } from './suspicion.ts';
+
+interface ComposerParts {
+  readonly effects: MembershipEffects;
+  readonly settings: MembershipSettings;
+  readonly members: MemberTable;
+  readonly news: NewsQueue;
+  readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
+  readonly random: Random;
+}
+
+export class MessageComposer {
+  readonly #parts: ComposerParts;
+
+  constructor(parts: ComposerParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Sends a message. A claim against the receiver comes first, so that the receiver can refute it at once
+   * (Lifeguard's buddy system). Then come corrections for the receiver, then news.
+   * @param corrections The members about which the receiver has outdated claims.
+   */
+  send(to: NodeId, header: MessageHeader, corrections: readonly NodeId[] = []): void {
+    const { members, news, settings } = this.#parts;
+    const state = members.get(to)?.state;
+    const first = state === undefined || state === 'alive' ? [] : [to];
+    const limit = transmitLimit(settings.retransmit, members.living.size + 1);
+    const fresh = news.take(settings.updatesMax, limit);
+    this.#sendWithUpdates(to, header, [
+      ...first,
+      ...corrections.slice(0, settings.updatesMax),
+      ...fresh,
+    ]);
+  }
+
+  /** Sends a member the current claims about some other members, without further news. */
+  sendUpdates(to: NodeId, about: readonly NodeId[]): void {
+    const { updatesMax } = this.#parts.settings;
+    const others = about.filter((id) => id !== to);
+    for (let i = 0; i < others.length; i += updatesMax) {
+      this.#sendWithUpdates(to, { kind: 'news' }, others.slice(i, i + updatesMax));
+    }
+  }
+
+  /**
+   * Sends this node's whole view. If it does not fit into one message, each message carries another random
+   * selection.
+   */
+  sendView(to: NodeId, kind: 'sync' | 'sync-reply'): void {
+    const { members, random } = this.#parts;
+    const { ids } = members;
+    const fits = ids.length <= SYNC_UPDATES_MAX;
+    this.#sendWithUpdates(
+      to,
+      { kind },
+      fits ? ids : random.shuffle(ids).slice(0, SYNC_UPDATES_MAX),
+    );
+  }
+
+  #sendWithUpdates(to: NodeId, header: MessageHeader, about: readonly NodeId[]): void {
+    const { effects, members } = this.#parts;
+    const updates: MemberUpdate[] = [];
+    for (const id of new Set(about)) {
+      const member = members.get(id);
+      if (member !== undefined && id !== members.self) updates.push(this.#updateOf(id, member));
+    }
+    effects.send(to, { ...header, me: statusOf(members.own), updates });
+  }
+
+  #updateOf(id: NodeId, member: Member): MemberUpdate {
+    const { effects, suspicions } = this.#parts;
+    const gone = member.state === 'dead' || member.state === 'left';
+    const by = member.state === 'suspect' ? (suspicions.get(id)?.accusers ?? []) : [];
+    const ageMs = gone ? Math.max(0, effects.now - member.since) : 0;
+    return { id, ...statusOf(member), ageMs, by };
+  }
+}
+
+function statusOf({ state, incarnation, info }: Member): MemberStatus {
+  return { state, incarnation, info };
+}

@@ -1,0 +1,74 @@
+/**
+ * Probes on behalf of other nodes. This node pings the target and forwards the answer. If none comes in time it
+ * sends a nack, so that the requester knows that it is not cut off itself (Lifeguard, section IV.A). Memory: the
+ * latest `RELAYS_MAX` requests.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { MemberTable } from './members.ts';
+import type { MembershipSettings } from './settings.ts';
+import type { MessageComposer } from './message-composer.ts';
+
+/** The timer of a relayed probe is `nack:` and the sequence number of its ping. */
+export const NACK_TIMER = 'nack:';
+const RELAYS_MAX = 512;
+
+interface Relay {
+  readonly requester: NodeId;
+  readonly target: NodeId;
+  /** The sequence number of the probe at the requester. */
+  readonly sequence: number;
+}
+
+interface RelaysParts {
+  readonly effects: MembershipEffects;
+  readonly settings: MembershipSettings;
+  readonly members: MemberTable;
+  readonly composer: MessageComposer;
+}
+
+export class Relays {
+  readonly #parts: RelaysParts;
+  readonly #relays = new Map<number, Relay>();
+
+  constructor(parts: RelaysParts) {
+    this.#parts = parts;
+  }
+
+  /** @param ping The number of this node's own ping. */
+  begin(relay: Relay, ping: number): void {
+    const { effects, settings, members, composer } = this.#parts;
+    if (!members.living.has(relay.target)) {
+      composer.send(relay.requester, { kind: 'nack', sequence: relay.sequence });
+      return;
+    }
+    this.#relays.set(ping, relay);
+    if (this.#relays.size > RELAYS_MAX) this.#forgetOldest();
+    composer.send(relay.target, { kind: 'ping', sequence: ping, checksum: members.checksum });
+    effects.setTimer(NACK_TIMER + ping, settings.directMs * settings.nackShare);
+  }
+
+  /** Forwards a pong if its ping was sent for another node. */
+  receivePong(from: NodeId, ping: number): void {
+    const relay = this.#relays.get(ping);
+    if (relay === undefined || relay.target !== from) return;
+    this.#relays.delete(ping);
+    this.#parts.effects.clearTimer(NACK_TIMER + ping);
+    this.#parts.composer.send(relay.requester, { kind: 'pong', sequence: relay.sequence });
+  }
+
+  /** Sends the requester a nack. A pong that comes later is still forwarded. */
+  onTimeout(ping: number): void {
+    const relay = this.#relays.get(ping);
+    if (relay === undefined) return;
+    this.#parts.composer.send(relay.requester, { kind: 'nack', sequence: relay.sequence });
+  }
+
+  #forgetOldest(): void {
+    for (const [ping] of this.#relays) {
+      this.#relays.delete(ping);
+      this.#parts.effects.clearTimer(NACK_TIMER + ping);
+      break;
+    }
+  }
+}

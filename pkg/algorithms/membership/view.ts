@@ -1,0 +1,240 @@
+/**
+ * This node's view of the members. It changes by claims of others, by this node's own accusations, and by
+ * suspicions that are not refuted in time.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import type { MembershipEffects } from './effects.ts';
+import type { ProbeOrder } from './probe-order.ts';
+import type { LocalHealth } from './local-health.ts';
+import type { MemberTable } from './members.ts';
+import type { MemberStatus, MemberUpdate } from './message.ts';
+import type { NewsQueue } from './news-queue.ts';
+import {
+  deadClaim,
+  applyClaim,
+  applyClaimAboutSelf,
+  isLiving,
+  suspectClaim,
+  type ClaimReaction,
+} from './claims.ts';
+import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
+import { Suspicion, type SuspicionTimes } from './suspicion.ts';
+import type { MessageComposer } from './message-composer.ts';
+
+/** The timer that pushes changes without waiting for a probe. */
+export const PUSH_TIMER = 'push';
+/** The timer of a suspicion is `suspect:` and the member's id. */
+export const SUSPICION_TIMER = 'suspect:';
+
+/**
+ * A push waits at least this long for each member in its news, in ms. News of a suspicion does not wait. When
+ * many members join and every node has news for every other, this gives them time to process it.
+ */
+const PUSH_MS_EACH = 2;
+
+/**
+ * News of a join goes to this many contacts per member of `pushPeers`, because each contact knows fewer members
+ * than a member drawn from all.
+ */
+const PUSH_CONTACTS = 2;
+
+interface MembershipViewParts {
+  readonly effects: MembershipEffects;
+  readonly settings: MembershipSettings;
+  readonly members: MemberTable;
+  readonly news: NewsQueue;
+  readonly probeOrder: ProbeOrder;
+  readonly health: LocalHealth;
+  readonly suspicions: Map<NodeId, Suspicion>;
+  readonly composer: MessageComposer;
+  readonly random: Random;
+}
+
+export class MembershipView {
+  readonly #parts: MembershipViewParts;
+  /** Members that have joined since the last push, whichever node reported them. */
+  #joined: NodeId[] = [];
+  /** The joined members that contacted this node themselves, and so may be unknown to all other nodes. */
+  #newcomers: NodeId[] = [];
+  /** Whether there is news other than joins, which is worth new connections. */
+  #urgent = false;
+  /** How often this node has refuted a claim about itself. */
+  refutations = 0;
+
+  constructor(parts: MembershipViewParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Records that a live member has sent a message to this node.
+   * @param isNew Whether the member was unknown before.
+   */
+  markContact(id: NodeId, isNew: boolean): void {
+    if (isNew) this.#newcomers.push(id);
+    this.#parts.members.markContact(id);
+  }
+
+  /** Notifies this node's other contacts of members that are connected to it and already know each other. */
+  introduce(ids: readonly NodeId[]): void {
+    const { composer, members } = this.#parts;
+    const introduced = new Set(ids);
+    for (const id of this.#sampleContacts()) if (!introduced.has(id)) composer.sendUpdates(id, ids);
+    for (const id of ids) members.markContact(id);
+  }
+
+  /**
+   * Processes a claim.
+   * @returns whether its sender has to be corrected.
+   */
+  applyUpdate(update: MemberUpdate): boolean {
+    const { members, effects, settings } = this.#parts;
+    if (update.id === members.self) return this.#applyUpdateAboutSelf(update) === 'correct';
+    const known = members.get(update.id);
+    if (known === undefined) {
+      // Do not store a claim that is too old to be remembered, or a member for which there is no room.
+      if (update.ageMs >= settings.tombstoneMs || members.isFull) return false;
+    }
+    const { known: next, reaction } = applyClaim(known, update);
+    if (reaction === 'pass on') {
+      const { state, incarnation } = next;
+      const newer = known === undefined || incarnation > known.incarnation;
+      const info = newer ? update.info : known.info;
+      this.#setStatus(update.id, { state, incarnation, info }, effects.now - update.ageMs);
+    }
+    if (isLiving(next) && next.incarnation === update.incarnation) this.#countAccusers(update);
+    return reaction === 'correct';
+  }
+
+  /** Suspects a member on this node's own evidence. */
+  accuse(id: NodeId): void {
+    const { members } = this.#parts;
+    const known = members.get(id);
+    if (known === undefined || !isLiving(known)) return;
+    this.applyUpdate({
+      id,
+      ...suspectClaim(known),
+      info: known.info,
+      ageMs: 0,
+      by: [members.self],
+    });
+  }
+
+  /**
+   * Declares a suspect dead, unless this node itself was late.
+   * @param lateMs How late the timer fired.
+   */
+  onSuspicionTimeout(id: NodeId, lateMs: number): void {
+    const { members, suspicions, effects, health, settings } = this.#parts;
+    const [known, suspicion] = [members.get(id), suspicions.get(id)];
+    if (known === undefined || suspicion === undefined) return;
+    if (health.recordLateness(lateMs) && !suspicion.prolonged) {
+      // This node itself was late: a refutation may be queued behind the timer.
+      suspicion.prolonged = true;
+      effects.setTimer(SUSPICION_TIMER + id, settings.directMs);
+      return;
+    }
+    this.#setStatus(id, { ...deadClaim(known), info: known.info }, effects.now);
+  }
+
+  /** Removes a member without a tombstone, because its id turned out to be a second name of another member. */
+  forget(id: NodeId): void {
+    const { members, suspicions, effects, news } = this.#parts;
+    members.delete(id);
+    news.remove(id);
+    if (suspicions.delete(id)) effects.clearTimer(SUSPICION_TIMER + id);
+  }
+
+  /**
+   * Pushes the news to other members. When many members join at once through one node, that node notifies all of
+   * them, and no node makes a connection only to pass on the news: making connections is what takes the time.
+   */
+  push(): void {
+    const { members, composer, random, settings } = this.#parts;
+    const [joined, newcomers, urgent] = [this.#joined, this.#newcomers, this.#urgent];
+    this.#joined = [];
+    this.#newcomers = [];
+    this.#urgent = false;
+    if (settings.pushPeers === 0) return;
+    for (const [i, id] of this.#sampleContacts().entries()) {
+      composer.sendUpdates(id, i < PUSH_CONTACTS * settings.pushPeers ? joined : newcomers);
+    }
+    if (!urgent) return;
+    for (const id of members.sample(settings.pushPeers, random))
+      composer.send(id, { kind: 'news' });
+  }
+
+  /** Up to `INTRODUCTIONS_MAX` contacts, in random order. */
+  #sampleContacts(): readonly NodeId[] {
+    const { members, random } = this.#parts;
+    return random.shuffle([...members.contacts]).slice(0, INTRODUCTIONS_MAX);
+  }
+
+  #applyUpdateAboutSelf(update: MemberUpdate): ClaimReaction {
+    const { members, health, composer, effects } = this.#parts;
+    const { own } = members;
+    const { known, reaction } = applyClaimAboutSelf(own, update);
+    if (known.incarnation === own.incarnation) return reaction;
+    members.put(members.self, { ...own, ...known });
+    this.refutations += 1;
+    // A claim about an earlier process says nothing about the health of this process.
+    if (update.incarnation === own.incarnation) health.add(1);
+    effects.emit({ kind: 'refuted', incarnation: known.incarnation });
+    for (const accuser of update.by) {
+      if (members.living.has(accuser)) composer.send(accuser, { kind: 'news' });
+    }
+    return reaction;
+  }
+
+  /** Counts the accusers of a suspect, and schedules a probe by this node as a second opinion. */
+  #countAccusers({ id, state, by }: MemberUpdate): void {
+    const { members, suspicions, effects, news, probeOrder } = this.#parts;
+    const suspicion = suspicions.get(id);
+    if (suspicion === undefined) return;
+    const before = suspicion.accusers.length;
+    let fresh = state === 'dead' && suspicion.confirmDeath();
+    for (const accuser of by) fresh = suspicion.confirm(accuser) || fresh;
+    if (!fresh) return;
+    if (before > 0) news.add(id);
+    effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
+    if (suspicion.isConfirmed || suspicion.accusers.includes(members.self)) return;
+    // A member that is not a contact would need a new connection to each node that probes it. That could
+    // overload a member that is merely busy.
+    if (members.contacts.has(id)) probeOrder.probeNext(id);
+  }
+
+  #setStatus(id: NodeId, next: MemberStatus, since: number): void {
+    const { members, suspicions, effects, news } = this.#parts;
+    const before = members.get(id)?.state;
+    members.put(id, { ...next, since });
+    news.add(id);
+    if (before !== next.state) {
+      if (before === undefined && next.state === 'alive') this.#joined.push(id);
+      else this.#urgent = true;
+      this.#schedulePush();
+    }
+    suspicions.delete(id);
+    effects.clearTimer(SUSPICION_TIMER + id);
+    if (next.state === 'suspect') {
+      const suspicion = new Suspicion(this.#suspicionTimes(), effects.now);
+      suspicions.set(id, suspicion);
+      effects.setTimer(SUSPICION_TIMER + id, suspicion.endsAt - effects.now);
+    }
+    effects.emit({ kind: 'member', id, ...next });
+  }
+
+  #schedulePush(): void {
+    const { effects, settings, health, news } = this.#parts;
+    if (effects.isSet(PUSH_TIMER)) return;
+    const waitMs = Math.max(settings.pushMs, PUSH_MS_EACH * news.size);
+    effects.setTimer(PUSH_TIMER, health.scale(waitMs));
+  }
+
+  #suspicionTimes(): SuspicionTimes {
+    const { settings, members } = this.#parts;
+    const n = members.living.size + 1;
+    const minMs = settings.suspicionMinMs * Math.max(1, Math.log10(n));
+    const wanted = Math.max(0, Math.min(settings.confirmations, n - 2));
+    return { minMs, maxMs: minMs * settings.suspicionFactor, expectedConfirmations: wanted };
+  }
+}

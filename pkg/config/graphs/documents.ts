@@ -1,0 +1,230 @@
+/** Reads the graph formats that have a grammar: JSON, GML, GraphML, GEXF and DOT. */
+import { createRequire } from 'node:module';
+import { errorText } from '../../core/errors.ts';
+import { isRecord } from '../../core/json.ts';
+import { isArray } from '../../wire/values/plain.ts';
+import { graphOfMatrix } from './line-formats.ts';
+import { GraphBuilder, GraphFileError, type GraphOptions, type NamedGraph } from './named-graph.ts';
+import type * as dot from '@ts-graphviz/ast';
+import type * as sax from 'sax';
+
+/** Node-link data of NetworkX and D3, a list of pairs, a matrix, or neighbours by node. */
+export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
+  const data: unknown = parse('JSON', () => JSON.parse(text));
+  const isSquare =
+    isArray(data) &&
+    data.length > 2 &&
+    data.every(
+      (row, i) =>
+        isArray(row) &&
+        row.length === data.length &&
+        (row[i] === 0 || row.every((entry) => entry === 0 || entry === 1)),
+    );
+  if (isSquare)
+    return graphOfMatrix(
+      { titles: undefined, entries: data.map((row) => [row].flat().map(Number)) },
+      options,
+    );
+  const top = isRecord(data) ? data : { edges: data };
+  const { vertices = [], nodes = vertices, links, edges = links } = top;
+  const directed =
+    options.directed ?? (top['directed'] === true || Object(top['options']).type === 'directed');
+  const graph = new GraphBuilder();
+  if (!isArray(edges) || !isArray(nodes)) {
+    for (const [from, neighbours] of Object.entries(top)) {
+      if (!isArray(neighbours) || from === 'nodes' || from === 'vertices')
+        throw new GraphFileError(
+          'has JSON that is no graph; expected {"nodes": [...], "links": [...]} or a list of pairs',
+        );
+      graph.node(from);
+      for (const to of neighbours) graph.edge(from, nameIn(to, `a neighbour of ${from}`), directed);
+    }
+    return graph.finish();
+  }
+  const names = nodes.map((node, i) =>
+    nameIn(
+      isRecord(node) ? (node['id'] ?? node['key'] ?? node['name'] ?? i) : node,
+      `node ${i + 1}`,
+    ),
+  );
+  const known = new Set(names);
+  for (const name of names) graph.node(name);
+  const ends = edges.map((edge): readonly unknown[] => {
+    if (isArray(edge) && edge.length > 3)
+      throw new GraphFileError('has lists in JSON that are neither pairs nor a matrix of 0 and 1');
+    return isRecord(edge)
+      ? [edge['source'] ?? edge['from'], edge['target'] ?? edge['to']]
+      : [edge].flat();
+  });
+  // Older versions of D3 refer to nodes by their place.
+  const arePlaces =
+    known.size > 0 &&
+    ends.some(([from, to]) =>
+      [from, to].some((end) => typeof end === 'number' && !known.has(`${end}`)),
+    );
+  const nameOf = (end: unknown, i: number): string => {
+    const name = nameIn(arePlaces ? names[Number(end)] : end, `an end of edge ${i + 1}`);
+    if (known.size > 0 && !known.has(name))
+      throw new GraphFileError(`has an edge to "${name}", which is not among its nodes`);
+    return name;
+  };
+  for (const [i, [from, to]] of ends.entries())
+    graph.edge(nameOf(from, i), nameOf(to, i), directed);
+  return graph.finish();
+}
+
+function nameIn(value: unknown, what: string): string {
+  if (typeof value === 'string' || typeof value === 'number') return `${value}`;
+  if (isArray(value)) return `(${value.join(', ')})`;
+  throw new GraphFileError(`has no name or number as ${what}`);
+}
+
+function parse<T>(format: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof GraphFileError) throw error;
+    const line: unknown = Object(Object(error).cause).location?.start?.line;
+    const where = typeof line === 'number' ? `line ${line}: ` : '';
+    throw new GraphFileError(
+      `is not valid ${format}: ${where}${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
+    );
+  }
+}
+
+export function readGml(text: string, options: GraphOptions): NamedGraph {
+  const graph = new GraphBuilder();
+  const labels = new Map<string, string>();
+  const edges: ReadonlyMap<string, string>[] = [];
+  const open: { readonly name: string; readonly fields: Map<string, string> }[] = [];
+  let key: string | undefined;
+  let directed = false;
+  for (const [token] of text.matchAll(/"[^"]*"|#.*|[[\]]|[^\s[\]]+/g)) {
+    if (token.startsWith('#')) continue;
+    if (token === ']') {
+      const { name = '', fields = new Map<string, string>() } = open.pop() ?? {};
+      if (name === 'graph') directed = fields.get('directed') === '1';
+      if (open.length !== 1) continue;
+      if (name === 'edge') edges.push(fields);
+      if (name !== 'node') continue;
+      const id = nameIn(fields.get('id'), 'the id of a node');
+      graph.node(id);
+      labels.set(id, fields.get('label') ?? fields.get('name') ?? '');
+    } else if (key === undefined) {
+      key = token;
+    } else {
+      if (token === '[') open.push({ name: key, fields: new Map() });
+      else
+        open.at(-1)?.fields.set(
+          key,
+          token
+            .replaceAll('"', '')
+            .replaceAll(/&#(\d{1,5});/g, (_, code) => String.fromCodePoint(Number(code))),
+        );
+      key = undefined;
+    }
+  }
+  if (open.length > 0) throw new GraphFileError('is GML that ends before its brackets are closed');
+  for (const fields of edges) {
+    const [from = '', to = ''] = ['source', 'target'].map((end) =>
+      nameIn(fields.get(end), `the ${end} of an edge`),
+    );
+    graph.edge(from, to, options.directed ?? directed);
+  }
+  return graph.finish(labels);
+}
+
+/** GraphML and GEXF have the same elements for nodes and edges. */
+export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
+  // The parsers are loaded only when they are needed.
+  const { parser }: typeof sax = createRequire(import.meta.url)('sax');
+  const xml = parser(true);
+  const graph = new GraphBuilder();
+  const labels = new Map<string, string>();
+  let [root, isDirected, labelKey] = ['', false, ''];
+  /** The node whose label is being read, and the node that was opened last. */
+  let [labelled, latest]: (string | undefined)[] = [];
+  const onOpen = ({ name, attributes }: sax.Tag): void => {
+    root ||= name;
+    if (!['graphml', 'gexf'].includes(root))
+      throw new GraphFileError(`is XML, but begins with <${root}> instead of <graphml> or <gexf>`);
+    const { id, label, source, target, directed, type, key } = attributes;
+    if (
+      name === 'key' &&
+      attributes['for'] === 'node' &&
+      /^(?:label|name)$/.test(attributes['attr.name'] ?? '')
+    )
+      labelKey = id ?? '';
+    if (name === 'graph')
+      isDirected = (attributes['edgedefault'] ?? attributes['defaultedgetype']) === 'directed';
+    if (name === 'hyperedge')
+      throw new GraphFileError('has hyperedges; an edge of the lab has two ends');
+    labelled = name === 'data' && key === labelKey ? latest : undefined;
+    if (name === 'node') {
+      latest = nameIn(id, `the id of the node in line ${xml.line + 1}`);
+      graph.node(latest);
+      if (label !== undefined) labels.set(latest, label);
+    } else if (name === 'edge') {
+      latest = undefined;
+      const own = directed ?? type;
+      const [from = '', to = ''] = [source, target].map((end) =>
+        nameIn(end, `an end of the edge in line ${xml.line + 1}`),
+      );
+      graph.edge(
+        from,
+        to,
+        options.directed ?? (own === undefined ? isDirected : own === 'true' || own === 'directed'),
+      );
+    }
+  };
+  Object.assign(xml, {
+    onopentag: onOpen,
+    ontext: (content: string) => {
+      if (labelled !== undefined) labels.set(labelled, content.trim());
+      labelled = undefined;
+    },
+    onerror: ({ message }: Error) => {
+      throw new GraphFileError(`is not valid XML: line ${xml.line + 1}: ${message.split('\n')[0]}`);
+    },
+  });
+  xml.write(text.trimStart()).close();
+  return graph.finish(labels);
+}
+
+export function readDot(text: string, options: GraphOptions): NamedGraph {
+  const { parse: parseDot }: typeof dot = createRequire(import.meta.url)('@ts-graphviz/ast');
+  const tree = parse('DOT', () => parseDot(text, { maxInputSize: 0, maxASTNodes: 0 }));
+  const top = tree.children.find((child) => child.type === 'Graph');
+  const graph = new GraphBuilder();
+  const visit = (statements: readonly dot.ClusterStatementASTNode[], inherited: string): void => {
+    let usual = inherited;
+    for (const statement of statements) {
+      if (statement.type === 'Subgraph') visit(statement.children, usual);
+      if (statement.type === 'Node') graph.node(statement.id.value);
+      if (statement.type === 'AttributeList' && statement.kind === 'Edge')
+        usual = directionIn(statement.children) ?? usual;
+      if (statement.type !== 'Edge') continue;
+      const direction =
+        top?.directed === true ? (directionIn(statement.children) ?? usual) : 'none';
+      const groups = statement.targets.map((target) =>
+        (target.type === 'NodeRef' ? [target] : target.children).map(({ id }) => id.value),
+      );
+      if (groups.flat().includes('subgraph'))
+        throw new GraphFileError('has an edge to a subgraph; list its nodes instead: a -- {x y}');
+      if (direction === 'back') groups.reverse();
+      const isDirected = options.directed ?? ['forward', 'back'].includes(direction);
+      for (const [i, group] of groups.entries())
+        for (const from of group)
+          for (const to of groups[i + 1] ?? []) graph.edge(from, to, isDirected);
+    }
+  };
+  visit(top?.children ?? [], 'forward');
+  return graph.finish();
+}
+
+function directionIn(
+  attributes: readonly (dot.AttributeASTNode | dot.CommentASTNode)[],
+): string | undefined {
+  const found = attributes.find((child) => child.type === 'Attribute' && child.key.value === 'dir');
+  return found?.type === 'Attribute' ? found.value.value : undefined;
+}

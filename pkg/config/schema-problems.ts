@@ -1,0 +1,183 @@
+/** Turns the issues of zod into problems that say, in plain words, what would be right. */
+import type { z } from 'zod';
+import {
+  acceptedByAny,
+  branches,
+  childSchemas,
+  discriminatorValues,
+  discriminatorAt,
+  knownKeys,
+  type SchemaNode,
+  schemasAt,
+} from './schema.ts';
+import { NO_FILES_IN_SWEEP } from '../experiment/schema/sections/table-reference.ts';
+import {
+  typeText,
+  type Path,
+  pathText,
+  type Problem,
+  valueAt,
+} from '../experiment/schema/problem.ts';
+import { nearestSetting } from './suggest.ts';
+
+type Issue = z.core.$ZodIssue;
+
+/** The problems behind the issues of one validation of `root`; one per path. */
+export function problemsOf(issues: readonly Issue[], root: unknown): readonly Problem[] {
+  const problems = issues.flatMap((issue) => explain(issue, [], root));
+  return [
+    ...new Map(problems.toReversed().map((p) => [pathText(p.path), p])).values(),
+  ].toReversed();
+}
+
+/** The most unknown keys of a section that are explained, because finding suggestions is slow. */
+const UNKNOWN_KEYS_MAX = 10;
+
+function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
+  const path = [...base, ...issue.path.map(step)];
+  const value = valueAt(root, path);
+  if (issue.code === 'unrecognized_keys') {
+    const keys = issue.keys.slice(0, UNKNOWN_KEYS_MAX);
+    const more = issue.keys.length - keys.length;
+    return [
+      ...keys.map((key) => unknownKey(path, key, root)),
+      ...(more === 0 ? [] : [{ path, message: `has ${more} more unknown settings` }]),
+    ];
+  }
+  if (issue.code === 'invalid_union') {
+    const meant = intendedBranch(issue.errors, value);
+    if (meant !== undefined) return meant.flatMap((inner) => explain(inner, path, root));
+  }
+  return [{ path, value, message: expectation(issue, path, root) }];
+}
+
+/**
+ * The alternative of a union that the writer had in mind: of the right type and, for a mapping, with the most
+ * keys in common. Undefined when none fits.
+ */
+function intendedBranch(
+  alternatives: readonly (readonly Issue[])[],
+  value: unknown,
+): readonly Issue[] | undefined {
+  const keys = typeof value === 'object' && value !== null ? Object.keys(value).length : Infinity;
+  const rated = alternatives
+    .filter((issues) => !issues.some((i) => i.path.length === 0 && i.code === 'invalid_type'))
+    .map((issues) => ({ issues, unknown: issues.reduce((sum, i) => sum + unknownKeys(i), 0) }))
+    .filter(({ unknown }) => unknown < keys || (keys === 0 && Array.isArray(value)))
+    .toSorted((a, b) => a.unknown - b.unknown);
+  return rated[0]?.issues;
+}
+
+function unknownKeys(issue: Issue): number {
+  return issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys.length : 0;
+}
+
+function expectation(issue: Issue, path: Path, root: unknown): string {
+  if (issue.message === NO_FILES_IN_SWEEP) return NO_FILES_IN_SWEEP;
+  const value = valueAt(root, path);
+  const isSize = issue.code === 'too_small' || issue.code === 'too_big';
+  if (isSize && Array.isArray(value)) {
+    return issue.code === 'too_small'
+      ? 'the list is empty; add at least one entry'
+      : `the list has ${value.length} entries; at most ${issue.maximum} are allowed`;
+  }
+  const schemas = schemasAt(path, root);
+  const words = acceptedByAny(schemas);
+  if (value === undefined) return `is missing; add ${words}`;
+  const names =
+    issue.code === 'invalid_value' ? issue.values.map(String) : discriminatorValues(schemas);
+  if (typeof value === 'string' && DECIMAL_COMMA.test(value)) {
+    return `has a decimal comma; write ${value.replace(',', '.')}`;
+  }
+  if (typeof value === 'string' && names.length > 0) {
+    const near =
+      namesContaining(value, names) ??
+      nearestSetting(value, names) ??
+      asSingletonList(value, schemas);
+    return `must be ${words}${near === undefined ? '' : `; did you mean ${near}?`}`;
+  }
+  const isWrongType = ['invalid_type', 'invalid_union', 'invalid_value'].includes(issue.code);
+  if (isWrongType) return `must be ${words}, not ${typeText(value)}`;
+  const reason =
+    issue.code === 'too_big' ? schemas.find((node) => 'reason' in node)?.['reason'] : '';
+  const why = typeof reason === 'string' && reason !== '' ? `: ${reason}` : '';
+  return `must be ${words}${why}${percentHint(issue, value)}`;
+}
+
+/** Shares are often typed as percentages. */
+function percentHint(issue: Issue, value: unknown): string {
+  const isShare = issue.code === 'too_big' && issue.maximum === 1;
+  if (!isShare || typeof value !== 'number' || value > 100) return '';
+  return `; for ${value} %, write ${value / 100}`;
+}
+
+/** Suggests `[n1]` for `n1`, if a list of such texts is accepted. */
+function asSingletonList(value: string, schemas: readonly SchemaNode[]): string | undefined {
+  const entries = schemas.flatMap(branches).flatMap((node) => childSchemas(node, 0));
+  const fits = entries.some(({ pattern }) => new RegExp(pattern ?? '(?!)').test(value));
+  return fits ? `[${value}]` : undefined;
+}
+
+const DECIMAL_COMMA = /^[+-]?\d+,\d+$/;
+
+/** Names that the text is a part of: `sync-byzantine or async-byzantine` for `byzantine`. */
+function namesContaining(value: string, names: readonly string[]): string | undefined {
+  const typed = value.toLowerCase();
+  const longer = typed.length < 3 ? [] : names.filter((name) => name.toLowerCase().includes(typed));
+  return longer.length === 0 ? undefined : longer.join(' or ');
+}
+
+function unknownKey(section: Path, key: string, root: unknown): Problem {
+  const path = [...section, key];
+  // In braces `{input: 21,5}` is two keys, and `{count:5}` is one with nothing behind it.
+  if (valueAt(root, path) === null) {
+    if (/^\d+$/.test(key)) {
+      return {
+        path,
+        message: `a comma ends the value inside braces; write a decimal point: .${key}`,
+      };
+    }
+    const [, name, rest] = /^([\w-]+):(.+)$/.exec(key) ?? [];
+    if (name !== undefined) {
+      return { path, message: `put a space after the colon: ${name}: ${rest}` };
+    }
+  }
+  return { path, value: valueAt(root, path), message: whyUnknown(section, key, root) };
+}
+
+function whyUnknown(section: Path, key: string, root: unknown): string {
+  const known = knownKeys(section, root);
+  if (known.includes(key))
+    return `cannot be combined with ${siblingKeys(root, section, key)}; remove one of them`;
+  if (!knownKeys(section).includes(key)) {
+    return `unknown setting; ${suggestion(section, key, root)}`;
+  }
+  const kind = discriminatorAt(section, root);
+  if (kind === undefined) {
+    const name = pathText([...section, key]);
+    return `${discriminatorAt([], root)?.join(' ')} takes no ${name}; ${suggestion(section, key, root)}`;
+  }
+  const others = known.filter((name) => name !== kind[0]).join(', ');
+  return `${kind[0]} ${kind[1]} takes no ${key}; it takes ${others}`;
+}
+
+function suggestion(section: Path, key: string, root: unknown): string {
+  const known = knownKeys(section, root);
+  const home = ['', ...knownKeys([], root)].find((name) =>
+    knownKeys(name === '' ? [] : [name], root).includes(key),
+  );
+  if (home !== undefined && pathText(section) !== home) {
+    return `did you mean ${home === '' ? `${key} at the top level` : `${home}.${key}`}?`;
+  }
+  const near = nearestSetting(key, known);
+  return near === undefined ? `known here are ${known.join(', ')}` : `did you mean ${near}?`;
+}
+
+function siblingKeys(root: unknown, section: Path, key: string): string {
+  const others = Object.keys(valueAt(root, section) ?? {}).filter((other) => other !== key);
+  return others.join(', ');
+}
+
+function step(part: PropertyKey): string | number {
+  return typeof part === 'number' ? part : String(part);
+}

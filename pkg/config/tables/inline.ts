@@ -1,0 +1,174 @@
+/** Replaces each reference to a table (of inputs, delays or edges) in the data of an experiment by its content. */
+import { GRAPH_FORMATS } from '../../experiment/schema/sections/table-reference.ts';
+import type { Column, Selection } from './column.ts';
+import { describeGraph, type GraphOptions, type NamedGraph } from '../graphs/named-graph.ts';
+import type { Matrix } from './matrix.ts';
+import {
+  isMapping,
+  setDefault,
+  valueAt,
+  type Path,
+  type Problem,
+} from '../../experiment/schema/problem.ts';
+import { type GivenNodes, placeGraph, withoutAliases } from '../graphs/placement.ts';
+import type { TableError } from './table.ts';
+import { edgesField } from '../../experiment/schema/sections/topology.ts';
+import { isArray } from '../../wire/values/plain.ts';
+
+/** Reads the tables that an experiment names. */
+export interface Tables {
+  readonly column: (file: string, selection: Selection) => Column;
+  readonly matrix: (file: string) => Matrix;
+  readonly graph: (file: string, options: GraphOptions) => NamedGraph | TableError;
+}
+
+/** Treats the numbers of a table like those that stand at this path of the file. */
+type Normalize = (numbers: unknown, path: Path) => unknown;
+
+/** A reference to a table, with options that are not checked yet. */
+interface Reference {
+  readonly file?: string;
+  readonly [option: string]: unknown;
+}
+
+const INPUTS: Path = ['nodes', 'inputs'];
+const REGIONS: Path = ['network', 'delayMs', 'regions'];
+
+/** The sections that have a `topology`. */
+const GRAPH_SECTIONS = ['agreement', 'protocol', 'gossip', 'averaging'];
+
+/** `edges.csv` or `data/karate`, but not `ring`. */
+const FILE_NAME = /[./\\]/;
+
+const GRAPHS = GRAPH_SECTIONS.map((section): Path => [section, 'topology']);
+
+/** Whether this value of a field refers to a file. */
+export function isFileReference(path: Path, value: unknown): boolean {
+  const isField = [INPUTS, REGIONS, ...GRAPHS].some((field) => field.join() === path.join());
+  return (
+    isField &&
+    (typeof value === 'string' ? FILE_NAME.test(value) : valueAt(value, ['file']) !== undefined)
+  );
+}
+
+/**
+ * Changes `data` in place. A malformed reference stays, and the validation reports it.
+ * @returns a problem for each table that cannot be used.
+ */
+export function inlineTables(
+  data: unknown,
+  tables: Tables,
+  normalize: Normalize,
+): readonly Problem[] {
+  const inputs = inlineInputs(data, tables, normalize);
+  const labels = inputs !== undefined && 'labels' in inputs ? inputs.labels : [];
+  return [
+    inputs !== undefined && 'message' in inputs ? inputs : undefined,
+    inlineDelays(data, tables, normalize),
+    ...GRAPHS.map((path) => inlineGraph(data, path, tables, labels)),
+  ].filter((problem) => problem !== undefined);
+}
+
+type Labels = GivenNodes['labels'];
+
+function inlineInputs(
+  data: unknown,
+  tables: Tables,
+  normalize: Normalize,
+): Problem | { readonly labels: Labels } | undefined {
+  const { file, column, row } = referenceAt(data, INPUTS, ['column', 'row']);
+  if (file === undefined || !isSelector(column) || !isSelector(row)) return undefined;
+  const read =
+    column !== undefined && row !== undefined
+      ? { message: 'takes a column, which has a value for each node, or a row, not both' }
+      : tables.column(file, { column, row });
+  if ('message' in read) return { path: INPUTS, value: file, message: read.message };
+  replaceAt(data, INPUTS, normalize(read.values, INPUTS));
+  return { labels: read.labels };
+}
+
+function inlineDelays(data: unknown, tables: Tables, normalize: Normalize): Problem | undefined {
+  const { file } = referenceAt(data, REGIONS, []);
+  if (file === undefined) return undefined;
+  const read = tables.matrix(file);
+  if ('message' in read) return { path: REGIONS, value: file, message: read.message };
+  replaceAt(data, REGIONS, normalize(read.rows, REGIONS));
+  return undefined;
+}
+
+/** Also gives the experiment the nodes of the graph, and a note on what was read. */
+function inlineGraph(
+  data: unknown,
+  path: Path,
+  tables: Tables,
+  labels: Labels,
+): Problem | undefined {
+  const { file, directed, format: wanted } = referenceAt(data, path, ['directed', 'format']);
+  if (file === undefined || !isMapping(data) || !isFileReference(path, valueAt(data, path)))
+    return undefined;
+  const format = GRAPH_FORMATS.find((name) => name === wanted);
+  const isValid = format === wanted && (directed === undefined || typeof directed === 'boolean');
+  const graph = isValid
+    ? tables.graph(file, { directed, format })
+    : {
+        message: `takes directed: true or false, and as format one of ${GRAPH_FORMATS.join(', ')}`,
+      };
+  const refuse = ({ message }: TableError): Problem => {
+    // Without the graph any count will do: it only keeps the validation from reporting a second problem.
+    if (!Array.isArray(valueAt(data, INPUTS))) setDefault(data, 'nodes', 'count', 1);
+    return { path, value: file, message };
+  };
+  if ('message' in graph) return refuse(graph);
+  const isCounted = valueAt(data, ['trace', 'level']) === 'sums';
+  const placement = placeGraph(graph, { section: data['nodes'], labels, isCounted });
+  if ('message' in placement) return refuse(placement);
+  const { ids, places, aliases, remarks } = placement;
+  for (const section of ['faults', 'network', 'gossip', 'protocol'])
+    if (section in data && aliases.size > 0) data[section] = withoutAliases(data[section], aliases);
+  nameNodes(data, ids);
+  const edges = graph.edges.map(({ from, to, both }) => ({
+    from: places[from] ?? 0,
+    to: places[to] ?? 0,
+    both,
+  }));
+  replaceAt(data, path, edgesField(edges, ids));
+  const note = [
+    `${file.split(/[/\\]/).at(-1)}: ${describeGraph(graph)}`,
+    ...graph.remarks,
+    ...remarks,
+  ].join('; ');
+  const earlier = valueAt(data, ['fromFiles', 'notes']);
+  data['fromFiles'] = { notes: [...new Set([...(isArray(earlier) ? earlier : []), note])] };
+  return undefined;
+}
+
+function nameNodes(data: Record<string, unknown>, ids: readonly string[]): void {
+  const { nodes } = data;
+  const areUsual = ids.every((id, i) => id === `n${i + 1}`);
+  if (isArray(nodes)) {
+    if (!areUsual)
+      data['nodes'] = nodes.map((node, i) => (isMapping(node) ? { ...node, id: ids[i] } : node));
+    return;
+  }
+  setDefault(data, 'nodes', 'count', ids.length);
+  if (!areUsual) setDefault(data, 'nodes', 'ids', ids);
+}
+
+/** Reads `data.csv` or `{file: data.csv, ...}`; empty for anything else, or if there are unknown options. */
+function referenceAt(data: unknown, path: Path, options: readonly string[]): Reference {
+  const value = valueAt(data, path);
+  const { file, ...given } = isMapping(value) ? value : { file: value };
+  const isValid =
+    typeof file === 'string' && Object.keys(given).every((key) => options.includes(key));
+  return isValid ? { file, ...given } : {};
+}
+
+/** The title or position of a column or row, if one is given. */
+function isSelector(value: unknown): value is Selection['column'] {
+  return value === undefined || typeof value === 'string' || typeof value === 'number';
+}
+
+function replaceAt(data: unknown, path: Path, value: unknown): void {
+  const parent = valueAt(data, path.slice(0, -1));
+  if (isMapping(parent)) parent[String(path.at(-1))] = value;
+}

@@ -1,0 +1,90 @@
+/** Reads an experiment file or a table as text. The path may also be a pipe, a device or a folder. */
+import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { basename, dirname } from 'node:path';
+import { ConfigError, errorCode, errorText } from '../core/errors.ts';
+import { suggest } from './suggest.ts';
+
+/** The largest file. It leaves room for the edges of the largest graph, which a run folder stores in its experiment. */
+const FILE_MIB_MAX = 128;
+const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20;
+
+/**
+ * The text of a file, which may be compressed with gzip.
+ * @throws {ConfigError} when it is missing, unreadable, a directory, too large or no text.
+ */
+export function readTextFile(file: string): string {
+  let bytes: Uint8Array;
+  try {
+    const stats = statSync(file);
+    if (stats.isDirectory()) throw fileError(file, 'is a directory, not a file');
+    if (stats.size > FILE_BYTES_MAX) throw tooLarge(file);
+    bytes = readAtMost(file, FILE_BYTES_MAX + 1);
+    if (bytes[0] === 0x1f && bytes[1] === 0x8b)
+      bytes = gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX });
+  } catch (error) {
+    if (error instanceof ConfigError) throw error;
+    throw errorCode(error) === 'ERR_BUFFER_TOO_LARGE'
+      ? tooLarge(file)
+      : fileError(file, cannotRead(file, error));
+  }
+  if (bytes.length > FILE_BYTES_MAX) throw tooLarge(file);
+  try {
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+  } catch {
+    throw fileError(file, 'is not UTF-8 text; save it as UTF-8');
+  }
+}
+
+/** Detects UTF-16 by the byte order mark that Windows writes. */
+function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
+}
+
+/** Reads in pieces, because a pipe has no size and a device may never end. */
+function readAtMost(file: string, bytesMax: number): Uint8Array {
+  const buffer = new Uint8Array(bytesMax);
+  const handle = openSync(file, 'r');
+  try {
+    let length = 0;
+    for (;;) {
+      const read = readSync(handle, buffer, length, bytesMax - length, null);
+      length += read;
+      if (read === 0 || length === bytesMax) return buffer.subarray(0, length);
+    }
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function cannotRead(file: string, error: unknown): string {
+  switch (errorCode(error)) {
+    case 'ENOENT':
+      return `this file does not exist${suggest(basename(file), siblingFiles(file))}`;
+    case 'EACCES':
+    case 'EPERM':
+      return 'may not be read; check its permissions';
+    default:
+      return `cannot be read: ${errorText(error)}`;
+  }
+}
+
+function siblingFiles(file: string): readonly string[] {
+  try {
+    return readdirSync(dirname(file));
+  } catch {
+    return [];
+  }
+}
+
+function tooLarge(file: string): ConfigError {
+  return fileError(
+    file,
+    `is larger than ${FILE_MIB_MAX} MiB, which is the limit for experiments and their tables`,
+  );
+}
+
+function fileError(file: string, message: string): ConfigError {
+  return new ConfigError(file, [{ path: '', message }]);
+}

@@ -1,0 +1,41 @@
+/** Interprets the field `network.delayMs`: the bounds of message delays, and the regions of nodes. */
+import { millis, type Millis, type NodeId } from '../core/ids.ts';
+import type { DelayMs, RegionalMs } from './schema/sections/network.ts';
+
+/** Exponential delays are unbounded, but only one in 500 million exceeds this multiple of the mean. */
+const EXPONENTIAL_MEANS_MAX = 20;
+
+/** The shortest and the longest delay in ms; without an upper bound, the longest is Infinity. */
+export function delayBounds(delay: DelayMs): { readonly min: number; readonly max: number } {
+  if (typeof delay === 'number') return { min: delay, max: delay };
+  if ('mean' in delay) return { min: 0, max: Infinity };
+  if ('min' in delay) return delay;
+  const all = Object.values(delay.regions).flat();
+  const longest = all.reduce((most, ms) => Math.max(most, ms), 0) * (1 + delay.jitter);
+  return {
+    min: all.reduce((least, ms) => Math.min(least, ms), Infinity),
+    // Removes floating-point noise: 110 * 1.1 should be 121, not slightly more.
+    max: Number(longest.toPrecision(12)),
+  };
+}
+
+/**
+ * The field `delayMs` of a plan: the longest delay, from which checks compute their deadlines. The field is absent if
+ * messages are not delayed.
+ */
+export function longestDelayField(delay: DelayMs): { readonly delayMs?: Millis } {
+  const ms =
+    typeof delay === 'object' && 'mean' in delay
+      ? EXPONENTIAL_MEANS_MAX * delay.mean
+      : delayBounds(delay).max;
+  return ms === 0 ? {} : { delayMs: millis(ms) };
+}
+
+/** The region of each node: the one that the file gives it, or else one assigned round-robin. */
+export function regionsOf(
+  { regions, nodes = {} }: RegionalMs,
+  ids: readonly NodeId[],
+): ReadonlyMap<NodeId, string> {
+  const names = Object.keys(regions);
+  return new Map(ids.map((id, i) => [id, nodes[id] ?? names[i % names.length] ?? '']));
+}

@@ -1,0 +1,98 @@
+/** Turns a `topology` field into the description of a graph, and checks that the graph can be built. */
+import type { NodeId } from '../../core/ids.ts';
+import { topologyProblem } from '../../algorithms/topology/build.ts';
+import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
+import type { Path } from './problem.ts';
+import { nodeCount, nodeIds } from './nodes.ts';
+import { abbreviateIds } from './rules/nodes.ts';
+import type { Refuse } from './rules/rule.ts';
+import { isImperfect, type TopologyConfig, directedEdges, edgeOf } from './sections/topology.ts';
+import type { Experiment } from '../experiment.ts';
+import { type Graph, inNeighbours } from '../../algorithms/topology/graph.ts';
+import { graphOf } from '../../algorithms/gossip/neighbours.ts';
+
+type WithNodes = Pick<Experiment, 'nodes'>;
+
+/**
+ * The topology that an experiment asks for; the nodes are numbered in the order of the file.
+ * @param seed The seed for random graphs that have none of their own.
+ */
+export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 1): TopologySpec {
+  if (typeof topology === 'string') {
+    return isImperfect(topology) ? { kind: topology, seed } : { kind: topology };
+  }
+  if ('kind' in topology) {
+    if ('packed' in topology) return unpack(topology.packed);
+    if (!('seed' in topology)) return topology;
+    return { ...topology, seed: topology.seed === 'run' ? seed : topology.seed };
+  }
+  const places = new Map(nodeIds(nodes).map((id, i) => [id, i]));
+  const at = (id: NodeId): number => places.get(id) ?? -1;
+  const edges = directedEdges(topology).map(([from, to]): Edge => [at(from), at(to)]);
+  return { kind: 'edges', edges };
+}
+
+/** The graph that was unpacked last: validating and planning ask for it several times. */
+let unpacked: { readonly packed: string; readonly spec: TopologySpec } | undefined;
+
+function unpack(packed: string): TopologySpec {
+  if (unpacked?.packed === packed) return unpacked.spec;
+  const edges: Edge[] = [];
+  for (const [, first, way, second] of packed.matchAll(/(\d+)([->])(\d+)/g)) {
+    const [from, to] = [Number(first) - 1, Number(second) - 1];
+    edges.push([from, to]);
+    if (way === '-') edges.push([to, from]);
+  }
+  unpacked = { packed, spec: { kind: 'edges', edges } };
+  return unpacked.spec;
+}
+
+/** An edge without one in the opposite direction, if the graph has any. */
+export function oneWayEdgeOf(topology: TopologyConfig, nodes: WithNodes): string | undefined {
+  const { kind } = topologySpec(topology, nodes);
+  const graph = kind === 'edges' || kind === 'chord' ? (fixedGraphOf(topology, nodes) ?? []) : [];
+  const into = inNeighbours(graph);
+  for (const [from, neighbours] of graph.entries()) {
+    const back = new Set(into[from]);
+    const to = neighbours.find((other) => !back.has(other));
+    if (to !== undefined) return [from, to].map((place) => nodeIds(nodes)[place]).join(' > ');
+  }
+  return undefined;
+}
+
+/** The graph of a topology; undefined if it is complete, depends on the seed of the run, or cannot be built. */
+export function fixedGraphOf(topology: TopologyConfig, nodes: WithNodes): Graph | undefined {
+  const spec = topologySpec(topology, nodes, 1);
+  const isDrawn =
+    'seed' in spec && JSON.stringify(spec) !== JSON.stringify(topologySpec(topology, nodes, 2));
+  const hasUnknownNode = spec.kind === 'edges' && spec.edges.some((edge) => edge.includes(-1));
+  if (isDrawn || hasUnknownNode || topologyProblem(spec, nodeCount(nodes)) !== undefined)
+    return undefined;
+  return graphOf(spec, nodeCount(nodes));
+}
+
+/** Refuses a topology that cannot be built on the nodes of the experiment. */
+export function checkTopology(
+  path: Path,
+  topology: TopologyConfig,
+  experiment: WithNodes,
+  refuse: Refuse,
+): void {
+  if (!Array.isArray(topology)) {
+    const problem = topologyProblem(topologySpec(topology, experiment), nodeCount(experiment));
+    if (problem !== undefined) refuse(path, problem);
+    return;
+  }
+  const ids = new Set(nodeIds(experiment));
+  const wrong = topology.flatMap((text: string, i) => {
+    const { from, to } = edgeOf(text);
+    const unknown = [from, to].find((id) => !ids.has(id));
+    return unknown === undefined ? [] : [{ i, unknown }];
+  });
+  for (const { i, unknown } of wrong.slice(0, SHOWN_MAX))
+    refuse([...path, i], `there is no node ${unknown}; the nodes are ${abbreviateIds([...ids])}`);
+  if (wrong.length > SHOWN_MAX)
+    refuse.withoutValue(path, `${wrong.length - SHOWN_MAX} more edges lead to unknown nodes`);
+}
+
+const SHOWN_MAX = 3;

@@ -1,0 +1,169 @@
+/** Removes and renames the nodes of an experiment, which is the core of shrinking. */
+import { nodeId, type NodeId } from '../../core/ids.ts';
+import { asRecord, asNodeId } from '../../wire/schema.ts';
+import { valueAt } from '../schema/problem.ts';
+import {
+  nodeIds,
+  inputsIfAny,
+  liarIds,
+  nodePlaces,
+  kindSetting,
+  PER_NODE_LISTS,
+} from '../schema/nodes.ts';
+import type { ScheduleEntry } from '../schema/schedule-entry.ts';
+import { regionsOf } from '../delays.ts';
+import type { CommonExperiment } from '../experiment.ts';
+import { isArray } from '../../wire/values/plain.ts';
+
+/**
+ * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so
+ * removing a node afterwards changes nothing for the others.
+ * @param config An experiment whose inputs have already been drawn.
+ */
+export function withExplicitNodes<C extends CommonExperiment>(config: C): C;
+export function withExplicitNodes(config: CommonExperiment): object {
+  const inputs = inputsIfAny(config);
+  const { liars } = config.faults;
+  return {
+    ...config,
+    nodes: nodePlaces(config).map(({ id, ip, port }, index) => ({
+      id,
+      ip,
+      port,
+      ...(inputs !== undefined && { input: 'uniform' in inputs ? 0 : (inputs[index] ?? 0) }),
+    })),
+    network: networkOf(config, (id) => id),
+    faults: {
+      ...config.faults,
+      ...(liars === undefined ? {} : { liars: { ...liars, nodes: liarIds(config) } }),
+    },
+  };
+}
+
+/** Renames the nodes to n1, n2, ... by position. This changes their random streams. */
+export function renumberNodes<C extends CommonExperiment>(config: C): C;
+export function renumberNodes(config: CommonExperiment): object {
+  const { nodes } = config;
+  if ('count' in nodes) return config;
+  const names = new Map(nodeIds(config).map((id, index) => [id, nodeId(`n${index + 1}`)] as const));
+  const rename = (id: NodeId): NodeId => names.get(id) ?? id;
+  const { liars, plan, schedule } = config.faults;
+  return {
+    ...config,
+    nodes: nodes.map((node, index) => ({ ...node, id: nodeId(`n${index + 1}`) })),
+    network: networkOf(config, rename),
+    ...('protocol' in config && {
+      protocol: { ...asRecord(config.protocol, 'protocol'), ...requestsOf(config, rename) },
+    }),
+    faults: {
+      ...config.faults,
+      schedule: schedule.map((entry) => withNodes(entry, nodesOfEntry(entry).map(rename))),
+      ...(plan === undefined
+        ? {}
+        : { plan: plan.map((point) => ({ ...point, node: rename(point.node) })) }),
+      ...(liars === undefined ? {} : { liars: { ...liars, nodes: liarIds(config).map(rename) } }),
+    },
+  };
+}
+
+/** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
+export function withNodeCount<C extends CommonExperiment>(config: C): C;
+export function withNodeCount(config: CommonExperiment): object {
+  const places = nodePlaces(config);
+  const inputs = inputsIfAny(config);
+  if (places.some(({ id, port }, index) => id !== `n${index + 1}` || port !== 0)) return config;
+  const [first] = places;
+  if (first === undefined || (inputs !== undefined && 'uniform' in inputs)) return config;
+  const { length: count } = places;
+  return {
+    ...config,
+    nodes: { count, ...(inputs !== undefined && { inputs }), ip: first.ip },
+  };
+}
+
+/**
+ * Removes all nodes except `keep`, together with their inputs and faults.
+ * @param config As `withExplicitNodes` returns it.
+ * @param f The new number of tolerated faults, for kinds that have one.
+ */
+export function restrictToNodes<C extends CommonExperiment>(
+  config: C,
+  keep: ReadonlySet<NodeId>,
+  f?: number,
+): C;
+export function restrictToNodes(
+  config: CommonExperiment,
+  keep: ReadonlySet<NodeId>,
+  f?: number,
+): object {
+  const { nodes } = config;
+  if ('count' in nodes) return config;
+  const { liars, plan = [], schedule, ...others } = config.faults;
+  const left = liarIds(config).filter((id) => keep.has(id));
+  return {
+    ...config,
+    nodes: nodes.filter(({ id }) => id !== undefined && keep.has(id)),
+    network: networkOf(config, (id) => (keep.has(id) ? id : undefined)),
+    ...ownSection(config, keep, f),
+    faults: {
+      ...others,
+      plan: plan.filter(({ node }) => keep.has(node)),
+      schedule: schedule.flatMap((entry) => {
+        const concerned = nodesOfEntry(entry).filter((id) => keep.has(id));
+        return concerned.length === 0 ? [] : [withNodes(entry, concerned)];
+      }),
+      ...(liars === undefined || left.length === 0 ? {} : { liars: { ...liars, nodes: left } }),
+    },
+  };
+}
+
+/** The section `network` with each node's region under its new id. Nodes that get no new id are dropped. */
+function networkOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
+  const { network } = config;
+  const { delayMs } = network;
+  if (typeof delayMs === 'number' || !('regions' in delayMs)) return network;
+  const nodes = [...regionsOf(delayMs, nodeIds(config))].flatMap(([id, region]) => {
+    const name = rename(id);
+    return name === undefined ? [] : [[name, region] as const];
+  });
+  return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
+}
+
+/** The field `requests`, if the kind has one, with each node under its new id. Requests to other nodes are dropped. */
+function requestsOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
+  const requests = valueAt(config, [config.experiment, 'requests']);
+  if (!isArray(requests)) return {};
+  const renamed = requests
+    .map((given) => asRecord(given, 'request'))
+    .map((request) => ({ ...request, node: rename(asNodeId(request['node'], 'node')) }));
+  return { requests: renamed.filter(({ node }) => node !== undefined) };
+}
+
+/** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
+function ownSection(
+  config: CommonExperiment,
+  keep: ReadonlySet<NodeId>,
+  f: number | undefined,
+): object {
+  const { experiment: name } = config;
+  const ids = nodeIds(config);
+  const lists = PER_NODE_LISTS.flatMap(([section, field]) => {
+    const list = section === name ? valueAt(config, [section, field]) : undefined;
+    if (!Array.isArray(list)) return [];
+    return [[field, list.filter((_, index) => keep.has(ids[index] ?? nodeId('none')))] as const];
+  });
+  const budget = f === undefined || kindSetting(config, 'f') === undefined ? {} : { f };
+  const asked = requestsOf(config, (id) => (keep.has(id) ? id : undefined));
+  const changes = { ...budget, ...Object.fromEntries(lists), ...asked };
+  if (Object.keys(changes).length === 0) return {};
+  return { [name]: { ...asRecord(valueAt(config, [name]), name), ...changes } };
+}
+
+/** The nodes of an entry of a resolved schedule, which names them all. */
+export function nodesOfEntry({ nodes }: ScheduleEntry): readonly NodeId[] {
+  return typeof nodes === 'object' ? nodes : [];
+}
+
+export function withNodes(entry: ScheduleEntry, nodes: readonly NodeId[]): ScheduleEntry {
+  return { ...entry, nodes };
+}

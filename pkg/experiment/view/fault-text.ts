@@ -1,0 +1,130 @@
+/** Describes faults, deaths and the output of user code in words, for all views of a run. */
+
+import { ACTION_KINDS, type CutAction } from '../../faults/schedule.ts';
+import { count, names, percent } from '../../core/wording.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { BandRole } from '../../report/page.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import type { FaultResult } from '../common-result.ts';
+import { HOST_FACTS, MASTER_FACTS } from '../../trace/facts.ts';
+import type { Timeline } from '../../trace/timeline.ts';
+import { USER_CODE_FACTS } from '../../user-code/facts.ts';
+import { duration } from '../../core/rounding.ts';
+
+type ActionKind = (typeof ACTION_KINDS)[number];
+
+/** The words for the start and the end of a fault, which follow "n1 is" or "n1 and n2 are". */
+const FAULT_WORDS: Readonly<Record<ActionKind, readonly [begins: string, ends: string]>> = {
+  crash: ['killed', 'alive again'],
+  restart: ['killed', 'restarted'],
+  pause: ['paused', 'running again'],
+  burn: ['overloaded', 'no longer overloaded'],
+  partition: ['cut off from the others', 'connected to the others again'],
+  cut: ['cut off from some neighbours', 'connected to all neighbours again'],
+  clock: ['given another time of day', ''],
+  loss: ['losing messages', 'no longer losing messages'],
+  duplicate: ['receiving messages twice', 'no longer receiving messages twice'],
+  reorder: ['receiving messages out of order', 'receiving messages in order again'],
+  delay: ['receiving messages late', 'receiving messages in time again'],
+};
+
+/** More nodes than this are only counted. */
+const NAMES_MAX = 6;
+
+/**
+ * Describes a `fault` record, such as `2.0 s: n2 is paused`; undefined for other records, and if nothing changes. Nodes
+ * are left out if they are dead, or if another fault of the same kind goes on.
+ * @param timeline It has read the trace up to this record.
+ */
+export function faultText(record: TraceRecord, timeline: Timeline): string | undefined {
+  const fact = record.kind === 'fault' ? MASTER_FACTS.read(record) : undefined;
+  if (fact?.kind !== 'fault' || fact.over === true) return undefined;
+  const { action, turn } = fact;
+  const begins = turn === 'begin';
+  const kills = action.kind === 'crash' || action.kind === 'restart';
+  const ongoing = new Set(
+    timeline.disturbances.flatMap(({ kind, nodes, to }) =>
+      !begins && kind === action.kind && kind !== 'cut' && to === Infinity ? nodes : [],
+    ),
+  );
+  const nodes = fact.nodes.filter((id) => kills || !(timeline.isDead(id) || ongoing.has(id)));
+  if (nodes.length === 0) return undefined;
+  const who = nodes.length <= NAMES_MAX ? nodes.join(', ') : `${nodes.length} nodes`;
+  if (begins && kills)
+    return withTimestamp(record, `${who} ${nodes.length === 1 ? 'crashes' : 'crash'}`);
+  if (action.kind === 'clock')
+    return withTimestamp(
+      record,
+      `the clock of ${who} jumps ${action.ms < 0 ? 'back' : 'ahead'} by ${duration(Math.abs(action.ms))}`,
+    );
+  if (action.kind === 'cut') return withTimestamp(record, cutText(action.edges, nodes, begins));
+  const text = FAULT_WORDS[action.kind][begins ? 0 : 1];
+  return withTimestamp(record, `${who} ${nodes.length === 1 ? 'is' : 'are'} ${text}`);
+}
+
+function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boolean): string {
+  const state = begins ? 'cut' : 'restored';
+  if (typeof edges === 'number') return `${percent(edges)} of the links are ${state}`;
+  return ends.length === 2
+    ? `the link between ${namesOrCount(ends)} is ${state}`
+    : `links between ${namesOrCount(ends)} are ${state}`;
+}
+
+/** Describes the record of a crash by `faults.plan`, or of a death that was not planned; undefined for others. */
+export function deathText(record: TraceRecord): string | undefined {
+  const fact = record.kind === 'crash' ? HOST_FACTS.read(record) : MASTER_FACTS.read(record);
+  if (fact?.kind === 'crash')
+    return `${record.node} crashed after sending ${count(fact.afterSends, 'message')}`;
+  if (fact?.kind !== 'gone' || fact.planned === true) return undefined;
+  return `${fact.id} crashed, which was not planned${fact.cause === undefined ? '' : `: ${fact.cause}`}`;
+}
+
+/** Summarizes the faults of a run, one clause per kind of fault: `n1 and n2 were cut off from the others`. */
+export function summarizeFaults(faults: readonly FaultResult[]): string[] {
+  const hit = new Map<string, Set<NodeId>>();
+  for (const { kind, node, strategy } of faults) {
+    const lie = strategy === 'omit' ? 'omitted messages' : `lied (${strategy})`;
+    const what = kind === 'liar' ? lie : (DEATH_WORDS.get(kind) ?? kind);
+    hit.set(what, (hit.get(what) ?? new Set<NodeId>()).add(node));
+  }
+  return [...hit].map(([what, nodes]) => {
+    if (what === 'cut') return `links between ${namesOrCount([...nodes])} were cut`;
+    if (what === 'clock') return `the clock of ${namesOrCount([...nodes])} jumped`;
+    const kind = ACTION_KINDS.find((known) => known === what);
+    const were = nodes.size === 1 ? 'was' : 'were';
+    return `${namesOrCount([...nodes])} ${kind === undefined ? what : `${were} ${FAULT_WORDS[kind][0]}`}`;
+  });
+}
+
+/** The words for faults that end a process. */
+const DEATH_WORDS: ReadonlyMap<string, string> = new Map([
+  ['crash', 'crashed'],
+  ['killed', 'crashed, which was not planned'],
+  ['restart', 'crashed and restarted'],
+]);
+
+/** The state of nodes while a fault lasts: `n1 and n2 are cut off from the others`. */
+export function bandText(role: BandRole, nodes: readonly NodeId[]): string {
+  if (role === 'dead')
+    return `${namesOrCount(nodes)} ${nodes.length === 1 ? 'has' : 'have'} crashed`;
+  return `${namesOrCount(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${FAULT_WORDS[role][0]}`;
+}
+
+/** The names of a few nodes, or the number of many. */
+export function namesOrCount(nodes: readonly NodeId[]): string {
+  return nodes.length <= NAMES_MAX ? names(nodes) : count(nodes.length, 'node');
+}
+
+/** Prefixes a text with the time of a record. */
+export function withTimestamp({ at }: TraceRecord, text: string): string {
+  return `${(at / 1000).toFixed(at < 1000 ? 2 : 1)} s: ${text}`;
+}
+
+/** Describes a `log` or `threw` record of user code; undefined for other records. */
+export function handlerText(record: TraceRecord): string | undefined {
+  const fact = USER_CODE_FACTS.read(record);
+  if (fact?.kind === 'log') return `${record.node}: ${fact.text}`;
+  if (fact?.kind !== 'threw') return undefined;
+  const place = typeof fact.where === 'string' ? ` at ${fact.where}` : '';
+  return `${record.node}: your code threw an error${place}: ${fact.text}`;
+}

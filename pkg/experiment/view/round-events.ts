@@ -1,0 +1,86 @@
+/** The rounds and decisions of round-based protocols, as markers in the space-time diagram. */
+import { countOf } from '../../checkers/record-fields.ts';
+import { quote } from '../../core/wording.ts';
+import { digitsFor } from '../../core/digits.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import type { NodeEvent } from '../../report/page.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { type PairedMessage, usedValuesOf } from './paired-messages.ts';
+import { numberOf, formatShort } from '../../core/rounding.ts';
+import { indicesById, roundPageMs } from './time-axis.ts';
+import type { HeardJson } from '../../algorithms/agreement/facts.ts';
+
+/** Longer round numbers do not fit inside a marker. */
+const LABEL_CHARS_MAX = 2;
+
+/** Digits shown for a value, unless the differences need more. */
+const DIGITS = 4;
+
+/** @param resolution The smallest difference between values that must remain visible. */
+export function roundEventsOf(
+  ids: readonly NodeId[],
+  records: readonly TraceRecord[],
+  resolution = 1,
+): readonly NodeEvent[] {
+  const indices = indicesById(ids);
+  return records.flatMap((record): NodeEvent[] => {
+    const step = eventOf(record, resolution);
+    const { node: id } = record;
+    const node = indices.get(id);
+    if (step === undefined || node === undefined) return [];
+    const { label = '', text, role } = step;
+    return [{ node, atMs: roundPageMs(record.at), label, text: `${id} ${text}`, role }];
+  });
+}
+
+function eventOf(
+  record: TraceRecord,
+  resolution: number,
+):
+  { readonly label?: string; readonly text: string; readonly role: NodeEvent['role'] } | undefined {
+  const { kind, value } = record;
+  if (kind === 'decide')
+    return { text: `decides ${stepValueText(value, resolution)}`, role: 'decision' };
+  const round = countOf(record['round']);
+  if (kind !== 'round' || round === undefined) return undefined;
+  const label = String(round).length <= LABEL_CHARS_MAX ? String(round) : '';
+  return {
+    label,
+    text: `starts round ${round} with ${stepValueText(value, resolution)}`,
+    role: 'round',
+  };
+}
+
+/** Formats a value, or the coordinates of a point. Integers may be identifiers, so they are written in full. */
+export function stepValueText(value: Json | undefined, resolution = 1): string {
+  if (Array.isArray(value))
+    return `(${value.map((each) => stepValueText(each, resolution)).join(', ')})`;
+  const number = numberOf(value);
+  if (number === undefined) return JSON.stringify(value ?? null);
+  return formatShort(number, digitsFor(number, resolution, DIGITS));
+}
+
+/**
+ * Returns a test of whether the receiver of a message used the sender's value for that round.
+ * @param recordKind As for `inferMessages`.
+ */
+export function wasValueUsedIn(
+  records: readonly TraceRecord[],
+  recordKind: 'round' | 'adjust' = 'round',
+): (message: PairedMessage) => boolean {
+  /** By receiver and round: the values used, and their senders once a message has asked for them. */
+  const uses = new Map<string, { readonly heard: readonly HeardJson[]; senders?: Set<NodeId> }>();
+  for (const record of records) {
+    const { round, heard } = usedValuesOf(record, recordKind);
+    if (heard.length === 0) continue;
+    const key = `${record.node} ${round}`;
+    uses.set(key, { heard: uses.get(key)?.heard.concat(heard) ?? heard });
+  }
+  return ({ from, to, body }) => {
+    const use = uses.get(`${to} ${quote(body['round'])}`);
+    if (use === undefined) return false;
+    use.senders ??= new Set(use.heard.map(([sender]) => sender));
+    return use.senders.has(from);
+  };
+}

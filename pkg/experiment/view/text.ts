@@ -1,0 +1,53 @@
+/** Formats numbers, and wraps and truncates text to fit a terminal, for all views. */
+import { formatShort } from '../../core/rounding.ts';
+
+/** Text is never wrapped to fewer columns than this. */
+const WRAP_MIN = 10;
+
+/** Formats a number with `digits` significant digits and no trailing zeros. */
+export function formatSignificant(value: number, digits = 7): string {
+  if (value === 0) return '0';
+  const size = Math.abs(value);
+  if (size >= 1e-5 && size < 1e6) return String(Number(value.toPrecision(digits)));
+  const text = formatShort(value, digits);
+  return text.includes('e') ? value.toExponential(2) : text;
+}
+
+/**
+ * Breaks a text into lines of at most `width` characters, between words where possible. Line breaks in the text count
+ * as spaces.
+ * @returns at least one line.
+ */
+export function wrap(text: string, width: number): string[] {
+  const columns = Math.max(WRAP_MIN, width);
+  const lines: string[] = [];
+  let line = '';
+  for (const word of oneLine(text).split(' ')) {
+    if (line !== '' && line.length + 1 + word.length <= columns) {
+      line += ` ${word}`;
+      continue;
+    }
+    if (line !== '') lines.push(line);
+    let rest = word;
+    for (; rest.length > columns; rest = rest.slice(columns)) lines.push(rest.slice(0, columns));
+    line = rest;
+  }
+  return [...lines, line];
+}
+
+/** Wraps a text after a title, and indents its further lines by the width of the title. */
+export function hangingIndent(title: string, text: string, width: number): string[] {
+  return wrap(text, width - title.length).map(
+    (line, index) => `${index === 0 ? title : ' '.repeat(title.length)}${line}`,
+  );
+}
+
+/** Puts a text on one line of at most `width` characters, with an ellipsis if it is too long. */
+export function truncate(text: string, width: number): string {
+  const line = text.replaceAll(/\s*\n\s*/g, ' ');
+  return line.length <= width ? line : `${line.slice(0, Math.max(0, width - 1))}…`;
+}
+
+function oneLine(text: string): string {
+  return text.trim().replaceAll(/\s+/g, ' ');
+}

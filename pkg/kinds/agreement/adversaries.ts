@@ -1,0 +1,94 @@
+/** Plans the adversaries of an agreement run, and the high and the low side that they try to keep apart. */
+import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
+import { ZERO, add, compare, type Rational } from '../../core/rational.ts';
+import { exactValue } from '../../algorithms/agreement/spread.ts';
+import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
+import type { Sides } from '../../faults/adversaries/adversary.ts';
+import type { AdversaryPlan, SchedulerPlan } from '../../faults/adversaries/plan.ts';
+import { LIARS } from '../../faults/adversaries/registry.ts';
+import { type AgreementConfig, schedulerConfigOf } from './schema.ts';
+import { cutBy, DECIDABLE_NODES_MAX } from '../../algorithms/topology/conditions.ts';
+import { nodeIds } from '../../experiment/schema/nodes.ts';
+import { agreementGraphOf } from './graph.ts';
+
+/** Which nodes deceive which, and how. Nothing is random: the configuration and the inputs determine the plan. */
+export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): AdversaryPlan {
+  const { liars } = config.faults;
+  const wanted = schedulerConfigOf(config);
+  const scheduler: SchedulerPlan | undefined = wanted && {
+    strategy: wanted.strategy,
+    holdMs: millis(wanted.holdMs),
+    ...(wanted.node === undefined ? {} : { node: wanted.node }),
+  };
+  const sides = sidesFor(config, plan, scheduler !== undefined);
+  return {
+    ...(liars === undefined ? {} : { strategy: liars.strategy }),
+    ...(liars?.lastRound === undefined ? {} : { lastRound: liars.lastRound }),
+    ...(sides === undefined ? {} : { sides }),
+    ...(scheduler === undefined ? {} : { scheduler }),
+  };
+}
+
+/** Undefined if no adversary of the run needs sides. */
+function sidesFor(
+  config: AgreementConfig,
+  plan: AgreementPlan,
+  scheduled: boolean,
+): Sides | undefined {
+  const { liars, highSide } = config.faults;
+  const wanted = liars === undefined ? undefined : LIARS[liars.strategy].sides;
+  if (wanted === 'cut') return cutSides(config, plan);
+  if (wanted === 'everyone') return sidesOf(plan);
+  const correct = plan.ids.filter((id) => !plan.liars.includes(id));
+  return highSide !== undefined || scheduled
+    ? sidesOf({ ...plan, ids: correct }, highSide)
+    : undefined;
+}
+
+/**
+ * The two groups that the liars can keep apart on the graph; the low side has the lowest input. If there are no
+ * such groups, or the graph is too large to search, the nodes are split by input.
+ */
+function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides {
+  const ids = nodeIds(config);
+  const correct = plan.ids.filter((id) => !plan.liars.includes(id));
+  const graph = ids.length > DECIDABLE_NODES_MAX ? undefined : agreementGraphOf(config);
+  const faulty = plan.liars.map((id) => ids.indexOf(id));
+  const cut = graph === undefined ? undefined : cutBy(faulty, graph, plan.f + 1);
+  if (cut === undefined) return sidesOf({ ...plan, ids: correct });
+  const named = (group: readonly number[]): readonly NodeId[] => group.flatMap((i) => ids[i] ?? []);
+  const [left, right] = [named(cut.left), named(cut.right)];
+  const [lowest] = rankedByInput({ ...plan, ids: [...left, ...right] });
+  const leftIsLow = lowest === undefined || left.includes(lowest);
+  return leftIsLow ? { low: left, high: right } : { low: right, high: left };
+}
+
+type NodeInputs = Pick<AgreementPlan, 'ids' | 'inputs' | 'arithmetic'>;
+
+/** The nodes by input, lowest first; nodes with equal inputs by id. */
+export function rankedByInput(plan: NodeInputs): readonly NodeId[] {
+  return sortedInputs(plan).map(({ id }) => id);
+}
+
+/**
+ * Splits the nodes `ids` by input.
+ * @param highSide How many are on the high side. Default: those at or above the midpoint of the range.
+ */
+export function sidesOf(plan: NodeInputs, highSide?: number): Sides {
+  const sorted = sortedInputs(plan);
+  const twiceMiddle = add(sorted[0]?.input ?? ZERO, sorted.at(-1)?.input ?? ZERO);
+  const below = sorted.filter(({ input }) => compare(add(input, input), twiceMiddle) < 0);
+  const lows = highSide === undefined ? below.length : sorted.length - highSide;
+  const ids = sorted.map(({ id }) => id);
+  return { low: ids.slice(0, lows), high: ids.slice(lows) };
+}
+
+function sortedInputs({
+  ids,
+  inputs,
+  arithmetic,
+}: NodeInputs): readonly { readonly id: NodeId; readonly input: Rational }[] {
+  return ids
+    .map((id) => ({ id, input: exactValue(arithmetic, inputs[id] ?? 0) }))
+    .toSorted((a, b) => compare(a.input, b.input) || compareNodeIds(a.id, b.id));
+}

@@ -1,0 +1,143 @@
+/** Reads the trace of an agreement run into what each node held, received and decided. All checks use this. */
+import { byzantineNodesOf } from '../../../algorithms/agreement/bounds/resilience.ts';
+import { type Weights, isCheckpoint } from '../../../algorithms/agreement/rounds/delphi-grid.ts';
+import type { AgreementPlan } from '../../../algorithms/agreement/plan.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { Json } from '../../../core/json.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import { ProcessHistory } from '../../../checkers/process-history.ts';
+import { RunHistory } from '../../../checkers/run-history.ts';
+import { epsilonOf, exactReader } from '../../../algorithms/agreement/spread.ts';
+import { type Rational, fromText } from '../../../core/rational.ts';
+import { AGREEMENT_FACTS, type AgreementFact } from '../../../algorithms/agreement/facts.ts';
+import { USER_CODE_FACTS } from '../../../user-code/facts.ts';
+
+export type RoundFact = Omit<AgreementFact<'round'>, 'kind'>;
+
+export type DecisionFact = Omit<AgreementFact<'decide'>, 'kind'>;
+
+export type EchoFact = AgreementFact<'echo' | 'echo2'>;
+
+/** What one node reported, in its own order. */
+export class NodeHistory extends ProcessHistory {
+  /** The node may send anything, so no check applies to it. */
+  readonly byzantine: boolean;
+  /** The node omits messages, but does not lie. */
+  readonly omissive: boolean;
+  readonly rounds: RoundFact[] = [];
+  readonly decisions: DecisionFact[] = [];
+  /** In async-binary: the echoes that it sent besides its own value. */
+  readonly echoes: EchoFact[] = [];
+  /** In async-delphi: the weights with which it began each round but the first. */
+  readonly weights = new Map<number, Weights>();
+  readonly missing: { readonly round: number; readonly from: readonly NodeId[] }[] = [];
+  exhausted = false;
+  /** The error of the user's rule on this node. */
+  failure: string | undefined;
+
+  constructor(id: NodeId, fault: 'none' | 'lies' | 'omissions') {
+    super(id);
+    this.byzantine = fault === 'lies';
+    this.omissive = fault === 'omissions';
+  }
+
+  /** The last round that it reached; -1 before the start. */
+  get lastRound(): number {
+    return this.rounds.at(-1)?.round ?? -1;
+  }
+
+  heldIn(round: number): Json | undefined {
+    // Rounds are consecutive, unless the trace is incomplete or the node is wrong.
+    const fact = this.rounds[round];
+    return fact?.round === round
+      ? fact.value
+      : this.rounds.find((other) => other.round === round)?.value;
+  }
+
+  protected override read(record: TraceRecord): boolean {
+    if (record.kind === 'threw') {
+      const thrown = USER_CODE_FACTS.read(record);
+      if (thrown?.kind === 'threw') this.failure = thrown.text;
+      return thrown !== undefined;
+    }
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact === undefined) return !AGREEMENT_FACTS.has(record.kind);
+    if (fact.kind === 'round') this.#beginRound(fact);
+    else if (fact.kind === 'decide') this.decisions.push(fact);
+    else if (fact.kind === 'echo' || fact.kind === 'echo2') this.echoes.push(fact);
+    else if (fact.kind === 'missing') this.missing.push(fact);
+    else if (fact.kind === 'exhausted') this.exhausted = true;
+    else if (fact.kind === 'weights') return this.#readWeights(fact);
+    return true;
+  }
+
+  #beginRound(fact: RoundFact): void {
+    if (this.decisions.length > 0) {
+      this.misplaced.push(`${this.id} had already decided, but went on to round ${fact.round}`);
+    }
+    this.rounds.push(fact);
+  }
+
+  #readWeights({ round, weights: listed }: AgreementFact<'weights'>): boolean {
+    const weights = listed.flatMap(([checkpoint, text]) => {
+      const weight = fromText(text);
+      return isCheckpoint(checkpoint) && weight !== undefined
+        ? [[checkpoint, weight] as const]
+        : [];
+    });
+    this.weights.set(round, new Map(weights));
+    return weights.length === listed.length;
+  }
+}
+
+/** All nodes of a run, and what the master wrote. */
+export class AgreementHistory extends RunHistory<NodeHistory> {
+  readonly plan: AgreementPlan;
+  /** Reads a value of the trace as an exact fraction; undefined if it is none. */
+  readonly exact: (value: unknown) => Rational | undefined;
+  readonly epsilon: Rational;
+  /** Rounds that the oracle told the nodes to decide. */
+  readonly stops: number[] = [];
+
+  constructor(plan: AgreementPlan) {
+    super(plan.ids.map((id) => new NodeHistory(id, faultOf(plan, id))));
+    this.plan = plan;
+    this.exact = exactReader(plan.arithmetic);
+    this.epsilon = epsilonOf(plan);
+  }
+
+  static of(plan: AgreementPlan, records: Iterable<TraceRecord>): AgreementHistory {
+    const history = new AgreementHistory(plan);
+    for (const record of records) history.observe(record);
+    return history;
+  }
+
+  /** The nodes that are not Byzantine, crashed ones included. */
+  get honest(): readonly NodeHistory[] {
+    return [...this.nodes.values()].filter(({ byzantine }) => !byzantine);
+  }
+
+  /** The honest nodes that lived to the end. */
+  get survivors(): readonly NodeHistory[] {
+    return this.honest.filter(({ dead }) => !dead);
+  }
+
+  /** How many nodes were faulty: crashed, restarted, lying or omitting. */
+  get faulty(): number {
+    return [...this.nodes.values()].filter(
+      ({ dead, byzantine, omissive, restarts }) => dead || byzantine || omissive || restarts > 0,
+    ).length;
+  }
+
+  protected override observeMaster(record: TraceRecord): boolean {
+    if (record.kind !== 'stop') return super.observeMaster(record);
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind === 'stop') this.stops.push(fact.round);
+    return fact !== undefined;
+  }
+}
+
+function faultOf(plan: AgreementPlan, id: NodeId): 'none' | 'lies' | 'omissions' {
+  if (!plan.liars.includes(id)) return 'none';
+  return byzantineNodesOf(plan).includes(id) ? 'lies' : 'omissions';
+}

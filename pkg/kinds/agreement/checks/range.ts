@@ -1,0 +1,28 @@
+/** Closed ranges of exact numbers: the hulls that values must not leave. */
+import { add, compare, sub, type Rational } from '../../../core/rational.ts';
+
+export interface ExactRange {
+  readonly low: Rational;
+  readonly high: Rational;
+}
+
+/** The smallest range that holds all values; undefined for none. */
+export function exactRangeOf(values: readonly Rational[]): ExactRange | undefined {
+  const [first] = values;
+  if (first === undefined) return undefined;
+  let [low, high] = [first, first];
+  for (const value of values) {
+    if (compare(value, low) < 0) low = value;
+    if (compare(value, high) > 0) high = value;
+  }
+  return { low, high };
+}
+
+/** The range, extended by `margin` on both sides. */
+export function widenRange({ low, high }: ExactRange, margin: Rational): ExactRange {
+  return { low: sub(low, margin), high: add(high, margin) };
+}
+
+export function rangeContains({ low, high }: ExactRange, value: Rational): boolean {
+  return compare(low, value) <= 0 && compare(value, high) <= 0;
+}

@@ -1,0 +1,82 @@
+/**
+ * The checks of approximate agreement, in the order in which they run, and the verdict they give. They read only
+ * the trace, so a run can be judged again from its folder, and TCP runs and simulated runs are judged alike.
+ */
+import { type Check, findingsOf, type Judgement, judgementOf } from '../../../checkers/check.ts';
+import { AgreementHistory } from './history.ts';
+import { checkAccounting } from '../../../checkers/accounting.ts';
+import { checkContraction } from './contraction.ts';
+import { checkCrashBudget } from './crash-budget.ts';
+import { checkEpsilonAgreement } from './epsilon-agreement.ts';
+import { checkIntegrity } from './integrity.ts';
+import { checkMessages } from './messages.ts';
+import { checkSynchrony } from './synchrony.ts';
+import { checkTermination } from './termination.ts';
+import { checkValidity } from './validity.ts';
+import type { AgreementPlan } from '../../../algorithms/agreement/plan.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+
+export const AGREEMENT_CHECKS: readonly Check<AgreementHistory>[] = [
+  {
+    name: 'validity',
+    doc: 'no value may leave the range of the honest inputs',
+    check: checkValidity,
+    final: true,
+  },
+  {
+    name: 'epsilon-agreement',
+    doc: 'no two decisions may differ by more than epsilon',
+    check: checkEpsilonAgreement,
+    final: true,
+  },
+  {
+    name: 'termination',
+    doc: 'every surviving honest node must decide in time',
+    check: checkTermination,
+  },
+  {
+    name: 'integrity',
+    doc: 'every node must follow the algorithm: use only values that were sent, one per sender, and decide once',
+    check: checkIntegrity,
+    final: true,
+  },
+  {
+    name: 'crash-budget',
+    doc: 'at most f nodes may fail, and planned crashes must happen exactly as planned',
+    check: checkCrashBudget,
+    final: true,
+  },
+  {
+    name: 'contraction',
+    doc: 'in every round, the spread must shrink at least as much as theory guarantees',
+    check: checkContraction,
+  },
+  {
+    name: 'synchrony',
+    doc: 'in synchronous models, every message must arrive within its round',
+    check: checkSynchrony,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+  {
+    name: 'messages',
+    doc: 'no node may send more messages than the algorithm needs',
+    check: checkMessages,
+  },
+];
+
+/**
+ * Judges a run.
+ * @param records The whole trace. Those of one node in its order; nodes may interleave in any way.
+ */
+export function judgeAgreement(plan: AgreementPlan, records: Iterable<TraceRecord>): Judgement {
+  return judgeHistory(AgreementHistory.of(plan, records));
+}
+
+/** Judges a run that was read already, for callers that want its tables as well. */
+export function judgeHistory(history: AgreementHistory): Judgement {
+  return judgementOf(findingsOf(AGREEMENT_CHECKS, history), history);
+}

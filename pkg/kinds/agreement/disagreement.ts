@@ -1,0 +1,142 @@
+/** Explains why the nodes of a run did not agree. Nothing is guessed: without evidence in the trace there is no reason. */
+import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
+import { settingOfPlan } from '../../algorithms/agreement/plan.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { count, names } from '../../core/wording.ts';
+import { numberOf, formatShort } from '../../core/rounding.ts';
+import type { AgreementHistory, NodeHistory } from './checks/history.ts';
+import { compare, toNumber } from '../../core/rational.ts';
+import { spread } from '../../algorithms/agreement/spread.ts';
+import { agreeingSpreads } from './checks/rounds-table.ts';
+import { whyOracleWaited } from './checks/termination.ts';
+
+interface Disagreement {
+  readonly sentence: string;
+  /** The round in which lying nodes told the others different values. */
+  readonly round?: number;
+  /** All honest nodes received the same honest values, so only lies can have made them differ. */
+  readonly isOnlyLies?: boolean;
+}
+
+/** Undefined when all agreed, or when the trace does not show why not. */
+export function explainDisagreement(history: AgreementHistory): Disagreement | undefined {
+  const waiting = history.survivors.filter(({ decisions }) => decisions.length === 0);
+  if (waiting.length === 0 && !decidedApart(history)) return undefined;
+  // The values were close, and only the master's word was missing.
+  if (whyOracleWaited(history) !== undefined) return undefined;
+  return standstill(history, waiting) ?? tooFewRounds(history) ?? splitByLies(history);
+}
+
+function decidedApart({ honest, exact, epsilon }: AgreementHistory): boolean {
+  const values = honest.flatMap(({ decisions: [first] }) => exact(first?.value) ?? []);
+  return compare(spread(values), epsilon) > 0;
+}
+
+/** In an asynchronous model a node waits for n - f values, however long that takes. */
+function standstill(
+  history: AgreementHistory,
+  waiting: readonly NodeHistory[],
+): Disagreement | undefined {
+  const { plan } = history;
+  if (ALGORITHMS[plan.model].timing === 'synchronous' || waiting.some(({ exhausted }) => exhausted))
+    return undefined;
+  const needed = ALGORITHMS[plan.model].quorum(settingOfPlan(plan));
+  const senders = activeSenders(history);
+  if (waiting.length === 0 || senders.length >= needed) return undefined;
+  return {
+    sentence:
+      `Each node waits for ${needed} values, its own included, but only ${count(senders.length, 'node')} still ` +
+      `${senders.length === 1 ? 'sends' : 'send'} any. So the nodes wait forever.`,
+  };
+}
+
+/** The nodes still sending at the end: living honest nodes, and liars that were heard at all. */
+function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeId[] {
+  const heard = new Set(
+    honest.flatMap(({ rounds }) => rounds.at(-1)?.heard.map(([id]) => id) ?? []),
+  );
+  return [...nodes.values()]
+    .filter(({ id, dead, byzantine }) => !dead && (!byzantine || heard.has(id)))
+    .map(({ id }) => id);
+}
+
+/** The spread of the nodes that have to agree, in the last two rounds that all of them reached. */
+function lastSpreads(
+  history: AgreementHistory,
+): readonly [before: number, last: number] | undefined {
+  const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
+  const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));
+  return before === undefined || last === undefined ? undefined : [before, last];
+}
+
+/** The values were still converging at the end, so more rounds may be enough. */
+function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
+  const { plan, survivors } = history;
+  const [before, last] = lastSpreads(history) ?? [0, 0];
+  if (!survivors.some(({ exhausted }) => exhausted) || before === 0 || last > before * STALLED)
+    return undefined;
+  const share = Math.round((100 * last) / before);
+  return {
+    sentence:
+      `The values were still coming together: the last round reduced their spread to ${share} %. ` +
+      `Allow more than ${count(plan.maxRounds, 'round')} (agreement.maxRounds).`,
+  };
+}
+
+/** A round that leaves more than this share does not bring values together. */
+const STALLED = 0.98;
+
+/** The liars sent two groups of nodes different values, and the groups now hold different values. */
+function splitByLies(history: AgreementHistory): Disagreement | undefined {
+  const { plan, survivors } = history;
+  if (plan.liars.length === 0) return undefined;
+  const round = Math.min(...survivors.map(({ lastRound }) => lastRound));
+  const groups = new Map<string, { told: number; held: number; ids: NodeId[] }>();
+  for (const { id, rounds } of survivors) {
+    const { heard = [], value } = rounds[round] ?? {};
+    const told = heard.flatMap(([from, json]) =>
+      plan.liars.includes(from) ? (numberOf(json) ?? []) : [],
+    );
+    const held = numberOf(value);
+    if (told.length === 0 || held === undefined) continue;
+    const mean = told.reduce((sum, one) => sum + one, 0) / told.length;
+    const key = formatShort(mean, 2);
+    const group = groups.get(key) ?? { told: mean, held, ids: [] };
+    groups.set(key, group);
+    group.ids.push(id);
+  }
+  const [low, high, ...others] = [...groups.values()].toSorted((a, b) => a.told - b.told);
+  if (low === undefined || high === undefined || others.length > 0) return undefined;
+  if (low.held >= high.held) return undefined;
+  const [first, second] = [low, high].map(({ told, ids }) => {
+    return `${formatShort(told, 2)} to ${names(ids)}`;
+  });
+  const end = `${formatShort(low.held, 2)} and ${formatShort(high.held, 2)}`;
+  const [before, last] = lastSpreads(history) ?? [0, 0];
+  const verb =
+    last > before / STALLED ? 'drive the two groups apart, to' : 'keep the two groups apart, at';
+  const isOnlyLies = heardTheSame(history, round);
+  return {
+    round,
+    isOnlyLies,
+    sentence:
+      `In the last round, ${names(plan.liars)} sent ${first}, but ${second}. ` +
+      (isOnlyLies
+        ? `All other messages were the same, so only these lies ${verb} ${end}.`
+        : `The two groups stayed apart, at ${end}.`),
+  };
+}
+
+/** Whether all honest nodes used the same values of honest nodes: then only lies can have made them differ. */
+function heardTheSame({ plan, survivors }: AgreementHistory, round: number): boolean {
+  // These rules may treat a node's own value differently from the others.
+  if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;
+  const heard = survivors.map(({ rounds }) =>
+    JSON.stringify(
+      (rounds[round]?.heard ?? [])
+        .filter(([from]) => !plan.liars.includes(from))
+        .toSorted(([a], [b]) => (a < b ? -1 : 1)),
+    ),
+  );
+  return new Set(heard).size === 1;
+}

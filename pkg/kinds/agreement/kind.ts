@@ -1,0 +1,80 @@
+/** Agreement on a number, as one of the kinds of experiments. */
+import { resolve } from 'node:path';
+import type { Kind } from '../../experiment/kind.ts';
+import { adversaryPlan } from './adversaries.ts';
+import { AGREEMENT_CHECKS } from './checks/registry.ts';
+import { exploreAgreement } from './explore.ts';
+import { outsideModel, AGREEMENT_RULES } from './rules/registry.ts';
+import { agreementPlan } from './plan.ts';
+import { reportAgreement, type AgreementResult } from './result.ts';
+import { AgreementMonitor } from './run-monitor.ts';
+import {
+  addDefaultRule,
+  AGREEMENT_DOC,
+  exactFields,
+  type AgreementConfig,
+  agreementExperimentSchema,
+  type AgreementExperiment,
+} from './schema.ts';
+import { agreementSearch } from './search/search.ts';
+import { agreementView } from './view/view.ts';
+import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
+import type { AgreementMessage } from '../../algorithms/agreement/protocol.ts';
+
+/** The name of the file that replaces the user's file in a run folder. */
+const RULE_FILE = 'rule.js';
+
+/** The same experiment with another path to its rule, if that is the user's own. */
+function withRuleIn(config: AgreementConfig, place: (file: string) => string): AgreementConfig {
+  const { rule } = config.agreement;
+  if (typeof rule === 'string') return config;
+  const placed = { ...rule, file: place(rule.file) };
+  return { ...config, agreement: { ...config.agreement, rule: placed } };
+}
+
+declare module '../../experiment/experiment.ts' {
+  interface KindTypes {
+    agreement: {
+      schema: typeof agreementExperimentSchema;
+      experiment: AgreementExperiment;
+      plan: AgreementPlan;
+      message: AgreementMessage;
+      result: AgreementResult;
+    };
+  }
+}
+
+export const agreement: Kind<'agreement'> = {
+  order: 1,
+  schema: agreementExperimentSchema,
+  doc: AGREEMENT_DOC,
+  sections: ['agreement'],
+  placeholders: { nodes: { count: 1, inputs: [0] }, agreement: { f: 0 } },
+  inputsField: ['nodes', 'inputs'],
+  addDefaults: addDefaultRule,
+  exactFields,
+  rules: AGREEMENT_RULES,
+  outsideModel,
+  checks: AGREEMENT_CHECKS,
+  withAbsolutePaths: (config, folder) => withRuleIn(config, (file) => resolve(folder, file)),
+  userCodeFilesOf: ({ code }) =>
+    code === undefined
+      ? undefined
+      : {
+          files: { [RULE_FILE]: code },
+          withLocalPaths: (config) => withRuleIn(config, () => `./${RULE_FILE}`),
+        },
+  plan: (config, context) => {
+    const plan = agreementPlan(config, context);
+    const adversary = adversaryPlan(config, plan);
+    return adversary === undefined ? { plan } : { plan, adversary };
+  },
+  mapUserCode: (plan, change) =>
+    plan.code === undefined ? plan : { ...plan, code: change(plan.code) },
+  inputsOf: ({ inputs }) => inputs,
+  monitor: (plan) => new AgreementMonitor(plan),
+  report: ({ plan, adversary }, records) => reportAgreement(plan, records, adversary?.strategy),
+  search: agreementSearch,
+  explore: exploreAgreement,
+  view: agreementView,
+};

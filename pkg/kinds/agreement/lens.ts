@@ -1,0 +1,161 @@
+/** The lenses through which liars read and rewrite messages of agreement, one for each family of messages. */
+import {
+  type Arithmetic,
+  float,
+  fromExact,
+  nearestValue,
+  rational,
+} from '../../algorithms/agreement/arithmetic.ts';
+import { DelphiGrid, type DelphiSpec } from '../../algorithms/agreement/rounds/delphi-grid.ts';
+import type { AgreementMessage } from '../../algorithms/agreement/protocol.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Model } from '../../algorithms/agreement/plan.ts';
+import { add, sub, toNumber, toText } from '../../core/rational.ts';
+import type { Claim, Lens, LensFeature, Numbers } from '../../faults/lens.ts';
+
+type AgreementLens<V> = Lens<AgreementMessage, V>;
+
+/** The lens for the messages of a model. @param delphi Where the checkpoints of async-delphi are. */
+export function agreementLens<V>(
+  model: Model,
+  arithmetic: Arithmetic<V>,
+  delphi: DelphiSpec = { rho0: 1, delta: 1 },
+): AgreementLens<V> {
+  return LENSES[model](arithmetic, delphi);
+}
+
+/** Apart from `models/`, because node processes need the lenses, but no checks or rules. */
+const LENSES: Readonly<
+  Record<Model, <V>(arithmetic: Arithmetic<V>, delphi: DelphiSpec) => AgreementLens<V>>
+> = {
+  'sync-crash': valueLens,
+  'async-crash': valueLens,
+  'sync-byzantine': valueLens,
+  'async-byzantine': valueLens,
+  'sync-omission': valueLens,
+  'sync-mixed': valueLens,
+  'sync-fca': valueLens,
+  'sync-graph': valueLens,
+  'async-witness': witnessLens,
+  'sync-gradecast': gradecastLens,
+  'async-binary': binaryLens,
+  'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
+};
+
+/** Whether the messages of a model have this feature. */
+export function hasLensFeature(model: Model, feature: LensFeature): boolean {
+  return agreementLens(model, float)[feature] !== undefined;
+}
+
+/** For plain values, and the frozen values of nodes that have halted. */
+function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
+  return {
+    ...common(arithmetic),
+    read: (body) => claimOf(arithmetic, body),
+    halted: ({ round }, value) => ({ kind: 'halted', round, value: arithmetic.toJson(value) }),
+  };
+}
+
+/** In a broadcast, only `init` carries the node's own value; echoes repeat the values of others. */
+function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
+  return {
+    ...common(arithmetic),
+    read: (body) => (body.kind === 'init' ? claimOf(arithmetic, body) : undefined),
+    inNameOf: (body, origin) => ('origin' in body ? { ...body, origin } : body),
+    isInitOrEcho: ({ kind }) => kind === 'init' || kind === 'echo',
+    readyOriginOf: (body) => (body.kind === 'ready' ? body.origin : undefined),
+    reported: (body) => (body.kind === 'report' ? body.ids : undefined),
+    report: (body, ids) => (body.kind === 'report' ? { ...body, ids } : body),
+  };
+}
+
+/** A node's own value is what it casts; the rest of a gradecast quotes others. */
+function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
+  const { parse, toJson } = arithmetic;
+  return {
+    ...common(arithmetic),
+    read: (body) => claimOf(arithmetic, body),
+    quoted(body) {
+      if (body.kind !== 'heard' && body.kind !== 'vote') return undefined;
+      const values = body.quotes.flatMap(([id, json]): readonly (readonly [NodeId, V])[] => {
+        const value = parse(json);
+        return value === undefined ? [] : [[id, value]];
+      });
+      return { phase: body.kind, values };
+    },
+    quote: (body, values) =>
+      'quotes' in body
+        ? { ...body, quotes: values.map(([id, value]) => [id, toJson(value)] as const) }
+        : body,
+  };
+}
+
+/** Both kinds of echo count as claiming a value, including echoes that repeat those of others. */
+function binaryLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
+  return { ...common(arithmetic), read: (body) => claimOf(arithmetic, body) };
+}
+
+/**
+ * A message about all checkpoints (ECHO at the start of a round, and most ECHO2) claims the value that they
+ * yield together. To lie with a value, a node sends what it would send if it had started with that value.
+ */
+function delphiLens<V>(arithmetic: Arithmetic<V>, grid: DelphiGrid): AgreementLens<V> {
+  return {
+    ...common(arithmetic),
+    read(body) {
+      if (!('values' in body) || body.restBut === undefined) return undefined;
+      const weights = body.values.flatMap(([checkpoint, json]) => {
+        const weight = rational.parse(json);
+        return weight === undefined ? [] : [[checkpoint, weight] as const];
+      });
+      const output = grid.output(new Map(weights));
+      return output === undefined
+        ? undefined
+        : { round: body.round, value: nearestValue(arithmetic, output) };
+    },
+    write(body, value) {
+      if (!('values' in body)) return body;
+      const weights = grid.weightsOf(arithmetic.toExact(value));
+      const values = [...weights].map(
+        ([checkpoint, weight]) => [checkpoint, toText(weight)] as const,
+      );
+      return { ...body, values, restBut: [...weights.keys()] };
+    },
+  };
+}
+
+function common<V>(arithmetic: Arithmetic<V>): Omit<AgreementLens<V>, 'read'> {
+  return {
+    write: (body, value) => ('value' in body ? { ...body, value: arithmetic.toJson(value) } : body),
+    roundOf: ({ round }) => round,
+    atRound: (body, round) => ({ ...body, round }),
+    raw(body, content) {
+      const field = ['value', 'values', 'ids', 'quotes'].find((name) => name in body) ?? 'value';
+      const message = Object.assign({ ...body }, { [field]: content });
+      if (content === undefined) Reflect.deleteProperty(message, field);
+      return message;
+    },
+    numbers: numbersOf(arithmetic),
+  };
+}
+
+function claimOf<V>({ parse }: Arithmetic<V>, body: AgreementMessage): Claim<V> | undefined {
+  const value = 'value' in body ? parse(body.value) : undefined;
+  return value === undefined ? undefined : { round: body.round, value };
+}
+
+function numbersOf<V>(arithmetic: Arithmetic<V>): Numbers<V> {
+  const { compare, midpoint, parse, toExact } = arithmetic;
+  return {
+    compare,
+    midpoint,
+    shift: (value, from, to) =>
+      fromExact(arithmetic, add(toExact(value), sub(toExact(to), toExact(from)))),
+    toNumber: (value) => toNumber(toExact(value)),
+    of(value) {
+      const parsed = parse(value);
+      if (parsed === undefined) throw new RangeError(`not a finite number: ${value}`);
+      return parsed;
+    },
+  };
+}

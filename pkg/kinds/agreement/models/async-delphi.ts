@@ -1,0 +1,75 @@
+/** `async-delphi`: what halves in a round are the weights of checkpoints, not the spread of the values. */
+import { pick } from '../../../core/random.ts';
+import { rational } from '../../../algorithms/agreement/arithmetic.ts';
+import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
+import { DelphiGrid } from '../../../algorithms/agreement/rounds/delphi-grid.ts';
+import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
+import { compare } from '../../../core/rational.ts';
+import { exactValue, spreadOf } from '../../../algorithms/agreement/spread.ts';
+import { nodeCount } from '../../../experiment/schema/nodes.ts';
+import type { Refuse } from '../../../experiment/schema/rules/rule.ts';
+import { judgeWeights, weightSpreadViolations } from '../checks/weights.ts';
+import { goalSpread, isRefusedAnyway } from '../numbers.ts';
+import { inputBounds, type AgreementExperiment } from '../schema.ts';
+import { PLAIN, type ModelSupport } from './model.ts';
+
+export const asyncDelphi: ModelSupport = {
+  judgeGathered: judgeWeights,
+  contraction: {
+    ...PLAIN.contraction,
+    violations: (history) =>
+      checkResilience(settingOfPlan(history.plan), 'rounds').holds
+        ? weightSpreadViolations(history)
+        : [],
+    replacesFactor: true,
+    proofText: ({ outsideModel }) =>
+      outsideModel === undefined
+        ? 'theory: each round halves the difference of the weights, not that of the values'
+        : undefined,
+  },
+  provenRounds: roundsOf,
+  checkRounds(experiment, refuse) {
+    const { maxRounds } = experiment.agreement;
+    const rounds = isRefusedAnyway(experiment) ? undefined : roundsOf(experiment);
+    if (rounds === undefined || rounds <= maxRounds) return;
+    refuse(
+      'agreement.stop',
+      `${rounds} rounds are needed, more than agreement.maxRounds = ${maxRounds}`,
+    );
+  },
+  field: 'delphi',
+  drawField: (_, random) => ({ rho0: pick([0.5, 2], random), delta: 40 }),
+  sampleField: () => ({ rho0: 0.01, delta: 1 }),
+  rules: [
+    {
+      doc: 'Only `async-delphi` has `agreement.delphi`, with `rho0` at most `delta`.',
+      reads: ['nodes', 'agreement.delphi'],
+      check: checkCheckpoints,
+    },
+  ],
+};
+
+/** A formula, whose result may exceed any limit. */
+function roundsOf(experiment: AgreementExperiment): number | undefined {
+  const { delphi } = experiment.agreement;
+  return delphi && new DelphiGrid(delphi).rounds(nodeCount(experiment), goalSpread(experiment));
+}
+
+function checkCheckpoints(experiment: AgreementExperiment, refuse: Refuse): void {
+  const { model, delphi } = experiment.agreement;
+  if (delphi === undefined) {
+    const needed = '{rho0, delta}: the distance of its checkpoints, and that of inputs';
+    return refuse('agreement.delphi', `${model} needs ${needed}`);
+  }
+  // Checkpoints are decimal fractions in either arithmetic: inputs of 0.1 and 0.4 fit a delta of 0.3.
+  const delta = exactValue('rational', delphi.delta);
+  const spread = spreadOf('rational', inputBounds(experiment));
+  if (compare(exactValue('rational', delphi.rho0), delta) > 0) {
+    refuse('agreement.delphi.rho0', `it may not be above delta = ${delphi.delta}`);
+  } else if (compare(spread, delta) > 0) {
+    refuse(
+      'agreement.delphi.delta',
+      `inputs may be ${rational.toJson(spread)} apart; use at least that`,
+    );
+  }
+}

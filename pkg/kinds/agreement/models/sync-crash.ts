@@ -1,0 +1,24 @@
+/**
+ * `sync-crash`: the factor of a round depends on the crashes of that round. A node crashes in the last round that it
+ * reported, as its facts appear in the trace before the sends that follow them.
+ */
+import { crashRoundFactor } from '../../../algorithms/agreement/models/factors.ts';
+import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
+import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
+import { PLAIN, type ModelSupport } from './model.ts';
+
+export const syncCrash: ModelSupport = {
+  ...PLAIN,
+  contraction: {
+    ...PLAIN.contraction,
+    roundFactor(history, row) {
+      const setting = settingOfPlan(history.plan);
+      if (setting.rule === 'own') return PLAIN.contraction.roundFactor(history, row);
+      if (!checkResilience(setting, 'rounds').holds) return undefined;
+      const crashing = history.honest.filter(
+        ({ dead, lastRound }) => dead && lastRound === row.round,
+      );
+      return crashRoundFactor(setting.rule, setting.f, row.values.size, crashing.length);
+    },
+  },
+};

@@ -1,0 +1,121 @@
+/** Plans a run of agreement: draws its inputs and crashes from the seed, and fixes the number of rounds. */
+import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
+import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
+import { toText } from '../../core/rational.ts';
+import { spreadOf } from '../../algorithms/agreement/spread.ts';
+import type { CrashPoint } from '../../core/crash-point.ts';
+import { invariant } from '../../core/errors.ts';
+import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { planCrashLadder } from '../../faults/adversaries/crash-ladder.ts';
+import type { ScheduledFault } from '../../faults/schedule.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import { tryRule } from './user-rule-search.ts';
+import { fixedRounds } from './rounds.ts';
+import { outsideModel } from './rules/registry.ts';
+import { withChosenNodes, permanentlyFaultyNodes } from '../../experiment/schedule.ts';
+import { type AgreementConfig, inputsOf, settingOf } from './schema.ts';
+import { liarIds } from '../../experiment/schema/nodes.ts';
+import { MODEL_SUPPORT } from './models/registry.ts';
+import { listedOrDrawnCrashes, drawInputs, type PlanContext } from '../../experiment/plan.ts';
+import { rankedByInput } from './adversaries.ts';
+import { UserRule } from './user-rule.ts';
+
+/**
+ * The plan of a valid configuration.
+ * @throws {LabError} `ERR_PROTOCOL` when its rule is the user's own, and cannot be used.
+ */
+export function agreementPlan(config: AgreementConfig, context: PlanContext): AgreementPlan {
+  const { rule } = config.agreement;
+  if (typeof rule === 'string') return planOf(config, { rule }, context);
+  const { claimed } = settingOf(config);
+  const own = {
+    rule: 'own',
+    code: bundle(rule.file, 'agreement.rule.file'),
+    ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
+  } as const;
+  // Loads the rule under the name of its file, which later errors then quote.
+  UserRule.of(own.code, rule.file);
+  const plan = planOf(config, own, context);
+  tryRule(plan);
+  return plan;
+}
+
+function planOf(
+  config: AgreementConfig,
+  rule: Pick<AgreementPlan, 'rule' | 'code' | 'claimed'>,
+  { nodes, schedule, random, canLose }: PlanContext,
+): AgreementPlan {
+  const { agreement, network } = config;
+  const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const inputs = drawInputs(inputsOf(config), { nodes, random });
+  const rounds =
+    agreement.stop === 'rounds' ? plannedRounds(config, Object.values(inputs)) : undefined;
+  const liars = liarIds(config);
+  const crashes = planCrashes(config, {
+    ids,
+    schedule,
+    random,
+    ranked: () => rankedByInput({ ids, inputs, arithmetic: agreement.arithmetic }),
+  });
+  // Count the nodes that actually fail: several schedule entries may have drawn the same nodes.
+  const reason = outsideModel({
+    ...config,
+    faults: {
+      ...config.faults,
+      plan: crashes,
+      schedule: withChosenNodes(config.faults.schedule, schedule),
+    },
+  });
+  const honest = { ids, liars, inputs, arithmetic: agreement.arithmetic };
+  // Traces list the fields of a plan in this order.
+  const { delta, ...graphFields } =
+    MODEL_SUPPORT[agreement.model].planFields?.(config, honest) ?? {};
+  return {
+    experiment: 'agreement',
+    ids,
+    ...graphFields,
+    inputs,
+    model: agreement.model,
+    ...rule,
+    f: agreement.f,
+    ...(delta === undefined ? {} : { delta }),
+    ...(agreement.delphi === undefined ? {} : { delphi: agreement.delphi }),
+    ...(agreement.mixed === undefined ? {} : { mixed: agreement.mixed }),
+    epsilon: agreement.epsilon,
+    stop: agreement.stop,
+    ...(rounds === undefined ? {} : { rounds }),
+    maxRounds: agreement.maxRounds,
+    arithmetic: agreement.arithmetic,
+    roundMs: millis(network.roundMs),
+    ...(network.loss > 0 || canLose ? { resendMs: millis(network.resendMs) } : {}),
+    liars,
+    crashes,
+    ...(reason === undefined ? {} : { outsideModel: reason }),
+  };
+}
+
+function planCrashes(
+  config: AgreementConfig,
+  options: {
+    readonly ids: readonly NodeId[];
+    readonly schedule: readonly ScheduledFault[];
+    readonly random: Random;
+    readonly ranked: () => readonly NodeId[];
+  },
+): readonly CrashPoint[] {
+  const { ids, schedule, random } = options;
+  const { plan, crash } = config.faults;
+  if (plan === undefined && crash.ladder !== undefined) {
+    return planCrashLadder({ ids, ranked: options.ranked(), rungs: crash.ladder });
+  }
+  const faulty = new Set([...liarIds(config), ...permanentlyFaultyNodes(schedule)]);
+  return listedOrDrawnCrashes(config.faults, { ids, faulty, f: config.agreement.f, random });
+}
+
+/** R for `stop: rounds`, from the inputs that were drawn. */
+function plannedRounds(config: AgreementConfig, inputs: readonly ValueJson[]): number {
+  const rounds = fixedRounds(config, spreadOf(config.agreement.arithmetic, inputs));
+  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
+  return rounds;
+}

@@ -1,0 +1,44 @@
+/**
+ * The rules between the fields of an agreement experiment, in the order of the documentation, and the label of
+ * an experiment outside its model.
+ */
+import { networkRules } from '../../../experiment/schema/rules/network.ts';
+import { inputRules, nodeRules } from '../../../experiment/schema/rules/nodes.ts';
+import {
+  type ConfigRule,
+  conditionsBroken,
+  outsideModelLabel,
+} from '../../../experiment/schema/rules/rule.ts';
+import { commonScheduleRules } from '../../../experiment/schema/rules/schedule.ts';
+import { adversaryRules } from './adversaries.ts';
+import { faultRules, overBudget } from './faults.ts';
+import { modelRules, ownRulesOfModels } from './model.ts';
+import { numberRules } from './numbers.ts';
+import { scheduleRules } from './schedule.ts';
+import { checkTopology } from '../../../experiment/schema/topology.ts';
+import type { AgreementExperiment } from '../schema.ts';
+
+export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
+  ...nodeRules,
+  ...inputRules,
+  ...modelRules,
+  {
+    reads: ['nodes', 'agreement.topology'],
+    check: (experiment, refuse) =>
+      checkTopology(['agreement', 'topology'], experiment.agreement.topology, experiment, refuse),
+  },
+  ...ownRulesOfModels,
+  ...networkRules,
+  ...faultRules,
+  ...adversaryRules,
+  ...commonScheduleRules,
+  ...scheduleRules,
+  ...numberRules,
+];
+
+/** The conditions that it breaks on request; undefined when it is inside its model. */
+export function outsideModel(experiment: AgreementExperiment): string | undefined {
+  const broken = conditionsBroken(AGREEMENT_RULES, experiment);
+  const excess = overBudget(experiment);
+  return outsideModelLabel(excess === undefined ? broken : [...broken, `faults: ${excess}`]);
+}

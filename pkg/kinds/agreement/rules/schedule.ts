@@ -1,0 +1,139 @@
+/** Rules on what a model of agreement tolerates of `faults.schedule`. */
+import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
+import { isSynchronous } from '../../../algorithms/agreement/protocol.ts';
+import { REORDER_MS } from '../../../faults/link-switch.ts';
+import { liarIds, nodeCount } from '../../../experiment/schema/nodes.ts';
+import type { ConfigRule } from '../../../experiment/schema/rules/rule.ts';
+import { scheduleEntries } from '../../../experiment/schema/rules/schedule.ts';
+import {
+  actionOf,
+  affectedNodes,
+  cutsOffPermanently,
+  durationOf,
+  isKilling,
+  losesMessages,
+  type ScheduleEntry,
+  triggersOf,
+} from '../../../experiment/schema/schedule-entry.ts';
+import { delayBounds } from '../../../experiment/delays.ts';
+import type { AgreementExperiment } from '../schema.ts';
+import { modelsWith, ROUND_PER_DELAY } from './model.ts';
+
+const SCHEDULE = 'faults.schedule';
+
+export const scheduleRules: readonly ConfigRule<AgreementExperiment>[] = [
+  {
+    doc:
+      'In synchronous models `faults.schedule` has no `pause` and no `burn`, and `network.roundMs` is long enough ' +
+      `for the delays that it adds (\`reorder\`: up to ${REORDER_MS} ms).`,
+    reads: [
+      'agreement.model',
+      'agreement.outsideModel',
+      'network.delayMs',
+      'network.roundMs',
+      SCHEDULE,
+    ],
+    ofModel: true,
+    check(experiment, refuse) {
+      const { model } = experiment.agreement;
+      if (!isSynchronous({ model })) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        const { fault } = entry;
+        if (fault === 'pause' || fault === 'burn') {
+          refuse.withoutValue(
+            path,
+            `${model} needs every node to keep up with the rounds: no ${fault}`,
+          );
+        } else if (losesMessages(actionOf(entry))) {
+          refuse.withoutValue(
+            path,
+            `${model} needs every message to arrive within its round: no ${fault}`,
+          );
+        }
+      }
+      const { delayMs, roundMs } = experiment.network;
+      const usual = delayBounds(delayMs).max;
+      const longest = usual + longestAdded(experiment.faults.schedule);
+      // `model.ts` refuses rounds that are too short even without the schedule.
+      if (roundMs < ROUND_PER_DELAY * usual || roundMs >= ROUND_PER_DELAY * longest) return;
+      refuse(
+        'network.roundMs',
+        `${model} needs rounds of at least ${ROUND_PER_DELAY} times the longest delay, which ` +
+          `faults.schedule raises to ${longest} ms: ${ROUND_PER_DELAY * longest} ms`,
+      );
+    },
+  },
+  {
+    doc: `\`restart\`, \`partition\` and \`loss\` in \`faults.schedule\` are for ${modelsWith(({ retransmits }) => retransmits)}.`,
+    reads: ['agreement.model', 'agreement.outsideModel', SCHEDULE],
+    ofModel: true,
+    // The rule above covers synchronous models.
+    check(experiment, refuse) {
+      const { model } = experiment.agreement;
+      if (isSynchronous({ model }) || ALGORITHMS[model].retransmits) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (!losesMessages(actionOf(entry))) continue;
+        refuse.withoutValue(path, `${model} needs every message to arrive: no ${entry.fault}`);
+      }
+    },
+  },
+  {
+    doc:
+      'In asynchronous models every `pause`, `partition` and `loss` of `faults.schedule` ends (`forMs`), unless its ' +
+      'nodes and all others that fail are at most `agreement.f`.',
+    reads: [
+      'nodes',
+      'agreement.model',
+      'agreement.f',
+      'agreement.outsideModel',
+      'faults.plan',
+      'faults.liars',
+      SCHEDULE,
+    ],
+    ofModel: true,
+    check(experiment, refuse) {
+      const { agreement, faults } = experiment;
+      if (isSynchronous(agreement)) return;
+      const planned = faults.plan?.map(({ node }) => node) ?? [];
+      const { named, drawn } = affectedNodes(
+        experiment,
+        faults.schedule.filter((entry) => isKilling(entry.fault) || isLasting(entry)),
+        [...liarIds(experiment), ...planned],
+      );
+      const failing = Math.min(named.size + drawn, nodeCount(experiment));
+      if (failing <= agreement.f) return;
+      for (const [entry, path] of scheduleEntries(experiment)) {
+        if (!isLasting(entry)) continue;
+        const alternative = entry.fault === 'loss' ? ', or use network.loss for the whole run' : '';
+        refuse.withoutValue(
+          path,
+          `this ${entry.fault} is never healed, and the nodes that fail or are cut off, ${failing}, are ` +
+            `more than agreement.f = ${agreement.f}; give it forMs${alternative}`,
+        );
+      }
+    },
+  },
+];
+
+/** The longest delay that entries add to a message, in ms. Entries that may overlap in time add up. */
+function longestAdded(schedule: readonly ScheduleEntry[]): number {
+  const spans = schedule.map((entry) => {
+    const [when] = triggersOf(entry);
+    const added = addedMs(entry);
+    if (when?.kind !== 'time') return { from: 0, to: Infinity, added };
+    return { from: when.ms, to: when.ms + (durationOf(entry) ?? Infinity), added };
+  });
+  const sums = spans.map(({ from: now }) =>
+    spans.reduce((sum, { from, to, added }) => sum + (from <= now && now < to ? added : 0), 0),
+  );
+  return Math.max(0, ...sums);
+}
+
+function addedMs(entry: ScheduleEntry): number {
+  if (entry.fault === 'delay') return entry.ms;
+  return entry.fault === 'reorder' && entry.share > 0 ? REORDER_MS : 0;
+}
+
+function isLasting(entry: ScheduleEntry): boolean {
+  return cutsOffPermanently(actionOf(entry), durationOf(entry));
+}

@@ -1,0 +1,166 @@
+/**
+ * Monitors an agreement run: which nodes have yet to decide, when the oracle stops the run, and when too many
+ * nodes have died.
+ */
+import { STOP_COMMAND } from '../../algorithms/agreement/rounds/round-process.ts';
+import { byzantineNodesOf } from '../../algorithms/agreement/bounds/resilience.ts';
+import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
+import { count } from '../../core/wording.ts';
+import { millis, type NodeId } from '../../core/ids.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import type { Conclusion, MonitorCommand, RunMonitor } from '../../experiment/run-monitor.ts';
+import { compare, type Rational } from '../../core/rational.ts';
+import { exactReader, spread, epsilonOf } from '../../algorithms/agreement/spread.ts';
+import { AGREEMENT_FACTS, type AgreementFact } from '../../algorithms/agreement/facts.ts';
+
+export class AgreementMonitor implements RunMonitor {
+  readonly awaited = 'to decide';
+  readonly endsAt = millis(Infinity);
+  readonly faultyMax: number;
+  readonly #oracle: Oracle | undefined;
+  readonly #undecided: Set<NodeId>;
+  /** Living nodes that gave up at `maxRounds`. They still decide if the oracle names a round. */
+  readonly #exhausted = new Set<NodeId>();
+
+  readonly #liars: readonly NodeId[];
+  #failure: string | undefined;
+
+  constructor(plan: AgreementPlan) {
+    this.faultyMax = plan.f;
+    this.#oracle = plan.stop === 'master' ? new Oracle(plan) : undefined;
+    this.#liars = byzantineNodesOf(plan);
+    this.#undecided = new Set(plan.ids.filter((id) => !this.#liars.includes(id)));
+  }
+
+  /**
+   * The run waits for these living honest nodes, which can still decide. A node that gave up at `maxRounds`
+   * counts only if the oracle's message is on its way: a node that need not wait for others finishes all its
+   * rounds before any message can reach it.
+   */
+  get unfinished(): ReadonlySet<NodeId> {
+    return this.#undecided;
+  }
+
+  get conclusion(): Conclusion {
+    if (this.#failure !== undefined) return { cause: this.#failure };
+    const size = [...this.#exhausted].filter((id) => !this.#liars.includes(id)).length;
+    if (size === 0) return { cause: 'every surviving node had decided' };
+    const nodes = count(size, 'node');
+    return { cause: `${nodes} had reached the last allowed round without a decision` };
+  }
+
+  /** @returns the oracle's stop, at most once. */
+  observe(record: TraceRecord): MonitorCommand | undefined {
+    const { node, kind } = record;
+    if (kind === 'threw') {
+      // The rest of the run would prove nothing about the rule.
+      this.#failure ??= `your rule threw an error on ${node}`;
+      this.#undecided.clear();
+      return undefined;
+    }
+    if (kind === 'decide' || kind === 'crash') this.#forget(node);
+    if (kind === 'exhausted') {
+      this.#exhausted.add(node);
+      if (this.#oracle?.stopRound === undefined) this.#undecided.delete(node);
+    }
+    return this.#consult((oracle) => {
+      if (kind === 'crash') oracle.gone(node);
+      else oracle.observe(record);
+    });
+  }
+
+  nodeDied(id: NodeId, forNow: boolean): MonitorCommand | undefined {
+    if (forNow) return undefined;
+    this.#forget(id);
+    return this.#consult((oracle) => oracle.gone(id));
+  }
+
+  nodeRestarted(): MonitorCommand | undefined {
+    return stopOrder(this.#oracle?.stopRound);
+  }
+
+  #consult(update: (oracle: Oracle) => void): MonitorCommand | undefined {
+    if (this.#oracle === undefined || this.#oracle.stopRound !== undefined) return undefined;
+    update(this.#oracle);
+    if (this.#oracle.stopRound !== undefined) {
+      for (const id of this.#exhausted) this.#undecided.add(id);
+    }
+    return stopOrder(this.#oracle.stopRound);
+  }
+
+  #forget(id: NodeId): void {
+    this.#undecided.delete(id);
+    this.#exhausted.delete(id);
+  }
+}
+
+function stopOrder(round: number | undefined): MonitorCommand | undefined {
+  if (round === undefined) return undefined;
+  return {
+    fact: { kind: 'stop', round } satisfies AgreementFact,
+    command: STOP_COMMAND,
+    args: { round },
+  };
+}
+
+/**
+ * The oracle stop (`stop: master`): finds the first round in which the values of all living correct
+ * nodes lie within epsilon. It sees what no node can see; it is an observer, not a protocol.
+ *
+ * Comparison is exact: doubles are taken as the fractions that they are.
+ */
+export class Oracle {
+  readonly #living: Set<NodeId>;
+  readonly #values = new Map<number, Map<NodeId, Rational>>();
+  readonly #toExact: (json: unknown) => Rational | undefined;
+  readonly #epsilon: Rational;
+  #round = 0;
+  #stopRound: number | undefined;
+
+  constructor(plan: AgreementPlan) {
+    this.#living = new Set(plan.ids.filter((id) => !byzantineNodesOf(plan).includes(id)));
+    this.#toExact = exactReader(plan.arithmetic);
+    this.#epsilon = epsilonOf(plan);
+  }
+
+  /** The round in which to stop, once it is known. */
+  get stopRound(): number | undefined {
+    return this.#stopRound;
+  }
+
+  observe(record: TraceRecord): void {
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind !== 'round') return;
+    const value = this.#toExact(fact.value);
+    if (value === undefined) return;
+    let values = this.#values.get(fact.round);
+    if (values === undefined) {
+      values = new Map<NodeId, Rational>();
+      this.#values.set(fact.round, values);
+    }
+    values.set(record.node, value);
+    this.#advance();
+  }
+
+  /** Stops waiting for the values of a dead node. */
+  gone(id: NodeId): void {
+    this.#living.delete(id);
+    this.#advance();
+  }
+
+  #advance(): void {
+    while (this.#stopRound === undefined && this.#living.size > 0) {
+      const values = this.#values.get(this.#round);
+      if (values === undefined) return;
+      const living: Rational[] = [];
+      for (const id of this.#living) {
+        const value = values.get(id);
+        if (value === undefined) return;
+        living.push(value);
+      }
+      if (compare(spread(living), this.#epsilon) <= 0) this.#stopRound = this.#round;
+      this.#values.delete(this.#round);
+      this.#round += 1;
+    }
+  }
+}

@@ -1,0 +1,155 @@
+/** Shrinks a failing agreement experiment towards a textbook example: few nodes, few faults, plain inputs and lies. */
+import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
+import type { ValueJson } from '../../../algorithms/agreement/arithmetic.ts';
+import { compare, toNumber } from '../../../core/rational.ts';
+import { epsilonOf, exactValue } from '../../../algorithms/agreement/spread.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import type { LiarName } from '../../../faults/adversaries/names.ts';
+import { liarIds, nodeCount, nodeIds } from '../../../experiment/schema/nodes.ts';
+import type { Shrinking } from '../../../experiment/search/kind-search.ts';
+import { reductionsWith, withOtherSeeds } from '../../../experiment/search/reductions.ts';
+import { restrictToNodes } from '../../../experiment/search/subset.ts';
+import { guaranteedRounds } from '../rounds.ts';
+import { type AgreementConfig, type AgreementExperiment, inputsOf } from '../schema.ts';
+
+const REDUCTIONS = [
+  withOtherSeeds(smallScopes),
+  ...reductionsWith<'agreement'>([
+    plainerLies,
+    simplerInputs,
+    fewerRounds,
+    largerEpsilon,
+    defaultLimits,
+  ]),
+];
+
+export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreement'> {
+  // If the experiment has too few rounds, so may its smallest form.
+  if (hasTooFewRounds(failing)) return { reductions: [...REDUCTIONS, fewestRounds] };
+  return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
+}
+
+/** With too few rounds even a correct algorithm fails, which is usually a different failure. */
+function hasTooFewRounds(config: AgreementExperiment): boolean {
+  const promised = guaranteedRounds(config);
+  return promised !== undefined && promised >= config.agreement.maxRounds;
+}
+
+/** Experiments up to this many nodes are tried from the smallest up. Larger ones shrink by leaving nodes out. */
+const SCOPE_MAX = 6;
+
+/**
+ * Enumerates the numbers of nodes, faulty nodes and crashes, smallest first. Honest nodes with extreme inputs
+ * are chosen first.
+ */
+function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const liars = liarIds(config);
+  const crashing = (config.faults.plan ?? []).map(({ node }) => node);
+  const steady = byExtremes(config).filter((id) => !liars.includes(id) && !crashing.includes(id));
+  const { f } = config.agreement;
+  for (let n = 1; n <= Math.min(SCOPE_MAX, nodeCount(config) - 1); n++) {
+    for (let faulty = 0; faulty <= Math.min(f, n - 1); faulty++) {
+      for (let crashes = 0; crashes <= Math.min(faulty, crashing.length); crashes++) {
+        const lying = Math.min(liars.length, faulty - crashes);
+        const chosen = [...liars.slice(0, lying), ...crashing.slice(0, crashes)];
+        const keep = new Set([...chosen, ...steady.slice(0, n - chosen.length)]);
+        if (keep.size !== n) continue;
+        yield restrictToNodes(config, keep, faulty);
+      }
+    }
+  }
+}
+
+/** The ids, alternating between the lowest and the highest remaining input. */
+function byExtremes(config: AgreementConfig): readonly NodeId[] {
+  const inputs = inputsOf(config);
+  const rising = nodeIds(config)
+    .map((id, index) => ({
+      id,
+      input: exactValue(config.agreement.arithmetic, 'uniform' in inputs ? 0 : inputs[index]),
+    }))
+    .toSorted((a, b) => compare(a.input, b.input))
+    .map(({ id }) => id);
+  const falling = rising.toReversed();
+  const turns = rising.flatMap((id, index) => [id, falling[index] ?? id]);
+  return [...new Set(turns)];
+}
+
+/** Replaces the lower half of the range by 0 and the upper half by 1; then simplifies one input at a time. */
+function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const given = inputsOf(config);
+  const inputs = 'uniform' in given ? [] : given;
+  const numbers = inputs.map(numberOf);
+  const middle = (Math.min(...numbers) + Math.max(...numbers)) / 2;
+  const camps = numbers.map((value) => (value > middle ? 1 : 0));
+  if (!inputs.every((input) => input === 0 || input === 1)) yield withInputs(config, camps);
+  for (const [index, input] of inputs.entries()) {
+    for (const simple of [0, 1, Math.round(numberOf(input))]) {
+      if (simple === input) break;
+      yield withInputs(config, inputs.with(index, simple));
+    }
+  }
+}
+
+/** Lowers the round limit. On a graph it is unknown how many rounds a correct run needs. */
+function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const { agreement } = config;
+  if (ALGORITHMS[agreement.model].onGraph === true) return;
+  for (const maxRounds of [3, 5, 10, 20, 50, 100]) {
+    if (maxRounds >= agreement.maxRounds) return;
+    yield { ...config, agreement: { ...agreement, maxRounds } };
+  }
+}
+
+/** So few rounds that most experiments fail. */
+function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const { agreement } = config;
+  for (const maxRounds of [1, 2]) {
+    if (maxRounds >= agreement.maxRounds) return;
+    yield { ...config, agreement: { ...agreement, maxRounds } };
+  }
+}
+
+/** A larger epsilon makes a violation plainer. */
+function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const { agreement } = config;
+  const current = epsilonOf(agreement);
+  for (const epsilon of [0.5, 0.1, 0.01, 0.001]) {
+    if (compare(exactValue(agreement.arithmetic, epsilon), current) <= 0) return;
+    yield { ...config, agreement: { ...agreement, epsilon } };
+  }
+}
+
+/** Resets time limits to their defaults. */
+function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const { network, master } = config;
+  yield { ...config, master: { ...master, runMs: 120_000 } };
+  yield { ...config, network: { ...network, roundMs: 1000 } };
+  yield { ...config, network: { ...network, resendMs: 200 } };
+}
+
+/** From the plainest up; `silent` is what a crash looks like. All others are less plain than these. */
+const PLAINEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
+
+function* plainerLies(config: AgreementConfig): Generator<AgreementConfig, void> {
+  const { faults } = config;
+  const { liars } = faults;
+  if (liars === undefined) return;
+  for (const strategy of PLAINEST_FIRST) {
+    if (strategy === liars.strategy) return;
+    yield { ...config, faults: { ...faults, liars: { ...liars, strategy } } };
+  }
+}
+
+function withInputs(config: AgreementConfig, inputs: readonly ValueJson[]): AgreementConfig {
+  const { nodes } = config;
+  if ('count' in nodes) return { ...config, nodes: { ...nodes, inputs } };
+  return {
+    ...config,
+    nodes: nodes.map((node, index) => ({ ...node, input: inputs[index] ?? node.input })),
+  };
+}
+
+function numberOf(value: ValueJson): number {
+  return toNumber(exactValue('rational', value));
+}

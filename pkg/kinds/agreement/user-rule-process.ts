@@ -1,0 +1,53 @@
+/** A node that averages with a user's rule. If the rule fails, the node stops and records the error in the trace. */
+import { type AgreementMessage, agreementProcess } from '../../algorithms/agreement/protocol.ts';
+import type { Memory } from '../../algorithms/agreement/memory.ts';
+import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
+import type { Millis, NodeId } from '../../core/ids.ts';
+import type { JsonObject } from '../../core/json.ts';
+import type { Effect, Event, Process } from '../../core/process.ts';
+import { runAbortableStep } from '../../user-code/loop-guard.ts';
+import { RuleError, UserRule } from './user-rule.ts';
+import type { UserCodeFact } from '../../user-code/facts.ts';
+
+export class RuleProcess implements Process<AgreementMessage> {
+  readonly #self: NodeId;
+  readonly #rule: UserRule;
+  readonly #process: Process<AgreementMessage>;
+  #isBroken = false;
+
+  /** @param isReal In real time, each call of the rule has a time limit. */
+  constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
+    this.#self = self;
+    this.#rule = UserRule.of(plan.code ?? '');
+    const { apply, applyWithTimeLimit } = this.#rule;
+    this.#process = agreementProcess(self, plan, memory, isReal ? applyWithTimeLimit : apply);
+  }
+
+  step(event: Event<AgreementMessage>, now: Millis): readonly Effect<AgreementMessage>[] {
+    if (this.#isBroken) return [];
+    const effects: Effect<AgreementMessage>[] = [];
+    const emit = (fact: UserCodeFact): void => void effects.push({ kind: 'emit', fact });
+    runAbortableStep(
+      () => ({ node: this.#self, fact: this.#fail(this.#rule.timeoutError()) }),
+      () => {
+        try {
+          const log = (text: string): void => emit({ kind: 'log', text });
+          effects.push(...this.#rule.withConsole(log, () => this.#process.step(event, now)));
+        } catch (error) {
+          if (!(error instanceof RuleError)) throw error;
+          emit(this.#fail(error));
+        }
+      },
+    );
+    return effects;
+  }
+
+  view(): JsonObject {
+    return this.#process.view();
+  }
+
+  #fail({ message }: RuleError): UserCodeFact {
+    this.#isBroken = true;
+    return { kind: 'threw', text: message };
+  }
+}

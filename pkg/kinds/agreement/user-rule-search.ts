@@ -1,0 +1,113 @@
+/**
+ * Tests a user's averaging rule before a run: on the inputs, and against the worst that the faults of the model
+ * can do in one round (`algorithms/agreement/bounds/worst-round.ts`).
+ */
+import { float } from '../../algorithms/agreement/arithmetic.ts';
+import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
+import type { OwnRule } from '../../algorithms/agreement/own-rule.ts';
+import {
+  settingOfPlan,
+  type AgreementPlan,
+  type AgreementSetting,
+} from '../../algorithms/agreement/plan.ts';
+import { compare, type Rational } from '../../core/rational.ts';
+import { checkResilience } from '../../algorithms/agreement/bounds/resilience.ts';
+import { nextValue, quorumOf } from '../../algorithms/agreement/rules.ts';
+import {
+  worstRound,
+  type WorstRound,
+  type NextValue,
+} from '../../algorithms/agreement/bounds/worst-round.ts';
+import { RuleError, UserRule } from './user-rule.ts';
+
+/** With more nodes the search takes longer than a run. */
+export const SEARCHED_NODES_MAX = 24;
+
+interface RuleSearch {
+  /** The worst round; absent when there are too many nodes, or more faults than the model tolerates. */
+  readonly worst?: WorstRound;
+  /** Describes the inputs and the result if the rule left their range. */
+  readonly stray?: string;
+}
+
+const cache = new WeakMap<UserRule, Map<string, RuleSearch>>();
+
+/** @throws {RuleError} when the rule does not give a number for each of the values. */
+export function searchRule(plan: AgreementPlan): RuleSearch {
+  const rule = UserRule.of(plan.code ?? '');
+  const setting = settingOfPlan(plan);
+  const { model, n, f, mixed } = setting;
+  const key = JSON.stringify([model, n, f, mixed]);
+  const searches = cache.get(rule) ?? new Map<string, RuleSearch>();
+  cache.set(rule, searches);
+  const search = searches.get(key) ?? searchFor(setting, rule.applyWithTimeLimit);
+  searches.set(key, search);
+  return search;
+}
+
+/**
+ * Applies the rule to the inputs twice, and searches for its worst round.
+ * @throws {RuleError} when the rule cannot be used.
+ */
+export function tryRule(plan: AgreementPlan): void {
+  const rule = UserRule.of(plan.code ?? '');
+  const setting = settingOfPlan(plan);
+  const inputs = plan.ids.flatMap((id) => float.parse(plan.inputs[id]) ?? []);
+  const heard = inputs.slice(0, Math.max(1, quorumOf(setting)));
+  const [once, again] = [1, 2].map(() =>
+    nextValue(float, setting, heard, false, rule.applyWithTimeLimit),
+  );
+  if (once !== again) {
+    throw new RuleError(
+      `${rule.place}: made ${once} and then ${again} of the same values; a rule must not remember anything`,
+    );
+  }
+  searchRule(plan);
+}
+
+function searchFor(setting: AgreementSetting, rule: OwnRule): RuleSearch {
+  if (setting.n > SEARCHED_NODES_MAX || !checkResilience(setting, 'rounds').holds) return {};
+  let stray: string | undefined;
+  const values = new Map<string, Rational>();
+  const next: NextValue = (received, own) => {
+    const key = `${own} ${received.join('')}`;
+    const before = values.get(key);
+    if (before !== undefined) return before;
+    const others = received.toSpliced(received.indexOf(own), 1);
+    const average = (watched: OwnRule): number =>
+      nextValue(float, setting, [own, ...others], false, watched);
+    const found = applyAndCheckRange(rule, average);
+    stray ??= found.stray;
+    const value = float.toExact(found.next);
+    values.set(key, value);
+    return value;
+  };
+  const worst = crashesIn(setting)
+    .map((crashing) => worstRound(setting, next, crashing))
+    .reduce((a, b) => (compare(b.factor, a.factor) > 0 ? b : a));
+  return { worst, ...(stray === undefined ? {} : { stray }) };
+}
+
+/**
+ * The crash counts to examine. In sync-crash each count gives a different round; a node that crashed earlier is
+ * equivalent to one whose messages reach no node.
+ */
+function crashesIn({ model, f }: AgreementSetting): readonly number[] {
+  return ALGORITHMS[model].factorByCrashes === true
+    ? Array.from({ length: f + 1 }, (_, count) => count)
+    : [f];
+}
+
+/** Computes a next value. `stray` describes the call if the result is outside the range of the rule's arguments. */
+export function applyAndCheckRange(
+  rule: OwnRule,
+  average: (watched: OwnRule) => number,
+): { readonly next: number; readonly stray?: string } {
+  let given: readonly number[] = [];
+  const next = average((values, context) => {
+    given = [...values];
+    return rule(values, context);
+  });
+  const [low = next, high = next] = [given[0], given.at(-1)];
+  return low <= next && next <= high ? { next } : { next, stray: `${next} of ${given.join(', ')}` };
+}

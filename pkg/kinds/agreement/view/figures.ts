@@ -1,0 +1,361 @@
+/**
+ * The figures of an agreement run: how the values converge, how fast, and by which messages. If lies prevented
+ * agreement, one shows what each honest node received and computed in the last round.
+ */
+import type { AgreementPlan } from '../../../algorithms/agreement/plan.ts';
+import { toNumber, ZERO, type Rational, compare } from '../../../core/rational.ts';
+import { validityMargin } from '../../../algorithms/agreement/bounds/validity-margin.ts';
+import { count } from '../../../core/wording.ts';
+import { digitsFor } from '../../../core/digits.ts';
+import { type NodeId, compareNodeIds } from '../../../core/ids.ts';
+import type { Area, Figure, LinesFigure, Mark, Series } from '../../../report/page.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import { declineFigure } from '../../../experiment/view/decline-figure.ts';
+import { namesOrCount } from '../../../experiment/view/fault-text.ts';
+import { graphFigures } from '../../../experiment/view/graph-figure.ts';
+import { indicesById } from '../../../experiment/view/time-axis.ts';
+import { messagesFigure } from '../../../experiment/view/messages-figure.ts';
+import { inferMessages } from '../../../experiment/view/paired-messages.ts';
+import { numberOf, formatShort } from '../../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { roundEventsOf, wasValueUsedIn } from '../../../experiment/view/round-events.ts';
+import { AgreementHistory, type NodeHistory } from '../checks/history.ts';
+import { rangeContains, exactRangeOf, widenRange, type ExactRange } from '../checks/range.ts';
+import {
+  roundsToAgreement,
+  type RoundRow,
+  agreeingNodes,
+  agreeingSpreads,
+  roundsUntilStop,
+} from '../checks/rounds-table.ts';
+import { valueResolution } from './resolution.ts';
+import { explainDisagreement } from '../disagreement.ts';
+import { provenSpreads } from '../checks/contraction.ts';
+
+/** A smaller share of the inputs' range cannot be seen. */
+const VISIBLE = 1 / 250;
+
+/** Digits shown for a value, unless epsilon needs more. */
+const DIGITS = 4;
+
+/** More lies are not shown one by one. */
+const LIES_MAX = 400;
+
+export function agreementFigures(
+  plan: AgreementPlan,
+  records: readonly TraceRecord[],
+): readonly Figure[] {
+  const history = AgreementHistory.of(plan, records);
+  const rows = roundsUntilStop(history);
+  const apart = figureResolution(history);
+  const messages = messagesFigure(records, {
+    ids: plan.ids,
+    liars: plan.liars,
+    events: roundEventsOf(plan.ids, records, apart),
+    matters: wasValueUsedIn(records),
+    inferred: (max) => inferMessages(records, max),
+    fields: ['round', 'value', 'origin'],
+    resolution: apart,
+    meaning: 'a value that was used',
+  });
+  const heard = heardFigure(history);
+  return [
+    ...(heard === undefined ? [] : [heard]),
+    ...(rows.length === 0 ? [] : [valuesFigure(history, rows), spreadFigure(history, rows)]),
+    ...neighbourFigures(history),
+    ...(messages === undefined ? [] : [messages]),
+  ];
+}
+
+function neighbourFigures({ plan, timeline }: AgreementHistory): readonly Figure[] {
+  const { ids, speaksTo, liars } = plan;
+  if (speaksTo === undefined) return [];
+  const places = indicesById(ids);
+  const edges = ids.flatMap((id, from) =>
+    (speaksTo[id] ?? []).map((to) => [from, places.get(to) ?? 0] as const),
+  );
+  return graphFigures({ kind: 'edges', edges }, ids, {
+    stateOf: (id) => {
+      if (liars.includes(id)) return 'liar';
+      return timeline.isDead(id) ? 'dead' : 'alive';
+    },
+  });
+}
+
+function valuesFigure(history: AgreementHistory, rows: readonly RoundRow[]): LinesFigure {
+  const { honest } = history;
+  const allowed = allowedRange(history);
+  const [low, high] = [toNumber(allowed.low), toNumber(allowed.high)];
+  const flat = rows.findIndex(({ spread }) => toNumber(spread) < (high - low) * VISIBLE);
+  const last = flat < 0 ? rows.length - 1 : Math.min(rows.length - 1, flat + 1);
+  const shown = rows.slice(0, last + 1);
+  const inOrder = honest.toSorted((a, b) => valueAt(a, 0) - valueAt(b, 0));
+  const nodes = sampleOf(inOrder);
+  const rest = rows.length - shown.length;
+  const proven = funnel(history, shown, { low, high });
+  const apart = figureResolution(history);
+  const lies = lieMarks(history, last, { low, high, apart });
+  return {
+    kind: 'lines',
+    title: valuesTitle(history, rows, allowed),
+    caption:
+      'Each line is a node. ' +
+      (proven.length === 0
+        ? 'No value may leave the band, the range of the honest inputs.'
+        : 'No value may leave the outer band, the range of the honest inputs. Theory guarantees that the values fit into a band as wide as the inner one.') +
+      (lies.length === 0 ? '' : ' Diamonds are values that lying nodes sent.') +
+      (rest === 0
+        ? ''
+        : ` ${count(rest, 'later round')} ${rest === 1 ? 'is' : 'are'} not shown, as the values are too close to tell apart.`) +
+      samplingNote(nodes.length, honest.length, 'nodes'),
+    x: { name: 'round', counted: true },
+    y: { name: 'value' },
+    areas: [
+      {
+        name: 'allowed values',
+        role: 'bound',
+        points: [0, last].map((round) => [round, low, high]),
+      },
+      ...proven,
+    ],
+    series: nodes.map((node) => seriesOf(node, last)),
+    marks: [...nodes.flatMap((node) => endMarks(node, last, apart)), ...lies],
+  };
+}
+
+function figureResolution({ plan, honest }: AgreementHistory): number {
+  return valueResolution(
+    honest.map(({ id }) => plan.inputs[id]),
+    plan,
+  );
+}
+
+/** The range of the honest inputs, widened by the validity margin of the algorithm. */
+function allowedRange({ plan, honest, exact }: AgreementHistory): ExactRange {
+  const inputs = honest.flatMap(({ id }) => exact(plan.inputs[id]) ?? []);
+  const range = exactRangeOf(inputs) ?? { low: ZERO, high: ZERO };
+  const margin = validityMargin(plan)?.ofInputs;
+  return margin === undefined ? range : widenRange(range, margin);
+}
+
+function valuesTitle(
+  history: AgreementHistory,
+  rows: readonly RoundRow[],
+  allowed: ExactRange,
+): string {
+  for (const { round, exact } of rows) {
+    const stray = [...exact].find(([, value]) => !rangeContains(allowed, value));
+    if (stray === undefined) continue;
+    return `In round ${round}, the value of ${stray[0]} leaves the range of the honest inputs`;
+  }
+  const near = roundsToAgreement(history);
+  if (near === null) {
+    const spreads = agreeingSpreads(history);
+    const round = spreads.findLastIndex(({ isComplete }) => isComplete);
+    const last = spreads[round];
+    if (last === undefined) {
+      const idle = agreeingNodes(history)
+        .filter(({ lastRound }) => lastRound < 0)
+        .map(({ id }) => id);
+      return idle.length === 0
+        ? 'No honest node survived'
+        : `${namesOrCount(idle)} never began a round`;
+    }
+    return `After ${count(round, 'round')}, the values are still ${formatShort(toNumber(last.spread), 2)} apart`;
+  }
+  const isAll = rows.slice(near).every(({ spread }) => compare(spread, history.epsilon) <= 0);
+  if (near === 0 && isAll) return 'The inputs are already close enough to agree';
+  return `After ${count(near, 'round')}, ${isAll ? 'all values' : 'the values of the surviving nodes'} are close enough`;
+}
+
+/** A band around the actual values that is as wide as theory allows. */
+function funnel(
+  history: AgreementHistory,
+  rows: readonly RoundRow[],
+  { low, high }: { readonly low: number; readonly high: number },
+): readonly Area[] {
+  const bounds = provenSpreads(history, rows);
+  const points = rows.flatMap(({ round, exact }): Area['points'][number][] => {
+    const bound = bounds[round];
+    const range = exactRangeOf([...exact.values()]);
+    if (bound === undefined || range === undefined) return [];
+    const width = Math.min(toNumber(bound), high - low);
+    const middle = (toNumber(range.low) + toNumber(range.high)) / 2;
+    const from = Math.max(low, Math.min(middle - width / 2, high - width));
+    return [[round, from, from + width]];
+  });
+  return points.length < 2 ? [] : [{ name: 'width by theory', role: 'bound', points }];
+}
+
+function seriesOf(node: NodeHistory, last: number): Series {
+  return {
+    name: node.id,
+    role: node.dead ? 'crashed' : 'correct',
+    points: node.rounds
+      .filter(({ round }) => round <= last)
+      .map(({ round, value }) => [round, numberOf(value) ?? null]),
+  };
+}
+
+/** Marks the crash or the decision of a node. */
+function endMarks(node: NodeHistory, last: number, apart: number): readonly Mark[] {
+  const { id, dead, lastRound, decisions } = node;
+  const [decision] = decisions;
+  const decided = decision === undefined ? undefined : numberOf(decision.value);
+  if (decision !== undefined && decided !== undefined && decision.round <= last) {
+    const text = `${id} decides ${formatShort(decided, digitsFor(decided, apart, DIGITS))}`;
+    return [{ x: decision.round, y: decided, shape: 'dot', role: 'goal', text }];
+  }
+  if (!dead || lastRound < 0 || lastRound > last) return [];
+  const text = `${id} crashed in round ${lastRound}`;
+  return [{ x: lastRound, y: valueAt(node, lastRound), shape: 'cross', role: 'crashed', text }];
+}
+
+/** Marks what liars sent to honest nodes; outliers are drawn at the edge of the picture. */
+function lieMarks(
+  { honest, nodes }: AgreementHistory,
+  last: number,
+  { low, high, apart }: { readonly low: number; readonly high: number; readonly apart: number },
+): readonly Mark[] {
+  const sent = new Map<string, { round: number; value: number; from: NodeId; to: NodeId[] }>();
+  for (const { id, rounds } of honest) {
+    for (const { round, heard } of rounds.slice(1, last + 2)) {
+      for (const [from, json] of heard) {
+        const value = nodes.get(from)?.byzantine === true ? numberOf(json) : undefined;
+        if (value === undefined) continue;
+        const key = `${round} ${from} ${value}`;
+        const lie = sent.get(key);
+        if (lie === undefined) sent.set(key, { round: round - 1, value, from, to: [id] });
+        else lie.to.push(id);
+      }
+    }
+  }
+  const edge = (high - low) / 10;
+  return [...sent.values()].slice(0, LIES_MAX).map(({ round, value, from, to }) => ({
+    x: round,
+    y: Math.min(high + edge, Math.max(low - edge, value)),
+    shape: 'diamond',
+    role: 'faulty',
+    text: `${from} sent ${formatShort(value, digitsFor(value, apart, DIGITS))} to ${namesOrCount(to)}`,
+  }));
+}
+
+function valueAt(node: NodeHistory, round: number): number {
+  return numberOf(node.heldIn(round)) ?? 0;
+}
+
+function spreadFigure(history: AgreementHistory, rows: readonly RoundRow[]): LinesFigure {
+  const { epsilon } = history;
+  const bounds = provenSpreads(history, rows);
+  const surviving = agreeingSpreads(history).map(({ spread }) => spread);
+  const differs =
+    agreeingNodes(history).length > 0 &&
+    rows.some(({ spread }, i) => compare(spread, surviving[i] ?? spread) !== 0);
+  return declineFigure({
+    title: spreadTitle(rows, bounds),
+    caption:
+      'The spread is the difference between the highest and the lowest value of a round, here on a logarithmic scale.' +
+      (differs
+        ? ' It includes nodes that crashed later; the survivors have a line of their own.'
+        : '') +
+      (bounds.includes(undefined) ? ' Theory does not guarantee a limit for this run.' : ''),
+    step: 'round',
+    y: { name: 'spread' },
+    measured: rows.map(({ spread }) => toNumber(spread)),
+    theory: bounds.map((bound) => (bound === undefined ? undefined : toNumber(bound))),
+    theoryName: 'theory: at most',
+    ...(differs && { part: { name: 'survivors', measured: surviving.map(toNumber) } }),
+    level: { name: 'epsilon', y: toNumber(epsilon), role: 'goal' },
+  });
+}
+
+function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | undefined)[]): string {
+  const beyond = rows.find(({ spread }, i) => compare(spread, bounds[i] ?? spread) > 0);
+  if (beyond !== undefined) {
+    return `In round ${beyond.round}, the values are further apart than theory allows`;
+  }
+  const [from = 0, ...later] = rows.map(({ spread }) => toNumber(spread));
+  const to = later.at(-1) ?? from;
+  if (!bounds.includes(undefined) && (to < from || to === 0))
+    return 'The values come together at least as fast as theory guarantees';
+  // It may have been there long before the last round.
+  const round =
+    1 + [from, ...later].findLastIndex((apart) => formatShort(apart, 2) !== formatShort(to, 2));
+  if (round < later.length && to > 0) {
+    return `From round ${round} on, the values stay ${formatShort(to, 2)} apart`;
+  }
+  return `In ${count(round, 'round')}, the spread of the values goes from ${formatShort(from, 2)} to ${formatShort(to, 2)}`;
+}
+
+/** More rows cannot be compared at a glance. */
+const NODES_MAX = 12;
+
+/** Equal values are stacked: the first is `FIRST` from the middle of the row, and each further one `STEP` higher. */
+const FIRST = -0.3;
+const STEP = 0.15;
+
+/** Undefined when the trace does not prove that lies kept the nodes apart, or when there are too many nodes. */
+function heardFigure(history: AgreementHistory): LinesFigure | undefined {
+  const { round, isOnlyLies } = explainDisagreement(history) ?? {};
+  const { survivors, plan } = history;
+  if (round === undefined || survivors.length > NODES_MAX) return undefined;
+  const nodes = survivors
+    .map(({ id, rounds }) => {
+      const { heard = [], value } = rounds[round] ?? {};
+      return { id, heard, held: numberOf(value) ?? 0 };
+    })
+    .toSorted((a, b) => b.held - a.held || compareNodeIds(b.id, a.id));
+  const marks = nodes.flatMap(({ heard }, row): readonly Mark[] => {
+    const stacked = new Map<number, number>();
+    return heard
+      .map(([from, json]) => ({ from, value: numberOf(json), lies: plan.liars.includes(from) }))
+      .toSorted((a, b) => Number(a.lies) - Number(b.lies))
+      .flatMap(({ from, value, lies }): readonly Mark[] => {
+        if (value === undefined) return [];
+        const below = stacked.get(value) ?? 0;
+        stacked.set(value, below + 1);
+        return [
+          {
+            x: value,
+            y: row + FIRST + below * STEP,
+            shape: lies ? 'diamond' : 'dot',
+            role: lies ? 'faulty' : 'correct',
+            text: `${from} sent ${formatShort(value)}`,
+          },
+        ];
+      });
+  });
+  const values = [...marks.map(({ x }) => x), ...nodes.map(({ held }) => held)];
+  const [low, high] = [Math.min(...values), Math.max(...values)];
+  const room = (high - low || 1) / 4;
+  const liars = plan.liars.length === 1 ? 'tells' : 'tell';
+  return {
+    kind: 'lines',
+    title: `${namesOrCount(plan.liars)} ${liars} the two groups different values`,
+    caption:
+      'What each honest node received in the last round, and the value with which it went on.' +
+      (isOnlyLies === true ? ' The dots are the same in every row. Only the lies differ.' : ''),
+    x: { name: 'value' },
+    y: {
+      name: '',
+      names: nodes.map(({ id, held }) => `${id} → ${formatShort(held, 2)}`),
+      counted: true,
+    },
+    span: { x: [low - room, high + room], y: [-0.5, nodes.length - 0.5] },
+    series: nodes.map(({ id, held }, row) => ({
+      name: `${id} went on with ${formatShort(held, 2)}`,
+      role: 'goal',
+      broad: true,
+      points: [
+        [held, row + FIRST],
+        [held, row - FIRST],
+      ],
+    })),
+    marks,
+    signs: [
+      { shape: 'dot', role: 'correct', text: 'value of an honest node' },
+      { shape: 'diamond', role: 'faulty', text: 'lie' },
+      { line: 'goal', text: 'value with which the node went on' },
+    ],
+  };
+}

@@ -1,0 +1,149 @@
+/**
+ * The picture of a run on a terminal: one bar per round on a log scale, the latest faults, and one
+ * line that says how far the run is. At most 20 lines, none wider than the terminal.
+ */
+import { count } from '../../../core/wording.ts';
+import colours from 'picocolors';
+import { epsilonOf } from '../../../algorithms/agreement/spread.ts';
+import { toNumber } from '../../../core/rational.ts';
+import type { AgreementConfig } from '../schema.ts';
+import { truncate, formatSignificant, wrap } from '../../../experiment/view/text.ts';
+import { type AgreementProgress, type RoundProgress, headline } from './progress.ts';
+
+export interface DrawOptions {
+  readonly config: AgreementConfig;
+  readonly seed: number;
+  /** Width of the terminal; undefined or 0 when that is not known. */
+  readonly columns: number | undefined;
+}
+
+/** Most rounds shown at once: the first, and the latest. */
+const ROWS_MAX = 11;
+/** Nothing is longer; what the rounds leave free shows the latest faults. */
+const LINES_MAX = 20;
+const BAR_MAX = 44;
+const BAR_TITLE = 'log scale';
+/** A shorter bar tells nothing; such a terminal gets none. */
+const BAR_MIN = BAR_TITLE.length;
+const COLUMNS_UNKNOWN = 80;
+
+/** Widths of the columns before the bar: `  round     spread  `. */
+const ROUND_WIDTH = 7;
+const SPREAD_WIDTH = 9;
+const BAR_STARTS_AT = ROUND_WIDTH + 2 + SPREAD_WIDTH + 2;
+
+/** How the table of rounds fits into the terminal. */
+interface Layout {
+  /** Length of a full bar; 0 when there is no room for bars. */
+  readonly bar: number;
+  readonly nodes: number;
+  /** Nothing is wider. */
+  readonly width: number;
+}
+
+/** The whole picture as lines; a pure function of what is known. */
+export function drawProgress(progress: AgreementProgress, options: DrawOptions): string {
+  // The last column stays free: some terminals go on to the next line once it is written.
+  const width = (options.columns || COLUMNS_UNKNOWN) - 1;
+  const top = [
+    ...heading(headline(options.config, options.seed), width).map((line) => truncate(line, width)),
+    ...table(progress, options.config, width),
+  ];
+  return [
+    ...top,
+    ...latest(progress.events, LINES_MAX - top.length - 1).map((line) =>
+      colours.red(truncate(`  ${line}`, width)),
+    ),
+    colours.dim(truncate(`  ${status(progress)}`, width)),
+  ].join('\n');
+}
+
+/** What is run, on two lines at most. */
+function heading(text: string, width: number): string[] {
+  const [first = '', ...more] = wrap(text, width);
+  return more.length === 0 ? [first] : [first, `  ${more.join(' ')}`];
+}
+
+function table(progress: AgreementProgress, config: AgreementConfig, width: number): string[] {
+  const rounds = progress.rounds();
+  if (rounds.length === 0) return [];
+  const nodes = Math.max('nodes'.length, `${progress.honest}/${progress.honest}`.length);
+  const room = Math.min(BAR_MAX, width - BAR_STARTS_AT - 1 - nodes);
+  const layout = { bar: room < BAR_MIN ? 0 : room, nodes, width };
+  const scale = logScale(rounds[0]?.spread ?? 0, toNumber(epsilonOf(config.agreement)));
+  const rows = rounds.map((round) => row(round, progress, scale(round.spread), layout));
+  const shown = rows.length <= ROWS_MAX ? rows : [...rows.slice(0, 1), ...rows.slice(1 - ROWS_MAX)];
+  if (shown.length < rows.length) shown.splice(1, 0, colours.dim('...'.padStart(ROUND_WIDTH)));
+  return [header(layout), ...shown];
+}
+
+function header(layout: Layout): string {
+  return colours.dim(cells('round', 'spread', BAR_TITLE, 'nodes', layout));
+}
+
+function row(
+  round: RoundProgress,
+  progress: AgreementProgress,
+  share: number,
+  layout: Layout,
+): string {
+  const within = round.complete && share === 0;
+  const line = cells(
+    String(round.round),
+    formatSignificant(round.spread, 4),
+    within ? withinEpsilon(round.round === progress.stopRound, layout) : bar(share, layout),
+    `${round.reached}/${progress.honest}`,
+    layout,
+  );
+  return within ? colours.green(line) : round.complete ? colours.cyan(line) : colours.dim(line);
+}
+
+function cells(round: string, spread: string, bars: string, nodes: string, layout: Layout): string {
+  const left = `${round.padStart(ROUND_WIDTH)}  ${spread.padStart(SPREAD_WIDTH)}`;
+  const middle = layout.bar === 0 ? '' : `  ${bars.padEnd(layout.bar)}`;
+  return truncate(`${left}${middle} ${nodes.padStart(layout.nodes)}`, layout.width);
+}
+
+function bar(share: number, layout: Layout): string {
+  // A spread above epsilon always shows.
+  return '█'.repeat(share === 0 ? 0 : Math.max(1, Math.round(share * layout.bar)));
+}
+
+/** In place of a bar, in as many words as fit. */
+function withinEpsilon(stop: boolean, { bar: room }: Layout): string {
+  const words = [
+    ...(stop ? ['within epsilon: the nodes decide'] : []),
+    'within epsilon',
+    '≤ epsilon',
+  ];
+  return words.find(({ length }) => length <= room) ?? '';
+}
+
+/** The latest events that fit in `room` lines; earlier ones are only counted. */
+function latest(events: readonly string[], room: number): readonly string[] {
+  if (events.length <= room) return events;
+  const shown = events.slice(1 - room);
+  return [`${count(events.length - shown.length, 'earlier fault')} not shown`, ...shown];
+}
+
+function status(progress: AgreementProgress): string {
+  const { total, joined, connected, phase, cause, living, decided } = progress;
+  switch (phase) {
+    case 'starting':
+      return `starting: ${joined} of ${total} nodes have joined, ${connected} are connected to all others`;
+    case 'running':
+      return `running: ${decided} of ${living} surviving honest nodes have decided`;
+    case 'ending':
+      return `ended: ${cause}`;
+  }
+}
+
+/**
+ * Maps a spread to the length of its bar: 1 for the first spread, 0 for epsilon and below, evenly by
+ * powers of ten in between.
+ */
+export function logScale(first: number, epsilon: number): (spread: number) => number {
+  const range = Math.log(first / epsilon);
+  if (!(range > 0) || !Number.isFinite(range)) return (spread) => (spread > epsilon ? 1 : 0);
+  return (spread) => (spread > epsilon ? Math.min(1, Math.log(spread / epsilon) / range) : 0);
+}

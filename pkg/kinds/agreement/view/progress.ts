@@ -1,0 +1,127 @@
+/** The progress of a running agreement, from which both the plain lines and the terminal picture are made. */
+import { basename } from 'node:path';
+import { compare, sub, toNumber, type Rational } from '../../../core/rational.ts';
+import { exactReader } from '../../../algorithms/agreement/spread.ts';
+import type { NodeId } from '../../../core/ids.ts';
+import { nodeIds, nodeCount, liarIds } from '../../../experiment/schema/nodes.ts';
+import type { AgreementConfig } from '../schema.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import { deathText, faultText } from '../../../experiment/view/fault-text.ts';
+import { RunProgress } from '../../../experiment/view/run-progress.ts';
+import { AGREEMENT_FACTS, type AgreementFact } from '../../../algorithms/agreement/facts.ts';
+import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
+
+export interface RoundProgress {
+  readonly round: number;
+  readonly spread: number;
+  /** Honest nodes that have reached this round, those that crashed later included. */
+  readonly reached: number;
+  /** No other node will reach this round: all others are dead, or decided in an earlier one. */
+  readonly complete: boolean;
+}
+
+/** The nodes that reached a round, and the range of their values. */
+interface RoundRange {
+  readonly nodes: Set<NodeId>;
+  low: Rational;
+  high: Rational;
+}
+
+export class AgreementProgress extends RunProgress {
+  readonly total: number;
+  stopRound: number | undefined;
+  /** One line for each crash, death and scheduled fault. */
+  readonly events: string[] = [];
+  readonly #honest: ReadonlySet<NodeId>;
+  readonly #read: (json: unknown) => Rational | undefined;
+  readonly #rounds = new Map<number, RoundRange>();
+  readonly #decided = new Set<NodeId>();
+  /** Honest nodes that are still at work: neither decided nor given up. */
+  readonly #working: Set<NodeId>;
+
+  constructor(config: AgreementConfig) {
+    super();
+    const ids = nodeIds(config);
+    const omitsOnly = ALGORITHMS[config.agreement.model].tolerates === 'omissions';
+    const liars = new Set(omitsOnly ? [] : liarIds(config));
+    this.total = ids.length;
+    this.#honest = new Set(ids.filter((id) => !liars.has(id)));
+    this.#working = new Set(this.#honest);
+    this.#read = exactReader(config.agreement.arithmetic);
+  }
+
+  /** How many nodes are not Byzantine. */
+  get honest(): number {
+    return this.#honest.size;
+  }
+
+  /** How many honest nodes are alive. */
+  get living(): number {
+    return this.#alive().length;
+  }
+
+  /** How many living honest nodes have decided. */
+  get decided(): number {
+    return [...this.#decided].filter((id) => !this.timeline.isDead(id)).length;
+  }
+
+  /** The rounds reached so far, in order. */
+  rounds(): RoundProgress[] {
+    return [...this.#rounds.keys()]
+      .toSorted((a, b) => a - b)
+      .flatMap((round) => this.round(round) ?? []);
+  }
+
+  /**
+   * Undefined when no node has reached it yet, and for a round after the one in which the master stopped the
+   * run, if not all living nodes got there: its spread says nothing.
+   */
+  round(round: number): RoundProgress | undefined {
+    const values = this.#rounds.get(round);
+    if (values === undefined) return undefined;
+    const { nodes, low, high } = values;
+    const isPastStop = this.stopRound !== undefined && round > this.stopRound;
+    if (isPastStop && !this.#alive().every((id) => nodes.has(id))) return undefined;
+    const complete = [...this.#working].every((id) => nodes.has(id) || this.timeline.isDead(id));
+    return { round, spread: toNumber(sub(high, low)), reached: nodes.size, complete };
+  }
+
+  #alive(): readonly NodeId[] {
+    return [...this.#honest].filter((id) => !this.timeline.isDead(id));
+  }
+
+  protected override record(record: TraceRecord): void {
+    const { kind, node } = record;
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind === 'stop') this.stopRound = fact.round;
+    if (fact?.kind === 'round' && this.#honest.has(node)) this.#addValue(node, fact);
+    if (kind === 'decide' && this.#honest.has(node)) this.#decided.add(node);
+    if (kind === 'decide' || kind === 'exhausted') this.#working.delete(node);
+    const text = faultText(record, this.timeline) ?? deathText(record);
+    if (text !== undefined) this.events.push(text);
+  }
+
+  #addValue(node: NodeId, { round, value: json }: AgreementFact<'round'>): void {
+    const value = this.#read(json);
+    if (value === undefined) return;
+    const values = this.#rounds.get(round);
+    if (values === undefined) {
+      this.#rounds.set(round, { nodes: new Set([node]), low: value, high: value });
+      return;
+    }
+    values.nodes.add(node);
+    if (compare(value, values.low) < 0) values.low = value;
+    if (compare(value, values.high) > 0) values.high = value;
+  }
+}
+
+/** One line that says what is run. */
+export function headline(config: AgreementConfig, seed: number): string {
+  const { model, rule, f, epsilon, stop } = config.agreement;
+  const n = nodeCount(config);
+  const average = typeof rule === 'string' ? rule : basename(rule.file);
+  // The default way to stop is not shown.
+  const how = [model, average, ...(stop === 'master' ? [] : [`stop: ${stop}`]), `seed ${seed}`];
+  const faults = f === 0 ? 'none' : f;
+  return `${config.name}: ${n} nodes must agree to within ${epsilon}, and ${faults} may fail (${how.join(', ')})`;
+}

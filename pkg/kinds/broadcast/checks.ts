@@ -1,0 +1,135 @@
+/**
+ * The checks of broadcast, in display order. Every value acknowledged to a client must eventually reach all nodes. So the
+ * last read of each node must have it.
+ */
+import { duration } from '../../core/rounding.ts';
+import {
+  conclude,
+  type Outcome,
+  type Judgement,
+  findingsOf,
+  type Check,
+  judgementOf,
+} from '../../checkers/check.ts';
+import { lackOfTimeExcuse, neededMs } from '../../checkers/time-left.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import { count, names } from '../../core/wording.ts';
+import type { BroadcastHistory } from './history.ts';
+import { broadcastMeasures, type MissingValue, missingValues, unreadNodes } from './measures.ts';
+import { checkAccounting } from '../../checkers/accounting.ts';
+import { dueAfterFaults } from '../../experiment/recovery.ts';
+
+/** Without losses, a value reaches all nodes within this time plus a few hops, even after a fault. */
+const REPAIR_MS = 8000;
+
+/** The longest wait before nodes compare their values again, or repeat a request. */
+const RETRY_MS = 4000;
+
+/** An upper bound on the consecutive hops that a value, or a comparison of values, takes. */
+const HOPS = 10;
+
+/** The time that a link and a node add to each hop, on top of the configured delay. */
+const HOP_MS = 20;
+
+export const BROADCAST_CHECKS: readonly Check<BroadcastHistory>[] = [
+  {
+    name: 'nothing-lost',
+    doc: 'in the end, every acknowledged value must be readable from every surviving node',
+    check: checkNothingLost,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+];
+
+export function judgeBroadcast(history: BroadcastHistory): Judgement {
+  return judgementOf(findingsOf(BROADCAST_CHECKS, history), history);
+}
+
+function checkNothingLost(history: BroadcastHistory): Outcome {
+  const { broadcasts, stableLatencies } = broadcastMeasures(history);
+  const missing = missingValues(history).map((value) => ({
+    ...value,
+    excuse: excuseOf(history, value),
+  }));
+  const lost = missing.filter(({ excuse }) => excuse === undefined);
+  const shown = lost.length > 0 ? lost : missing;
+  const unread = unreadNodes(history);
+  const survivors = history.nodes.size - history.dead.length;
+  return conclude({
+    violations: shown.length === 0 ? [] : [missingText(shown)],
+    doubts: [
+      ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
+      ...(survivors === 0 ? [`${NO_SURVIVOR}.`] : []),
+      ...(unread.length === 0
+        ? []
+        : [
+            `${names(unread)} answered no read after the last broadcast, so it is not known which values arrived there`,
+          ]),
+      ...(broadcasts === 0 ? ['No client broadcast a value.'] : []),
+    ],
+    excuse: shown[0]?.excuse,
+    confirmed:
+      `All ${count(broadcasts, 'value')} reached every surviving node. ` +
+      `Reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)} after its broadcast.`,
+  });
+}
+
+function missingText(missing: readonly MissingValue[]): string {
+  const nodes = [...new Set(missing.map(({ node }) => node))];
+  const forgotten = countValues(missing.filter((value) => value.forgotten));
+  const had = forgotten === 0 ? '' : `, of which ${forgotten} had been there before`;
+  return `The last ${nodes.length === 1 ? 'read' : 'reads'} of ${names(nodes)} lacked ${count(countValues(missing), 'value')}${had}`;
+}
+
+/** The reason why a missing value may not be the fault of the protocol; undefined if it is. */
+function excuseOf(history: BroadcastHistory, missing: MissingValue): string | undefined {
+  const { plan, timeline } = history;
+  const { node, at, readAt, forgotten } = missing;
+  const crashed = 'a node that crashes forgets what it has not passed on';
+  if (timeline.wasDead(node, { from: at, to: readAt })) return crashed;
+  if (forgotten) return undefined;
+  const due = dueOf(history, at);
+  // The value may have been on its way through any node.
+  const inTheWay = timeline.disturbances.filter(({ from }) => from <= due);
+  if (inTheWay.some(({ kind, to }) => kind === 'dead' && to >= at)) return crashed;
+  const lasting = new Set(inTheWay.filter(({ to }) => to === Infinity).map(({ kind }) => kind));
+  if (plan.variant === 'flood' && hasLostMessages(history)) return undefined;
+  if (lasting.has('partition')) return 'some nodes were cut off until the end';
+  if (lasting.has('pause')) return 'some nodes were paused until the end';
+  const late = lackOfTimeExcuse(history, due, readAt);
+  return late === undefined || due === Infinity || history.incompleteReason !== undefined
+    ? late
+    : `${late}. Set a higher broadcast.recoveryMs`;
+}
+
+/** When a value that was acknowledged at this time must have reached all nodes. */
+function dueOf(history: BroadcastHistory, at: number): number {
+  const { variant, ids, delayMs = 0, loss = 0 } = history.plan;
+  // `flood` never resends a lost message, but a value may need one hop per node to arrive.
+  const needed =
+    variant === 'flood'
+      ? ids.length * (delayMs + HOP_MS)
+      : neededMs({
+          firstMs: REPAIR_MS + HOPS * delayMs,
+          retryMs: RETRY_MS,
+          // A digest, a request for the missing values, and the reply.
+          messages: 3,
+          loss,
+          events: history.operationCount * ids.length,
+        });
+  return dueAfterFaults(history.timeline, at + needed, { outageMs: needed, impairmentMs: needed });
+}
+
+function hasLostMessages(history: BroadcastHistory): boolean {
+  const { droppedByFault, lostToSevered } = trafficOf(history).totals;
+  return droppedByFault + lostToSevered > 0;
+}
+
+function countValues(missing: readonly MissingValue[]): number {
+  return new Set(missing.map(({ value }) => value)).size;
+}
+
+export const NO_SURVIVOR = 'No node survived';

@@ -1,0 +1,111 @@
+/**
+ * Model checking of broadcast: the clients' broadcasts with variant `flood`, under every order of messages. The other
+ * variants retransmit on timers, and the explorer has no clock.
+ */
+import { names, quote } from '../../core/wording.ts';
+import { LabError } from '../../core/errors.ts';
+import { nodeId, type NodeId } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import type { Effect, Event, Explorable } from '../../core/process.ts';
+import { Random } from '../../core/random.ts';
+import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
+import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
+import { isPayload } from '../../algorithms/gossip/rumor.ts';
+import { envelope, type Envelope } from '../../maelstrom/node/envelope.ts';
+import {
+  exploreStates,
+  type Exploration,
+  type ExploreLimits,
+  type ReachedState,
+} from '../../sim/explore/explorer.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
+
+const READER = nodeId('c1');
+
+/**
+ * Explores without crashes, as a crash may lose values.
+ * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
+ */
+export function exploreBroadcast(
+  { plan: fullPlan, seed }: RunSetup<BroadcastPlan>,
+  limits: ExploreLimits,
+): Exploration {
+  if (fullPlan.variant !== 'flood') {
+    const message =
+      'of broadcast, only broadcast.variant: flood can be explored, as the others repeat messages after some time; ' +
+      'try --set broadcast.variant=flood';
+    throw new LabError('ERR_EXPLORE', message);
+  }
+  // The planned reads are dropped: nodes are read after every event instead.
+  const operations = fullPlan.operations.filter(({ value }) => value !== null);
+  const plan = { ...fullPlan, operations };
+  return exploreStates<Envelope>({
+    ...limits,
+    ids: plan.ids,
+    make: (id) => new ExploredNode(id, plan, Random.fromSeed(seed)),
+    crashes: 0,
+    skipIdle: true,
+    canonical: (fact) => fact,
+    lasting: () => null,
+    check: findViolation,
+    describe: ({ from, to, body }) => `${to} gets ${JSON.stringify(body.body)} from ${from}`,
+  });
+}
+
+/** A node that is read after every event. Its values are all the state that the explorer distinguishes. */
+class ExploredNode implements Explorable<Envelope> {
+  readonly #process: LoadedNode;
+  /** The events that arrived before `start`. */
+  readonly #earlyEvents: string[] = [];
+  #values: readonly Json[] | undefined;
+
+  constructor(self: NodeId, plan: BroadcastPlan, random: Random) {
+    this.#process = new LoadedNode({ self, plan, random: random.fork(`node:${self}`) });
+  }
+
+  step(
+    event: Event<Envelope>,
+    now: Parameters<LoadedNode['step']>[1],
+  ): readonly Effect<Envelope>[] {
+    const effects = this.#process.step(event, now);
+    if (event.kind !== 'start' && this.#values === undefined) {
+      this.#earlyEvents.push(JSON.stringify(event));
+      return effects;
+    }
+    const body = envelope({ type: 'read', msg_id: 1 });
+    const known = this.#process
+      .step({ kind: 'message', from: READER, body }, now)
+      .flatMap((effect) => (effect.kind === 'send' ? valuesIn(effect.body) : []))
+      .toSorted((a, b) => Number(a) - Number(b));
+    if (known.length === this.#values?.length) return effects;
+    this.#values = known;
+    return [...effects, { kind: 'emit', fact: { kind: 'knows', values: known } }];
+  }
+
+  view() {
+    return this.#process.view();
+  }
+
+  fingerprint(): Json {
+    return { values: this.#values ?? null, early: this.#values ? [] : this.#earlyEvents };
+  }
+}
+
+function valuesIn({ body: { messages } }: Envelope): readonly Json[] {
+  return isPayload(messages) && Array.isArray(messages) ? messages.filter(isPayload) : [];
+}
+
+/** Checks that in a final state every node has every value that any node has. */
+function findViolation({ outlines, ended }: ReachedState): string | undefined {
+  if (!ended) return undefined;
+  const known = [...outlines].map(([id, { facts }]) => {
+    const last = facts.findLast(({ kind }) => kind === 'knows')?.['values'];
+    return { id, values: Array.isArray(last) ? last.filter(isPayload) : [] };
+  });
+  for (const value of new Set(known.flatMap(({ values }) => values))) {
+    const lacking = known.filter(({ values }) => !values.includes(value)).map(({ id }) => id);
+    if (lacking.length > 0)
+      return `nothing-lost: ${names(lacking)} never got the value ${quote(value)}`;
+  }
+  return undefined;
+}

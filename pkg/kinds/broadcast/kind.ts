@@ -1,0 +1,149 @@
+/**
+ * The experiment kind for challenge 3 of Gossip Glomers, with its search support and its plan, which draws the
+ * clients' requests and their times from the seed.
+ */
+import { networkRules } from '../../experiment/schema/rules/network.ts';
+import { nodeRules } from '../../experiment/schema/rules/nodes.ts';
+import { commonScheduleRules } from '../../experiment/schema/rules/schedule.ts';
+import type { Kind } from '../../experiment/kind.ts';
+import { BROADCAST_CHECKS, judgeBroadcast } from './checks.ts';
+import { exploreBroadcast } from './explore.ts';
+import { reportBroadcast, type BroadcastResult } from './result.ts';
+import { broadcastRules } from './rules.ts';
+import { BroadcastMonitor } from './run-monitor.ts';
+import {
+  BROADCAST_DOC,
+  broadcastExperimentSchema,
+  type BroadcastExperiment,
+  type BroadcastConfig,
+} from './schema.ts';
+import { broadcastView } from './view.ts';
+import type { BroadcastPlan, ClientOperation } from '../../maelstrom/glomers/load/plan.ts';
+import type { Envelope } from '../../maelstrom/node/envelope.ts';
+import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
+import type { Random } from '../../core/random.ts';
+import { namedTopology } from '../../maelstrom/workbench/workloads/topology.ts';
+import { longestDelayField } from '../../experiment/delays.ts';
+import type { PlanContext } from '../../experiment/plan.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import { HistoryFollower } from '../../experiment/search/history-follower.ts';
+import type { Metrics, KindSearch } from '../../experiment/search/kind-search.ts';
+import { reductionsWith } from '../../experiment/search/reductions.ts';
+import { BroadcastHistory } from './history.ts';
+import { broadcastMeasures } from './measures.ts';
+
+/** The run ends at the latest this long after the final reads. */
+const SPARE_MS = 2000;
+
+declare module '../../experiment/experiment.ts' {
+  interface KindTypes {
+    broadcast: {
+      schema: typeof broadcastExperimentSchema;
+      experiment: BroadcastExperiment;
+      plan: BroadcastPlan;
+      message: Envelope;
+      result: BroadcastResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const broadcastSearch: KindSearch<'broadcast'> = {
+  follow: ({ plan }) =>
+    new HistoryFollower(new BroadcastHistory(plan), judgeBroadcast, metricsOfRun),
+  metrics: [
+    { name: 'messagesPerOp' },
+    { name: 'stableMs', mayLack: true },
+    { name: 'lost' },
+    { name: 'sent' },
+  ],
+  table: {
+    columns: [
+      { head: 'messages/op', figure: 'messagesPerOp' },
+      { head: 'stable ms', figure: 'stableMs' },
+      { head: 'lost', figure: 'lost' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: ['stable ms: the median time from a broadcast to the last read that lacked its value.'],
+    goal: 'had a value that all nodes read',
+  },
+  shrinking: () => ({ reductions: reductionsWith([lessLoad]) }),
+  essentialFields: ['broadcast.variant'],
+};
+
+export const broadcast: Kind<'broadcast'> = {
+  order: 3,
+  schema: broadcastExperimentSchema,
+  doc: BROADCAST_DOC,
+  sections: ['broadcast'],
+  placeholders: { nodes: { count: 1 } },
+  rules: [...nodeRules, ...broadcastRules, ...networkRules, ...commonScheduleRules],
+  checks: BROADCAST_CHECKS,
+  plan: (config, context) => ({ plan: broadcastPlan(config, context) }),
+  inputsOf: () => undefined,
+  monitor: (plan) => new BroadcastMonitor(plan),
+  report: ({ plan }, records) => reportBroadcast(plan, records),
+  search: broadcastSearch,
+  explore: exploreBroadcast,
+  view: broadcastView,
+};
+
+function broadcastPlan(config: BroadcastConfig, { nodes, random }: PlanContext): BroadcastPlan {
+  const ids = nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const { variant, topology, loadMs, recoveryMs } = config.broadcast;
+  const endMs = loadMs + recoveryMs;
+  return {
+    experiment: 'broadcast',
+    ids,
+    crashes: config.faults.plan ?? [],
+    forMs: millis(endMs + SPARE_MS),
+    ...longestDelayField(config.network.delayMs),
+    ...(config.network.loss === 0 ? {} : { loss: config.network.loss }),
+    variant,
+    topology: namedTopology(topology, ids),
+    operations: [
+      ...drawOperations(config.broadcast, ids, random.fork('clients')),
+      ...ids.map((node): ClientOperation => ({ node, atMs: millis(endMs), value: null })),
+    ],
+  };
+}
+
+/** Like the runner's generator: gaps between operations are uniform, and a coin flip decides which are reads. */
+function drawOperations(
+  { rate, loadMs }: BroadcastConfig['broadcast'],
+  ids: readonly NodeId[],
+  random: Random,
+): ClientOperation[] {
+  const all: ClientOperation[] = [];
+  const gapMsMax = 2000 / rate;
+  let values = 0;
+  for (let at = random.uniform(0, gapMsMax); at < loadMs; at += random.uniform(0, gapMsMax)) {
+    const node = ids[random.integer(ids.length)];
+    const value = random.chance(0.5) ? values++ : null;
+    if (node !== undefined) all.push({ node, atMs: millis(at), value });
+  }
+  return all;
+}
+
+function metricsOfRun(history: BroadcastHistory): Metrics {
+  const measures = broadcastMeasures(history);
+  return {
+    messagesPerOp: measures.messagesPerOp,
+    stableMs: measures.stableLatencies['0.5'] ?? null,
+    lost: measures.lost,
+    sent: trafficOf(history).totals.sent,
+  };
+}
+
+/** Shrinks the client load: a shorter duration, or a lower rate. */
+function* lessLoad(config: BroadcastConfig): Generator<BroadcastConfig, void> {
+  const section = config.broadcast;
+  for (const loadMs of [100, 1000, Math.floor(section.loadMs / 2)]) {
+    if (loadMs < 1 || loadMs >= section.loadMs) continue;
+    yield { ...config, broadcast: { ...section, loadMs } };
+  }
+  for (const rate of [1, 10, Math.floor(section.rate / 2)]) {
+    if (rate < 1 || rate >= section.rate) continue;
+    yield { ...config, broadcast: { ...section, rate } };
+  }
+}

@@ -1,0 +1,20 @@
+/** The node program of broadcast: a Gossip Glomers node together with its clients. */
+import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
+import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
+import { parseEnvelope } from '../../maelstrom/node/envelope.ts';
+import { badShape } from '../../wire/schema.ts';
+import { type NodeProgram, deliveryStatus } from '../../experiment/node-program.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
+
+export function broadcastProgram({ plan }: RunSetup<BroadcastPlan>): NodeProgram {
+  return {
+    parse: (body) => {
+      const message = parseEnvelope(body);
+      if (message !== undefined) return message;
+      throw badShape(body, 'broadcast', 'a message {body: {type, ...}}');
+    },
+    process: (self, { random }) =>
+      new LoadedNode({ self, plan, random: random.fork(`node:${self}`) }),
+    status: () => deliveryStatus(),
+  };
+}

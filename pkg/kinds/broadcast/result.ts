@@ -1,0 +1,38 @@
+/** Builds the result of a broadcast run (docs/results.md) from its trace. */
+import { BroadcastHistory } from './history.ts';
+import { broadcastMeasures, type BroadcastMeasures } from './measures.ts';
+import { judgeBroadcast } from './checks.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import {
+  scheduledFaults,
+  type FaultResult,
+  type KindReport,
+  type CommonResult,
+} from '../../experiment/common-result.ts';
+
+export interface BroadcastResult extends CommonResult {
+  readonly experiment: 'broadcast';
+  readonly measures: BroadcastMeasures;
+}
+
+export function reportBroadcast(
+  plan: BroadcastPlan,
+  records: Iterable<TraceRecord>,
+): KindReport<BroadcastResult> {
+  const history = BroadcastHistory.of(plan, records);
+  const deaths = [...history.nodes.values()].flatMap(
+    ({ id, crash, diedUnplanned }): FaultResult[] => {
+      if (crash !== undefined) return [{ kind: 'crash', node: id, afterSends: crash.afterSends }];
+      return diedUnplanned ? [{ kind: 'killed', node: id }] : [];
+    },
+  );
+  return {
+    experiment: 'broadcast',
+    ...judgeBroadcast(history),
+    measures: broadcastMeasures(history),
+    traffic: trafficOf(history).totals,
+    faults: [...deaths, ...scheduledFaults(history)],
+  };
+}

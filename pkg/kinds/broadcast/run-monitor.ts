@@ -1,0 +1,62 @@
+/** Tracks which nodes still have client requests to answer, and when a broadcast run is over. */
+import type { Millis, NodeId } from '../../core/ids.ts';
+import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import {
+  timeIsOver,
+  type Conclusion,
+  type MonitorCommand,
+  type RunMonitor,
+} from '../../experiment/run-monitor.ts';
+
+export class BroadcastMonitor implements RunMonitor {
+  readonly awaited = 'to answer its clients';
+  readonly endsAt: Millis;
+  /** Broadcast has no fault budget. */
+  readonly faultyMax = Infinity;
+  readonly #plan: BroadcastPlan;
+  /** The number of unanswered operations, by node. */
+  readonly #unanswered: Map<NodeId, number>;
+  readonly #unfinished: Set<NodeId>;
+
+  constructor(plan: BroadcastPlan) {
+    this.#plan = plan;
+    this.endsAt = plan.forMs;
+    this.#unanswered = new Map(plan.ids.map((id) => [id, countOperations(plan, id)] as const));
+    this.#unfinished = new Set(plan.ids);
+  }
+
+  get unfinished(): ReadonlySet<NodeId> {
+    return this.#unfinished;
+  }
+
+  get conclusion(): Conclusion {
+    if (this.#unfinished.size === 0) return { cause: 'all requests had been answered' };
+    return timeIsOver(this.#plan.forMs);
+  }
+
+  observe({ node, kind }: TraceRecord): undefined {
+    if (kind === 'crash') this.#stopAwaiting(node);
+    const left = this.#unanswered.get(node);
+    if (kind !== 'operation' || left === undefined) return;
+    this.#unanswered.set(node, left - 1);
+    if (left === 1) this.#unfinished.delete(node);
+  }
+
+  nodeDied(id: NodeId, forNow: boolean): MonitorCommand | undefined {
+    if (!forNow) this.#stopAwaiting(id);
+    return undefined;
+  }
+
+  /** Requests planned for the downtime are skipped, so the run ends at the planned time. */
+  nodeRestarted(): undefined {}
+
+  #stopAwaiting(id: NodeId): void {
+    this.#unanswered.delete(id);
+    this.#unfinished.delete(id);
+  }
+}
+
+function countOperations({ operations }: BroadcastPlan, id: NodeId): number {
+  return operations.filter(({ node }) => node === id).length;
+}

@@ -1,0 +1,303 @@
+/**
+ * The checks of clock synchronization, in display order. Clocks must stay close without stopping or racing
+ * ahead. Each round must start on time, use correct estimates and follow the rule.
+ */
+import { failuresText, toleratedText } from '../../checkers/failure-text.ts';
+import { duration, formatShort } from '../../core/rounding.ts';
+import {
+  conclude,
+  type Outcome,
+  type Judgement,
+  findingsOf,
+  type Check,
+  judgementOf,
+} from '../../checkers/check.ts';
+import { count, limitText } from '../../core/wording.ts';
+import {
+  SLACK_MS,
+  type ClocksHistory,
+  roundSkews,
+  roundSpans,
+  type Adjustment,
+  type ClockNodeHistory,
+} from './history.ts';
+import { faultTolerantMidpoint } from '../../algorithms/clocks/clock-node.ts';
+import { roundTime } from '../../algorithms/clocks/plan.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { checkAccounting } from '../../checkers/accounting.ts';
+
+/** The tolerance for floating-point rounding, in ms. Clock arithmetic is otherwise exact. */
+const ROUNDING_MS = 1e-6;
+
+export const CLOCKS_CHECKS: readonly Check<ClocksHistory>[] = [
+  {
+    name: 'agreement',
+    doc: 'honest clocks must always be as close together as theory guarantees',
+    check: checkClockAgreement,
+    final: true,
+  },
+  {
+    name: 'validity',
+    doc: 'honest clocks must run as fast as real time, within the guaranteed error',
+    check: checkClockValidity,
+    final: true,
+  },
+  {
+    name: 'termination',
+    doc: 'every surviving honest node must correct its clock in every round',
+    check: checkClockTermination,
+  },
+  {
+    name: 'integrity',
+    doc:
+      'every correction must follow from one estimate per node, and no estimate may be further off ' +
+      'than delays and drift allow',
+    check: checkClockIntegrity,
+    final: true,
+  },
+  {
+    name: 'fault-budget',
+    doc: 'at most f nodes may crash, or show different times to different nodes',
+    check: checkClockBudget,
+    final: true,
+  },
+  {
+    name: 'clock-rates',
+    doc: 'hardware clocks may not drift more than clocks.drift says',
+    check: checkClockRates,
+  },
+  {
+    name: 'messages',
+    doc: 'every honest node must send one message per round to each other node',
+    check: checkClockMessages,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    check: checkAccounting,
+  },
+];
+
+export function judgeClocks(history: ClocksHistory): Judgement {
+  return judgementOf(findingsOf(CLOCKS_CHECKS, history), history);
+}
+
+/** Agreement: at every instant of every round, the skew between correct clocks is within the proven bound. */
+function checkClockAgreement(history: ClocksHistory): Outcome {
+  const { bounds, plan } = history;
+  const skews = roundSkews(history);
+  const violations = skews.flatMap(({ ms, ahead, behind }, round) => {
+    const limit = bounds[round]?.skewMs ?? Infinity;
+    if (ms <= limit + SLACK_MS) return [];
+    const skewText = `the clock of ${ahead} was ${msText(ms)} ahead of the clock of ${behind}`;
+    return [`In round ${round}, ${skewText}; at most ${msText(limit)} are allowed`];
+  });
+  const [last, limit] = [skews.at(-1), bounds[skews.length - 1]];
+  return conclude({
+    violations,
+    doubts: skews.length < plan.rounds ? [incompleteText(history, skews.length)] : [],
+    confirmed:
+      `In the last of ${count(skews.length, 'round')}, the honest clocks were within ${msText(last?.ms ?? 0)} of each ` +
+      `other; ${limitText(plan, msText(limit?.skewMs ?? 0))}.`,
+  });
+}
+
+/**
+ * Validity: clocks keep real time. The first and the last correct clock each start a round one period after they
+ * started the previous round, within the proven error. So lies move a clock no further than honest errors can.
+ */
+function checkClockValidity(history: ClocksHistory): Outcome {
+  const { bounds, plan } = history;
+  const spans = roundSpans(history);
+  const violations: string[] = [];
+  let worst = 0;
+  for (const [round, { rateMs }] of bounds.entries()) {
+    const [span, next] = [spans[round], spans[round + 1]];
+    if (span === undefined || next === undefined) break;
+    const early = plan.periodMs - (next.first - span.first);
+    const late = next.last - span.last - plan.periodMs;
+    const off = Math.max(early, late);
+    worst = Math.max(worst, off);
+    if (off <= rateMs + SLACK_MS) continue;
+    violations.push(
+      `Round ${round} was ${msText(off)} too ${early > late ? 'short' : 'long'} by the honest clocks. ` +
+        `Allowed are at most ${msText(rateMs)}`,
+    );
+  }
+  const judged = Math.max(0, spans.length - 1);
+  return conclude({
+    violations,
+    doubts: judged < plan.rounds ? [incompleteText(history, judged)] : [],
+    confirmed: `All ${count(judged, 'period')} took ${duration(plan.periodMs)}, with an error of at most ${msText(worst)}.`,
+  });
+}
+
+/** Every correct node went through all rounds. */
+function checkClockTermination(history: ClocksHistory): Outcome {
+  const { plan, correct, incompleteReason } = history;
+  const violations = correct.flatMap(({ id, rounds, adjustments }) => {
+    if (rounds.length === plan.rounds + 1 && adjustments.length === plan.rounds) return [];
+    if (incompleteReason !== undefined && rounds.length <= plan.rounds) return [];
+    return [
+      `${id} corrected its clock ${count(adjustments.length, 'time')} in ${count(rounds.length, 'round')}. The plan has ${count(plan.rounds, 'round')}`,
+    ];
+  });
+  return conclude({
+    violations,
+    doubts: [
+      ...(incompleteReason === undefined ? [] : [`Not all rounds are known: ${incompleteReason}`]),
+      ...(correct.length === 0 ? ['No honest node survived.'] : []),
+    ],
+    confirmed:
+      `All ${count(correct.length, 'surviving honest node')} corrected their clocks in each of the ` +
+      `${count(plan.rounds, 'round')}.`,
+  });
+}
+
+/**
+ * Integrity: a clock starts at its offset and changes only by corrections. A round starts when the clock shows the
+ * round's time. A correction is the fault-tolerant midpoint of n estimates, with 0 for the node itself. An estimate of
+ * a correct clock is as accurate as delays and drift allow.
+ */
+function checkClockIntegrity(history: ClocksHistory): Outcome {
+  const { correct, incompleteReason } = history;
+  const violations: string[] = [];
+  for (const node of correct) {
+    violations.push(...node.misplaced, ...clockViolations(history, node));
+    for (const [round, adjustment] of node.adjustments.entries()) {
+      const wrong =
+        correctionViolation(history, node.id, adjustment) ??
+        estimateViolation(history, node, round);
+      if (wrong !== undefined) violations.push(`In round ${round}, ${node.id} ${wrong}`);
+    }
+  }
+  const judged = correct.reduce((sum, { adjustments }) => sum + adjustments.length, 0);
+  return conclude({
+    violations,
+    doubts: incompleteReason === undefined ? [] : [`Not all rounds are known: ${incompleteReason}`],
+    confirmed: `We recomputed all ${count(judged, 'correction')}. Every one is right.`,
+  });
+}
+
+function clockViolations({ plan }: ClocksHistory, node: ClockNodeHistory): readonly string[] {
+  const { id, readings, rounds } = node;
+  let expected = plan.inputs[id] ?? 0;
+  for (const { at, local, value, by } of readings) {
+    expected += by;
+    if (Math.abs(value - local - expected) <= ROUNDING_MS) continue;
+    const held = `${msText(value - local)} ahead of its hardware clock. By its corrections, it should be ${msText(expected)} ahead`;
+    return [`After ${duration(at)}, the clock of ${id} was ${held}`];
+  }
+  return rounds.flatMap(({ value }, round) => {
+    const time = roundTime(plan, round);
+    if (Math.abs(value - time) <= ROUNDING_MS) return [];
+    return [
+      `${id} started round ${round} when its clock showed ${value} ms. It was to wait until ${time} ms`,
+    ];
+  });
+}
+
+function correctionViolation(
+  { plan, nodes }: ClocksHistory,
+  self: NodeId,
+  { by, heard }: Adjustment,
+): string | undefined {
+  const estimates = new Map(heard);
+  const { size } = estimates;
+  if (size !== heard.length || size !== nodes.size || estimates.get(self) !== 0) {
+    return `used ${size} estimates instead of one per node, with 0 for itself`;
+  }
+  const expected = faultTolerantMidpoint([...estimates.values()], plan.f);
+  return expected === by
+    ? undefined
+    : `corrected its clock by ${msText(by)}. From its estimates, the rule gives ${msText(expected)}`;
+}
+
+function estimateViolation(
+  { correct, bounds }: ClocksHistory,
+  node: ClockNodeHistory,
+  round: number,
+): string | undefined {
+  const limit = bounds[round]?.errorMs ?? Infinity;
+  const estimates = new Map(node.adjustments[round]?.heard);
+  const own = node.rounds[round]?.at;
+  for (const { id, rounds } of correct) {
+    const [estimate, at] = [estimates.get(id), rounds[round]?.at];
+    if (estimate === undefined || own === undefined || at === undefined) continue;
+    const error = estimate - (own - at);
+    if (Math.abs(error) <= limit + SLACK_MS) continue;
+    return `estimated the clock of ${id} with an error of ${msText(error)}. Delays and drift allow ${msText(limit)}`;
+  }
+  return undefined;
+}
+
+/** At most f nodes crashed or lied. */
+function checkClockBudget(history: ClocksHistory): Outcome {
+  const { plan, dead, incompleteReason } = history;
+  const { f, liars } = plan;
+  const crashed = dead.map(({ id }) => id);
+  const tally = `${failuresText(history, liars)}; ${toleratedText(f, plan.outsideModel === undefined)}.`;
+  return conclude({
+    violations: new Set([...liars, ...crashed]).size > f ? [tally] : [],
+    doubts:
+      incompleteReason === undefined ? [] : [`Not all crashes may be known: ${incompleteReason}`],
+    confirmed: tally,
+  });
+}
+
+/** The assumption behind the bounds holds: hardware clocks run at a rate between 1 - drift and 1 + drift. */
+function checkClockRates({ nodes, plan }: ClocksHistory): Outcome {
+  const violations: string[] = [];
+  let worst = 0;
+  for (const { id, readings } of nodes.values()) {
+    for (const [i, mark] of readings.entries()) {
+      const before = readings[i - 1] ?? mark;
+      const passed = mark.at - before.at;
+      const off = Math.abs(mark.local - before.local - passed);
+      if (passed > 0) worst = Math.max(worst, (off - SLACK_MS) / passed);
+      if (off <= plan.drift * passed + SLACK_MS) continue;
+      violations.push(
+        `After ${duration(passed)}, the hardware clock of ${id} was off by ${msText(off)}`,
+      );
+    }
+  }
+  return conclude({
+    violations,
+    doubts: [],
+    confirmed: `The hardware clocks drifted by at most ${driftText(worst)}; ${driftText(plan.drift)} is allowed.`,
+  });
+}
+
+/** Every correct node sent one message per round to each other node, and nothing else. */
+function checkClockMessages({ correct, plan, incompleteReason }: ClocksHistory): Outcome {
+  const each = plan.rounds * (plan.ids.length - 1);
+  const violations = correct.flatMap(({ id, counts: [own] }) => {
+    if (own === undefined) return [];
+    const sent = own.sent - own.duplicatedByFault;
+    return sent === each ? [] : [`${id} sent ${count(sent, 'message')} instead of ${each}`];
+  });
+  const uncounted = correct.filter(({ counts }) => counts.length === 0).map(({ id }) => id);
+  return conclude({
+    violations,
+    doubts: [
+      ...(incompleteReason === undefined
+        ? []
+        : [`Not all message counts are known: ${incompleteReason}`]),
+      ...uncounted.map((id) => `It is not known how many messages ${id} sent`),
+    ],
+    confirmed: `Each honest node sent ${count(each, 'message')}.`,
+  });
+}
+
+function msText(ms: number): string {
+  return `${Number(ms.toPrecision(4))} ms`;
+}
+
+function incompleteText({ incompleteReason }: ClocksHistory, rounds: number): string {
+  return `Only ${count(rounds, 'round')} can be judged: ${incompleteReason ?? 'some honest nodes did not finish the next one'}`;
+}
+
+/** Formats a drift rate, such as `0.01 %`. */
+function driftText(rate: number): string {
+  return `${formatShort(100 * rate, 3)} %`;
+}

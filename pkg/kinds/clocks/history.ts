@@ -1,0 +1,196 @@
+/**
+ * A clock synchronization run read from its trace, and the skew between its clocks. Each fact gives a node's
+ * hardware and logical clock at the record's `at`, which in the simulator is true time. A hardware clock is
+ * linear between two facts, so the trace determines every clock at every instant.
+ */
+import { roundBounds, type RoundBound } from '../../algorithms/clocks/bounds.ts';
+import type { ClocksPlan } from '../../algorithms/clocks/plan.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { ProcessHistory } from '../../checkers/process-history.ts';
+import { RunHistory } from '../../checkers/run-history.ts';
+import { CLOCK_FACTS } from '../../algorithms/agreement/facts.ts';
+
+/** The tolerance for values derived from a few trace times, which are rounded to microseconds. */
+export const SLACK_MS = 0.005;
+
+/** The two clocks of a node at the time of one fact, in ms. */
+interface ClockReading {
+  readonly at: number;
+  /** The reading of the hardware clock. */
+  readonly local: number;
+  /** The reading of the logical clock; after the correction, if the fact is one. */
+  readonly value: number;
+  /** How far the fact moved the logical clock; 0 unless it is a correction. */
+  readonly by: number;
+}
+
+/** A correction, with the estimates that it was computed from. */
+export interface Adjustment extends ClockReading {
+  readonly heard: readonly (readonly [NodeId, number])[];
+}
+
+export class ClockNodeHistory extends ProcessHistory {
+  /** One reading per fact, in order. */
+  readonly readings: ClockReading[] = [];
+  /** By round: the reading at the start of the round. */
+  readonly rounds: ClockReading[] = [];
+  /** By round: the correction made in the round. */
+  readonly adjustments: Adjustment[] = [];
+
+  /** How far the logical clock is ahead of the hardware clock at the end, in ms; undefined if unknown. */
+  get correction(): number | undefined {
+    const last = this.readings.at(-1);
+    return last === undefined ? undefined : last.value - last.local;
+  }
+
+  /**
+   * The value of the logical clock at a true time; undefined before the first fact and after the last.
+   * @param after Whether to include a correction made at exactly this time.
+   */
+  clockAt(at: number, after: boolean): number | undefined {
+    const next = this.#countReadingsUpTo(at, after);
+    const [before, following] = [this.readings[next - 1], this.readings[next]];
+    if (before === undefined) return undefined;
+    if (before.at === at) return before.value;
+    if (following === undefined) return undefined;
+    const rate = (following.local - before.local) / (following.at - before.at);
+    return before.value + (at - before.at) * rate;
+  }
+
+  /** Counts the readings before a time, and with `inclusive` those at that time too. O(log n). */
+  #countReadingsUpTo(at: number, inclusive: boolean): number {
+    let [low, high] = [0, this.readings.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const time = this.readings[middle]?.at ?? Infinity;
+      if (time < at || (inclusive && time === at)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  protected override read(record: TraceRecord): boolean {
+    const fact = CLOCK_FACTS.read(record);
+    if (fact === undefined) return !CLOCK_FACTS.has(record.kind);
+    const { local, value } = fact;
+    const reading = { at: record.at, local, value, by: fact.kind === 'adjust' ? fact.by : 0 };
+    this.readings.push(reading);
+    const isInOrder =
+      fact.kind === 'clock'
+        ? this.readings.length === 1
+        : fact.kind === 'round'
+          ? fact.round === this.rounds.push(reading) - 1
+          : fact.round === this.adjustments.push({ ...reading, heard: fact.heard }) - 1;
+    if (!isInOrder) this.misplaced.push(`${this.id} recorded "${fact.kind}" out of turn`);
+    return true;
+  }
+}
+
+export class ClocksHistory extends RunHistory<ClockNodeHistory> {
+  readonly plan: ClocksPlan;
+  /** The proven bounds, by round. */
+  readonly bounds: readonly RoundBound[];
+
+  constructor(plan: ClocksPlan) {
+    super(plan.ids.map((id) => new ClockNodeHistory(id)));
+    this.plan = plan;
+    this.bounds = roundBounds(plan, plan.rounds);
+  }
+
+  static of(plan: ClocksPlan, records: Iterable<TraceRecord>): ClocksHistory {
+    const history = new ClocksHistory(plan);
+    for (const record of records) history.observe(record);
+    return history;
+  }
+
+  /** The nodes that the guarantees cover: neither dead nor two-faced. */
+  get correct(): readonly ClockNodeHistory[] {
+    return [...this.nodes.values()].filter(
+      ({ id, dead }) => !dead && !this.plan.liars.includes(id),
+    );
+  }
+}
+
+/** The largest difference between two clocks at one instant. */
+export interface Skew {
+  readonly ms: number;
+  readonly at: number;
+  readonly ahead: NodeId;
+  readonly behind: NodeId;
+}
+
+/** The true times at which the first and the last correct clock started a round. */
+interface RoundSpan {
+  readonly first: number;
+  readonly last: number;
+}
+
+/**
+ * The start of each round that all correct nodes reached, from round 0. A complete run of R rounds has R + 1 spans,
+ * because the last round ends where round R would start.
+ */
+export function roundSpans({ correct, plan }: ClocksHistory): readonly RoundSpan[] {
+  const reached = Math.min(plan.rounds + 1, ...correct.map(({ rounds }) => rounds.length));
+  if (correct.length === 0) return [];
+  return Array.from({ length: reached }, (_, round) => {
+    const times = correct.flatMap(({ rounds }) => rounds[round]?.at ?? []);
+    return { first: Math.min(...times), last: Math.max(...times) };
+  });
+}
+
+/**
+ * The largest skew at any instant of each round. A round lasts from when the first correct clock starts it until the
+ * first correct clock starts the next, so no instant is left out. Clocks are linear between facts, so their difference
+ * is largest just before or just after a fact.
+ */
+export function roundSkews(history: ClocksHistory): readonly Skew[] {
+  const { correct } = history;
+  const starts = roundSpans(history).map(({ first }) => first);
+  const instants = correct.flatMap(({ readings }) => readings.map(({ at }) => at));
+  instants.sort((a, b) => a - b);
+  const worst: Skew[] = [];
+  for (const [round, until] of starts.slice(1).entries()) {
+    const skew = largestSkew(correct, instantsBetween(instants, starts[round] ?? until, until));
+    if (skew === undefined) break;
+    worst.push(skew);
+  }
+  return worst;
+}
+
+function instantsBetween(
+  sorted: readonly number[],
+  from: number,
+  until: number,
+): readonly number[] {
+  const start = sorted.indexOf(from);
+  return sorted.slice(start, sorted.lastIndexOf(until) + 1);
+}
+
+function largestSkew(
+  nodes: readonly ClockNodeHistory[],
+  instants: readonly number[],
+): Skew | undefined {
+  let worst: Skew | undefined;
+  for (const at of instants) {
+    for (const after of [false, true]) {
+      const skew = skewAt(nodes, at, after);
+      if (skew !== undefined && (worst === undefined || skew.ms > worst.ms)) worst = skew;
+    }
+  }
+  return worst;
+}
+
+function skewAt(nodes: readonly ClockNodeHistory[], at: number, after: boolean): Skew | undefined {
+  let ahead: { readonly id: NodeId; readonly time: number } | undefined;
+  let behind = ahead;
+  for (const node of nodes) {
+    const time = node.clockAt(at, after);
+    if (time === undefined) return undefined;
+    const { id } = node;
+    if (ahead === undefined || time > ahead.time) ahead = { id, time };
+    if (behind === undefined || time < behind.time) behind = { id, time };
+  }
+  if (ahead === undefined || behind === undefined) return undefined;
+  return { ms: ahead.time - behind.time, at, ahead: ahead.id, behind: behind.id };
+}

@@ -1,0 +1,159 @@
+/** The experiment kind for clock synchronization, with its search support and its plan, drawn from the seed. */
+import { conditionsBroken, outsideModelLabel } from '../../experiment/schema/rules/rule.ts';
+import type { Kind } from '../../experiment/kind.ts';
+import { LastFactMonitor } from '../../experiment/run-monitor.ts';
+import { CLOCKS_CHECKS, judgeClocks } from './checks.ts';
+import { reportClocks, type ClocksResult } from './result.ts';
+import { CLOCKS_RULES } from './rules.ts';
+import {
+  CLOCKS_DOC,
+  clocksExperimentSchema,
+  type ClocksExperiment,
+  type ClocksConfig,
+  clockSetting,
+} from './schema.ts';
+import { clocksView } from './view.ts';
+import type { ClocksPlan } from '../../algorithms/clocks/plan.ts';
+import type { ClockMessage } from '../../algorithms/clocks/clock-node.ts';
+import { requiredWaitMs, type ClockSetting, steadyBound } from '../../algorithms/clocks/bounds.ts';
+import { compareNodeIds } from '../../core/ids.ts';
+import { liarIds } from '../../experiment/schema/nodes.ts';
+import { listedOrDrawnCrashes, type PlanContext } from '../../experiment/plan.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import { HistoryFollower } from '../../experiment/search/history-follower.ts';
+import type { Metrics, KindSearch } from '../../experiment/search/kind-search.ts';
+import { reductionsWith } from '../../experiment/search/reductions.ts';
+import { ClocksHistory, roundSkews } from './history.ts';
+
+declare module '../../experiment/experiment.ts' {
+  interface KindTypes {
+    clocks: {
+      schema: typeof clocksExperimentSchema;
+      experiment: ClocksExperiment;
+      plan: ClocksPlan;
+      message: ClockMessage;
+      result: ClocksResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const clocksSearch: KindSearch<'clocks'> = {
+  follow: ({ plan }) => new HistoryFollower(new ClocksHistory(plan), judgeClocks, metricsOfRun),
+  metrics: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
+  table: {
+    columns: [
+      { head: 'skew ms', figure: 'skewMs' },
+      { head: 'proven', figure: 'steadyMs' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: [
+      'skew ms: how far the honest clocks were apart in the last round; proven: the limit of what theory guarantees.',
+    ],
+    goal: 'finished a round',
+  },
+  shrinking: () => ({ reductions: reductionsWith([withoutDrift, simplerOffsets, fewerRounds]) }),
+  essentialFields: ['clocks.f'],
+};
+
+export const clocks: Kind<'clocks'> = {
+  order: 5,
+  schema: clocksExperimentSchema,
+  doc: CLOCKS_DOC,
+  sections: ['clocks'],
+  placeholders: { nodes: { count: 1 }, clocks: { offsetsMs: [0], f: 0 } },
+  inputsField: ['clocks', 'offsetsMs'],
+  rules: CLOCKS_RULES,
+  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(CLOCKS_RULES, experiment)),
+  checks: CLOCKS_CHECKS,
+  plan: (config, context) => ({ plan: clocksPlan(config, context) }),
+  inputsOf: ({ inputs }) => inputs,
+  monitor: (plan) =>
+    new LastFactMonitor({
+      ...plan,
+      awaited: 'to end their last round',
+      cause: 'every surviving node had finished its last round',
+      isLast: ({ kind, round }) => kind === 'round' && round === plan.rounds,
+    }),
+  report: ({ plan }, records) => reportClocks(plan, records),
+  search: clocksSearch,
+  view: clocksView,
+};
+
+/** The plan of a valid configuration. */
+function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
+  const { f, periodMs, rounds } = config.clocks;
+  const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const inputs = drawOffsets(config, context);
+  const liars = liarIds(config);
+  // The clocks of liars may show anything.
+  const honest = ids.filter((id) => !liars.includes(id)).map((id) => inputs[id] ?? 0);
+  const [least, most] = [Math.min(...honest), Math.max(...honest)];
+  const setting: ClockSetting = clockSetting(config, most - least);
+  const reason = outsideModelLabel(conditionsBroken(CLOCKS_RULES, config));
+  return {
+    ...setting,
+    experiment: 'clocks',
+    ids,
+    inputs,
+    rounds,
+    firstMs: most + periodMs,
+    waitMs: requiredWaitMs(setting),
+    liars,
+    crashes: listedOrDrawnCrashes(config.faults, {
+      ids,
+      faulty: new Set(liars),
+      f,
+      random: context.random,
+    }),
+    ...(reason === undefined ? {} : { outsideModel: reason }),
+  };
+}
+
+/** The initial clock offsets by node. Each node draws from its own random stream. */
+function drawOffsets(
+  { clocks: { offsetsMs } }: ClocksConfig,
+  { nodes, random }: PlanContext,
+): Record<string, number> {
+  return Object.fromEntries(
+    nodes.map(({ id }, i) => {
+      if (!('uniform' in offsetsMs)) return [id, offsetsMs[i] ?? 0];
+      const { min, max } = offsetsMs.uniform;
+      return [id, random.fork(`input:${id}`).uniform(min, max)];
+    }),
+  );
+}
+
+function metricsOfRun(history: ClocksHistory): Metrics {
+  return {
+    skewMs: roundSkews(history).at(-1)?.ms ?? null,
+    steadyMs: steadyBound(history.plan).skewMs,
+    sent: trafficOf(history).totals.sent,
+  };
+}
+
+function* withoutDrift(config: ClocksConfig): Generator<ClocksConfig, void> {
+  const { network } = config;
+  if (network.clockDrift > 0) yield { ...config, network: { ...network, clockDrift: 0 } };
+}
+
+/** Replaces one offset at a time with 0 or a rounder number. */
+function* simplerOffsets(config: ClocksConfig): Generator<ClocksConfig, void> {
+  const section = config.clocks;
+  const { offsetsMs } = section;
+  if ('uniform' in offsetsMs) return;
+  for (const [index, offset] of offsetsMs.entries()) {
+    for (const simple of [0, 100 * Math.round(offset / 100), Math.round(offset)]) {
+      if (simple === offset) break;
+      yield { ...config, clocks: { ...section, offsetsMs: offsetsMs.with(index, simple) } };
+    }
+  }
+}
+
+function* fewerRounds(config: ClocksConfig): Generator<ClocksConfig, void> {
+  const section = config.clocks;
+  for (const rounds of [1, 2, 3, 5, 10]) {
+    if (rounds >= section.rounds) return;
+    yield { ...config, clocks: { ...section, rounds } };
+  }
+}

@@ -1,0 +1,224 @@
+/** Presents a clock synchronization run: progress lines, a summary and figures. */
+import { count, limitText } from '../../core/wording.ts';
+import { nodeCount } from '../../experiment/schema/nodes.ts';
+import type { ClocksConfig } from './schema.ts';
+import { LineProgressView } from '../../experiment/view/line-progress.ts';
+import type { ClockRoundResult, ClocksResult } from './result.ts';
+import { hangingIndent, formatSignificant } from '../../experiment/view/text.ts';
+import { skewLowerBound } from '../../algorithms/clocks/bounds.ts';
+import type { ClocksPlan } from '../../algorithms/clocks/plan.ts';
+import type { Area, Figure, LinesFigure, Series } from '../../report/page.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { declineFigure } from '../../experiment/view/decline-figure.ts';
+import { messagesFigure } from '../../experiment/view/messages-figure.ts';
+import { inferMessages } from '../../experiment/view/paired-messages.ts';
+import { formatShort, durationRoundedUp, duration } from '../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../experiment/view/sample.ts';
+import { roundEventsOf, wasValueUsedIn } from '../../experiment/view/round-events.ts';
+import { roundPageMs } from '../../experiment/view/time-axis.ts';
+import {
+  ClocksHistory,
+  SLACK_MS,
+  type ClockNodeHistory,
+  roundSkews,
+  roundSpans,
+  type Skew,
+} from './history.ts';
+import type { KindView } from '../../experiment/kind.ts';
+
+/** The most nodes that are listed individually. */
+const NODES_SHOWN = 16;
+
+/** The most rounds that are listed: the early rounds, in which the clocks converge, and the last round. */
+const ROUNDS_SHOWN = 8;
+
+export const clocksView: KindView<'clocks'> = {
+  lines: clocksProgress,
+  picture: clocksProgress,
+  outcomeLines: clocksOutcome,
+  summary: clocksSummary,
+  figures: clocksFigures,
+};
+
+function clocksProgress(config: ClocksConfig, seed: number): LineProgressView {
+  const { f, periodMs, rounds } = config.clocks;
+  const nodes = count(nodeCount(config), 'node');
+  const plan = `${count(rounds, 'round')} of ${periodMs} ms`;
+  return new LineProgressView({
+    head: `${config.name}: ${nodes} synchronize their clocks, and up to ${f} may fail (${plan}, seed ${seed})`,
+    describe: ({ kind, node, round }) =>
+      kind === 'round' && round === rounds ? `${node} has finished its last round` : undefined,
+  });
+}
+
+/** The outcome in one sentence. */
+function clocksSummary({ nodes, rounds, checks, outsideModel }: ClocksResult): string {
+  const last = rounds.at(-1);
+  const correct = nodes.filter(({ fate }) => fate === 'correct').length;
+  if (last === undefined) return 'No clock finished a round';
+  const who = correct === nodes.length ? `all ${correct} clocks` : `the ${correct} honest clocks`;
+  if (checks.some(({ name, verdict }) => name === 'agreement' && verdict === 'fail')) {
+    return `In the last round, ${who} were still ${duration(last.skewMs)} apart`;
+  }
+  const proven =
+    outsideModel === undefined ? `; theory guarantees ${durationRoundedUp(last.boundMs)}` : '';
+  return `In the last round, ${who} were within ${durationRoundedUp(last.skewMs)} of each other${proven}`;
+}
+
+function clocksOutcome(result: ClocksResult, width: number): string[] {
+  const { nodes, rounds, steadyMs, lowerBoundMs } = result;
+  const shown = nodes.length <= NODES_SHOWN ? nodes : [];
+  const first = rounds.slice(0, ROUNDS_SHOWN - 1);
+  const skipped = rounds.length - first.length - 1;
+  const last = rounds.slice(first.length).slice(-1);
+  return [
+    ...shown.flatMap(({ id, offsetMs, correctionMs, fate }) => {
+      const moved =
+        correctionMs === null
+          ? ''
+          : `, and was corrected by ${signedMsText(correctionMs - offsetMs)}`;
+      const label = { correct: '', crashed: ' (crashed)', byzantine: ' (lied)' }[fate];
+      return hangingIndent(
+        `  ${id.padEnd(8)}  `,
+        `started at ${signedMsText(offsetMs)}${moved}${label}`,
+        width,
+      );
+    }),
+    '',
+    ...first.flatMap((round) => roundLines(round, result, width)),
+    ...(skipped > 0 ? [`  ... ${count(skipped, 'more round')}`] : []),
+    ...last.flatMap((round) => roundLines(round, result, width)),
+    ...hangingIndent(
+      '  in the long run  ',
+      `${limitText(result, msText(steadyMs))}; no algorithm can guarantee less than ${msText(lowerBoundMs)}`,
+      width,
+    ),
+  ];
+}
+
+function roundLines(
+  { round, skewMs, boundMs }: ClockRoundResult,
+  result: ClocksResult,
+  width: number,
+): string[] {
+  const text = `clocks within ${msText(skewMs)}; ${limitText(result, msText(boundMs))}`;
+  return hangingIndent(`  round ${String(round).padStart(3)}  `, text, width);
+}
+
+function msText(value: number): string {
+  return `${formatSignificant(value, 4)} ms`;
+}
+
+function signedMsText(value: number): string {
+  return `${value > 0 ? '+' : ''}${msText(value)}`;
+}
+
+/** The figures: the clock offsets over time, the skew against its bound, and the messages. */
+function clocksFigures(plan: ClocksPlan, records: readonly TraceRecord[]): readonly Figure[] {
+  const history = ClocksHistory.of(plan, records);
+  const skews = roundSkews(history);
+  const messages = messagesFigure(records, {
+    ids: plan.ids,
+    liars: plan.liars,
+    events: roundEventsOf(plan.ids, records),
+    matters: wasValueUsedIn(records, 'adjust'),
+    inferred: (max) => inferMessages(records, max, 'adjust'),
+    meaning: 'a message that corrected a clock',
+  });
+  return [
+    offsetsFigure(history, skews),
+    ...(skews.length === 0 ? [] : [skewFigure(history, skews)]),
+    ...(messages === undefined ? [] : [messages]),
+  ];
+}
+
+function offsetsFigure(history: ClocksHistory, skews: readonly Skew[]): LinesFigure {
+  const { plan, nodes } = history;
+  const honest = [...nodes.values()].filter(({ id }) => !plan.liars.includes(id));
+  const shown = sampleOf(honest);
+  const last = skews.at(-1);
+  return {
+    kind: 'lines',
+    title:
+      last === undefined
+        ? 'The clocks before their first correction'
+        : `In the last round, the clocks are within ${durationRoundedUp(last.ms)} of each other`,
+    caption:
+      'Each line is a clock: how far it is ahead of real time. It jumps when it is corrected, and drifts in between.' +
+      (plan.outsideModel === undefined ? ' The band is as wide as theory allows.' : '') +
+      samplingNote(shown.length, honest.length, 'clocks'),
+    x: { name: 'time', unit: 'ms' },
+    y: { name: 'ahead of real time', unit: 'ms' },
+    areas: plan.outsideModel === undefined ? boundAreas(history) : [],
+    series: shown.map(seriesOf),
+  };
+}
+
+/** The offset of one clock over time. A correction is a jump: two points at the same time. */
+function seriesOf({ id, dead, readings }: ClockNodeHistory): Series {
+  return {
+    name: id,
+    role: dead ? 'crashed' : 'correct',
+    points: readings.flatMap(({ at, value, by }): Series['points'][number][] => {
+      const after = [roundPageMs(at), roundToMicroseconds(value - at)] as const;
+      return by === 0 ? [after] : [[roundPageMs(at), roundToMicroseconds(value - by - at)], after];
+    }),
+  };
+}
+
+/** A band as wide as the skew bound of each round, centred between the correct clocks. */
+function boundAreas(history: ClocksHistory): readonly Area[] {
+  const starts = roundSpans(history).map(({ first }) => first);
+  const points = starts.slice(1).flatMap((end, round): Area['points'][number][] => {
+    const width = history.bounds[round]?.skewMs;
+    if (width === undefined || !Number.isFinite(width)) return [];
+    return [starts[round] ?? end, end].flatMap((at, i): Area['points'][number][] => {
+      const offsets = history.correct.flatMap((node) => {
+        const time = node.clockAt(at, i === 0);
+        return time === undefined ? [] : [time - at];
+      });
+      if (offsets.length === 0) return [];
+      const middle = (Math.min(...offsets) + Math.max(...offsets)) / 2;
+      return [
+        [
+          roundPageMs(at),
+          roundToMicroseconds(middle - width / 2),
+          roundToMicroseconds(middle + width / 2),
+        ],
+      ];
+    });
+  });
+  return points.length < 2 ? [] : [{ name: 'theory', role: 'bound', points }];
+}
+
+/** Microseconds are the resolution of the trace. */
+function roundToMicroseconds(ms: number): number {
+  return Math.round(ms * 1000) / 1000;
+}
+
+function skewFigure({ plan, bounds }: ClocksHistory, skews: readonly Skew[]): LinesFigure {
+  const isProven = plan.outsideModel === undefined;
+  const limits = skews.map((_, round) => bounds[round]?.skewMs ?? Infinity);
+  const beyond = skews.findIndex(({ ms }, round) => ms > (limits[round] ?? Infinity) + SLACK_MS);
+  const worst = skews.reduce((most, { ms }) => Math.max(most, ms), 0);
+  return declineFigure({
+    title: !isProven
+      ? `The clocks are up to ${formatShort(worst, 2)} ms apart, and theory guarantees nothing`
+      : beyond < 0
+        ? 'The clocks are never further apart than theory allows'
+        : `In round ${beyond}, the clocks are further apart than theory allows`,
+    caption:
+      'The largest difference between two honest clocks in each round, on a logarithmic scale. ' +
+      'Clocks may be closer than any algorithm can guarantee.',
+    step: 'round',
+    y: { name: 'difference', unit: 'ms' },
+    measured: skews.map(({ ms }) => ms),
+    theory: limits.map((limit) => (isProven ? limit : undefined)),
+    theoryName: 'theory: at most',
+    level: {
+      name: 'best possible guarantee',
+      y: skewLowerBound(plan, plan.ids.length),
+      role: 'bound',
+    },
+  });
+}

@@ -1,0 +1,142 @@
+/**
+ * The check `coverage`: how many nodes a rumor reaches.
+ *
+ * With `reliable`, every node that is not cut off must hear the rumor, whatever else happens; if the origin fails, all
+ * nodes or none. The other modes guarantee less. In an undisturbed run of `spec`, the share of nodes reached and the
+ * share of rumors that reach all nodes must match the exact theory of `gossip/theory`, up to chance.
+ *
+ * Rumors spread independently, so the tail bounds use the exact distribution for one rumor, which is usually skewed.
+ */
+import { fanOutOf } from '../../../algorithms/gossip/fan-out.ts';
+import { tailBound } from '../../../algorithms/gossip/theory/distribution.ts';
+import { infectAndDieReach, type Reach } from '../../../algorithms/gossip/theory/infect-and-die.ts';
+import { conclude, splitByExcuse, type Outcome } from '../../../checkers/check.ts';
+import { lackOfTimeExcuse, FALSE_ALARM_PROBABILITY } from '../../../checkers/time-left.ts';
+import { count, names, percent } from '../../../core/wording.ts';
+import type { GossipHistory } from './history.ts';
+import { RumorDeadline } from './rumor-deadline.ts';
+import { spreadsOf, type RumorSpread, measureCoverage } from './rumor-spread.ts';
+import { checkGraphCoverage } from './graph-coverage.ts';
+import { graphSpreadOf } from './graph-rounds.ts';
+
+/** No message is in flight once this time plus the longest delay has passed since the last delivery, in ms. */
+const QUIET_MS = 1000;
+
+/** Above this size, the Markov chain of the exact theory takes too long: O(n^2 fanOut). */
+const REACH_NODES_MAX = 2000;
+
+export function checkCoverage(history: GossipHistory): Outcome {
+  const { rumors } = history.plan;
+  if (rumors?.topology !== undefined) return checkGraphCoverage(graphSpreadOf(history, rumors));
+  const spreads = spreadsOf(history);
+  const doubts = history.incompleteReason === undefined ? [] : [history.incompleteReason];
+  if (spreads.length === 0) {
+    return conclude({
+      violations: [],
+      doubts: [...doubts, 'No rumor was started.'],
+      confirmed: '',
+    });
+  }
+  if (history.plan.rumors?.mode === 'reliable') return checkReliableCoverage(history, spreads);
+  const theory = expectedReach(history);
+  const measured = measureCoverage(spreads);
+  const measuredText =
+    `On average, a rumor reached ${percent(measured.coverage)} of the nodes, and ` +
+    `${percent(measured.all)} of the ${count(spreads.length, 'rumor')} reached all`;
+  if (theory === undefined) {
+    return conclude({
+      violations: [],
+      doubts,
+      confirmed: `${measuredText}. Theory guarantees nothing here.`,
+    });
+  }
+  const text = `${measuredText}. Theory expects ${percent(theory.coverage)} and ${percent(theory.all)}.`;
+  return conclude({
+    violations: isPlausible(spreads, theory)
+      ? []
+      : [`${text} Chance does not explain the difference.`],
+    doubts,
+    excuse: lackOfTimeExcuse(history, quietAt(history, spreads)),
+    confirmed: text,
+  });
+}
+
+/** Whether chance explains the number of nodes reached, and the number of rumors that reached all nodes. */
+function isPlausible(spreads: readonly RumorSpread[], { nodes, all }: Reach): boolean {
+  const informed = spreads.reduce((sum, { delivered }) => sum + 1 + delivered.size, 0);
+  const complete = spreads.filter(({ missed }) => missed.length === 0).length;
+  const probabilities = [
+    tailBound(nodes, spreads.length, informed),
+    tailBound(Float64Array.of(1 - all, all), spreads.length, complete),
+  ];
+  return Math.min(...probabilities) > FALSE_ALARM_PROBABILITY;
+}
+
+/** The time when spreading ends, because the last node to hear a rumor has passed it on. */
+function quietAt({ plan }: GossipHistory, spreads: readonly RumorSpread[]): number {
+  const last = spreads.flatMap(({ at, delivered }) => [
+    at,
+    ...[...delivered.values()].map((fact) => fact.at),
+  ]);
+  const latest = last.reduce((a, b) => Math.max(a, b), 0);
+  return latest + (plan.delayMs ?? 0) + QUIET_MS;
+}
+
+function checkReliableCoverage(history: GossipHistory, spreads: readonly RumorSpread[]): Outcome {
+  const deadline = new RumorDeadline(history);
+  const tooFew = history.tooFewSurvivors;
+  // If its origin failed, a rumor must reach all nodes or none. A node that has failed too cannot pass it on.
+  const hasDiedOut = ({ originFailed, delivered, at }: RumorSpread): boolean =>
+    originFailed &&
+    [...delivered.keys()].every(
+      (id) => !history.active.includes(id) || history.bornAt(id) > (delivered.get(id)?.at ?? at),
+    );
+  const lost = spreads.filter(hasDiedOut);
+  const { violations, doubts } = splitByExcuse(
+    spreads.flatMap((spread) => {
+      const { id, at, missed } = spread;
+      if (missed.length === 0 || lost.includes(spread)) return [];
+      return [
+        { what: `Rumor ${id} never reached ${names(missed)}`, excuse: deadline.excuseFor(at) },
+      ];
+    }),
+  );
+  const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
+  return conclude({
+    violations,
+    doubts: [
+      ...doubts,
+      ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
+      ...(tooFew === undefined ? [] : [tooFew]),
+    ],
+    confirmed: reliableText(
+      spreads.filter((spread) => !lost.includes(spread)),
+      lost.length,
+    ),
+    more: count(deliveries, 'delivery', 'deliveries'),
+  });
+}
+
+/** @param lost The number of further rumors, which died with their origins. */
+function reliableText(spreads: readonly RumorSpread[], lost: number): string {
+  const which =
+    spreads.length === 1
+      ? `${lost === 0 ? 'The' : 'One'} rumor`
+      : `${lost === 0 ? 'All ' : ''}${count(spreads.length, 'rumor')}`;
+  const unreachable = [...new Set(spreads.flatMap(({ ignorant }) => ignorant))];
+  const reached =
+    unreachable.length === 0
+      ? `${which} reached every living node.`
+      : `${which} reached every node that was alive and connected; faults kept ${names(unreachable)} from hearing ${spreads.length === 1 ? 'it' : 'all of them'}.`;
+  const diedOut = `No running node heard ${count(lost, 'rumor')} whose origin had failed, which is allowed.`;
+  return [...(spreads.length === 0 ? [] : [reached]), ...(lost === 0 ? [] : [diedOut])].join(' ');
+}
+
+/** The exact distribution of a rumor's reach in mode `spec`; undefined if the theory does not cover this run. */
+export function expectedReach({ plan, isDisturbed }: GossipHistory): Reach | undefined {
+  const { rumors, ids, loss } = plan;
+  const n = ids.length;
+  if (rumors?.mode !== 'spec' || isDisturbed || n > REACH_NODES_MAX) return undefined;
+  if (rumors.topology !== undefined) return undefined;
+  return infectAndDieReach({ n, fanOut: fanOutOf(rumors.fanOut, n), loss });
+}

@@ -1,0 +1,129 @@
+/** The checks `exactly-once` and `knowledge`: each rumor is delivered once, and its origin learns when all have it. */
+import { conclude, type Outcome, splitByExcuse } from '../../../checkers/check.ts';
+import { count } from '../../../core/wording.ts';
+import type { GossipHistory, GossipNodeHistory } from './history.ts';
+import { duration } from '../../../core/rounding.ts';
+import { RumorDeadline } from './rumor-deadline.ts';
+import { spreadsOf, type RumorSpread } from './rumor-spread.ts';
+import type { NodeId } from '../../../core/ids.ts';
+
+/** The longest time between an event and its record, in ms. */
+const RECORD_LAG_MS = 2;
+
+/**
+ * `exactly-once`: no process delivers a rumor twice, a rumor of its own, or a rumor that no node started. A restarted
+ * process has forgotten the rumors that its predecessor heard or started, and may deliver them again.
+ */
+export function checkExactlyOnce(history: GossipHistory): Outcome {
+  const started = new Map(history.rumors.map((rumor) => [rumor.id, rumor] as const));
+  // A killed process may have lost its last facts, so a rumor that it started may be known only to other nodes.
+  const allStartsKnown = [...history.nodes.values()].every(({ uncounted }) => !uncounted);
+  let deliveries = 0;
+  const violations = [...history.nodes.values()].flatMap((node) => {
+    deliveries += node.delivered.length;
+    const twice = repeatedDeliveries(history, node).map(
+      (id) => `${node.id} delivered rumor ${id} twice`,
+    );
+    const wrong = node.delivered.flatMap(({ id }) => {
+      const rumor = started.get(id);
+      if (rumor === undefined)
+        return allStartsKnown
+          ? [`${node.id} delivered rumor ${id}, which no node had started`]
+          : [];
+      const own = rumor.origin === node.id && rumor.at >= history.bornAt(node.id);
+      return own ? [`${node.id} delivered its own rumor ${id} to itself`] : [];
+    });
+    return [...twice, ...wrong];
+  });
+  return conclude({
+    violations,
+    doubts: history.incompleteReason === undefined ? [] : [history.incompleteReason],
+    confirmed: `No rumor was delivered twice (${count(deliveries, 'delivery', 'deliveries')}).`,
+  });
+}
+
+/** Rumors that one process of a node delivered more than once. */
+function repeatedDeliveries(
+  history: GossipHistory,
+  { id: node, delivered }: GossipNodeHistory,
+): string[] {
+  const restarts = history.timeline.restartsOf(node);
+  const seen = new Set<string>();
+  return delivered.flatMap(({ id, at }) => {
+    const incarnation = restarts.filter((restart) => restart <= at).length;
+    const key = `${incarnation} ${id}`;
+    if (seen.has(key)) return [id];
+    seen.add(key);
+    return [];
+  });
+}
+
+/** `knowledge`: the origin of a rumor learns that all nodes have it, and not before they do. */
+export function checkKnowledge(history: GossipHistory): Outcome {
+  const spreads = spreadsOf(history);
+  const deadline = new RumorDeadline(history);
+  const premature = spreads.flatMap((spread) => prematureCompletions(history, spread));
+  const incomplete = splitByExcuse(
+    spreads
+      .filter(
+        (spread) =>
+          spread.completeAt === undefined &&
+          couldComplete(history, spread, deadline.dueOf(spread.at)),
+      )
+      .map(({ id, origin, at }) => ({
+        what: `${origin} never learned that all nodes had its rumor ${id}`,
+        excuse: deadline.excuseFor(at),
+      })),
+  );
+  const known = spreads.filter(({ completeAt }) => completeAt !== undefined);
+  const tooFew = history.tooFewSurvivors;
+  return conclude({
+    violations: [...premature, ...incomplete.violations],
+    doubts: [
+      ...incomplete.doubts,
+      ...(history.incompleteReason === undefined ? [] : [history.incompleteReason]),
+      ...(spreads.length === 0 ? ['No rumor was started.'] : []),
+      ...(tooFew === undefined ? [] : [tooFew]),
+    ],
+    confirmed:
+      known.length === 0
+        ? `Faults came in the way, so 0 of ${count(spreads.length, 'rumor')} became known to have reached every node. No origin claimed it too early.`
+        : `For ${known.length} of ${count(spreads.length, 'rumor')}, the origin learned that every node${history.plan.membership === undefined ? '' : ' that it considered alive'} had it, and never too early.`,
+  });
+}
+
+/**
+ * Whether every node had the rumor and could acknowledge it before it was due. Without membership, the origin waits for
+ * dead nodes.
+ */
+function couldComplete(history: GossipHistory, spread: RumorSpread, due: number): boolean {
+  const { origin, originFailed, at, delivered } = spread;
+  const { timeline, plan } = history;
+  const canAcknowledge = (id: NodeId): boolean =>
+    delivered.has(id) &&
+    !timeline.hasFailed(id, { from: at, to: due }) &&
+    !history.isCutOff(origin, id, due);
+  return !originFailed && plan.ids.every((id) => id === origin || canAcknowledge(id));
+}
+
+/** Describes each node that lacked a rumor when the origin declared it complete, allowing for clock error. */
+function prematureCompletions(
+  history: GossipHistory,
+  { id, completeAt, completeWithout, delivered, origin }: RumorSpread,
+): string[] {
+  if (completeAt === undefined) return [];
+  return [...history.nodes.keys()].flatMap((node) => {
+    if (node === origin) return [];
+    const at = delivered.get(node)?.at ?? Infinity;
+    const errorMs = RECORD_LAG_MS + history.clockErrorMs(origin, node, completeAt);
+    if (at <= completeAt + errorMs) return [];
+    // The origin considered this node gone. Whether that was right is for `stability` to judge: no failure detector is
+    // both fast and always right if messages may be late (Chandra and Toueg 1996, "Unreliable failure detectors").
+    if (completeWithout.has(node)) return [];
+    // A killed process may have had the rumor without recording it.
+    if (history.timeline.wasDead(node, { from: 0, to: completeAt })) return [];
+    return [
+      `After ${duration(completeAt)}, ${origin} believed that all nodes had rumor ${id}, but ${node} did not have it`,
+    ];
+  });
+}

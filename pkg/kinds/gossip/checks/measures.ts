@@ -1,0 +1,203 @@
+/**
+ * The measurements in the result of a gossip run, with the predictions of theory where it makes any. Times are in
+ * milliseconds; null means that there was nothing to measure.
+ */
+import { fanOutOf } from '../../../algorithms/gossip/fan-out.ts';
+import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
+import { meanOf, quantileOf } from '../../../algorithms/gossip/theory/distribution.ts';
+import { pushMongeringReach } from '../../../algorithms/gossip/theory/residue.ts';
+import { EXACT_NODES_MAX, roundsToInformAll } from '../../../algorithms/gossip/theory/rounds.ts';
+import { trafficOf } from '../../../checkers/traffic.ts';
+import { averagingReport, type AveragingReport } from './averaging.ts';
+import { measureCoverage, spreadsOf, type RumorSpread } from './rumor-spread.ts';
+import { expectedReach } from './coverage.ts';
+import type { GossipHistory } from './history.ts';
+import { detectionsOf, falseAlarms, type NoticeCounts, noticeCounts } from './membership.ts';
+import { measureViews, type ViewsReport } from './membership-views.ts';
+import { totalReach, type GraphReach } from './graph-coverage.ts';
+import { graphSpreadOf } from './graph-rounds.ts';
+import { isRoundBased } from '../schema.ts';
+
+/** The median, the 99th percentile and the maximum of several durations. */
+export interface DurationQuantiles {
+  readonly p50: number;
+  readonly p99: number;
+  readonly max: number;
+}
+
+export interface RumorMeasures {
+  readonly rumors: number;
+  /** How many peers a node sends to at a time. A user's mode may ignore this setting. */
+  readonly fanOut: number;
+  /** The mean share of nodes that a rumor reached, and the share of rumors that reached all nodes. */
+  readonly coverage: number;
+  readonly all: number;
+  /** Payload messages per delivery, at least 1. The relative message redundancy is this minus 1 (Plumtree, 4.1). */
+  readonly payloadsPerDelivery: number | null;
+  /** Control messages of the protocol per delivery. */
+  readonly controlPerDelivery: number | null;
+  /** Last delivery hop: the most links that a rumor crossed to reach a node; mean and maximum over the rumors. */
+  readonly lastHop: { readonly mean: number; readonly max: number } | null;
+  /** From the start of a rumor to its last delivery. */
+  readonly lastDeliveryMs: DurationQuantiles | null;
+  /** From the start of a rumor until its origin knew that all nodes had it. */
+  readonly completeMs: DurationQuantiles | null;
+  /**
+   * The exact prediction, which exists in undisturbed runs for `spec`; for push, pull and push-pull that never stop;
+   * and for push that stops by a counter or coin, unless `roundsMax` cuts it short.
+   */
+  readonly theory: RumorTheory | null;
+  /** Present with a `topology`. */
+  readonly graph?: GraphReach;
+}
+
+export type RumorTheory =
+  | { readonly kind: 'reach'; readonly coverage: number; readonly all: number }
+  /**
+   * The rounds until all nodes have a rumor: predicted, and measured from the last deliveries. Above 1000 nodes, theory
+   * gives only the mean.
+   */
+  | {
+      readonly kind: 'rounds';
+      readonly mean: number;
+      readonly p99?: number;
+      readonly measuredMean: number | null;
+    };
+
+export interface MembershipMeasures {
+  /** By stopped node: how long the other nodes took to notice. */
+  readonly detectionMs: Readonly<Record<string, DurationQuantiles>>;
+  /** By stopped node: how many other nodes noticed, and how many lived on without. Absent in older results. */
+  readonly noticed?: NoticeCounts;
+  readonly falseSuspicions: number;
+  readonly falseRemovals: number;
+  readonly views: ViewsReport;
+}
+
+export interface GossipMeasures {
+  readonly rumors?: RumorMeasures;
+  readonly membership?: MembershipMeasures;
+  readonly averaging?: AveragingReport;
+}
+
+export function gossipMeasures(history: GossipHistory): GossipMeasures {
+  const { rumors, membership } = history.plan;
+  const averaging = averagingReport(history);
+  return {
+    ...(rumors === undefined ? {} : { rumors: rumorMeasures(history, rumors) }),
+    ...(membership === undefined ? {} : { membership: membershipMeasures(history) }),
+    ...(averaging === undefined ? {} : { averaging }),
+  };
+}
+
+function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures {
+  const spreads = spreadsOf(history);
+  const { totals, uncounted } = trafficOf(history);
+  const { byKind } = totals;
+  const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
+  // The message counts of killed nodes are unknown.
+  const perDelivery = (sent: number): number | null =>
+    deliveries === 0 || uncounted.length > 0 ? null : sent / deliveries;
+  const rumorKinds = Object.entries(byKind).filter(([kind]) => !kind.includes('.'));
+  const control = rumorKinds.reduce(
+    (sum, [kind, count]) => sum + (kind === 'rumor' ? 0 : count),
+    0,
+  );
+  const hops = spreads.flatMap(({ delivered }) =>
+    delivered.size === 0 ? [] : [Math.max(...[...delivered.values()].map((fact) => fact.hops))],
+  );
+  const reach = measureCoverage(spreads);
+  return {
+    rumors: spreads.length,
+    fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, history.plan.ids.length),
+    ...reach,
+    payloadsPerDelivery: perDelivery(byKind['rumor'] ?? 0),
+    controlPerDelivery: perDelivery(control),
+    lastHop: hops.length === 0 ? null : { mean: mean(hops), max: Math.max(...hops) },
+    lastDeliveryMs: durationQuantiles(spreads.flatMap(lastDeliveryDelay)),
+    completeMs: durationQuantiles(
+      spreads.flatMap(({ at, completeAt }) => (completeAt === undefined ? [] : [completeAt - at])),
+    ),
+    theory: rumorTheory(history, plan, spreads),
+    ...(plan.topology !== undefined && { graph: totalReach(graphSpreadOf(history, plan).rumors) }),
+  };
+}
+
+function lastDeliveryDelay({ at, delivered }: RumorSpread): number[] {
+  if (delivered.size === 0) return [];
+  // Clocks are not exact, and nothing arrives before it was sent.
+  return [Math.max(0, ...[...delivered.values()].map((fact) => fact.at - at))];
+}
+
+/**
+ * The rounds that a rumor took to reach all nodes, as a difference of round numbers. A rumor that starts during a round
+ * is first sent in the next round, and a message arrives in the round in which it is sent.
+ */
+function roundsTaken({ at, delivered }: RumorSpread, roundMs: number): number {
+  const last = Math.max(...[...delivered.values()].map((fact) => fact.at));
+  return Math.floor(last / roundMs) - Math.floor(at / roundMs);
+}
+
+function rumorTheory(
+  history: GossipHistory,
+  plan: RumorsPlan,
+  spreads: readonly RumorSpread[],
+): RumorTheory | null {
+  const reach = expectedReach(history);
+  if (reach !== undefined) return { kind: 'reach', coverage: reach.coverage, all: reach.all };
+  const { mode, stop, roundMs } = plan;
+  const { loss, ids } = history.plan;
+  if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
+  if (plan.topology !== undefined || stop.kind === 'heard') return null;
+  if (stop.kind !== 'never') {
+    if (mode !== 'push' || ids.length < 2) return null;
+    const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
+    return { kind: 'reach', coverage, all };
+  }
+  const distribution = roundsToInformAll({ mode, n: ids.length, loss });
+  if (plan.roundsMax < meanOf(distribution)) return null;
+  const rounds = spreads
+    .filter(({ missed, delivered }) => missed.length === 0 && delivered.size > 0)
+    .map((spread) => roundsTaken(spread, roundMs));
+  return {
+    kind: 'rounds',
+    mean: meanOf(distribution),
+    p99: quantileOf(distribution, 0.99),
+    measuredMean: rounds.length === 0 ? null : mean(rounds),
+  };
+}
+
+function membershipMeasures(history: GossipHistory): MembershipMeasures {
+  const detections = detectionsOf(history).filter(({ ms }) => ms < Infinity);
+  const subjects = [...new Set(detections.map(({ subject }) => subject))];
+  const alarms = falseAlarms(history);
+  const countAlarms = (wanted: string): number =>
+    alarms.filter(({ state }) => state === wanted).length;
+  return {
+    detectionMs: Object.fromEntries(
+      subjects.flatMap((id) => {
+        const times = durationQuantiles(
+          detections.filter(({ subject }) => subject === id).map(({ ms }) => ms),
+        );
+        return times === null ? [] : [[id, times]];
+      }),
+    ),
+    noticed: noticeCounts(history),
+    falseSuspicions: countAlarms('suspect'),
+    falseRemovals: countAlarms('dead'),
+    views: measureViews(history),
+  };
+}
+
+function mean(numbers: readonly number[]): number {
+  return numbers.reduce((sum, number) => sum + number, 0) / numbers.length;
+}
+
+/** Computes the quantiles by nearest rank; null for an empty list. */
+export function durationQuantiles(times: readonly number[]): DurationQuantiles | null {
+  const sorted = times.toSorted((a, b) => a - b);
+  const max = sorted.at(-1);
+  if (max === undefined) return null;
+  const at = (share: number): number => sorted[Math.ceil(share * sorted.length) - 1] ?? max;
+  return { p50: at(0.5), p99: at(0.99), max };
+}

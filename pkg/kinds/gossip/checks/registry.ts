@@ -1,0 +1,92 @@
+/** The checks of gossip, in display order, and the verdict they give on a trace. */
+import { findingsOf, type Check, type Judgement, judgementOf } from '../../../checkers/check.ts';
+import { checkAccounting } from '../../../checkers/accounting.ts';
+import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
+import { checkUserMode, userModeCode } from '../user-mode.ts';
+import { checkAverage, checkMass } from './averaging.ts';
+import { checkCoverage } from './coverage.ts';
+import { checkExactlyOnce, checkKnowledge } from './delivery.ts';
+import type { GossipHistory } from './history.ts';
+import { checkDetection, checkReunion, checkStability } from './membership.ts';
+
+/** A check that applies only to some plans. */
+interface GossipCheck extends Check<GossipHistory> {
+  readonly appliesTo: (plan: GossipPlan) => boolean;
+}
+
+const hasRumors = (plan: GossipPlan): boolean => plan.rumors !== undefined;
+const hasMembership = (plan: GossipPlan): boolean => plan.membership !== undefined;
+const hasAveraging = (plan: GossipPlan): boolean => plan.averaging !== undefined;
+
+export const GOSSIP_CHECKS: readonly GossipCheck[] = [
+  {
+    name: 'no-errors',
+    doc: 'your code must not throw an error or run forever',
+    appliesTo: (plan) => userModeCode(plan) !== undefined,
+    check: checkUserMode,
+  },
+  {
+    name: 'coverage',
+    doc:
+      'every rumor must reach every connected node (reliable), or as many nodes as theory ' +
+      'predicts (spec)',
+    appliesTo: hasRumors,
+    check: checkCoverage,
+  },
+  {
+    name: 'exactly-once',
+    doc: 'a node must deliver each rumor once, and only rumors that a node really started',
+    appliesTo: hasRumors,
+    check: checkExactlyOnce,
+    final: true,
+  },
+  {
+    name: 'knowledge',
+    doc: 'the origin must learn when all living nodes have its rumor, and not before',
+    appliesTo: ({ rumors: plan }) => plan?.mode === 'reliable',
+    check: checkKnowledge,
+  },
+  {
+    name: 'detection',
+    doc: 'if a node stops, all others must notice in time',
+    appliesTo: hasMembership,
+    check: checkDetection,
+  },
+  {
+    name: 'stability',
+    doc: 'no node may be declared dead while it can answer',
+    appliesTo: hasMembership,
+    check: checkStability,
+    final: true,
+  },
+  {
+    name: 'reunion',
+    doc: 'in the end, all nodes that can reach each other must see each other as alive',
+    appliesTo: hasMembership,
+    check: checkReunion,
+  },
+  {
+    name: 'mass',
+    doc: 'the sum of all values may only change through crashes and lost or repeated messages',
+    appliesTo: hasAveraging,
+    check: checkMass,
+  },
+  {
+    name: 'average',
+    doc: 'every node must end within `averaging.tolerance` of the common average',
+    appliesTo: hasAveraging,
+    check: checkAverage,
+  },
+  {
+    name: 'accounting',
+    doc: 'every message must be accounted for: it arrived, was lost in a crash, or was dropped by a planned fault',
+    appliesTo: () => true,
+    check: checkAccounting,
+  },
+];
+
+/** Judges a run by the checks that apply to its plan. */
+export function judgeGossip(history: GossipHistory): Judgement {
+  const applicable = GOSSIP_CHECKS.filter(({ appliesTo }) => appliesTo(history.plan));
+  return judgementOf(findingsOf(applicable, history), history);
+}

@@ -1,0 +1,81 @@
+/** How long a gossip run lasts, according to its configuration. Times are in milliseconds. */
+import { durationOf, triggersOf } from '../../experiment/schema/schedule-entry.ts';
+import { type GossipExperiment, isRoundBased } from './schema.ts';
+
+/** How long membership is watched after the last fault of the schedule has begun or healed. */
+const WATCH_MS = 10_000;
+
+/** Averaging starts at a random moment of the first cycle and waits one cycle after the last, on busy machines too. */
+const SPARE_CYCLES = 3;
+const SPARE_MS = 2000;
+
+/** About thirty years: in effect, no limit on virtual time. */
+const VIRTUAL_MS_MAX = 1e12;
+
+type GossipSection = NonNullable<GossipExperiment['gossip']>;
+type Messages = GossipSection['messages'];
+
+/**
+ * When a rumor starts.
+ * @param index Rumors are counted from 0.
+ */
+export function rumorStartMs(index: number, { perSecond }: Pick<Messages, 'perSecond'>): number {
+  return (1000 * index) / perSecond;
+}
+
+/**
+ * Whether the duration is unknown in advance: on a graph, the run ends when no node can hear anything new, or
+ * all estimates are near enough.
+ */
+export function isOpenEnded({
+  forMs,
+  gossip,
+  averaging,
+}: Pick<GossipExperiment, 'forMs' | 'gossip' | 'averaging'>): boolean {
+  if (forMs !== undefined) return false;
+  const spreadsUntilQuiet = gossip !== undefined && gossip.settleMs === undefined;
+  return spreadsUntilQuiet || averaging?.topology !== undefined;
+}
+
+/** The latest end of the run: `forMs`, or else enough time for rumors, membership and averaging to finish. */
+export function durationMs(experiment: GossipExperiment): number {
+  const { forMs, gossip, membership, averaging, engine, master } = experiment;
+  if (forMs !== undefined) return forMs;
+  if (isOpenEnded(experiment)) return engine === 'sim' ? VIRTUAL_MS_MAX : master.runMs - 1;
+  const healed = healedAt(experiment);
+  return Math.max(
+    gossip === undefined
+      ? 0
+      : Math.max(rumorStartMs(gossip.messages.count - 1, gossip.messages), healed) +
+          Math.max(gossip.settleMs ?? 0, hasStopRule(experiment) ? spreadingMsMax(gossip) : 0),
+    membership === undefined ? 0 : healed + WATCH_MS,
+    averaging === undefined ? 0 : (averaging.cycles + SPARE_CYCLES) * averaging.cycleMs + SPARE_MS,
+  );
+}
+
+/**
+ * Whether nodes stop spreading a rumor by a stop rule. They keep sending after all nodes have heard it, so its cost is
+ * known only once they have all stopped.
+ */
+export function hasStopRule({ gossip }: Pick<GossipExperiment, 'gossip'>): boolean {
+  if (gossip === undefined || gossip.stop === 'never') return false;
+  return isRoundBased(gossip.mode);
+}
+
+/** The time after which no node spreads a rumor any more. The last node to hear it gets as many rounds as the first. */
+function spreadingMsMax({ roundMs, roundsMax }: GossipSection): number {
+  return 2 * roundMs * (roundsMax + 1);
+}
+
+/** When the last fault of the schedule has begun or healed; 0 without one. */
+export function healedAt({ faults }: Pick<GossipExperiment, 'faults'>): number {
+  // Before they are drawn, random faults count with their latest end.
+  const { fromMs = 0, forMs = 0, lastMs = 0 } = faults.random ?? {};
+  return Math.max(fromMs + forMs + lastMs, ...faults.schedule.map(endOf));
+}
+
+/** When an entry is healed, or when it begins if it is never healed. */
+function endOf(entry: GossipExperiment['faults']['schedule'][number]): number {
+  const [when] = triggersOf(entry);
+  return when?.kind === 'time' ? when.ms + (durationOf(entry) ?? 0) : 0;
+}

@@ -1,0 +1,83 @@
+/**
+ * A gossip mode that a user wrote: its file, its code in the plan and in the run folder, and the check that it did not
+ * fail. The process that runs the mode on a node is in `user-mode-process.ts`.
+ */
+import { resolve } from 'node:path';
+import { objectOf } from '../../checkers/record-fields.ts';
+import type { Outcome } from '../../checkers/check.ts';
+import type { GossipPlan, OwnMode } from '../../algorithms/gossip/plan.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import type { Kind } from '../../experiment/kind.ts';
+import { checkHandlers } from '../../experiment/user-code/errors.ts';
+import { exportsOf, type ExportShape } from '../../experiment/user-code/exports.ts';
+import type { GossipHistory } from './checks/history.ts';
+import type { GossipConfig } from './schema.ts';
+
+/** The name of the file that replaces the user's file in a run folder. */
+const BUNDLE_FILE = 'mode.js';
+
+type Mode = NonNullable<GossipConfig['gossip']>['mode'];
+
+/** `GossipMode` in `pkg/user-code/index.ts`. */
+const MODE_SHAPE: ExportShape = {
+  handlers: ['state', 'start', 'learned', 'again', 'message', 'timer'],
+  others: [],
+  oneRequired: ['learned'],
+  example: '{ learned(node, rumor, from) {...} }',
+  unsupported: ['needs', 'request', 'down', 'back', 'until', 'checks', 'invariants', 'measures'],
+};
+
+/**
+ * Bundles the user's file and checks its exports.
+ * @throws {LabError} `ERR_PROTOCOL` if the file does not export a gossip mode.
+ */
+export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
+  const code = bundle(file, 'gossip.mode.file');
+  exportsOf(code, file, MODE_SHAPE);
+  return { code, settings: toPlainData(settings, 'gossip.mode.settings') };
+}
+
+/** The bundled code of a user's mode; undefined for a built-in mode. */
+export function userModeCode({ rumors }: GossipPlan): string | undefined {
+  const mode = rumors?.mode;
+  return typeof mode === 'object' ? mode.code : undefined;
+}
+
+export function withModeCode(plan: GossipPlan, change: (code: string) => string): GossipPlan {
+  const { rumors } = plan;
+  if (typeof rumors?.mode !== 'object') return plan;
+  const mode = { ...rumors.mode, code: change(rumors.mode.code) };
+  return { ...plan, rumors: { ...rumors, mode } };
+}
+
+/** `no-errors`: no handler of the user's mode threw or hung. */
+export function checkUserMode({ nodes, incompleteReason }: GossipHistory): Outcome {
+  const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
+    id,
+    threw,
+    view: objectOf(view['rumors']) ?? {},
+  }));
+  return checkHandlers(handlers, incompleteReason);
+}
+
+export const withAbsoluteModePath: NonNullable<Kind<'gossip'>['withAbsolutePaths']> = (
+  config,
+  folder,
+) => withModeFile(config, (file) => resolve(folder, file));
+
+export const modeFilesOf: NonNullable<Kind<'gossip'>['userCodeFilesOf']> = (plan) => {
+  const code = userModeCode(plan);
+  if (code === undefined) return undefined;
+  return {
+    files: { [BUNDLE_FILE]: code },
+    withLocalPaths: (config) => withModeFile(config, () => `./${BUNDLE_FILE}`),
+  };
+};
+
+function withModeFile(config: GossipConfig, change: (file: string) => string): GossipConfig {
+  const { gossip } = config;
+  if (gossip === undefined || typeof gossip.mode === 'string') return config;
+  const mode = { ...gossip.mode, file: change(gossip.mode.file) };
+  return { ...config, gossip: { ...gossip, mode } };
+}

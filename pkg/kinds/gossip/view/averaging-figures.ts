@@ -1,0 +1,139 @@
+/** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
+import { percent, count } from '../../../core/wording.ts';
+import { smallestDistance, digitsFor } from '../../../core/digits.ts';
+import { expectedVarianceFactor } from '../../../algorithms/gossip/theory/averaging.ts';
+import type { Figure, Series, LinesFigure } from '../../../report/page.ts';
+import { declineFigure } from '../../../experiment/view/decline-figure.ts';
+import { formatShort, formatRoundedUp } from '../../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import {
+  averagingReport,
+  type AveragingReport,
+  averagingOutcome,
+  factorPerCycle,
+} from '../checks/averaging.ts';
+import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
+import {
+  expectedImbalance,
+  type GraphAveraging,
+  type AveragingRun,
+} from '../checks/graph-average.ts';
+
+export function averagingFigures(history: GossipHistory): readonly Figure[] {
+  const { averaging } = history.plan;
+  const report = averagingReport(history);
+  if (averaging === undefined || report === undefined) return [];
+  const all = [...history.nodes.values()];
+  const nodes = sampleOf(all);
+  const factor = expectedVarianceFactor(averaging.protocol);
+  const isWeighted = report.imbalance !== undefined;
+  const squares = report.imbalance ?? report.variance;
+  const [first = 0] = squares;
+  const measured = factorPerCycle(report);
+  const { mean } = report;
+  return [
+    {
+      kind: 'lines',
+      title: averagingTitle(report),
+      caption:
+        'Each line is a node: its estimate of the mean at the end of each cycle.' +
+        samplingNote(nodes.length, all.length, 'nodes'),
+      x: { name: 'cycle', counted: true },
+      y: { name: 'estimate' },
+      series: nodes.map((node): Series => ({
+        name: node.id,
+        role: node.dead ? 'crashed' : 'correct',
+        points: estimatesOf(node),
+      })),
+      levels: [{ name: 'mean of the inputs', y: mean, role: 'goal' }],
+    },
+    report.graph !== undefined
+      ? imbalanceFigure(history, report, report.graph)
+      : declineFigure({
+          title:
+            measured === undefined
+              ? isWeighted
+                ? 'How unevenly the sum is distributed'
+                : 'How far apart the estimates are'
+              : `${paceText(report, measured)}; theory expects ${percent(factor)}`,
+          caption:
+            (isWeighted
+              ? 'The mean square of the difference between what each node holds and its fair share (mass - weight x mean), on a logarithmic scale. '
+              : 'The variance of the estimates, on a logarithmic scale. ') +
+            'Theory holds for many nodes; a few are faster.',
+          step: 'cycle',
+          y: { name: isWeighted ? 'mean square' : 'variance' },
+          measured: squares,
+          theory: squares.map((_, cycle) => first * factor ** cycle),
+          theoryName: 'expected',
+        }),
+  ];
+}
+
+/**
+ * The imbalance by cycle on a graph. It declines by no constant factor: differences between neighbours vanish fast,
+ * those between regions slowly.
+ */
+export function imbalanceFigure(
+  history: AveragingRun,
+  report: AveragingReport,
+  graph: GraphAveraging,
+): LinesFigure {
+  const { cycles, nearAfter } = graph;
+  const last = cycles.at(-1) ?? 0;
+  const squares = report.imbalance ?? report.variance;
+  const shares = expectedImbalance(history, graph, last);
+  return declineFigure({
+    title:
+      nearAfter === null
+        ? `After ${count(last, 'cycle')}, one estimate is still ${formatShort(report.distance, 2)} off`
+        : `All estimates are within the tolerance after ${count(nearAfter, 'cycle')}`,
+    caption:
+      'The mean square of the difference between what each node holds and its fair share, on a logarithmic scale.' +
+      (shares.length > 1
+        ? ` The expectation for this graph was computed for ${count(shares.length - 1, 'cycle')}.`
+        : ''),
+    step: 'cycle',
+    steps: cycles,
+    y: { name: 'imbalance' },
+    measured: squares,
+    theory: cycles
+      .flatMap((cycle) => shares[cycle] ?? [])
+      .map((share) => share * (squares[0] ?? 0)),
+    theoryName: 'expected',
+  });
+}
+
+/** The estimates by cycle. A restarted node counts its cycles from 0 again: its last estimates are used. */
+function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
+  const byCycle = new Map(averages.map(({ cycle, value }) => [cycle, value]));
+  return [...byCycle]
+    .toSorted(([a], [b]) => a - b)
+    .map(([cycle, value]) => [cycle, Number.isFinite(value) ? value : null]);
+}
+
+/** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
+export function averagingTitle(report: AveragingReport): string {
+  const { mean, settled, bias, distance, range } = report;
+  if (!Number.isFinite(distance + bias)) return 'The estimates become too large to compute with';
+  switch (averagingOutcome(report)) {
+    case 'mean':
+      return `All nodes come close to the mean of the inputs, ${formatMean(mean, report)}`;
+    case 'biased':
+      return `The nodes settle on ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
+    case 'apart':
+      return `The estimates ${distance > range ? 'drift apart, and ' : ''}end up to ${formatRoundedUp(distance + Math.abs(bias))} away from the mean`;
+  }
+}
+
+/** Formats a mean with enough digits to tell it from the inputs, and from the value on which the nodes settled. */
+export function formatMean(value: number, report: AveragingReport): string {
+  const bias = averagingOutcome(report) === 'biased' ? Math.abs(report.bias) : 0;
+  return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));
+}
+
+/** @param factor By which a cycle changed the imbalance or the variance. */
+export function paceText({ imbalance }: AveragingReport, factor: number): string {
+  const what = imbalance === undefined ? 'variance' : 'imbalance';
+  return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)}`;
+}

@@ -1,0 +1,69 @@
+/** The figures of a gossip run: those of rumors, membership and averaging, and then the messages. */
+import { objectOf } from '../../../checkers/record-fields.ts';
+import { quote } from '../../../core/wording.ts';
+import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
+import type { Figure, NodeEvent } from '../../../report/page.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import { graphFigures } from '../../../experiment/view/graph-figure.ts';
+import { messagesFigure } from '../../../experiment/view/messages-figure.ts';
+import type { PairedMessage } from '../../../experiment/view/paired-messages.ts';
+import { indicesById, roundPageMs } from '../../../experiment/view/time-axis.ts';
+import { GossipHistory } from '../checks/history.ts';
+import { crowdFigures } from '../crowd/figures.ts';
+import { CrowdHistory } from '../crowd/history.ts';
+import { averagingFigures } from './averaging-figures.ts';
+import { membershipFigures } from './membership-figures.ts';
+import { rumorFigures } from './rumor-figures.ts';
+
+export function gossipFigures(
+  plan: GossipPlan,
+  records: readonly TraceRecord[],
+): readonly Figure[] {
+  if (plan.crowd !== undefined) return crowdFigures(CrowdHistory.of(plan, plan.crowd, records));
+  const history = GossipHistory.of(plan, records);
+  return [
+    ...(plan.rumors === undefined ? [] : rumorFigures(history)),
+    ...(plan.membership === undefined ? [] : membershipFigures(history)),
+    ...(plan.averaging === undefined ? [] : averagingFigures(history)),
+    ...graphFigures(plan.averaging?.topology, plan.ids, {
+      stateOf: (id) => (history.timeline.isDead(id) ? 'dead' : 'alive'),
+    }),
+    ...messageFigures(plan, records),
+  ];
+}
+
+/** Messages are shown only if the trace has them; the trees already show each rumor's path. */
+function messageFigures({ ids }: GossipPlan, records: readonly TraceRecord[]): readonly Figure[] {
+  if (!records.some(({ kind }) => kind === 'send' || kind === 'drop')) return [];
+  const figure = messagesFigure(records, {
+    ids,
+    events: eventsOf(ids, records),
+    matters: usefulMessageFilter(records),
+    fields: ['id'],
+    meaning: 'a message that brought a new rumor',
+  });
+  return figure === undefined ? [] : [figure];
+}
+
+function eventsOf(ids: GossipPlan['ids'], records: readonly TraceRecord[]): readonly NodeEvent[] {
+  const places = indicesById(ids);
+  return records.flatMap(({ kind, node, at, id }): NodeEvent[] => {
+    const place = places.get(node);
+    if (place === undefined || kind !== 'publish') return [];
+    const text = `${node} starts rumor ${quote(id)}`;
+    return [{ node: place, atMs: roundPageMs(at), label: '', text, role: 'other' }];
+  });
+}
+
+/** Returns a predicate for the messages that first delivered a rumor, or that carry mass. */
+function usefulMessageFilter(records: readonly TraceRecord[]): (message: PairedMessage) => boolean {
+  const first = new Set<string>();
+  for (const { kind, from, node, id } of records) {
+    if (kind === 'deliver') first.add(`${quote(from)}>${node} ${quote(id)}`);
+  }
+  return ({ from, to, body }) =>
+    body['kind'] === 'averaging.mass' ||
+    // A rumor may arrive twice over a link: `delete` is true only the first time.
+    (body['kind'] === 'rumor' &&
+      first.delete(`${from}>${to} ${quote(objectOf(body['body'])?.['id'])}`));
+}

@@ -1,0 +1,132 @@
+/** Figures of which nodes suspected which or declared them dead, and of their true states. */
+import type { NodeId } from '../../../core/ids.ts';
+import type { Figure, SpansFigure } from '../../../report/page.ts';
+import { namesOrCount } from '../../../experiment/view/fault-text.ts';
+import { duration } from '../../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import {
+  bandsOf,
+  endMsOf,
+  indicesById,
+  roundPageMs,
+  type NodeBand,
+} from '../../../experiment/view/time-axis.ts';
+import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
+import { detectionsOf, falseAlarms, noticeCounts } from '../checks/membership.ts';
+import { viewChanges } from '../checks/membership-views.ts';
+
+/** More groups, or more rows in a group, would be hard to compare. */
+const GROUPS_MAX = 24;
+const ROWS_MAX = 60;
+
+type Spans = SpansFigure['groups'][number]['rows'][number]['spans'];
+
+export function membershipFigures(history: GossipHistory): readonly Figure[] {
+  const { ids } = history.plan;
+  const places = indicesById(ids);
+  const bands = bandsOf(history.timeline, places);
+  const endMs = endMsOf(history.timeline);
+  const mistakes = new Set(
+    falseAlarms(history).map(({ observer, id, at }) => `${observer} ${id} ${at}`),
+  );
+  const beliefs = new Map(
+    [...history.nodes.values()].map((node) => [
+      node.id,
+      beliefsOf(node, { bands, places, endMs, mistakes }),
+    ]),
+  );
+  const bandsAt = (id: NodeId): readonly NodeBand[] =>
+    bands.filter(({ role, nodes }) => {
+      // A partition affects the nodes on both sides.
+      return role === 'partition' || nodes.includes(places.get(id) ?? -1);
+    });
+  const wasSuspected = (id: NodeId): boolean => [...beliefs.values()].some((of) => of.has(id));
+  const subjects = ids.filter((id) => wasSuspected(id) || bandsAt(id).length > 0);
+  if (subjects.length === 0) return [];
+  const shown = sampleOf(subjects, GROUPS_MAX);
+  const neverSuspected = ids.filter((id) => !wasSuspected(id));
+  return [
+    {
+      kind: 'spans',
+      title: titleOf(history),
+      caption:
+        'Each block is a node that had a problem, and the shade shows when. Each row is what another node believed ' +
+        'about it.' +
+        (neverSuspected.length === 0
+          ? ''
+          : ` No node ever suspected ${neverSuspected.length > 6 ? `the other ${neverSuspected.length} nodes` : namesOrCount(neverSuspected)}.`) +
+        samplingNote(shown.length, subjects.length, 'such nodes'),
+      endMs,
+      groups: shown.map((id) => ({
+        name: id,
+        bands: bandsAt(id).map(({ from, until, role, text }) => ({ from, until, role, text })),
+        rows: sampleOf(
+          ids.filter((other) => other !== id),
+          ROWS_MAX,
+        ).map((other) => ({ name: other, spans: beliefs.get(other)?.get(id) ?? [] })),
+      })),
+    },
+  ];
+}
+
+interface BeliefContext {
+  readonly bands: readonly NodeBand[];
+  readonly places: ReadonlyMap<NodeId, number>;
+  readonly endMs: number;
+  /** The false alarms, each as observer, member and time. */
+  readonly mistakes: ReadonlySet<string>;
+}
+
+/** By member: the periods in which this observer suspected it or considered it dead. */
+function beliefsOf(
+  { id: observer, members }: GossipNodeHistory,
+  { bands, places, endMs, mistakes }: BeliefContext,
+): ReadonlyMap<NodeId, Spans> {
+  const beliefs = new Map<NodeId, Spans[number][]>();
+  const place = places.get(observer) ?? -1;
+  const deaths = bands.filter(({ role, nodes }) => role === 'dead' && nodes.includes(place));
+  /** Dead nodes have no view. */
+  const lastsUntil = (from: number): number =>
+    deaths.find((death) => death.from >= from)?.from ?? endMs;
+  const open = new Map<NodeId, { readonly fromMs: number; readonly state: string }>();
+  const close = (id: NodeId, at: number): void => {
+    const belief = open.get(id);
+    if (belief === undefined) return;
+    open.delete(id);
+    const untilMs = Math.min(at, lastsUntil(belief.fromMs));
+    const spans = beliefs.get(id) ?? [];
+    beliefs.set(id, spans);
+    if (untilMs > belief.fromMs) spans.push({ ...belief, untilMs });
+  };
+  for (const { id, state, at } of members) {
+    close(id, roundPageMs(at));
+    if (state === 'alive') continue;
+    const dead = mistakes.has(`${observer} ${id} ${at}`) ? 'wrongly dead' : 'dead';
+    open.set(id, { fromMs: roundPageMs(at), state: state === 'suspect' ? state : dead });
+  }
+  for (const id of open.keys()) close(id, endMs);
+  return beliefs;
+}
+
+function titleOf(history: GossipHistory): string {
+  const wrong = falseAlarms(history).filter(({ state }) => state === 'dead');
+  const victims = [...new Set(wrong.map(({ id }) => id))];
+  if (victims.length > 0) {
+    return `${namesOrCount(victims)} ${victims.length === 1 ? 'was' : 'were'} declared dead while ${victims.length === 1 ? 'it was' : 'they were'} running`;
+  }
+  const detections = detectionsOf(history);
+  const noticed = noticeCounts(history);
+  const stopped = history.plan.ids.filter((id) => Object.hasOwn(noticed, id));
+  const unnoticed = stopped.filter((id) => noticed[id]?.notBy !== 0);
+  if (unnoticed.length > 0)
+    return `Some nodes did not notice that ${namesOrCount(unnoticed)} had stopped`;
+  if (detections.length > 0) {
+    const slowest = detections.reduce((most, { ms }) => Math.max(most, ms), 0);
+    return `${namesOrCount(stopped)} stopped, and all others noticed within ${duration(slowest)}`;
+  }
+  const states = new Set(viewChanges(history).map(({ state }) => state));
+  if (states.has('dead')) return 'Nodes that could not reach each other declared each other dead';
+  return states.has('suspect')
+    ? 'Nodes were suspected, but none was declared dead'
+    : 'No node was suspected';
+}

@@ -1,0 +1,107 @@
+/**
+ * The live picture of a gossip run on a terminal: the progress of rumors, the views of each node, the spread of the
+ * estimates, and recent events. No line is wider than the terminal.
+ */
+import colours from 'picocolors';
+import type { NodeId } from '../../../core/ids.ts';
+import type { GossipConfig } from '../schema.ts';
+import type { RunEvent } from '../../../experiment/run-event.ts';
+import { truncate, formatSignificant, wrap } from '../../../experiment/view/text.ts';
+import { gossipHeadline } from './headline.ts';
+import { GossipProgress } from './progress.ts';
+
+const DEFAULT_COLUMNS = 80;
+const BAR_MAX = 40;
+const EVENTS_MAX = 8;
+/** Above this many nodes, only those that some node suspects or considers dead are shown. */
+const NODES_MAX = 12;
+
+export class GossipPicture {
+  readonly #config: GossipConfig;
+  readonly #head: string;
+  readonly #progress: GossipProgress;
+
+  constructor(config: GossipConfig, seed: number) {
+    this.#config = config;
+    this.#head = gossipHeadline(config, seed);
+    this.#progress = new GossipProgress(config);
+  }
+
+  observe(event: RunEvent): void {
+    this.#progress.observe(event);
+  }
+
+  draw(columns: number | undefined): string {
+    // The last column stays free: some terminals wrap as soon as it is written.
+    const width = (columns || DEFAULT_COLUMNS) - 1;
+    return [
+      ...wrap(this.#head, width),
+      ...this.#rumorLines(width).map((line) => truncate(line, width)),
+      ...this.#memberLines(width),
+      ...this.#averageLines().map((line) => truncate(line, width)),
+      ...this.#progress.events.slice(-EVENTS_MAX).map((text) => truncate(`  ${text}`, width)),
+      colours.dim(truncate(`  ${this.#status()}`, width)),
+    ].join('\n');
+  }
+
+  #rumorLines(width: number): string[] {
+    if (this.#config.gossip === undefined) return [];
+    const { count } = this.#config.gossip.messages;
+    const { published, deliveries, everywhere, of } = this.#progress;
+    const barWidth = Math.max(0, Math.min(BAR_MAX, width - 45));
+    const bar = (share: number): string =>
+      '█'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '·');
+    const heard = published === 0 ? 0 : deliveries / (published * Math.max(1, of - 1));
+    return [
+      `  started    ${bar(published / count)} ${published} of ${count} rumors`,
+      `  delivered  ${bar(heard)} ${deliveries} times, ${everywhere} to all nodes`,
+    ];
+  }
+
+  #memberLines(width: number): string[] {
+    if (this.#config.membership === undefined) return [];
+    const { ids } = this.#progress;
+    return ids.flatMap((id) => {
+      const line = this.#memberLine(id, { always: ids.length <= NODES_MAX, width });
+      return line === undefined ? [] : [line];
+    });
+  }
+
+  /** Truncates before colouring, as colour codes take no width. */
+  #memberLine(
+    id: NodeId,
+    { always, width }: { readonly always: boolean; readonly width: number },
+  ): string | undefined {
+    const seen = this.#progress.tallyOf(id);
+    if (seen === undefined) return undefined;
+    const { alive, suspect, dead } = seen;
+    if (!always && suspect + dead === 0) return undefined;
+    const text = truncate(
+      `  ${id.padEnd(6)} ${alive} see it alive, ${suspect} suspect it, ${dead} declared it dead`,
+      width,
+    );
+    if (dead > 0) return colours.red(text);
+    return suspect > 0 ? colours.yellow(text) : text;
+  }
+
+  #averageLines(): string[] {
+    const { cycle, range } = this.#progress;
+    if (this.#config.averaging === undefined || range === undefined) return [];
+    const { cycles } = this.#config.averaging;
+    return [
+      `  cycle ${cycle} of ${cycles}: the estimates are at most ${formatSignificant(range, 3)} apart`,
+    ];
+  }
+
+  #status(): string {
+    const { of, joined, connected, phase, cause } = this.#progress;
+    switch (phase) {
+      case 'starting':
+        return `starting: ${joined} of ${of} nodes have joined, ${connected} are connected to all others`;
+      case 'running':
+        return 'running';
+      case 'ending':
+        return `the run ended because ${cause}`;
+    }
+  }
+}

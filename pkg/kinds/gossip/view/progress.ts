@@ -1,0 +1,137 @@
+/** The state of a gossip run in progress, shared by the plain lines and the terminal picture. */
+import { type NodeId, MASTER } from '../../../core/ids.ts';
+import { nodeIds, isCrowd, nodeCount } from '../../../experiment/schema/nodes.ts';
+import type { GossipConfig } from '../schema.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import {
+  deathText,
+  faultText,
+  withTimestamp,
+  handlerText,
+} from '../../../experiment/view/fault-text.ts';
+import { RunProgress } from '../../../experiment/view/run-progress.ts';
+import { count } from '../../../core/wording.ts';
+import {
+  CROWD_FACTS,
+  type CrowdFact,
+  GOSSIP_FACTS,
+  type GossipFact,
+} from '../../../algorithms/gossip/facts.ts';
+import { MASTER_FACTS } from '../../../trace/facts.ts';
+import { MEMBERSHIP_FACTS } from '../../../algorithms/membership/facts.ts';
+
+/** How many other nodes consider a node alive, suspect or dead. */
+interface MemberTally {
+  alive: number;
+  suspect: number;
+  dead: number;
+}
+
+export class GossipProgress extends RunProgress {
+  /** The number of nodes. */
+  readonly of: number;
+  readonly ids: readonly NodeId[];
+  /** The numbers of rumors started, of deliveries, and of rumors that have reached all nodes. */
+  published = 0;
+  deliveries = 0;
+  everywhere = 0;
+  /** The highest cycle of averaging that any node has finished. */
+  cycle = 0;
+  /** Notable events, one phrase each. */
+  readonly events: string[] = [];
+  readonly #heard = new Map<string, number>();
+  readonly #values = new Map<NodeId, number>();
+  /** The spread of the estimates in a crowd, which reports on all nodes at once. */
+  #range: number | undefined;
+  /** Member states, by observer and then by member. */
+  readonly #views = new Map<NodeId, Map<NodeId, string>>();
+  /** The nodes that all other nodes consider dead. */
+  readonly #declaredDead = new Set<NodeId>();
+
+  constructor(config: GossipConfig) {
+    super();
+    this.ids = isCrowd(config) ? [] : nodeIds(config);
+    this.of = nodeCount(config);
+  }
+
+  /** The spread of the latest estimates; undefined before the first report. */
+  get range(): number | undefined {
+    if (this.#values.size === 0) return this.#range;
+    const values = [...this.#values.values()];
+    return Math.max(...values) - Math.min(...values);
+  }
+
+  /** How the other living nodes see a node; undefined without membership. */
+  tallyOf(id: NodeId): MemberTally | undefined {
+    if (this.#views.size === 0) return undefined;
+    const tally = { alive: 0, suspect: 0, dead: 0 };
+    for (const [observer, view] of this.#views) {
+      const state = view.get(id);
+      if (observer === id || state === undefined || this.timeline.isDead(observer)) continue;
+      if (state === 'alive' || state === 'suspect') tally[state] += 1;
+      else tally.dead += 1;
+    }
+    return tally;
+  }
+
+  protected override record(record: TraceRecord): void {
+    const { node } = record;
+    const fact =
+      node === MASTER
+        ? (CROWD_FACTS.read(record) ?? MASTER_FACTS.read(record))
+        : (GOSSIP_FACTS.read(record) ?? MEMBERSHIP_FACTS.read(record));
+    if (fact?.kind === 'publish') this.published += 1;
+    if (fact?.kind === 'deliver') this.#onDeliver(fact.id);
+    if (fact?.kind === 'average') this.#onAverage(node, fact);
+    if (fact?.kind === 'spread') this.#onCrowdStep(fact);
+    if (fact?.kind === 'averages') {
+      this.cycle = fact.cycle;
+      this.#range = fact.most - fact.least;
+    }
+    if (fact?.kind === 'killed') this.#addEvent(record, `${count(fact.nodes, 'node')} crashed`);
+    if (fact?.kind === 'member') this.#onMember(node, fact.id, fact.state);
+    if (fact?.kind === 'back') this.#addEvent(record, `${fact.id} was restarted`);
+    const death = deathText(record);
+    if (death !== undefined) this.#addEvent(record, death);
+    const text = faultText(record, this.timeline) ?? handlerText(record);
+    if (text !== undefined) this.events.push(text);
+  }
+
+  #onDeliver(id: string): void {
+    this.deliveries += 1;
+    const heard = (this.#heard.get(id) ?? 0) + 1;
+    this.#heard.set(id, heard);
+    if (heard === this.of - 1) this.everywhere += 1;
+  }
+
+  /** Counts a step of a rumor in a crowd. Step 0 is the origin, which is not a delivery. */
+  #onCrowdStep({ step, heard, lacking }: CrowdFact<'spread'>): void {
+    if (step === 0) this.published += 1;
+    else this.deliveries += heard;
+    if (heard === lacking && heard !== 0) this.everywhere += 1;
+  }
+
+  #onAverage(node: NodeId, { cycle, value }: GossipFact<'average'>): void {
+    this.cycle = Math.max(this.cycle, cycle);
+    this.#values.set(node, value);
+  }
+
+  #onMember(observer: NodeId, id: NodeId, state: string): void {
+    const view = this.#views.get(observer) ?? new Map<NodeId, string>();
+    view.set(id, state);
+    this.#views.set(observer, view);
+    const tally = this.tallyOf(id);
+    if (tally === undefined) return;
+    const isDeclaredDead = tally.dead > 0 && tally.alive + tally.suspect === 0;
+    if (isDeclaredDead && !this.#declaredDead.has(id)) {
+      this.#declaredDead.add(id);
+      this.events.push(`all other nodes have declared ${id} dead`);
+    } else if (tally.dead === 0 && this.#declaredDead.delete(id)) {
+      this.events.push(`no other node considers ${id} dead any more`);
+    }
+  }
+
+  #addEvent(record: TraceRecord, text: string): void {
+    this.events.push(withTimestamp(record, text));
+  }
+}

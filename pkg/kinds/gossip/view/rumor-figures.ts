@@ -1,0 +1,161 @@
+/** The figures of rumors: how many nodes know each rumor over time, and the tree along which it spread. */
+import { count } from '../../../core/wording.ts';
+import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
+import { durationRoundedUp } from '../../../core/rounding.ts';
+import { graphFigures } from '../../../experiment/view/graph-figure.ts';
+import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { indicesById, roundPageMs } from '../../../experiment/view/time-axis.ts';
+import type { GossipHistory } from '../checks/history.ts';
+import { spreadsOf, type RumorSpread, measureCoverage } from '../checks/rumor-spread.ts';
+
+/** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
+const POINTS_MAX = 50_000;
+
+/** More steps in one curve would blur together. */
+const STEPS_MAX = 200;
+
+/** A rumor with its deliveries in order of time, in ms since it started. */
+interface RumorTimeline {
+  readonly spread: RumorSpread;
+  readonly heard: readonly (readonly [node: string, from: string, afterMs: number])[];
+}
+
+export function rumorFigures(history: GossipHistory): readonly Figure[] {
+  const timelines = spreadsOf(history).map(timelineOf);
+  // The rumor that missed the most nodes; among equals, the slowest.
+  const [slowest] = timelines.toSorted(
+    (a, b) => b.spread.ignorant.length - a.spread.ignorant.length || lastMs(b) - lastMs(a),
+  );
+  if (slowest === undefined) return [];
+  const { ids } = history.plan;
+  const perPage = Math.max(1, Math.floor(POINTS_MAX / ids.length));
+  const sampleWithSlowest = (max: number): readonly RumorTimeline[] => {
+    const sample = sampleOf(timelines, Math.max(2, Math.min(max, perPage)));
+    return sample.includes(slowest) ? sample : [slowest, ...sample.slice(1)];
+  };
+  return [
+    informedFigure(history, { timelines, shown: sampleWithSlowest(CURVES_MAX), slowest }),
+    treesFigure(history, { timelines, shown: sampleWithSlowest(Infinity), slowest }),
+    ...rumorGraphFigures(history, slowest.spread),
+  ];
+}
+
+function rumorGraphFigures(
+  { plan, timeline }: GossipHistory,
+  spread: RumorSpread,
+): readonly Figure[] {
+  const { ids, rumors } = plan;
+  const places = indicesById(ids);
+  const edges = [...spread.delivered].map(
+    ([node, { from }]) => [places.get(from) ?? 0, places.get(node) ?? 0] as const,
+  );
+  return graphFigures(rumors?.topology, ids, {
+    stateOf: (id) => {
+      if (id === spread.origin) return 'origin';
+      if (timeline.isDead(id)) return 'dead';
+      return spread.delivered.has(id) ? 'heard' : 'ignorant';
+    },
+    used: { edges, meaning: ` Over the blue lines, nodes first heard rumor ${spread.id}.` },
+  });
+}
+
+function timelineOf(spread: RumorSpread): RumorTimeline {
+  const heard = [...spread.delivered].map(
+    ([node, { from, at }]) => [node, from, roundPageMs(Math.max(0, at - spread.at))] as const,
+  );
+  return { spread, heard: heard.toSorted((a, b) => a[2] - b[2]) };
+}
+
+function lastMs({ heard }: RumorTimeline): number {
+  return heard.at(-1)?.[2] ?? 0;
+}
+
+interface Timelines {
+  readonly timelines: readonly RumorTimeline[];
+  readonly shown: readonly RumorTimeline[];
+  readonly slowest: RumorTimeline;
+}
+
+function informedFigure(
+  { plan }: GossipHistory,
+  { timelines, shown, slowest }: Timelines,
+): LinesFigure {
+  const end = timelines.reduce((latest, timeline) => Math.max(latest, lastMs(timeline)), 0);
+  const seriesOf = (timeline: RumorTimeline, role: Series['role']): Series => {
+    const steps = timeline.heard.map(([, , afterMs], i) => [afterMs, i + 2] as const);
+    const last = [end, steps.length + 1] as const;
+    return {
+      name: timeline.spread.id,
+      role,
+      stepped: true,
+      points: [[0, 1], ...sampleOf(steps, STEPS_MAX), last],
+    };
+  };
+  return {
+    kind: 'lines',
+    title: titleOf(timelines, plan.ids.length),
+    caption:
+      'How many nodes know a rumor, by the time since it started. Each line is a rumor; the bold one ' +
+      `${slowest.spread.ignorant.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
+      samplingNote(shown.length, timelines.length, 'rumors'),
+    x: { name: 'time since the rumor started', unit: 'ms' },
+    y: { name: 'nodes that know it', counted: true },
+    series: [
+      ...shown
+        .filter((timeline) => timeline !== slowest)
+        .map((timeline) => seriesOf(timeline, 'faint')),
+      seriesOf(slowest, 'chosen'),
+    ],
+    levels: [{ name: 'all nodes', y: plan.ids.length, role: 'goal' }],
+  };
+}
+
+function titleOf(timelines: readonly RumorTimeline[], nodes: number): string {
+  const missing = timelines.filter(({ spread }) => measureCoverage([spread]).all === 0);
+  const [first] = missing;
+  if (first !== undefined) {
+    const { informed, ignorant } = first.spread;
+    if (timelines.length > 1)
+      return `${missing.length} of ${timelines.length} rumors did not reach all nodes`;
+    if (ignorant.length === 0) return 'No node survived';
+    return `The rumor did not reach all nodes: ${ignorant.length} of ${informed.length + ignorant.length} never heard it`;
+  }
+  const all = timelines.every(({ spread }) => spread.informed.length === nodes)
+    ? 'all nodes'
+    : 'all surviving nodes';
+  const times = timelines.map(lastMs).toSorted((a, b) => a - b);
+  const slowest = durationRoundedUp(times.at(-1) ?? 0);
+  if (timelines.length === 1) return `The rumor reached ${all} within ${slowest}`;
+  const half = durationRoundedUp(times[Math.ceil(times.length / 2) - 1] ?? 0);
+  return `Half of the rumors reached ${all} within ${half}, the slowest within ${slowest}`;
+}
+
+function treesFigure(
+  { plan }: GossipHistory,
+  { timelines, shown, slowest }: Timelines,
+): TreesFigure {
+  const places = indicesById(plan.ids);
+  const placeOf = new Map<string, number>(places);
+  return {
+    kind: 'trees',
+    title: `Rumor ${slowest.spread.id} needed at most ${count(depthOf(slowest), 'hop')}`,
+    caption:
+      'A line leads from a node to the nodes that heard the rumor from it first.' +
+      samplingNote(shown.length, timelines.length, 'rumors'),
+    nodes: plan.ids,
+    chosen: shown.indexOf(slowest),
+    trees: shown.map(({ spread, heard }) => ({
+      name: spread.id,
+      root: places.get(spread.origin) ?? 0,
+      edges: heard.map(([node, from, afterMs]) => [
+        placeOf.get(node) ?? 0,
+        placeOf.get(from) ?? 0,
+        afterMs,
+      ]),
+    })),
+  };
+}
+
+function depthOf({ spread }: RumorTimeline): number {
+  return [...spread.delivered.values()].reduce((most, { hops }) => Math.max(most, hops), 0);
+}

@@ -1,0 +1,300 @@
+/** Presents a gossip run, including its outcome in one sentence and its summary. */
+import type { KindView } from '../../../experiment/kind.ts';
+import { GossipLines } from './lines.ts';
+import { GossipPicture } from './picture.ts';
+import { gossipFigures } from './figures.ts';
+import { count, percent, formatInteger } from '../../../core/wording.ts';
+import { isNodeId } from '../../../core/ids.ts';
+import { namesOrCount } from '../../../experiment/view/fault-text.ts';
+import { formatRoundedUp, duration } from '../../../core/rounding.ts';
+import { type AveragingReport, averagingOutcome, factorPerCycle } from '../checks/averaging.ts';
+import type {
+  MembershipMeasures,
+  RumorMeasures,
+  RumorTheory,
+  DurationQuantiles,
+} from '../checks/measures.ts';
+import type { GossipResult } from '../result.ts';
+import type { GraphReach } from '../checks/graph-coverage.ts';
+import { smallestDistance, digitsFor } from '../../../core/digits.ts';
+import { hangingIndent, formatSignificant } from '../../../experiment/view/text.ts';
+import { NO_NODE_REACHABLE, type NoticeCounts } from '../checks/membership.ts';
+import { formatMean, paceText } from './averaging-figures.ts';
+
+export const gossipView: KindView<'gossip'> = {
+  lines: (config, seed) => new GossipLines(config, seed),
+  picture: (config, seed) => new GossipPicture(config, seed),
+  outcomeLines: gossipOutcome,
+  summary: gossipSummary,
+  figures: gossipFigures,
+};
+
+/** The outcome in one sentence, with a clause each for rumors, membership and averaging. */
+function gossipSummary(result: GossipResult): string {
+  const { rumors, membership, averaging } = result.measures;
+  const clauses = [
+    ...(rumors === undefined
+      ? []
+      : [
+          rumors.graph === undefined || rumors.rumors === 0
+            ? rumorClause(result, rumors)
+            : graphClause(result, rumors.rumors, rumors.graph),
+        ]),
+    ...(membership === undefined ? [] : [memberClause(result, membership)]),
+    ...(averaging === undefined ? [] : [averageClause(result, averaging)]),
+  ];
+  const [first = 'the nodes did nothing', ...more] = clauses;
+  // A node id is not capitalized.
+  const isName = Object.keys(membership?.detectionMs ?? {}).some(
+    (id) => rumors === undefined && first.split(/[ ,]/)[0] === id,
+  );
+  return [isName ? first : `${first.charAt(0).toUpperCase()}${first.slice(1)}`, ...more].join('; ');
+}
+
+function rumorClause({ nodes, crowd }: GossipResult, measures: RumorMeasures): string {
+  const { rumors, coverage, all } = measures;
+  if (rumors === 0) return 'no rumor was started';
+  const each = rumors === 1 ? 'the rumor' : `all ${rumors} rumors`;
+  if (all === 1) {
+    const living =
+      crowd === undefined
+        ? nodes.filter(({ fate }) => fate === 'correct').length
+        : crowd.nodes - crowd.crashed;
+    return `${each} reached all ${count(living, living === (crowd?.nodes ?? nodes.length) ? 'node' : 'surviving node')}`;
+  }
+  if (crowd !== undefined) {
+    const living = count(crowd.nodes - crowd.crashed, 'surviving node');
+    return `${rumors === 1 ? 'the rumor' : 'on average, a rumor'} reached ${percent(coverage)} of ${living}`;
+  }
+  const living = nodes.filter(({ fate }) => fate === 'correct').length;
+  if (living === 0) return 'no node survived';
+  if (rumors === 1)
+    return `the rumor reached ${Math.round(coverage * living)} of ${count(living, living < nodes.length ? 'surviving node' : 'node')}`;
+  const complete = Math.round(all * rumors);
+  return `on average, a rumor reached ${percent(coverage)} of the nodes; ${complete} of ${count(rumors, 'rumor')} reached all`;
+}
+
+function graphClause(
+  { nodes, crowd }: GossipResult,
+  rumors: number,
+  { missed, rounds }: GraphReach,
+): string {
+  const all = crowd?.nodes ?? nodes.length;
+  const living = all - (crowd?.crashed ?? nodes.filter(({ fate }) => fate === 'crashed').length);
+  if (living === 0) return 'no node survived';
+  const some =
+    rumors === 1 ? formatInteger(living - missed) : percent(1 - missed / rumors / living);
+  const whom = `${missed === 0 ? 'all' : `${some} of`} ${count(living, living < all ? 'surviving node' : 'node')}`;
+  const time = rounds === null ? '' : ` in ${count(Math.round(rounds), 'round')}`;
+  return `${rumors === 1 ? 'the' : 'on average, a'} rumor reached ${whom}${time}`;
+}
+
+function memberClause({ checks, nodes }: GossipResult, measures: MembershipMeasures): string {
+  const { detectionMs, noticed = {}, falseRemovals } = measures;
+  const verdictOf = (name: string): string | undefined =>
+    checks.find((check) => check.name === name)?.verdict;
+  const gone = Object.keys(detectionMs).filter(isNodeId);
+  const slowest = Math.max(0, ...Object.values(detectionMs).map(({ max }) => max));
+  const although =
+    verdictOf('stability') === 'fail'
+      ? 'although it could be reached'
+      : 'while messages were lost or late';
+  const wrong =
+    falseRemovals === 0
+      ? []
+      : [`${count(falseRemovals, 'time')}, a node was declared dead ${although}`];
+  if (verdictOf('detection') !== 'pass') {
+    const stopped = Object.keys({ ...detectionMs, ...noticed }).filter(isNodeId);
+    const what = stopped.length === 0 ? 'which nodes' : `that ${namesOrCount(stopped)}`;
+    const doubt =
+      verdictOf('detection') === 'fail'
+        ? 'not every node noticed'
+        : 'not every node is known to have noticed';
+    return [`${doubt} in time ${what} had stopped`, ...wrong].join('; ');
+  }
+  if (gone.length > 0) {
+    return [
+      `${namesOrCount(gone)} stopped, and ${noticersText(noticed)} noticed within ${duration(slowest)}`,
+      ...wrong,
+    ].join('; ');
+  }
+  const [alarm = `${count(nodes.length, 'node')} watched each other`] = wrong;
+  if (verdictOf('stability') !== 'pass') return alarm;
+  const isolated = checks.some(({ detail }) => detail === NO_NODE_REACHABLE);
+  return `${isolated ? 'no node could reach any other; ' : ''}no node was wrongly declared dead`;
+}
+
+/** `all other nodes`, `4 of the 5 others` */
+function noticersText(noticed: NoticeCounts): string {
+  const [only, ...more] = Object.values(noticed);
+  if (only === undefined || [only, ...more].every(({ notBy }) => notBy === 0))
+    return 'all other nodes';
+  return more.length === 0
+    ? `${only.by} of the ${only.by + only.notBy} others`
+    : 'the nodes that could';
+}
+
+function averageClause({ nodes, crowd }: GossipResult, report: AveragingReport): string {
+  const { mean, settled, bias, distance, graph } = report;
+  const ended =
+    crowd === undefined
+      ? nodes.filter(({ average }) => typeof average === 'number').length
+      : crowd.nodes - crowd.crashed;
+  const error = distance + Math.abs(bias);
+  if (!Number.isFinite(error)) return 'the nodes computed no mean';
+  const total = crowd?.nodes ?? nodes.length;
+  if (graph?.undecided !== undefined) {
+    const { decided, largest, undecided } = graph;
+    if (largest === null) return 'no node decided';
+    const rest = undecided === 0 ? '' : `; ${formatInteger(undecided)} never did`;
+    return `${formatInteger(decided)} of ${count(total, 'node')} decided, up to ${formatRoundedUp(largest + Math.abs(bias))} away from the mean${rest}`;
+  }
+  const outcome = averagingOutcome(report);
+  const meanText = formatMean(mean, report);
+  if (ended === 0) return 'no node finished averaging';
+  if (outcome === 'apart')
+    return `the nodes ended up to ${formatRoundedUp(error)} away from the mean of the inputs, ${meanText}`;
+  const time =
+    typeof graph?.nearAfter === 'number' ? `, in ${count(graph.nearAfter, 'cycle')}` : '';
+  const who = ended === total ? `all ${total}` : `${ended} of ${total}`;
+  if (outcome === 'biased') {
+    return `${who} nodes settled on ${formatMean(settled, report)}${time}, but the mean of the inputs is ${meanText}`;
+  }
+  const near = error === 0 ? '' : `, with an error of at most ${formatRoundedUp(error)}`;
+  return `${who} nodes computed the mean of the inputs, ${meanText}${near}${time}`;
+}
+
+/** The summary lines: the measurements, next to what theory expects. */
+function gossipOutcome({ measures, config }: GossipResult, width: number): string[] {
+  const { rumors, membership, averaging } = measures;
+  return [
+    ...(rumors === undefined ? [] : rumorLines(rumors, hasUserMode(config))),
+    ...(membership === undefined ? [] : memberLines(membership)),
+    ...(averaging === undefined ? [] : averageLines(averaging)),
+  ].flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
+}
+
+type Line = readonly [title: string, text: string];
+
+/** A user's mode may ignore the fan-out. */
+function hasUserMode(config: GossipResult['config']): boolean {
+  return config.experiment === 'gossip' && typeof config.gossip?.mode === 'object';
+}
+
+function rumorLines(measures: RumorMeasures, isUserMode: boolean): Line[] {
+  const { rumors, fanOut, coverage, all, theory, lastHop, lastDeliveryMs, completeMs } = measures;
+  const { payloadsPerDelivery: payloads, controlPerDelivery: control } = measures;
+  return [
+    [
+      'rumors',
+      `${isUserMode ? '' : `Each node told ${count(fanOut, 'other', 'others')} at a time. `}On average, a rumor reached ` +
+        `${percent(coverage)} of the nodes; ${percent(all)} of the ${count(rumors, 'rumor')} reached all.`,
+    ],
+    ...theoryLines(theory),
+    ...(payloads === null || control === null
+      ? []
+      : [
+          [
+            'messages',
+            `A node received each rumor ${formatSignificant(payloads, 4)} times on average (1 is the minimum). Per delivery, there were ${formatSignificant(control, 3)} control messages.`,
+          ] as const,
+        ]),
+    ...(lastDeliveryMs === null
+      ? []
+      : [
+          [
+            'latency',
+            `A rumor reached its last node ${timesText(lastDeliveryMs)}${hopsText(lastHop)}.`,
+          ] as const,
+        ]),
+    ...(completeMs === null
+      ? []
+      : [
+          [
+            'known',
+            `The origin knew that all nodes had its rumor ${timesText(completeMs)}.`,
+          ] as const,
+        ]),
+  ];
+}
+
+function theoryLines(theory: RumorTheory | null): Line[] {
+  if (theory === null) return [];
+  if (theory.kind === 'reach') {
+    const { coverage, all } = theory;
+    return [
+      [
+        'theory',
+        `Theory expects a rumor to reach ${percent(coverage)} of the nodes, and ${percent(all)} of the rumors to reach all.`,
+      ],
+    ];
+  }
+  const { mean, p99, measuredMean } = theory;
+  const measured =
+    measuredMean === null
+      ? ''
+      : `A rumor needed ${formatSignificant(measuredMean, 3)} rounds to reach all nodes. `;
+  const most = p99 === undefined ? '' : `, and at most ${p99} in 99 % of the cases`;
+  return [['theory', `${measured}Theory expects ${formatSignificant(mean, 3)} on average${most}.`]];
+}
+
+function memberLines(measures: MembershipMeasures): Line[] {
+  const { detectionMs, falseSuspicions, falseRemovals, views } = measures;
+  const noticed = Object.entries(detectionMs).map(([id, times]): Line => [
+    'noticed',
+    `Other nodes noticed that ${id} had stopped ${timesText(times)}.`,
+  ]);
+  return [
+    ...noticed,
+    [
+      'alarms',
+      `Nodes were wrongly suspected ${count(falseSuspicions, 'time')}, and wrongly declared dead ${count(falseRemovals, 'time')}.`,
+    ],
+    ['views', viewsText(views)],
+  ];
+}
+
+function averageLines(report: AveragingReport): Line[] {
+  const { mean, settled, bias, distance, variance, graph } = report;
+  if (!Number.isFinite(distance + bias))
+    return [['mean', 'The estimates became too large to compute with.']];
+  const first = variance[0] ?? 0;
+  const resolution = smallestDistance(distance, Math.sqrt(first));
+  const format = (value: number): string =>
+    formatSignificant(value, digitsFor(value, resolution, 7));
+  const factor = factorPerCycle(report);
+  const outcome = averagingOutcome(report);
+  return [
+    [
+      'mean',
+      `The mean of the inputs is ${format(mean)}. ${outcome === 'apart' ? 'Together, the nodes hold' : 'The nodes settled on'} ${format(settled)}${outcome !== 'biased' ? '' : `, which is ${formatSignificant(Math.abs(bias), 3)} too ${bias > 0 ? 'high' : 'low'}`}.`,
+    ],
+    [
+      'nearness',
+      `All nodes are within ${formatSignificant(distance, 3)} of that value.${factor === undefined ? '' : ` ${paceText(report, factor)}.`}`,
+    ],
+    ...(graph === undefined || graph.decided === 0
+      ? []
+      : [
+          [
+            'decisions',
+            `The first node decided in cycle ${graph.first}, the last in cycle ${graph.last}.`,
+          ] as const,
+        ]),
+  ];
+}
+
+function viewsText({ ever, overTime }: MembershipMeasures['views']): string {
+  const most = Math.max(1, ...overTime.map(({ distinct }) => distinct));
+  return `At most ${count(most, 'different opinion')} of who is alive existed at the same time, and ${ever} in all.`;
+}
+
+function timesText({ p50, p99, max }: DurationQuantiles): string {
+  return `after ${duration(p50)} (median), ${duration(p99)} (99 %) and ${duration(max)} (slowest)`;
+}
+
+function hopsText(hop: RumorMeasures['lastHop']): string {
+  return hop === null
+    ? ''
+    : `, over ${formatSignificant(hop.mean, 3)} hops on average and ${hop.max} at most`;
+}

@@ -1,0 +1,199 @@
+/** The check `linearizable` for the requests of clients. Each key is a separate register that starts as null. */
+import { duration } from '../../../core/rounding.ts';
+import { objectOf } from '../../../checkers/record-fields.ts';
+import { conclude, type Outcome } from '../../../checkers/check.ts';
+import { count } from '../../../core/wording.ts';
+import type { Json } from '../../../core/json.ts';
+import { Numbering } from '../../../maelstrom/workbench/checkers/numbering.ts';
+import {
+  searchRegister,
+  type RegisterCall,
+} from '../../../maelstrom/workbench/checkers/register-search.ts';
+import type { PlannedRequest } from '../../../user-code/plan.ts';
+import type { ProtocolHistory } from './history.ts';
+import { requestText } from '../requests.ts';
+import { stepValueText } from '../../../experiment/view/round-events.ts';
+
+/** A request that a node has received, with the time of its invocation (`from`) and its answer, if any. */
+export interface InvokedRequest extends PlannedRequest {
+  readonly from: number;
+  readonly answer: { readonly at: number; readonly value: Json } | undefined;
+}
+
+export function checkRequestsLinearizable(history: ProtocolHistory): Outcome {
+  const byKey = requestsByKey(history);
+  const doubts: string[] = [];
+  const broken: (readonly InvokedRequest[])[] = [];
+  for (const [key, requests] of byKey) {
+    const { kind } = verdictOf(requests);
+    if (kind === 'gave-up')
+      doubts.push(
+        `Not decided: there are too many possible orders for ${key}. Send fewer requests at the same time.`,
+      );
+    if (kind === 'impossible') broken.push(requests);
+  }
+  const [first] = broken;
+  if (first !== undefined) {
+    const core = contradictionIn(first);
+    const last = lastAnswered(core);
+    const others =
+      broken.length === 1
+        ? ''
+        : ` Requests for ${count(broken.length - 1, 'other key')} contradict each other too.`;
+    const moment =
+      last === undefined ? {} : { moment: { at: last.answer?.at ?? last.from, node: last.node } };
+    return { verdict: 'fail', detail: `${violationText(core)}${others}`, ...moment };
+  }
+  const total = [...byKey.values()].reduce((sum, { length }) => sum + length, 0);
+  if (total === 0) {
+    const { length } = history.plan.requests.filter(({ id, node }) =>
+      history.nodes.get(node)?.requestedAt.has(id),
+    );
+    doubts.push(
+      length === 0
+        ? 'No client sent a request.'
+        : `None of ${count(length, 'request')} was carried out: each got no answer, or false.`,
+    );
+  }
+  return conclude({
+    violations: [],
+    doubts,
+    confirmed: `The ${count(total, 'request')} for ${count(byKey.size, 'key')} are linearizable.`,
+  });
+}
+
+/** A few requests that contradict each other, in the order of their invocation; none if the history is linearizable. */
+export function contradictingRequests(history: ProtocolHistory): readonly InvokedRequest[] {
+  const broken = [...requestsByKey(history).values()].find(
+    (requests) => verdictOf(requests).kind === 'impossible',
+  );
+  return broken === undefined ? [] : contradictionIn(broken);
+}
+
+function requestsByKey(history: ProtocolHistory): ReadonlyMap<string, readonly InvokedRequest[]> {
+  const byKey = new Map<string, InvokedRequest[]>();
+  for (const request of invokedRequests(history)) {
+    const key = JSON.stringify(field(request.args, 'key'));
+    if (byKey.get(key)?.push(request) === undefined) byKey.set(key, [request]);
+  }
+  return byKey;
+}
+
+function verdictOf(requests: readonly InvokedRequest[]): ReturnType<typeof searchRegister> {
+  const values = new Numbering();
+  const initial = values.numberOf(null);
+  return searchRegister(callsOf(requests, values), initial);
+}
+
+/**
+ * Leaves out requests as long as the rest is not linearizable. A write stays while another request has seen its value,
+ * as leaving it out would make up a contradiction.
+ */
+function contradictionIn(requests: readonly InvokedRequest[]): readonly InvokedRequest[] {
+  let core = requests;
+  for (let size = Math.ceil(core.length / 2); size >= 1;) {
+    const before = core.length;
+    for (let end = core.length; end > 0; end -= size) {
+      const rest = core.toSpliced(Math.max(0, end - size), Math.min(size, end));
+      const seen = new Set(rest.map(seenBy));
+      const isClosed = core
+        .slice(Math.max(0, end - size), end)
+        .every((gone) => gone.name === 'read' || !seen.has(writtenBy(gone)));
+      if (isClosed && verdictOf(rest).kind === 'impossible') core = rest;
+    }
+    if (size > 1 || core.length === before) size = Math.floor(size / 2);
+  }
+  return core;
+}
+
+function seenBy({ name, args, answer }: InvokedRequest): string | undefined {
+  return name === 'write'
+    ? undefined
+    : JSON.stringify(name === 'read' ? answer?.value : field(args, 'from'));
+}
+
+function writtenBy({ name, args }: InvokedRequest): string {
+  return JSON.stringify(field(args, name === 'write' ? 'value' : 'to'));
+}
+
+/** The request whose answer completes a contradiction. */
+export function lastAnswered(requests: readonly InvokedRequest[]): InvokedRequest | undefined {
+  return requests.toSorted((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0)).at(-1);
+}
+
+/** `write k1 = 4`, `read k1 gave 3` */
+export function operationText(request: InvokedRequest): string {
+  const result = request.name === 'read' ? ` gave ${stepValueText(request.answer?.value)}` : '';
+  return `${requestText(request)}${result}`;
+}
+
+/**
+ * The requests in order of invocation, without unanswered reads and without those that were answered with false. Each
+ * interval is widened by the node's clock error, as the clocks of two processes may differ.
+ */
+function invokedRequests(history: ProtocolHistory): readonly InvokedRequest[] {
+  const { requests } = history.plan;
+  // Where false is a value of the register, a read that returns it has been done.
+  const falseKeys = new Set(
+    requests
+      .filter(({ args }) => field(args, 'value') === false || field(args, 'to') === false)
+      .map(({ args }) => JSON.stringify(field(args, 'key'))),
+  );
+  return requests
+    .flatMap((request): InvokedRequest[] => {
+      const node = history.nodes.get(request.node);
+      const at = node?.requestedAt.get(request.id);
+      if (node === undefined || at === undefined) return [];
+      const error = history.clockErrors.get(node.id) ?? 0;
+      const answer = node.answers.get(request.id);
+      const isRead = request.name === 'read';
+      const isValue = isRead && falseKeys.has(JSON.stringify(field(request.args, 'key')));
+      if ((isRead && answer === undefined) || (answer?.value === false && !isValue)) return [];
+      const found = answer === undefined ? undefined : { ...answer, at: answer.at + error };
+      return [{ ...request, from: at - error, answer: found }];
+    })
+    .toSorted((a, b) => a.from - b.from);
+}
+
+/** The order of a simultaneous answer and request is unknown, so the request comes first. */
+function callsOf(requests: readonly InvokedRequest[], values: Numbering): readonly RegisterCall[] {
+  const moments = requests
+    .flatMap(({ from, answer }, i) => [
+      { at: from, turn: 0, i },
+      ...(answer === undefined ? [] : [{ at: answer.at, turn: 1, i }]),
+    ])
+    .toSorted((a, b) => a.at - b.at || a.turn - b.turn);
+  const positions = new Map(moments.map(({ i, turn }, position) => [`${i} ${turn}`, position]));
+  const numberOf = (value: Json): number => values.numberOf(value);
+  return requests.map(({ name, args, answer }, i) => {
+    const when = { invoked: positions.get(`${i} 0`) ?? 0, returned: positions.get(`${i} 1`) };
+    if (name === 'read') return { ...when, from: numberOf(answer?.value ?? null), to: undefined };
+    if (name === 'write') return { ...when, from: undefined, to: numberOf(field(args, 'value')) };
+    return { ...when, from: numberOf(field(args, 'from')), to: numberOf(field(args, 'to')) };
+  });
+}
+
+/** The most requests that a sentence lists. */
+const LISTED_MAX = 5;
+
+function violationText(core: readonly InvokedRequest[]): string {
+  const last = lastAnswered(core);
+  if (last === undefined) return 'No order of the requests explains their answers.';
+  const describe = (request: InvokedRequest): string => {
+    const end =
+      request.answer === undefined ? 'on, without an answer' : `to ${duration(request.answer.at)}`;
+    return `${operationText(request)} at ${request.node} (from ${duration(request.from)} ${end})`;
+  };
+  const others = core.filter((request) => request !== last);
+  const more =
+    others.length > LISTED_MAX ? `, and ${others.length - LISTED_MAX} earlier requests` : '';
+  const reason =
+    others.length === 0
+      ? 'Nobody had written that.'
+      : `That contradicts ${others.slice(-LISTED_MAX).map(describe).join(', ')}${more}.`;
+  return `${last.node} answered wrongly: ${describe(last).replace(` at ${last.node} (`, ' (')}. ${reason}`;
+}
+
+function field(args: Json, name: string): Json {
+  return objectOf(args)?.[name] ?? null;
+}

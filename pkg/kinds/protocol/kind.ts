@@ -1,0 +1,104 @@
+/** The experiment kind for a user's protocol. It resolves the protocol's paths relative to the experiment file. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Kind } from '../../experiment/kind.ts';
+import { PROTOCOL_CHECKS } from './checks/registry.ts';
+import { exploreProtocol } from './explore.ts';
+import { BUNDLE_FILE, CHECKS_FILE, LIAR_FILE, protocolPlan } from './plan.ts';
+import { reportProtocol, type ProtocolResult } from './result.ts';
+import { PROTOCOL_RULES, addDefaultRunMs, PLACEHOLDER_FILE } from './rules.ts';
+import { ProtocolMonitor } from './run-monitor.ts';
+import {
+  PROTOCOL_DOC,
+  protocolExperimentSchema,
+  type ProtocolExperiment,
+  type ProtocolConfig,
+} from './schema.ts';
+import { protocolSearch } from './search.ts';
+import { protocolView } from './view/view.ts';
+import type { ProtocolPlan, UserMessage } from '../../user-code/plan.ts';
+
+declare module '../../experiment/experiment.ts' {
+  interface KindTypes {
+    protocol: {
+      schema: typeof protocolExperimentSchema;
+      experiment: ProtocolExperiment;
+      plan: ProtocolPlan;
+      message: UserMessage;
+      result: ProtocolResult;
+    };
+  }
+}
+
+export const protocol: Kind<'protocol'> = {
+  order: 6,
+  schema: protocolExperimentSchema,
+  doc: PROTOCOL_DOC,
+  sections: ['protocol'],
+  placeholders: { nodes: { count: 1 }, protocol: { file: PLACEHOLDER_FILE } },
+  inputsField: ['nodes', 'inputs'],
+  addDefaults: addDefaultRunMs,
+  rules: PROTOCOL_RULES,
+  checks: PROTOCOL_CHECKS,
+  withAbsolutePaths: withAbsolutePaths,
+  plan: (config, context) => ({ plan: protocolPlan(config, context) }),
+  userCodeFilesOf: ({ code, checks, liarCode }) => {
+    const files = { [BUNDLE_FILE]: code, [CHECKS_FILE]: checks, [LIAR_FILE]: liarCode };
+    const given = Object.entries(files).filter(
+      (each): each is [string, string] => each[1] !== undefined,
+    );
+    if (given.length === 0) return undefined;
+    const paths = {
+      ...(code === undefined ? {} : { file: `./${BUNDLE_FILE}` }),
+      ...(checks === undefined ? {} : { checks: `./${CHECKS_FILE}` }),
+    };
+    return {
+      files: Object.fromEntries(given),
+      withLocalPaths: (config) => ({
+        ...withLiarFile(config, () => `./${LIAR_FILE}`),
+        protocol: { ...config.protocol, ...paths },
+      }),
+    };
+  },
+  mapUserCode: ({ code, checks, liarCode, ...plan }, change) => ({
+    ...plan,
+    ...(code === undefined ? {} : { code: change(code) }),
+    ...(checks === undefined ? {} : { checks: change(checks) }),
+    ...(liarCode === undefined ? {} : { liarCode: change(liarCode) }),
+  }),
+  inputsOf: ({ inputs }) => (Object.keys(inputs).length === 0 ? undefined : inputs),
+  monitor: (plan) => new ProtocolMonitor(plan),
+  report: ({ plan }, records) => reportProtocol(plan, records),
+  search: protocolSearch,
+  explore: exploreProtocol,
+  view: protocolView,
+};
+
+/**
+ * Makes the paths of an experiment absolute. An argument of a program counts as a path if it looks like one and exists,
+ * such as `./maximum.py`.
+ */
+function withAbsolutePaths(config: ProtocolConfig, folder: string): ProtocolConfig {
+  const { file, program, checks } = config.protocol;
+  const resolveIfPath = (word: string): string => {
+    const path = resolve(folder, word);
+    return /[./]/.test(word) && existsSync(path) ? path : word;
+  };
+  return {
+    ...withLiarFile(config, (each) => resolve(folder, each)),
+    protocol: {
+      ...config.protocol,
+      ...(file === undefined ? {} : { file: resolve(folder, file) }),
+      ...(checks === undefined ? {} : { checks: resolve(folder, checks) }),
+      ...(program === undefined ? {} : { program: program.map(resolveIfPath) }),
+    },
+  };
+}
+
+/** Changes the path of the user's liar, if the experiment has one. */
+function withLiarFile(config: ProtocolConfig, change: (file: string) => string): ProtocolConfig {
+  const { liars } = config.faults;
+  if (typeof liars?.strategy !== 'object') return config;
+  const strategy = { file: change(liars.strategy.file) };
+  return { ...config, faults: { ...config.faults, liars: { ...liars, strategy } } };
+}

@@ -1,0 +1,45 @@
+/** Evaluates the precondition that a protocol's file declares, such as `needs: ({ n, f }) => n > 3 * f`. */
+import { basename } from 'node:path';
+import { runWithTimeLimit } from '../../user-code/loop-guard.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
+import { Realm } from '../../user-code/realm.ts';
+import { nodePlaces } from '../../experiment/schema/nodes.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import { CHECK_CONTEXT, violationsIn } from './checks/user-checks.ts';
+import type { ProtocolConfig } from './schema.ts';
+
+/** Describes the precondition that the experiment violates; undefined if it meets them all. */
+export function unmetNeed({
+  protocol,
+  nodes,
+}: Pick<ProtocolConfig, 'protocol' | 'nodes'>): string | undefined {
+  const { file, checks } = protocol;
+  return (
+    (file === undefined ? undefined : unmetBy(file, 'protocol.file', { protocol, nodes })) ??
+    (checks === undefined ? undefined : unmetBy(checks, 'protocol.checks', { protocol, nodes }))
+  );
+}
+
+function unmetBy(
+  file: string,
+  field: string,
+  { protocol: { f, settings }, nodes }: Pick<ProtocolConfig, 'protocol' | 'nodes'>,
+): string | undefined {
+  const realm = Realm.of(bundle(file, field));
+  const { needs } = realm.evaluate();
+  if (typeof needs !== 'function') return undefined;
+  const n = nodePlaces({ nodes }).length;
+  const setting = { n, f, settings: toPlainData(settings, 'protocol.settings') };
+  const condition = /=>\s*([^{\s].*)$/s.exec(String(needs))?.[1]?.replaceAll(/\s+/g, ' ');
+  const falseText = `it needs ${condition ?? 'something else'}, and here n = ${n} and f = ${f}`;
+  try {
+    const found = realm.run(CHECK_CONTEXT, () =>
+      runWithTimeLimit((): unknown => Reflect.apply(needs, undefined, [setting])),
+    );
+    const [text] = violationsIn(found, falseText);
+    return text === undefined ? undefined : `${basename(file)}: ${text}`;
+  } catch (error) {
+    const { text, where } = realm.describe(error);
+    return `${where ?? basename(file)}: the function needs threw an error: ${text}`;
+  }
+}

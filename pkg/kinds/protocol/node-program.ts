@@ -1,0 +1,133 @@
+/** The node program of a user's protocol: its handlers or its external program, as an honest node or as a liar. */
+import type { NodeId } from '../../core/ids.ts';
+import type { Process } from '../../core/process.ts';
+import { HandlerProcess, eventText } from '../../user-code/handler-process.ts';
+import {
+  DistortingProcess,
+  distortionOf,
+  Forger,
+  OwnLiar,
+  EquivocatingProcess,
+} from '../../user-code/liars.ts';
+import { runGuarded } from '../../user-code/loop-guard.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
+import type { ProtocolPlan, UserMessage } from '../../user-code/plan.ts';
+import { ProgramProcess } from '../../user-code/program-process.ts';
+import { DeterminismCheck } from '../../user-code/determinism-check.ts';
+import { asRecord, asString } from '../../wire/schema.ts';
+import type { NodeProgram, ProcessContext, NodeStatus } from '../../experiment/node-program.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
+import type { UserCodeFact } from '../../user-code/facts.ts';
+
+export function protocolProgram({ plan }: RunSetup<ProtocolPlan>): NodeProgram {
+  return {
+    parse: (body): UserMessage => {
+      const { kind, body: inner } = asRecord(body, 'message');
+      return { kind: asString(kind, 'message.kind'), body: toPlainData(inner, 'message') };
+    },
+    sharesMessages: true,
+    process: (self, context) => processOf(self, plan, context),
+    status: decisionStatus,
+    ...(plan.hideDeaths !== true && { isNotifiedOfDeaths: true }),
+    // External programs have their own time limits.
+    ...(plan.program === undefined ? { runGuarded } : {}),
+  };
+}
+
+function processOf(
+  self: NodeId,
+  plan: ProtocolPlan,
+  { random, memory, isReal }: ProcessContext,
+): Process<UserMessage> {
+  const saved = memory === undefined ? undefined : (memory.saved ?? null);
+  const make = (copy: string, copyPlan = plan): Process<UserMessage> => {
+    const options = { self, plan: copyPlan, random: random.fork(`node:${self}`), saved, isReal };
+    return plan.program === undefined
+      ? new HandlerProcess(options)
+      : new ProgramProcess(options, copy);
+  };
+  if (plan.liars.includes(self)) return liarProcess(self, plan, { random, isReal }, make);
+  // Over TCP, a program is not run twice: both copies would compete for the machine in real time.
+  const runsTwice = plan.twice && !(isReal && plan.program !== undefined);
+  // Only the first copy records its states.
+  const process = runsTwice
+    ? new DeterminismCheck(make(''), make('#', { ...plan, watched: false }))
+    : make('');
+  return plan.sendsMax === undefined ? process : withSendLimit(process, plan.sendsMax);
+}
+
+/** Fails a process that sends too much: a message storm would exhaust memory long before virtual time runs out. */
+function withSendLimit(process: Process<UserMessage>, sendsMax: number): Process<UserMessage> {
+  let sends = 0;
+  return {
+    view: () => process.view(),
+    step(event, now) {
+      if (sends > sendsMax) return [];
+      const effects = process.step(event, now);
+      sends += effects.filter(({ kind }) => kind === 'send').length;
+      if (sends <= sendsMax) return effects;
+      const text = `it sent more than ${sendsMax} messages: does every message cause new ones?`;
+      return [
+        {
+          kind: 'emit',
+          fact: {
+            kind: 'threw',
+            text,
+            where: null,
+            stack: [],
+            on: eventText(event),
+          } satisfies UserCodeFact,
+        },
+      ];
+    },
+  };
+}
+
+function liarProcess(
+  self: NodeId,
+  plan: ProtocolPlan,
+  { random, isReal }: Pick<ProcessContext, 'random' | 'isReal'>,
+  make: (copy: string, plan?: ProtocolPlan) => Process<UserMessage>,
+): Process<UserMessage> {
+  const { liarStrategy: strategy, liarCode, ids, inputs } = plan;
+  // A liar's state is not watched.
+  const unwatched = { ...plan, watched: false };
+  const liarRandom = random.fork(`liar:${self}`);
+  if (strategy === 'own') {
+    const liarPlan = { ...unwatched, code: liarCode ?? '', requests: [] };
+    return new OwnLiar({
+      self,
+      plan: liarPlan,
+      random: liarRandom,
+      isReal,
+      honest: make('', unwatched),
+    });
+  }
+  if (strategy === 'forge') {
+    const forger = new Forger(ids, liarRandom);
+    return new DistortingProcess(make('', unwatched), forger.distort, forger.observe);
+  }
+  if (strategy !== 'equivocate') {
+    return new DistortingProcess(make('', unwatched), distortionOf(strategy, ids, liarRandom));
+  }
+  // The second copy starts with the input of another node.
+  const others = ids.filter((id) => id !== self);
+  const other = others[liarRandom.integer(Math.max(1, others.length))] ?? self;
+  const withOtherInput = { ...unwatched, inputs: { ...inputs, [self]: inputs[other] ?? null } };
+  return new EquivocatingProcess(
+    [make('', unwatched), make('#', withOtherInput)],
+    ids,
+    liarRandom.fork('order'),
+  );
+}
+
+/** Reports the node's `decision`, which is null until it decides. */
+function decisionStatus(): NodeStatus {
+  let decision: NonNullable<ReturnType<NodeStatus['fields'][string]>> | null = null;
+  return {
+    observe: ({ kind, value }) => {
+      if (kind === 'decide') decision = value ?? null;
+    },
+    fields: { decision: () => decision },
+  };
+}

@@ -1,0 +1,183 @@
+/**
+ * Plans a run of a user's protocol from the seed: bundles and validates the user's files, and draws inputs, requests
+ * and crashes. For the simulator it also checks that an external program can start, as all nodes run on this machine.
+ */
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { LabError } from '../../core/errors.ts';
+import { compareNodeIds, type NodeId } from '../../core/ids.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
+import type { ProtocolPlan } from '../../user-code/plan.ts';
+import { buildTopology } from '../../algorithms/topology/build.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import { inputsIfAny, liarIds, nodePlaces } from '../../experiment/schema/nodes.ts';
+import { topologySpec } from '../../experiment/schema/topology.ts';
+import { listedOrDrawnCrashes, drawInputs, type PlanContext } from '../../experiment/plan.ts';
+import { unmetNeed } from './needs.ts';
+import { exportsOf, type ExportShape } from '../../experiment/user-code/exports.ts';
+import { type ProtocolConfig, REGISTER_OPERATIONS } from './schema.ts';
+import { exists } from '../../trace/folder.ts';
+import { planRequests } from './requests.ts';
+import { startMs } from '../../faults/schedule.ts';
+
+/** The names of the bundles that replace the user's files in a run folder. */
+export const BUNDLE_FILE = 'protocol.js';
+export const CHECKS_FILE = 'checks.js';
+export const LIAR_FILE = 'liar.js';
+
+/** The exports of a protocol: `Protocol` in `pkg/user-code/index.ts`. */
+const PROTOCOL_SHAPE: ExportShape = {
+  handlers: ['state', 'start', 'message', 'timer', 'request', 'down', 'back'],
+  others: ['needs', 'until', 'checks', 'invariants', 'sometimes', 'measures'],
+  oneRequired: ['start', 'message', 'request'],
+  example: '{ start(node) {...}, message(node, message, from) {...} }',
+};
+
+/** The exports of the file that `protocol.checks` names. */
+const CHECKS_SHAPE: ExportShape = {
+  handlers: ['needs'],
+  others: ['checks', 'invariants', 'sometimes', 'measures'],
+  oneRequired: ['checks', 'invariants', 'sometimes', 'measures'],
+  example: '{ checks: { name(run) {...} } }',
+};
+
+/** The exports of a user's liar: `Liar` in `pkg/user-code/index.ts`. */
+const LIAR_SHAPE: ExportShape = {
+  handlers: ['state', 'start', 'send', 'message', 'timer', 'down', 'back'],
+  others: [],
+  oneRequired: ['send'],
+  example: '{ send(node, message, to) {...} }',
+  unsupported: ['needs', 'request', 'until', 'checks', 'invariants', 'measures'],
+};
+
+/**
+ * The plan of a valid configuration.
+ * @throws {LabError} `ERR_PROTOCOL` if the protocol cannot be loaded, or the experiment does not meet its `needs`.
+ */
+export function protocolPlan(config: ProtocolConfig, context: PlanContext): ProtocolPlan {
+  const {
+    file,
+    program,
+    checks: checksFile,
+    settings,
+    load,
+    f,
+    settleMs,
+    answerMs,
+    twice,
+  } = config.protocol;
+  const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const inputs = inputsIfAny(config);
+  const liars = liarIds(config);
+  const code = file === undefined ? undefined : bundle(file, 'protocol.file');
+  const protocolExports = code === undefined ? {} : exportsOf(code, file ?? '', PROTOCOL_SHAPE);
+  const checks = checksFile === undefined ? undefined : bundle(checksFile, 'protocol.checks');
+  const checksExports =
+    checks === undefined ? {} : exportsOf(checks, checksFile ?? '', CHECKS_SHAPE);
+  if (program !== undefined && config.engine === 'sim') assertStartable(program);
+  const unmet = unmetNeed(config);
+  if (unmet !== undefined) throw new LabError('ERR_PROTOCOL', unmet);
+  const requests = planRequests(config.protocol, {
+    ids: ids.filter((id) => !liars.includes(id)),
+    random: context.random.fork('load'),
+  });
+  const until = protocolExports['until'] ?? (requests.length > 0 ? 'answered' : 'decided');
+  const speaksTo = neighboursIn(config);
+  const calmMs = Math.max(
+    0,
+    ...requests.map(({ atMs }) => atMs),
+    ...context.schedule.map(
+      ({ when, forMs: last = 0 }) => (when.kind === 'time' ? (when.latestMs ?? when.ms) : 0) + last,
+    ),
+  );
+  const forMs = settleMs === undefined ? config.protocol.forMs : calmMs + settleMs;
+  const jumps = context.schedule.flatMap((fault) =>
+    fault.action.kind === 'clock'
+      ? [{ nodes: fault.nodes, atMs: startMs(fault), ms: fault.action.ms }]
+      : [],
+  );
+  return {
+    experiment: 'protocol',
+    ids,
+    ...(speaksTo === undefined ? {} : { speaksTo }),
+    inputs: inputs === undefined ? {} : drawInputs(inputs, context),
+    settings: toPlainData(settings, 'protocol.settings'),
+    requests,
+    ...(load?.clients === undefined ? {} : { timeoutMs: load.timeoutMs }),
+    asksRegisters:
+      requests.length > 0 && requests.every(({ name }) => REGISTER_OPERATIONS.includes(name)),
+    ...(code === undefined ? {} : { code }),
+    ...(checks === undefined ? {} : { checks }),
+    ...(program === undefined ? {} : { program }),
+    f,
+    messageBytesMax: config.network.frameBytesMax,
+    ...(forMs === undefined ? {} : { forMs }),
+    ...(answerMs === undefined || until !== 'answered' ? {} : { answerMs }),
+    calmMs,
+    ...(jumps.length === 0 ? {} : { jumps }),
+    until: until === 'answered' ? 'answered' : 'decided',
+    twice,
+    ...(config.protocol.hideDeaths === true && { hideDeaths: true }),
+    watched:
+      protocolExports['invariants'] !== undefined || checksExports['invariants'] !== undefined,
+    ...(config.protocol.watch !== undefined && { watch: config.protocol.watch }),
+    ...(config.protocol.sendsMax !== undefined && { sendsMax: config.protocol.sendsMax }),
+    liars,
+    ...liarFields(config),
+    crashes: listedOrDrawnCrashes(config.faults, {
+      // A restarted node comes back, so it does not count against f.
+      ids: ids.filter((id) => !killedBy('restart', context).includes(id)),
+      faulty: new Set([...liars, ...killedBy('crash', context)]),
+      f,
+      random: context.random,
+    }),
+  };
+}
+
+function liarFields({ faults }: ProtocolConfig): Pick<ProtocolPlan, 'liarStrategy' | 'liarCode'> {
+  const strategy = faults.liars?.strategy ?? 'equivocate';
+  if (typeof strategy === 'string') return { liarStrategy: strategy };
+  const liarCode = bundle(strategy.file, 'faults.liars.strategy.file');
+  exportsOf(liarCode, strategy.file, LIAR_SHAPE);
+  return { liarStrategy: 'own', liarCode };
+}
+
+function killedBy(fault: 'crash' | 'restart', { schedule }: PlanContext): readonly NodeId[] {
+  return schedule.flatMap(({ action, nodes }) => (action.kind === fault ? nodes : []));
+}
+
+/** The nodes that each node can send to; undefined on the complete graph. */
+function neighboursIn({
+  protocol: { topology },
+  nodes,
+}: ProtocolConfig): Readonly<Record<string, readonly NodeId[]>> | undefined {
+  if (topology === 'complete') return undefined;
+  const ids = nodePlaces({ nodes }).map(({ id }) => id);
+  const graph = buildTopology(topologySpec(topology, { nodes }), ids.length);
+  return Object.fromEntries(
+    ids.map((id, i) => [
+      id,
+      (graph[i] ?? []).flatMap((j) => ids[j] ?? []).toSorted(compareNodeIds),
+    ]),
+  );
+}
+
+/** @throws {LabError} `ERR_PROTOCOL` if the program does not exist or is not executable. */
+function assertStartable([name = '']: readonly string[]): void {
+  const isPath = name.includes('/');
+  const folders = (process.env['PATH'] ?? '').split(delimiter);
+  const candidates = isPath ? [name] : folders.map((folder) => join(folder, name));
+  if (candidates.some(isExecutable)) return;
+  const reason =
+    isPath && exists(name) ? `is not executable; run: chmod +x ${name}` : 'does not exist';
+  throw new LabError('ERR_PROTOCOL', `protocol.program: ${name} ${reason}`);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

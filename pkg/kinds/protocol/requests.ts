@@ -1,0 +1,80 @@
+/** Plans the client requests of a user's protocol: those that the file lists, and those that `protocol.load` draws. */
+import type { NodeId } from '../../core/ids.ts';
+import { toPlainData } from '../../user-code/plain-data.ts';
+import type { PlannedRequest } from '../../user-code/plan.ts';
+import type { ProtocolConfig } from './schema.ts';
+import type { Json } from '../../core/json.ts';
+import { pick, type Random } from '../../core/random.ts';
+import { objectOf } from '../../checkers/record-fields.ts';
+import { stepValueText } from '../../experiment/view/round-events.ts';
+
+type Section = Pick<ProtocolConfig['protocol'], 'requests' | 'load'>;
+type Load = NonNullable<Section['load']>;
+
+interface Clients {
+  /** The nodes that clients may send requests to. */
+  readonly ids: readonly NodeId[];
+  readonly random: Random;
+}
+
+/** The listed requests, followed by the drawn ones, numbered from 0. */
+export function planRequests({ requests, load }: Section, clients: Clients): PlannedRequest[] {
+  const given = requests.map(({ args, ...request }, i) => ({
+    ...request,
+    args: toPlainData(args, `protocol.requests[${i}].args`),
+  }));
+  const drawn = load === undefined ? [] : drawRequests(load, clients);
+  return [...given, ...drawn].map((request, id) => ({ id, ...request }));
+}
+
+/** Draws a fixed number of independent, uniform arrival times, so the gaps are about exponential. */
+function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
+  const requests: Omit<PlannedRequest, 'id'>[] = [];
+  const senders = sendersOf(load, ids);
+  const total = Math.max(1, Math.round((load.rate * load.forMs) / 1000));
+  const times = Array.from({ length: total }, () => load.fromMs + random.float() * load.forMs);
+  for (const [i, atMs] of times.toSorted((a, b) => a - b).entries()) {
+    const name = drawName(load, random);
+    const key = `k${1 + random.integer(load.keys)}`;
+    const args = drawArgs(name, key, i + 1, random);
+    requests.push({ atMs: Math.round(atMs * 1000) / 1000, ...pick(senders, random), name, args });
+  }
+  return requests;
+}
+
+/** The possible senders of a request. Clients that wait for answers keep one node each; others are anonymous. */
+function sendersOf(
+  { clients }: Load,
+  ids: readonly NodeId[],
+): readonly Pick<PlannedRequest, 'node' | 'client'>[] {
+  if (clients === undefined) return ids.map((node) => ({ node }));
+  return Array.from({ length: clients }, (_, client) => client).flatMap((client) => {
+    const node = ids[client % ids.length];
+    return node === undefined ? [] : [{ node, client }];
+  });
+}
+
+function drawName({ operations }: Load, random: Random): string {
+  const shares = Object.entries(operations);
+  let left = random.float() * shares.reduce((sum, [, share]) => sum + share, 0);
+  for (const [name, share] of shares) {
+    if (left < share) return name;
+    left -= share;
+  }
+  return shares.at(-1)?.[0] ?? 'read';
+}
+
+function drawArgs(name: string, key: string, value: number, random: Random): Json {
+  if (name === 'read') return { key };
+  if (name === 'cas') return { key, from: random.integer(value), to: value };
+  return { key, value };
+}
+
+/** `write k1 = 4`, `read k1`, `cas k1 from 3 to 4`; any other request by its name and its arguments. */
+export function requestText({ name, args }: Pick<PlannedRequest, 'name' | 'args'>): string {
+  const { key, value, from, to } = objectOf(args) ?? {};
+  if (key === undefined) return args === null ? name : `${name} ${stepValueText(args)}`;
+  const what = value === undefined ? '' : ` = ${stepValueText(value)}`;
+  const change = to === undefined ? what : ` from ${stepValueText(from)} to ${stepValueText(to)}`;
+  return `${name} ${typeof key === 'string' ? key : stepValueText(key)}${change}`;
+}

@@ -1,0 +1,165 @@
+/** Support for seed search, shrinking and sweeps of a user's protocol. */
+import { spareFaults } from '../../experiment/random-faults.ts';
+import type { Finding } from '../../checkers/check.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import { Random } from '../../core/random.ts';
+import { PROTOCOL_LIARS } from '../../user-code/plan.ts';
+import { bundle } from '../../experiment/user-code/bundle.ts';
+import { HistoryFollower } from '../../experiment/search/history-follower.ts';
+import type { Metrics, KindSearch, Variant } from '../../experiment/search/kind-search.ts';
+import { reductionsWith, withOtherSeeds } from '../../experiment/search/reductions.ts';
+import { ProtocolHistory } from './checks/history.ts';
+import { checkNames, measureNames, userMeasures, userSightings } from './checks/user-checks.ts';
+import { judgeProtocol, LIES, NO_ERRORS } from './checks/registry.ts';
+import { unmetNeed } from './needs.ts';
+import type { ProtocolConfig } from './schema.ts';
+import { protocolSwarm } from './swarm.ts';
+import { compareNodeIds } from '../../core/ids.ts';
+import { faultCount } from '../../experiment/schema/sections/random-faults.ts';
+import { honestIds } from '../../experiment/schema/nodes.ts';
+import { planRequests } from './requests.ts';
+
+export const protocolSearch: KindSearch<'protocol'> = {
+  follow: ({ plan }) =>
+    new HistoryFollower(new ProtocolHistory(plan), judgeProtocol, metricsOfRun, {
+      causeIn,
+      seenIn: userSightings,
+    }),
+  metrics: [{ name: 'decidedMs', mayLack: true }, { name: 'sent' }],
+  ownMetrics: ({ protocol }) => bundlesOf(protocol).flatMap(measureNames),
+  // An external program reveals the names of its checks only when it judges a run.
+  ownChecks: ({ protocol }) =>
+    protocol.file === undefined && protocol.checks === undefined
+      ? undefined
+      : bundlesOf(protocol).flatMap(checkNames),
+  table: {
+    columns: [
+      { head: 'decided, ms', figure: 'decidedMs' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: ['decided, ms: when the last node decided.'],
+    goal: 'decided',
+  },
+  shrinking: () => ({
+    reductions: reductionsWith([listedLoad, fewerRequests, withOtherSeeds(lowerLoad)]),
+    admits: (config) => unmetNeed(config) === undefined,
+  }),
+  essentialFields: ['protocol.f'],
+  sometimesCheck: LIES,
+  vary: drawLiarStrategy,
+  lean: {
+    check: 'determinism',
+    without: (config) =>
+      config.protocol.twice
+        ? { ...config, protocol: { ...config.protocol, twice: false } }
+        : undefined,
+  },
+  untried,
+  swarm: protocolSwarm,
+};
+
+/** Draws a liar strategy per seed if the file names none, as no single strategy finds every bug. */
+function drawLiarStrategy(config: ProtocolConfig, seed: number): Variant<'protocol'> | undefined {
+  const { liars } = config.faults;
+  if (liars === undefined || liars.strategy !== undefined) return undefined;
+  const random = Random.fromSeed(seed).fork('strategy');
+  const strategy = PROTOCOL_LIARS[random.integer(PROTOCOL_LIARS.length)] ?? 'equivocate';
+  return {
+    config: { ...config, faults: { ...config.faults, liars: { ...liars, strategy } } },
+    sets: [`faults.liars.strategy=${strategy}`],
+  };
+}
+
+function bundlesOf({ file, checks }: ProtocolConfig['protocol']): readonly string[] {
+  return [
+    ...(file === undefined ? [] : [bundle(file, 'protocol.file')]),
+    ...(checks === undefined ? [] : [bundle(checks, 'protocol.checks')]),
+  ];
+}
+
+function metricsOfRun(history: ProtocolHistory): Metrics {
+  const living = history.honest.filter(({ dead }) => !dead);
+  const times = living.flatMap(({ decisions: [decision] }) => decision?.at ?? []);
+  const all = living.length > 0 && times.length === living.length;
+  return {
+    decidedMs: all ? Math.max(...times) : null,
+    sent: trafficOf(history).totals.sent,
+    ...userMeasures(history),
+  };
+}
+
+/** Identifies an error by its location, or else by its text without numbers. */
+function causeIn({ honest, plan }: ProtocolHistory, { name }: Finding): string | undefined {
+  // Without its requests, a protocol would fail for not deciding.
+  if (name === 'termination') return plan.until;
+  const thrown = honest.find(({ threw }) => threw !== undefined)?.threw;
+  if (name !== NO_ERRORS || thrown === undefined) return undefined;
+  return thrown.where ?? thrown.text.replaceAll(/\d+/g, '#');
+}
+
+const UNTRIED_FAULTS = [
+  ['restarts', 'restart', 'restarts'],
+  ['partitions', 'partition', 'partitions'],
+  ['pauses', 'pause', 'pauses'],
+  ['splits', 'split', 'splits'],
+  ['clockJumps', 'clock', 'clock jumps'],
+  ['crashes', 'crash', 'crashes'],
+] as const;
+
+function untried(config: ProtocolConfig, isSwarm: boolean): readonly string[] {
+  const { faults, network } = config;
+  const isScheduled = (name: string): boolean =>
+    faults.schedule.some(({ fault }) => fault === name);
+  const left = UNTRIED_FAULTS.filter(
+    ([count, fault]) =>
+      faultCount(faults.random, count) === 0 &&
+      !isScheduled(fault) &&
+      (fault !== 'crash' || spareFaults(config) > 0),
+  );
+  // `all` does not override a count of 0.
+  const unnamed = left.filter(([count]) => faults.random?.[count] === undefined);
+  return [
+    ...(unnamed.length === 0
+      ? []
+      : [`${unnamed.map(([, , words]) => words).join(', ')} (--set faults.random.all=5)`]),
+    ...left
+      .filter((kind) => !unnamed.includes(kind))
+      .map(([count, , words]) => `${words} (--set faults.random.${count}=5)`),
+    ...(isScheduled('cut') ? [] : ['links that stay cut (the fault cut: see docs/bugs.md)']),
+    ...(network.loss > 0 ? [] : ['lost messages (--set network.loss=0.1)']),
+    ...(isSwarm ? [] : ['other delays and numbers of nodes (--swarm)']),
+  ];
+}
+
+/** Replaces `load` by the requests that it draws, so that single ones can be left out. */
+function* listedLoad(config: ProtocolConfig): Generator<ProtocolConfig, void> {
+  const { load, ...protocol } = config.protocol;
+  // Clients that wait for answers send at times that depend on the run.
+  if (load === undefined || load.clients !== undefined) return;
+  const ids = honestIds(config).toSorted(compareNodeIds);
+  const random = Random.fromSeed(config.seed ?? 0).fork('load');
+  const requests = planRequests(config.protocol, { ids, random }).map(
+    ({ atMs, node, name, args }) => ({ atMs, node, name, args }),
+  );
+  yield { ...config, protocol: { ...protocol, requests } };
+}
+
+/** Leaves out half of the listed requests, a quarter, and so on down to a single one. */
+function* fewerRequests(config: ProtocolConfig): Generator<ProtocolConfig, void> {
+  const { protocol } = config;
+  const { length } = protocol.requests;
+  for (let size = Math.ceil(length / 2); size >= 1; size = Math.floor(size / 2)) {
+    for (let from = 0; from < length; from += size)
+      yield {
+        ...config,
+        protocol: { ...protocol, requests: protocol.requests.toSpliced(from, size) },
+      };
+  }
+}
+
+/** Halves the rate of client requests. */
+function* lowerLoad(config: ProtocolConfig): Generator<ProtocolConfig, void> {
+  const { load } = config.protocol;
+  if (load === undefined || load.rate * load.forMs < 2000) return;
+  yield { ...config, protocol: { ...config.protocol, load: { ...load, rate: load.rate / 2 } } };
+}

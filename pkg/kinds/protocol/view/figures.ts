@@ -1,0 +1,227 @@
+/**
+ * The figures of a user's protocol: states (if it has invariants), decisions, answer latencies, measures and messages.
+ */
+import { count, quote } from '../../../core/wording.ts';
+import type { Json } from '../../../core/json.ts';
+import type { ProtocolPlan } from '../../../user-code/plan.ts';
+import type {
+  Band,
+  Figure,
+  LinesFigure,
+  NodeEvent,
+  TableFigure,
+  SpansFigure,
+} from '../../../report/page.ts';
+import type { TraceRecord } from '../../../trace/record.ts';
+import { messagesFigure } from '../../../experiment/view/messages-figure.ts';
+import { formatShort, durationRoundedUp } from '../../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { stepValueText } from '../../../experiment/view/round-events.ts';
+import { bandsOf, endMsOf, indicesById, roundPageMs } from '../../../experiment/view/time-axis.ts';
+import { ProtocolHistory } from '../checks/history.ts';
+import { userMeasures } from '../checks/user-checks.ts';
+import { stateFigures } from './state-figures.ts';
+import {
+  type InvokedRequest,
+  contradictingRequests,
+  lastAnswered,
+  operationText,
+} from '../checks/linearizable.ts';
+import { requestText } from '../requests.ts';
+
+/** More answers would blur together. */
+const ANSWERS_MAX = 1000;
+
+export function protocolFigures(
+  plan: ProtocolPlan,
+  records: readonly TraceRecord[],
+): readonly Figure[] {
+  const history = ProtocolHistory.of(plan, records);
+  const all = bandsOf(history.timeline, indicesById(plan.ids));
+  const bands = all.map(({ from, until, role, text }): Band => ({ from, until, role, text }));
+  const byNode = all.map(({ nodes, ...band }) => ({
+    ...band,
+    ids: nodes.flatMap((place) => plan.ids[place] ?? []),
+  }));
+  const messages = messagesFigure(records, {
+    ids: plan.ids,
+    liars: plan.liars,
+    events: eventsOf(plan, records),
+    matters: () => true,
+    meaning: 'a message that arrived',
+  });
+  return [
+    ...contradictionFigures(history),
+    ...stateFigures(history, byNode, endMsOf(history.timeline)),
+    ...decisionFigures(history),
+    ...latencyFigures(history, bands),
+    ...measureFigures(history),
+    ...(messages === undefined ? [] : [messages]),
+  ];
+}
+
+/** The operations that contradict each other, each from its request to its answer. */
+function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] {
+  const core = history.plan.asksRegisters ? contradictingRequests(history) : [];
+  const last = lastAnswered(core);
+  if (last?.answer === undefined) return [];
+  const [begin, end] = [core[0]?.from ?? 0, Math.max(last.answer.at, core.at(-1)?.from ?? 0)];
+  const margin = Math.max(1, (end - begin) / 20);
+  const endMs = roundPageMs(end + margin);
+  const stateOf = (request: InvokedRequest): string =>
+    request === last
+      ? 'impossible answer'
+      : request.answer === undefined
+        ? 'never answered'
+        : 'answered';
+  const rows = core.map((request) => ({
+    name: `${request.node}: ${operationText(request)}`,
+    spans: [
+      {
+        fromMs: roundPageMs(request.from),
+        untilMs: roundPageMs(request.answer?.at ?? endMs),
+        state: stateOf(request),
+      },
+    ],
+  }));
+  return [
+    {
+      kind: 'spans',
+      title:
+        core.length === 1
+          ? 'No request explains this answer'
+          : `No order of these ${core.length} operations explains their answers`,
+      caption:
+        'Each bar runs from a request to its answer. The operation must take effect at one moment in between.',
+      fromMs: roundPageMs(Math.max(0, begin - margin)),
+      endMs,
+      states: ['answered', 'impossible answer', 'never answered'],
+      groups: [{ name: '', bands: [], rows }],
+    },
+  ];
+}
+
+function decisionFigures({ honest, plan }: ProtocolHistory): readonly TableFigure[] {
+  const decided = honest.filter(({ decisions }) => decisions.length > 0);
+  if (decided.length === 0) return [];
+  const shown = sampleOf(honest);
+  const values = new Set(decided.map(({ decisions: [first] }) => JSON.stringify(first?.value)));
+  const [only] = decided;
+  const what =
+    values.size === 1
+      ? `decided ${stepValueText(only?.decisions[0]?.value)}`
+      : `decided ${values.size} different values`;
+  return [
+    {
+      kind: 'table',
+      title: `${decided.length === honest.length ? 'All' : `${decided.length} of`} ${count(honest.length, 'honest node')} ${what}`,
+      caption: `The input of each node, its decision, and when it decided.${samplingNote(shown.length, honest.length, 'nodes')}`,
+      columns: ['node', 'input', 'decision', 'after ms'],
+      rows: shown.map(({ id, decisions: [decision] }) => [
+        id,
+        cell(plan.inputs[id]),
+        cell(decision?.value),
+        decision === undefined ? null : roundPageMs(decision.at),
+      ]),
+    },
+  ];
+}
+
+function cell(value: Json | undefined): string | number | null {
+  if (value === undefined || value === null) return null;
+  return typeof value === 'number' || typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+function measureFigures(history: ProtocolHistory): readonly TableFigure[] {
+  const measures = Object.entries(userMeasures(history));
+  const [first] = measures;
+  if (first === undefined) return [];
+  const [name, value] = first;
+  return [
+    {
+      kind: 'table',
+      title: `${name}: ${value === null ? 'no value' : formatShort(value)}`,
+      caption: 'Numbers that your protocol computes (measures).',
+      columns: ['measure', 'value'],
+      rows: measures,
+    },
+  ];
+}
+
+/** Plots the latency of each answered request against the time at which it was sent. */
+function latencyFigures(
+  { nodes, plan }: ProtocolHistory,
+  bands: readonly Band[],
+): readonly LinesFigure[] {
+  const requests = plan.requests.flatMap(({ id, node, name }) => {
+    const history = nodes.get(node);
+    const at = history?.requestedAt.get(id);
+    const answer = history?.answers.get(id);
+    return at === undefined ? [] : [{ node, name, at, answer }];
+  });
+  const answered = requests.flatMap(({ node, name, at, answer }) =>
+    answer === undefined ? [] : [{ node, name, at, ms: answer.at - at, value: answer.value }],
+  );
+  if (answered.length === 0) return [];
+  const times = answered.map(({ ms }) => ms).toSorted((a, b) => a - b);
+  const median = times[Math.ceil(times.length / 2) - 1] ?? 0;
+  const shown = sampleOf(answered, ANSWERS_MAX);
+  const unanswered = requests.length - answered.length;
+  return [
+    {
+      kind: 'lines',
+      title:
+        answered.length === 1
+          ? `${unanswered === 0 ? 'The' : 'One'} request was answered within ${durationRoundedUp(median)}`
+          : `Half of the ${answered.length} answers came within ${durationRoundedUp(median)}`,
+      caption:
+        'Each dot is a request: when it was sent, and how long the answer took.' +
+        (unanswered === 0 ? '' : ` ${count(unanswered, 'request')} got no answer.`) +
+        samplingNote(shown.length, answered.length, 'requests'),
+      x: { name: 'time', unit: 'ms' },
+      y: { name: 'answer after', unit: 'ms' },
+      series: [],
+      marks: shown.map(({ node, name, at, ms, value }) => ({
+        x: roundPageMs(at),
+        y: roundPageMs(ms),
+        shape: 'dot',
+        role: 'correct',
+        text: `${node} answered ${name}: ${stepValueText(value)}`,
+      })),
+      bands,
+    },
+  ];
+}
+
+function eventsOf(
+  { ids, requests }: ProtocolPlan,
+  records: readonly TraceRecord[],
+): readonly NodeEvent[] {
+  const places = indicesById(ids);
+  const asked = (id: Json | undefined): string => {
+    const request = requests[Number(id)];
+    return request === undefined ? `request ${stepValueText(id)}` : requestText(request);
+  };
+  return records.flatMap((record): NodeEvent[] => {
+    const { kind, node, at, id, value, name, data, text } = record;
+    const place = places.get(node);
+    if (place === undefined) return [];
+    const event = (role: NodeEvent['role'], what: string): NodeEvent[] => [
+      { node: place, atMs: roundPageMs(at), label: '', text: `${node} ${what}`, role },
+    ];
+    switch (kind) {
+      case 'decide':
+        return event('decision', `decides ${stepValueText(value)}`);
+      case 'request':
+        return event('other', `is asked to ${asked(id)}`);
+      case 'answer':
+        return event('other', `answers ${asked(id)} with ${stepValueText(value)}`);
+      case 'fact':
+        return event('other', `reports ${quote(name)} ${stepValueText(data)}`);
+      case 'threw':
+        return event('violation', `failed: ${quote(text)}`);
+      default:
+        return [];
+    }
+  });
+}

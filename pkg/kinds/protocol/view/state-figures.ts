@@ -1,0 +1,187 @@
+/** Figures of node states over time, one per simple field. Nodes record states only if the protocol has invariants. */
+import type { NodeId } from '../../../core/ids.ts';
+import type { Json } from '../../../core/json.ts';
+import { objectOf } from '../../../checkers/record-fields.ts';
+import type { Band, Figure, Series, SpansFigure } from '../../../report/page.ts';
+import { duration, formatShort } from '../../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
+import { roundPageMs } from '../../../experiment/view/time-axis.ts';
+import type { ProtocolHistory, ProtocolNodeHistory } from '../checks/history.ts';
+
+/** More fields would be hard to compare. */
+const FIELDS_MAX = 4;
+
+/** A field with more distinct strings than this is not drawn as a category. */
+const CATEGORIES_MAX = 8;
+
+/** So many nodes get a colour each. */
+const DISTINCT_MAX = 7;
+/** The limit on points per curve. */
+const POINTS_MAX = 1000;
+
+/** The limit on rows per figure. */
+const LANES_MAX = 30;
+
+/** A title lists at most this many changes of the holder of a state. */
+const HOLDERS_MAX = 4;
+
+/** A shorter overlap of two holders of a state is not mentioned. */
+const OVERLAP_MS_MIN = 1;
+
+/** A band with the nodes that it affects. */
+type StateBand = Band & { readonly ids: readonly NodeId[] };
+
+export function stateFigures(
+  { honest }: ProtocolHistory,
+  bands: readonly StateBand[],
+  endMs: number,
+): readonly Figure[] {
+  const states = honest.flatMap(({ states: own }) => own.map(({ state }) => state));
+  const fields = new Set(states.flatMap((state) => Object.keys(objectOf(state) ?? {})));
+  return [...fields]
+    .flatMap((field) => figureOf(field, honest, { bands, endMs }) ?? [])
+    .slice(0, FIELDS_MAX);
+}
+
+/** Curves for a numeric field, lanes for a categorical one; undefined for other fields and for constant ones. */
+function figureOf(
+  field: string,
+  nodes: readonly ProtocolNodeHistory[],
+  { bands, endMs }: { readonly bands: readonly StateBand[]; readonly endMs: number },
+): Figure | undefined {
+  const values = new Set(
+    nodes.flatMap(({ states }) => states.map(({ state }) => objectOf(state)?.[field] ?? null)),
+  );
+  const all = [...values];
+  if (all.length < 2) return undefined;
+  const numbers = all.filter((value) => typeof value === 'number');
+  const isNumber = numbers.length === all.length;
+  const isCategorical = all.length <= CATEGORIES_MAX && all.every(isCategory);
+  if (!isNumber && !isCategorical) return undefined;
+  if (!isNumber) return lanesFigure(field, nodes, { bands, endMs });
+  const shown = sampleOf(nodes);
+  return {
+    kind: 'lines',
+    title: `The values of "${field}" lie between ${formatShort(Math.min(...numbers))} and ${formatShort(Math.max(...numbers))}`,
+    caption: `Each line is a node.${samplingNote(shown.length, nodes.length, 'nodes')}`,
+    x: { name: 'time', unit: 'ms' },
+    y: { name: field, ...(numbers.every(Number.isInteger) && { counted: true }) },
+    series: shown.map(({ id, dead, states }, variant): Series => ({
+      name: id,
+      ...(shown.length <= DISTINCT_MAX
+        ? { role: 'compared', variant }
+        : { role: dead ? 'crashed' : 'correct' }),
+      stepped: true,
+      points: sampleOf(changesOf(states, field, dead ? 0 : endMs), POINTS_MAX).map(
+        ({ at, value }) => [roundPageMs(at), Number(value)],
+      ),
+    })),
+    bands: bands.map(withoutIds),
+  };
+}
+
+/** A period in which a field of a node kept one value. */
+interface Stretch {
+  readonly node: NodeId;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly state: string;
+}
+
+/** One row per node, coloured by the value of the field. The title names the holders of a role such as leader. */
+function lanesFigure(
+  field: string,
+  nodes: readonly ProtocolNodeHistory[],
+  { bands, endMs }: { readonly bands: readonly StateBand[]; readonly endMs: number },
+): SpansFigure {
+  const shown = sampleOf(nodes, LANES_MAX);
+  const stretches = nodes.flatMap((node) => stretchesOf(field, node, endMs));
+  const totals = new Map<string, number>();
+  for (const { state, fromMs, untilMs } of stretches) {
+    totals.set(state, (totals.get(state) ?? 0) + untilMs - fromMs);
+  }
+  // The most common state is the least informative, so it goes last; the next most common says most.
+  const [usual = '', ...others] = [...totals].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
+  const states = [...others, usual];
+  return {
+    kind: 'spans',
+    title:
+      titleOf(/^(?:true|false)$/.test(usual) ? undefined : others[0], stretches) ??
+      `The value of "${field}" at each node`,
+    caption: `Each row is a node, and its colour shows the value of "${field}". The shade behind shows planned faults.${overlapText(others[0], stretches)}${samplingNote(shown.length, nodes.length, 'nodes')}`,
+    endMs,
+    states,
+    groups: [
+      {
+        name: '',
+        bands: [],
+        rows: shown.map(({ id }) => ({
+          name: id,
+          bands: bands.filter((band) => band.ids.includes(id)).map(withoutIds),
+          spans: stretches.filter(({ node }) => node === id),
+        })),
+      },
+    ],
+  };
+}
+
+function withoutIds({ from, until, role, text }: StateBand): Band {
+  return { from, until, role, text };
+}
+
+function stretchesOf(field: string, node: ProtocolNodeHistory, endMs: number): readonly Stretch[] {
+  const { id, dead, crash, states } = node;
+  const until = dead ? (crash?.at ?? states.at(-1)?.at ?? endMs) : endMs;
+  const changes = changesOf(states, field, 0);
+  return changes.flatMap(({ at, value }, i): Stretch[] => {
+    const end = changes[i + 1]?.at ?? until;
+    const state = typeof value === 'string' ? value : JSON.stringify(value);
+    return end > at
+      ? [{ node: id, fromMs: roundPageMs(at), untilMs: roundPageMs(end), state }]
+      : [];
+  });
+}
+
+/** Lists the nodes that held a state, in order: `First n3 was leader, then n1`. */
+function titleOf(state: string | undefined, stretches: readonly Stretch[]): string | undefined {
+  const held = stretches
+    .filter((stretch) => stretch.state === state)
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .map(({ node }) => node)
+    .filter((node, i, all) => node !== all[i - 1]);
+  const [first, ...more] = held;
+  if (state === undefined || first === undefined) return undefined;
+  if (more.length === 0) return `Only ${first} was ${state}`;
+  if (more.length > HOLDERS_MAX)
+    return `${new Set(held).size} nodes were ${state}, in ${held.length} turns`;
+  return `First ${first} was ${state}, then ${more.join(', then ')}`;
+}
+
+/** A sentence about two nodes that held the same role at once, such as two leaders; empty if none did. */
+function overlapText(state: string | undefined, stretches: readonly Stretch[]): string {
+  const held = stretches.filter((stretch) => stretch.state === state);
+  for (const a of held) {
+    for (const b of held) {
+      const [from, until] = [Math.max(a.fromMs, b.fromMs), Math.min(a.untilMs, b.untilMs)];
+      if (a.node >= b.node || until - from < OVERLAP_MS_MIN) continue;
+      return ` From ${duration(from)} to ${duration(until)}, ${a.node} and ${b.node} both considered themselves ${state}.`;
+    }
+  }
+  return '';
+}
+
+function isCategory(value: Json): boolean {
+  return typeof value === 'string' || typeof value === 'boolean';
+}
+
+/** The changes of a field, followed by its last value, which is extended to `endMs`. */
+function changesOf(
+  states: ProtocolNodeHistory['states'],
+  field: string,
+  endMs: number,
+): readonly { readonly at: number; readonly value: Json }[] {
+  const values = states.map(({ at, state }) => ({ at, value: objectOf(state)?.[field] ?? null }));
+  const last = values.at(-1);
+  const changes = values.filter(({ value }, i) => value !== values[i - 1]?.value);
+  return last === undefined ? [] : [...changes, { ...last, at: Math.max(last.at, endMs) }];
+}

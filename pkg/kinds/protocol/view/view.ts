@@ -1,0 +1,153 @@
+/** Presents a run of a user's protocol, including its outcome in one sentence. */
+import { basename } from 'node:path';
+import { BUNDLE_FILE } from '../plan.ts';
+import type { Json } from '../../../core/json.ts';
+import { nodeCount } from '../../../experiment/schema/nodes.ts';
+import type { KindView } from '../../../experiment/kind.ts';
+import { handlerText } from '../../../experiment/view/fault-text.ts';
+import { LineProgressView } from '../../../experiment/view/line-progress.ts';
+import { count, quote } from '../../../core/wording.ts';
+import { hangingIndent, formatSignificant, truncate } from '../../../experiment/view/text.ts';
+import type { ProtocolResult } from '../result.ts';
+import type { ProtocolConfig } from '../schema.ts';
+import { protocolFigures } from './figures.ts';
+import { formatRoundedUp, duration, formatShort } from '../../../core/rounding.ts';
+import type { Finding } from '../../../checkers/check.ts';
+import { PROTOCOL_CHECKS } from '../checks/registry.ts';
+import { requestText } from '../requests.ts';
+
+/** The longest decision that the summary quotes. */
+const VALUE_CHARS_MAX = 40;
+
+/** The most measures that the summary quotes; the table has them all. */
+const MEASURES_MAX = 2;
+
+/** The most nodes that are listed individually. */
+const NODES_SHOWN = 16;
+
+/** Longer values are truncated. */
+const STATE_CHARS_MAX = 120;
+
+const HEADLINE_CHARS_MAX = 160;
+
+export const protocolView: KindView<'protocol'> = {
+  lines: protocolProgress,
+  picture: protocolProgress,
+  outcomeLines: protocolOutcome,
+  summary: protocolSummary,
+  figures: protocolFigures,
+};
+
+function protocolProgress(config: ProtocolConfig, seed: number): LineProgressView {
+  const { file, program, f } = config.protocol;
+  // A run folder holds the code under a generic name, which would tell the reader nothing.
+  const own =
+    file === undefined ? (program ?? []).map((word) => basename(word)).join(' ') : basename(file);
+  const what = own === BUNDLE_FILE ? 'your protocol' : own;
+  const nodes = count(nodeCount(config), 'node');
+  const { random, schedule } = config.faults;
+  const mayRestart = random !== undefined || schedule.some(({ fault }) => fault === 'restart');
+  const asked = new Map<Json | undefined, string>();
+  return new LineProgressView({
+    head: `${config.name}: ${nodes} run ${what}, and ${f === 0 ? 'none' : `up to ${f}`} may fail${mayRestart ? ' for good' : ''} (seed ${seed})`,
+    describe: (record) => {
+      const { kind, node, id, value, name, args = null, data = null } = record;
+      switch (kind) {
+        case 'decide':
+          return `${node} decided ${formatValue(value)}`;
+        case 'request':
+          asked.set(id, ` (${requestText({ name: quote(name), args })})`);
+          return undefined;
+        case 'fact':
+          return `${node} reports ${quote(name)}${data === null ? '' : `: ${formatValue(data)}`}`;
+        case 'answer':
+          return `${node} answered request ${formatValue(id)}${asked.get(id) ?? ''} with ${formatValue(value)}`;
+        default:
+          return handlerText(record);
+      }
+    },
+  });
+}
+
+function protocolSummary(result: ProtocolResult): string {
+  const { checks, measures } = result;
+  const broken = checks.find(({ verdict }) => verdict === 'fail');
+  if (broken !== undefined) return failureHeadline(broken);
+  const numbers = Object.entries(measures).flatMap(([name, value]) =>
+    value === null ? [] : [`${name}: ${formatShort(value)}`],
+  );
+  return [decisionsText(result) ?? workText(result), ...numbers.slice(0, MEASURES_MAX)].join('; ');
+}
+
+/** What went wrong, in the first sentence of a finding. A user's check is named too, as its text may not explain itself. */
+function failureHeadline({ name, detail }: Finding): string {
+  const [sentence = ''] = detail.split(
+    /\.(?: |$)|: the run was cut short| \(and \d+ more like this\)/,
+  );
+  if (PROTOCOL_CHECKS.some((check) => check.name === name))
+    return truncate(sentence, HEADLINE_CHARS_MAX);
+  const text = sentence.replace(/^After [^:]*: /, '');
+  return text.includes(' returned false')
+    ? `The check "${name}" failed`
+    : truncate(`"${name}" does not hold: ${text}`, HEADLINE_CHARS_MAX);
+}
+
+function decisionsText({ nodes }: ProtocolResult): string | undefined {
+  const decisions = nodes.flatMap(({ decision }) => (decision === null ? [] : [decision]));
+  if (decisions.length === 0) return undefined;
+  const isAll = decisions.length === nodes.length && nodes.length > 1;
+  const who = `${isAll ? 'All' : `${decisions.length} of`} ${count(nodes.length, 'node')} decided`;
+  const numbers = decisions.filter((decision) => typeof decision === 'number');
+  const values = new Set(decisions.map((decision) => JSON.stringify(decision)));
+  if (values.size === 1) {
+    const [value] = decisions;
+    const text = typeof value === 'number' ? formatShort(value, 7) : quote(value);
+    return text.length <= VALUE_CHARS_MAX ? `${who} ${text}` : `${who} the same value`;
+  }
+  if (numbers.length < decisions.length)
+    return `${count(decisions.length, 'node')} decided ${values.size} different values`;
+  return `${who}, and their numbers differ by at most ${formatRoundedUp(Math.max(...numbers) - Math.min(...numbers))}`;
+}
+
+/** If no node decides, says what the run waited for instead. */
+function workText({ nodes, checks, config, timing }: ProtocolResult): string {
+  const who = count(nodes.length, 'node');
+  const { forMs: planned, settleMs } = config.experiment === 'protocol' ? config.protocol : {};
+  const forMs = settleMs === undefined ? planned : timing.runMs;
+  const ending = checks.find(({ name }) => name === 'termination');
+  if (ending?.verdict !== 'pass') {
+    if (forMs !== undefined) return `${who} ran`;
+    const hasDeadline = config.experiment === 'protocol' && config.protocol.answerMs !== undefined;
+    return hasDeadline ? 'Not every request was answered in time' : 'Not every node finished';
+  }
+  return forMs === undefined
+    ? ending.detail
+        .replace(/\.$/, '')
+        .replaceAll(/\. (\w)/g, (_, first: string) => `; ${first.toLowerCase()}`)
+    : `${who} ran for ${duration(forMs)}`;
+}
+
+function protocolOutcome({ nodes, measures }: ProtocolResult, width: number): readonly string[] {
+  const decided = nodes.filter(({ decision }) => decision !== null).length;
+  const lines =
+    nodes.length > NODES_SHOWN
+      ? [`  nodes     ${decided} of ${nodes.length} nodes decided. result.json lists all of them.`]
+      : nodes.flatMap(({ id, fate, decision, state }) => {
+          const label = { correct: '', crashed: ' (crashed)', byzantine: ' (lied)' }[fate];
+          const words = [
+            ...(decision === null ? [] : [`decided ${formatValue(decision)}`]),
+            ...(decision === null && decided > 0 ? ['did not decide'] : []),
+            ...(state === null ? [] : [`state ${formatValue(state)}`]),
+          ];
+          return hangingIndent(`  ${id.padEnd(4)}  `, `${words.join('; ')}${label}`, width);
+        });
+  const figures = Object.entries(measures).flatMap(([name, value]) =>
+    hangingIndent(`  ${name}  `, value === null ? 'no value' : formatSignificant(value), width),
+  );
+  return figures.length === 0 ? lines : [...lines, '', ...figures];
+}
+
+function formatValue(value: Json | undefined): string {
+  const text = JSON.stringify(value ?? null);
+  return text.length <= STATE_CHARS_MAX ? text : `${text.slice(0, STATE_CHARS_MAX - 3)}...`;
+}

@@ -1,0 +1,125 @@
+/** A run of vector agreement read from its trace: the point of each node in each round, and its decisions. */
+import { dimensionOf, type VectorsPlan } from '../../algorithms/vectors/plan.ts';
+import {
+  parsePoint,
+  parsePoints,
+  type Point,
+  diameterSquared,
+} from '../../algorithms/vectors/point.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { ProcessHistory } from '../../checkers/process-history.ts';
+import { RunHistory } from '../../checkers/run-history.ts';
+import { count, names } from '../../core/wording.ts';
+import { type Rational, compare, mul } from '../../core/rational.ts';
+import { exactValue } from '../../algorithms/agreement/spread.ts';
+import { AGREEMENT_FACTS } from '../../algorithms/agreement/facts.ts';
+
+interface PointRound {
+  readonly value: Point;
+  /** The points that the value was computed from; empty in round 0. */
+  readonly heard: readonly (readonly [from: NodeId, value: Point])[];
+}
+
+export class VectorNodeHistory extends ProcessHistory {
+  /** By round, from 0. */
+  readonly rounds: PointRound[] = [];
+  readonly decisions: { readonly round: number; readonly value: Point }[] = [];
+  readonly #dimension: number;
+
+  constructor(id: NodeId, dimension: number) {
+    super(id);
+    this.#dimension = dimension;
+  }
+
+  protected override read(record: TraceRecord): boolean {
+    if (record.kind !== 'round' && record.kind !== 'decide') return true;
+    const fact = AGREEMENT_FACTS.read(record);
+    if (fact?.kind !== 'round' && fact?.kind !== 'decide') return false;
+    const { round } = fact;
+    const value = parsePoint(fact.value, this.#dimension);
+    if (value === undefined) return false;
+    if (fact.kind === 'decide') {
+      this.decisions.push({ round, value });
+      return true;
+    }
+    const heard = fact.heard.flatMap(([from, json]) => {
+      const point = parsePoint(json, this.#dimension);
+      return point === undefined ? [] : [[from, point] as const];
+    });
+    if (round === this.rounds.length) this.rounds.push({ value, heard });
+    else
+      this.misplaced.push(`${this.id} went from round ${this.rounds.length - 1} to round ${round}`);
+    return true;
+  }
+}
+
+export class VectorsHistory extends RunHistory<VectorNodeHistory> {
+  readonly plan: VectorsPlan;
+  readonly epsilon: Rational;
+  /** The inputs of all honest nodes, crashed ones included. */
+  readonly inputs: readonly Point[];
+
+  constructor(plan: VectorsPlan) {
+    super(plan.ids.map((id) => new VectorNodeHistory(id, dimensionOf(plan))));
+    this.plan = plan;
+    this.epsilon = exactValue('rational', plan.epsilon);
+    this.inputs = parsePoints(
+      this.honest.map(({ id }) => plan.inputs[id]),
+      dimensionOf(plan),
+    );
+  }
+
+  static of(plan: VectorsPlan, records: Iterable<TraceRecord>): VectorsHistory {
+    const history = new VectorsHistory(plan);
+    for (const record of records) history.observe(record);
+    return history;
+  }
+
+  /** The nodes that do not lie, crashed ones included. */
+  get honest(): readonly VectorNodeHistory[] {
+    return [...this.nodes.values()].filter(({ id }) => !this.plan.liars.includes(id));
+  }
+
+  /** Honest nodes that lived to the end. */
+  get survivors(): readonly VectorNodeHistory[] {
+    return this.honest.filter(({ dead }) => !dead);
+  }
+
+  /** The number of nodes that died or lie. */
+  get faulty(): number {
+    return new Set([...this.plan.liars, ...this.dead.map(({ id }) => id)]).size;
+  }
+
+  /** The first decision of each honest node, even if the node crashed later. */
+  get decisions(): readonly { readonly id: NodeId; readonly value: Point }[] {
+    return this.honest.flatMap(({ id, decisions: [first] }) =>
+      first === undefined ? [] : [{ id, value: first.value }],
+    );
+  }
+
+  /** The points of all honest nodes that reached the round. */
+  pointsIn(round: number): readonly Point[] {
+    return this.honest
+      .map(({ rounds }) => rounds[round]?.value)
+      .filter((value) => value !== undefined);
+  }
+
+  /** Whether all points of a round are within epsilon of each other. */
+  isCloseIn(round: number): boolean {
+    return compare(diameterSquared(this.pointsIn(round)), mul(this.epsilon, this.epsilon)) <= 0;
+  }
+
+  /** The number of rounds that any honest node reached, round 0 included. */
+  get roundCount(): number {
+    return Math.max(0, ...this.honest.map(({ rounds }) => rounds.length));
+  }
+
+  /** The reason why a violation would not be the program's fault: unplanned deaths exceeded the fault budget. */
+  get excuse(): string | undefined {
+    const killed = this.dead.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
+    if (killed.length === 0 || this.faulty <= this.plan.f) return undefined;
+    const faulty = count(this.faulty, 'faulty node');
+    return `${names(killed)} crashed unexpectedly, which makes ${faulty}, and f = ${this.plan.f}`;
+  }
+}

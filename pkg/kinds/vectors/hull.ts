@@ -1,0 +1,158 @@
+/**
+ * Decides exactly whether a point lies in the convex hull of other points, with a proof either way: the weights of a
+ * convex combination, or a half-space that contains the other points but not this one.
+ *
+ * The method is phase 1 of the simplex algorithm on sum w_j p_j = x, sum w_j = 1, w_j >= 0. If the sum of the
+ * artificial variables cannot reach 0, the dual solution is the half-space (Farkas). Bland's pivot rule ensures
+ * termination (Bland 1977). The tableau holds integers, and its divisions are exact (Edmonds 1967, Bareiss 1968). At
+ * most d + 1 weights are nonzero (Carathéodory).
+ */
+import type { Point } from '../../algorithms/vectors/point.ts';
+import { fraction, type Rational } from '../../core/rational.ts';
+
+export type HullProof =
+  | {
+      readonly inside: true;
+      /** One weight per point. They are nonnegative and sum to 1. */
+      readonly weights: readonly Rational[];
+    }
+  | {
+      readonly inside: false;
+      /** Coprime u and c, such that u . p + c <= 0 for every point p of the hull, and u . x + c > 0. */
+      readonly direction: readonly bigint[];
+      readonly offset: bigint;
+    };
+
+/** Decides whether `x` lies in the hull of the points, and returns the proof. */
+export function hullProof(points: readonly Point[], x: Point): HullProof {
+  const tableau = new Tableau(points, x);
+  while (tableau.improve());
+  return tableau.proof();
+}
+
+/**
+ * A fraction-free simplex tableau: entries are `scale` times those of the rational tableau. The columns are the points,
+ * one artificial variable per row, and the right-hand side. The objective is the sum of the artificials.
+ */
+class Tableau {
+  readonly #pointCount: number;
+  readonly #rowCount: number;
+  readonly #rows: bigint[][];
+  readonly #objective: bigint[];
+  /** The basic variable of each row. */
+  readonly #basis: number[];
+  /** -1 for each equation that was negated to make its right-hand side nonnegative. */
+  readonly #signs: readonly bigint[];
+  readonly #unit: bigint;
+  #scale = 1n;
+
+  constructor(points: readonly Point[], x: Point) {
+    const all = [...points, x];
+    // Every coordinate is a multiple of 1/unit.
+    const unit = all.flat().reduce((multiple, { d }) => lcm(multiple, d), 1n);
+    const equations = [
+      ...x.map((_, i) => all.map((point) => scaled(point[i], unit))),
+      all.map(() => 1n),
+    ];
+    this.#unit = unit;
+    this.#pointCount = points.length;
+    this.#rowCount = equations.length;
+    this.#signs = equations.map((row) => ((row.at(-1) ?? 0n) < 0n ? -1n : 1n));
+    this.#basis = equations.map((_, i) => points.length + i);
+    this.#rows = equations.map((row, i) => {
+      const normalized = row.map((entry) => entry * (this.#signs[i] ?? 1n));
+      const artificial = equations.map((_, k) => (k === i ? 1n : 0n));
+      return [...normalized.slice(0, -1), ...artificial, ...normalized.slice(-1)];
+    });
+    this.#objective = this.#columns().map((column) =>
+      this.#isArtificial(column) ? 0n : this.#rows.reduce((sum, row) => sum + at(row, column), 0n),
+    );
+  }
+
+  /** Performs one pivot. Returns false if no pivot can reduce the sum of the artificial variables. */
+  improve(): boolean {
+    const entering = this.#objective.findIndex((gain, j) => j < this.#pointCount && gain > 0n);
+    if (entering < 0) return false;
+    let leaving = -1;
+    for (const [i, row] of this.#rows.entries()) {
+      if (at(row, entering) <= 0n) continue;
+      if (leaving < 0 || this.#leavesBefore(i, leaving, entering)) leaving = i;
+    }
+    // The objective is bounded below by 0, so some row bounds the entering variable.
+    this.#pivot(leaving, entering);
+    return true;
+  }
+
+  proof(): HullProof {
+    if (at(this.#objective, this.#rhsColumn) === 0n) {
+      const weights = Array.from({ length: this.#pointCount }, (_, j) => {
+        const row = this.#rows[this.#basis.indexOf(j)];
+        return row === undefined ? fraction(0n) : fraction(at(row, this.#rhsColumn), this.#scale);
+      });
+      return { inside: true, weights };
+    }
+    const dual = this.#signs.map(
+      (sign, i) => sign * (at(this.#objective, this.#pointCount + i) + this.#scale),
+    );
+    // The coordinate equations were scaled by `unit`; the last equation, for the sum of the weights, was not.
+    const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
+    const common = all.reduce(gcd, 0n);
+    const [offset = 0n, ...direction] = all.map((entry) => entry / common).toReversed();
+    return { inside: false, direction: direction.toReversed(), offset };
+  }
+
+  get #rhsColumn(): number {
+    return this.#pointCount + this.#rowCount;
+  }
+
+  #columns(): number[] {
+    return Array.from({ length: this.#rhsColumn + 1 }, (_, j) => j);
+  }
+
+  #isArtificial(column: number): boolean {
+    return column >= this.#pointCount && column < this.#rhsColumn;
+  }
+
+  /** The ratio test: whether row i bounds the entering variable more tightly than row k. Bland's rule breaks ties. */
+  #leavesBefore(i: number, k: number, entering: number): boolean {
+    const [one = [], other = []] = [this.#rows[i], this.#rows[k]];
+    const left = at(one, this.#rhsColumn) * at(other, entering);
+    const right = at(other, this.#rhsColumn) * at(one, entering);
+    return left < right || (left === right && at(this.#basis, i) < at(this.#basis, k));
+  }
+
+  #pivot(leaving: number, entering: number): void {
+    const row = this.#rows[leaving] ?? [];
+    const pivot = at(row, entering);
+    for (const other of [...this.#rows, this.#objective]) {
+      if (other === row) continue;
+      const share = at(other, entering);
+      for (const [j, entry] of other.entries()) {
+        other[j] = (entry * pivot - share * at(row, j)) / this.#scale;
+      }
+    }
+    this.#scale = pivot;
+    this.#basis[leaving] = entering;
+  }
+}
+
+function at<T extends bigint | number>(list: readonly T[], index: number): T {
+  const item = list[index];
+  if (item === undefined) throw new RangeError(`a tableau has no entry ${index}`);
+  return item;
+}
+
+function scaled(value: Rational | undefined, unit: bigint): bigint {
+  return value === undefined ? 0n : value.n * (unit / value.d);
+}
+
+function lcm(a: bigint, b: bigint): bigint {
+  return (a / gcd(a, b)) * b;
+}
+
+/** The result is nonnegative. */
+function gcd(a: bigint, b: bigint): bigint {
+  let [x, y] = [a, b];
+  while (y !== 0n) [x, y] = [y, x % y];
+  return x < 0n ? -x : x;
+}

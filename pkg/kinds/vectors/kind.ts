@@ -1,0 +1,182 @@
+/** The experiment kind for agreement on a point, with its search support and its plan, drawn from the seed. */
+import { conditionsBroken, outsideModelLabel } from '../../experiment/schema/rules/rule.ts';
+import type { Kind } from '../../experiment/kind.ts';
+import { LastFactMonitor } from '../../experiment/run-monitor.ts';
+import { VECTORS_CHECKS, judgeVectors } from './checks.ts';
+import { reportVectors, type VectorsResult } from './result.ts';
+import { VECTORS_RULES } from './rules.ts';
+import {
+  VECTORS_DOC,
+  vectorsExperimentSchema,
+  type VectorsExperiment,
+  type VectorsConfig,
+} from './schema.ts';
+import { vectorsView } from './view.ts';
+import { type VectorsPlan, dimensionOf } from '../../algorithms/vectors/plan.ts';
+import type { PointMessage } from '../../algorithms/vectors/vector-node.ts';
+import { compare, mul, toNumber, squareRoot } from '../../core/rational.ts';
+import { parsePoints, type PointJson, diameterSquared } from '../../algorithms/vectors/point.ts';
+import { vectorRounds, VECTOR_RULES } from '../../algorithms/vectors/rules.ts';
+import { invariant } from '../../core/errors.ts';
+import { compareNodeIds } from '../../core/ids.ts';
+import { liarIds } from '../../experiment/schema/nodes.ts';
+import { listedOrDrawnCrashes, type PlanContext } from '../../experiment/plan.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import { HistoryFollower } from '../../experiment/search/history-follower.ts';
+import type { Metrics, KindSearch } from '../../experiment/search/kind-search.ts';
+import { reductionsWith } from '../../experiment/search/reductions.ts';
+import { VectorsHistory } from './history.ts';
+import { exactValue } from '../../algorithms/agreement/spread.ts';
+
+declare module '../../experiment/experiment.ts' {
+  interface KindTypes {
+    vectors: {
+      schema: typeof vectorsExperimentSchema;
+      experiment: VectorsExperiment;
+      plan: VectorsPlan;
+      message: PointMessage;
+      result: VectorsResult;
+    };
+  }
+}
+
+/** Support for seed search, shrinking and sweeps. */
+const vectorsSearch: KindSearch<'vectors'> = {
+  follow: ({ plan }) => new HistoryFollower(new VectorsHistory(plan), judgeVectors, metricsOfRun),
+  metrics: [
+    { name: 'rounds', mayLack: true },
+    { name: 'diameter', mayLack: true },
+    { name: 'sent' },
+  ],
+  table: {
+    columns: [
+      { head: 'rounds', figure: 'rounds' },
+      { head: 'diameter', figure: 'diameter' },
+      { head: 'sent', figure: 'sent' },
+    ],
+    notes: [
+      'rounds: until all points were within epsilon; diameter: the largest distance in the last round.',
+    ],
+    goal: 'agreed',
+  },
+  shrinking: () => ({ reductions: reductionsWith([simplerPoints, largerEpsilon]) }),
+  essentialFields: ['rule', 'validity', 'f', 'epsilon'].map((field) => `vectors.${field}`),
+};
+
+export const vectors: Kind<'vectors'> = {
+  order: 4,
+  schema: vectorsExperimentSchema,
+  doc: VECTORS_DOC,
+  sections: ['vectors'],
+  placeholders: { nodes: { count: 1 }, vectors: { inputs: [[0, 0]], f: 0 } },
+  inputsField: ['vectors', 'inputs'],
+  exactFields: () => ['vectors.epsilon', 'vectors.inputs'],
+  rules: VECTORS_RULES,
+  outsideModel: (experiment) => outsideModelLabel(conditionsBroken(VECTORS_RULES, experiment)),
+  checks: VECTORS_CHECKS,
+  plan: (config, context) => {
+    const plan = vectorsPlan(config, context);
+    const { liars } = config.faults;
+    return liars === undefined ? { plan } : { plan, adversary: { strategy: liars.strategy } };
+  },
+  inputsOf: ({ inputs }) => inputs,
+  monitor: (plan) =>
+    new LastFactMonitor({
+      ...plan,
+      awaited: 'to decide',
+      cause: 'every surviving node had decided',
+      isLast: ({ kind }) => kind === 'decide',
+    }),
+  report: ({ plan, adversary }, records) => reportVectors(plan, records, adversary?.strategy),
+  search: vectorsSearch,
+  view: vectorsView,
+};
+
+/** The plan of a valid configuration. */
+function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
+  const { rule, validity, f, epsilon, maxRounds } = config.vectors;
+  const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
+  const inputs = drawPoints(config, context);
+  const points = parsePoints(Object.values(inputs), dimensionOf({ inputs }));
+  const size = VECTOR_RULES[rule].sizeSquared(points);
+  const rounds = vectorRounds({ rule, f }, size, exactValue('rational', epsilon), maxRounds);
+  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
+  const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
+  const liars = liarIds(config);
+  return {
+    experiment: 'vectors',
+    ids,
+    inputs,
+    rule,
+    validity,
+    f,
+    epsilon,
+    rounds,
+    liars,
+    crashes: listedOrDrawnCrashes(config.faults, {
+      ids,
+      faulty: new Set(liars),
+      f,
+      random: context.random,
+    }),
+    ...(reason === undefined ? {} : { outsideModel: reason }),
+  };
+}
+
+/** The input points by node. Each node draws from its own random stream. */
+function drawPoints(
+  { vectors: { inputs } }: VectorsConfig,
+  { nodes, random }: PlanContext,
+): Record<string, PointJson> {
+  return Object.fromEntries(
+    nodes.map(({ id }, i) => {
+      if (!('uniform' in inputs)) return [id, inputs[i] ?? []];
+      const { dimension, min, max } = inputs.uniform;
+      const stream = random.fork(`input:${id}`);
+      return [id, Array.from({ length: dimension }, () => stream.uniform(min, max))];
+    }),
+  );
+}
+
+function metricsOfRun(history: VectorsHistory): Metrics {
+  const { epsilon } = history;
+  const diameters = Array.from({ length: history.roundCount }, (_, round) =>
+    diameterSquared(history.pointsIn(round)),
+  );
+  const rounds = diameters.findIndex((square) => compare(square, mul(epsilon, epsilon)) <= 0);
+  const last = diameters.at(-1);
+  return {
+    rounds: rounds < 0 ? null : rounds,
+    diameter: last === undefined ? null : squareRoot(last),
+    sent: trafficOf(history).totals.sent,
+  };
+}
+
+/** Replaces one input at a time with the origin, or rounds its coordinates to integers. */
+function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
+  const section = config.vectors;
+  const { inputs } = section;
+  if ('uniform' in inputs) return;
+  for (const [index, point] of inputs.entries()) {
+    const origin = point.map(() => 0);
+    const whole = point.map((value) => Math.round(toNumber(exactValue('rational', value))));
+    for (const simple of [origin, whole]) {
+      if (isSame(simple, point)) break;
+      yield { ...config, vectors: { ...section, inputs: inputs.with(index, simple) } };
+    }
+  }
+}
+
+function isSame(a: PointJson, b: PointJson): boolean {
+  return a.every((value, index) => value === b[index]);
+}
+
+/** A larger epsilon needs fewer rounds. */
+function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
+  const section = config.vectors;
+  const current = exactValue('rational', section.epsilon);
+  for (const epsilon of [0.5, 0.1, 0.01]) {
+    if (compare(exactValue('rational', epsilon), current) <= 0) return;
+    yield { ...config, vectors: { ...section, epsilon } };
+  }
+}

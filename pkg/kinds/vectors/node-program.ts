@@ -1,0 +1,107 @@
+/**
+ * The program of honest and lying nodes in vector agreement. It is separate from the configuration code because
+ * a node's bundle holds no schemas.
+ */
+import {
+  parsePointMessage,
+  type PointMessage,
+  VectorNode,
+} from '../../algorithms/vectors/vector-node.ts';
+import { type VectorsPlan, dimensionOf } from '../../algorithms/vectors/plan.ts';
+import { badShape } from '../../wire/schema.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
+import { type NodeProgram, roundStatus } from '../../experiment/node-program.ts';
+import { ZERO, add, fromNumber, sub, toNumber } from '../../core/rational.ts';
+import {
+  comparePoints,
+  midpointOf,
+  parsePoint,
+  pointToJson,
+  type Point,
+  parsePoints,
+} from '../../algorithms/vectors/point.ts';
+import type { Lens } from '../../faults/lens.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Process } from '../../core/process.ts';
+import type { Random } from '../../core/random.ts';
+import type { AdversaryPlan } from '../../faults/adversaries/plan.ts';
+import { LIARS } from '../../faults/adversaries/registry.ts';
+import { LyingProcess } from '../../faults/liar.ts';
+
+export function vectorsProgram({ plan, adversary = {} }: RunSetup<VectorsPlan>): NodeProgram {
+  return {
+    parse: (body) => {
+      const message = parsePointMessage(body);
+      if (message !== undefined) return message;
+      throw badShape(body, 'vectors', 'a message {kind: point, round, point}');
+    },
+    process: (self, { random }) => {
+      const honest = new VectorNode(self, plan);
+      if (!plan.liars.includes(self)) return honest;
+      return lyingProcess(honest, { self, plan, adversary, random: random.fork(`liar:${self}`) });
+    },
+    status: () => roundStatus(),
+  };
+}
+
+/**
+ * How a liar reads and rewrites points: they are ordered by their first coordinate, and a number sets all
+ * coordinates.
+ * @param dimension How many coordinates a point has.
+ */
+function pointLens(dimension: number): Lens<PointMessage, Point> {
+  return {
+    numbers: {
+      compare: comparePoints,
+      midpoint: midpointOf,
+      shift: (value, from, to) =>
+        value.map((x, axis) => add(x, sub(to[axis] ?? ZERO, from[axis] ?? ZERO))),
+      of: (value) => Array.from({ length: dimension }, () => fromNumber(value)),
+      toNumber: ([first = ZERO]) => toNumber(first),
+    },
+    roundOf: ({ round }) => round,
+    read({ round, point }) {
+      const value = parsePoint(point, dimension);
+      return value === undefined ? undefined : { round, value };
+    },
+    write: (body, value) => ({ ...body, point: pointToJson(value) }),
+    atRound: (body, round) => ({ ...body, round }),
+    raw(body, content) {
+      const point = Array.from({ length: dimension }, () => content);
+      const forged = Object.assign({ ...body }, { point });
+      if (content === undefined) Reflect.deleteProperty(forged, 'point');
+      return forged;
+    },
+  };
+}
+
+/** Wraps an honest process so that it lies by the adversary's strategy. */
+function lyingProcess(
+  honest: Process<PointMessage>,
+  options: {
+    readonly self: NodeId;
+    readonly plan: VectorsPlan;
+    readonly adversary: AdversaryPlan;
+    /** The liar's own random stream. */
+    readonly random: Random;
+  },
+): Process<PointMessage> {
+  const { self, plan, adversary, random } = options;
+  const { strategy = 'silent' } = adversary;
+  const dimension = dimensionOf(plan);
+  const correct = plan.ids.filter((id) => !plan.liars.includes(id));
+  const [min, ...others] = parsePoints(
+    correct.map((id) => plan.inputs[id]),
+    dimension,
+  ).toSorted(comparePoints);
+  return new LyingProcess(honest, {
+    self,
+    strategy: LIARS[strategy],
+    lens: pointLens(dimension),
+    correct,
+    liars: plan.liars,
+    rush: 'at-once',
+    random,
+    ...(min === undefined ? {} : { inputs: { min, max: others.at(-1) ?? min } }),
+  });
+}

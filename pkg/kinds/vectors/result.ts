@@ -1,0 +1,95 @@
+/** Builds the result of a vector agreement run from its trace. */
+import { toNumber, squareRoot } from '../../core/rational.ts';
+import type { VectorsPlan } from '../../algorithms/vectors/plan.ts';
+import { diameterSquared, pointToJson, type PointJson } from '../../algorithms/vectors/point.ts';
+import { vectorFactorSquared, VECTOR_RULES } from '../../algorithms/vectors/rules.ts';
+import { VectorsHistory, type VectorNodeHistory } from './history.ts';
+import { judgeVectors, decidedOutsideHull } from './checks.ts';
+import { trafficOf } from '../../checkers/traffic.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import type { FaultResult, KindReport, CommonResult } from '../../experiment/common-result.ts';
+
+export interface VectorsResult extends CommonResult {
+  readonly experiment: 'vectors';
+  /** The reason why no guarantee holds, if the experiment asked to run outside its model. */
+  readonly outsideModel?: string;
+  readonly nodes: readonly VectorNodeResult[];
+  readonly rounds: readonly VectorRoundResult[];
+  /** The nodes that decided outside the convex hull of the inputs, even if `validity: box` allows it. */
+  readonly outsideHull: readonly NodeId[];
+}
+
+interface VectorNodeResult {
+  readonly id: NodeId;
+  readonly input: PointJson;
+  readonly fate: 'correct' | 'crashed' | 'byzantine';
+  /** null when the node did not decide, or lies. */
+  readonly decision: PointJson | null;
+}
+
+export interface VectorRoundResult {
+  readonly round: number;
+  /** The diameter of the points of all honest nodes that reached the round. */
+  readonly diameter: number;
+  /** The proven bound on the diameter at the start of the round. */
+  readonly bound: number;
+}
+
+export function reportVectors(
+  plan: VectorsPlan,
+  records: Iterable<TraceRecord>,
+  strategy = 'silent',
+): KindReport<VectorsResult> {
+  const history = VectorsHistory.of(plan, records);
+  const nodes = [...history.nodes.values()];
+  const { outsideModel } = plan;
+  return {
+    experiment: 'vectors',
+    ...(outsideModel === undefined ? {} : { outsideModel }),
+    ...judgeVectors(history),
+    nodes: nodes.map((node) => nodeResult(node, plan)),
+    rounds: roundResults(history),
+    outsideHull: decidedOutsideHull(history),
+    traffic: trafficOf(history).totals,
+    faults: nodes.flatMap((node) => faultsOf(node, plan, strategy)),
+  };
+}
+
+function nodeResult(
+  { id, dead, decisions: [decided] }: VectorNodeHistory,
+  { inputs, liars }: VectorsPlan,
+): VectorNodeResult {
+  const isLiar = liars.includes(id);
+  return {
+    id,
+    input: inputs[id] ?? [],
+    fate: isLiar ? 'byzantine' : dead ? 'crashed' : 'correct',
+    decision: decided === undefined || isLiar ? null : pointToJson(decided.value),
+  };
+}
+
+export function roundResults(history: VectorsHistory): VectorRoundResult[] {
+  const { rule, f } = history.plan;
+  const size = squareRoot(VECTOR_RULES[rule].sizeSquared(history.inputs));
+  const factor = squareRoot(vectorFactorSquared(rule, f));
+  return Array.from({ length: history.roundCount }, (_, round) => ({
+    round,
+    diameter: squareRoot(diameterSquared(history.pointsIn(round))),
+    // On a grid, points that are within epsilon need not come closer.
+    bound: Math.max(
+      size * factor ** round,
+      VECTOR_RULES[rule].snaps ? Math.min(size, toNumber(history.epsilon)) : 0,
+    ),
+  }));
+}
+
+function faultsOf(
+  { id, crash, diedUnplanned }: VectorNodeHistory,
+  { liars }: VectorsPlan,
+  strategy: string,
+): FaultResult[] {
+  if (liars.includes(id)) return [{ kind: 'liar', node: id, strategy }];
+  if (crash !== undefined) return [{ kind: 'crash', node: id, afterSends: crash.afterSends }];
+  return diedUnplanned ? [{ kind: 'killed', node: id }] : [];
+}

@@ -1,0 +1,284 @@
+/** Presents a run of vector agreement: progress lines, a summary and figures. */
+import { count, limitText } from '../../core/wording.ts';
+import { nodeCount, liarIds } from '../../experiment/schema/nodes.ts';
+import type { VectorsConfig } from './schema.ts';
+import { LineProgressView } from '../../experiment/view/line-progress.ts';
+import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
+import { toNumber, ZERO, fromText, squareRoot } from '../../core/rational.ts';
+import { smallestDistance, digitsFor } from '../../core/digits.ts';
+import { type VectorRoundResult, type VectorsResult, roundResults } from './result.ts';
+import {
+  type PointJson,
+  type Point,
+  boxOf,
+  diameterSquared,
+  parsePoints,
+} from '../../algorithms/vectors/point.ts';
+import { hangingIndent, formatSignificant } from '../../experiment/view/text.ts';
+import { dimensionOf, type VectorsPlan } from '../../algorithms/vectors/plan.ts';
+import type { Area, Figure, LinesFigure, Mark, Role } from '../../report/page.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { declineFigure } from '../../experiment/view/decline-figure.ts';
+import { namesOrCount } from '../../experiment/view/fault-text.ts';
+import { messagesFigure } from '../../experiment/view/messages-figure.ts';
+import { inferMessages } from '../../experiment/view/paired-messages.ts';
+import { formatShort, formatRoundedUp, shortestBetween } from '../../core/rounding.ts';
+import { samplingNote, sampleOf } from '../../experiment/view/sample.ts';
+import {
+  roundEventsOf,
+  wasValueUsedIn,
+  stepValueText,
+} from '../../experiment/view/round-events.ts';
+import { VectorsHistory, type VectorNodeHistory } from './history.ts';
+import { decidedOutsideHull } from './checks.ts';
+import type { KindView } from '../../experiment/kind.ts';
+import { hullArea, type PlanePoint } from './hull-area.ts';
+import { exactValue } from '../../algorithms/agreement/spread.ts';
+
+/** The most nodes that are listed individually. */
+const NODES_SHOWN = 16;
+
+/** Digits shown for a coordinate, unless epsilon needs more. */
+const DIGITS = 4;
+
+/** The tolerance for comparing square roots, which are rounded. */
+const ROUNDING_FACTOR = 1 + 1e-9;
+
+export const vectorsView: KindView<'vectors'> = {
+  lines: vectorsProgress,
+  picture: vectorsProgress,
+  outcomeLines: vectorsOutcome,
+  summary: vectorsSummary,
+  figures: vectorsFigures,
+};
+
+function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView {
+  const { rule, f } = config.vectors;
+  const nodes = count(nodeCount(config), 'node');
+  const liars: readonly string[] = liarIds(config);
+  return new LineProgressView({
+    head: `${config.name}: ${nodes} must agree on a point, and ${f === 0 ? 'none' : f} may fail (${rule}, seed ${seed})`,
+    describe: ({ kind, node, round }) =>
+      kind === 'decide' && !liars.includes(node)
+        ? `${node} decided in round ${Number(round)}`
+        : undefined,
+  });
+}
+
+/** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
+function vectorsSummary(result: VectorsResult): string {
+  const { nodes, checks, outsideHull } = result;
+  const verdictOf = (wanted: string): string | undefined =>
+    checks.find(({ name }) => name === wanted)?.verdict;
+  const points = parsePoints(
+    nodes.map(({ decision }) => decision),
+    nodes[0]?.input.length ?? 0,
+  );
+  const box = boxOf(points);
+  if (box === undefined) return 'No node decided';
+  const isAll = points.length === nodes.length && nodes.length > 1;
+  const who = `${isAll ? 'All' : `${points.length} of`} ${count(nodes.length, 'node')}`;
+  const diameter = squareRoot(diameterSquared(points));
+  const visible = visibleDistanceIn(result);
+  const coordinates = box.low.map((low, i) =>
+    shortestBetween(toNumber(low), toNumber(box.high[i] ?? ZERO), visible),
+  );
+  const point = `(${coordinates.join(', ')})`;
+  const outsiders = verdictOf('validity') === 'fail' ? outsideHull : [];
+  const where =
+    outsiders.length === 0
+      ? ''
+      : `; ${namesOrCount(outsiders)} decided outside the convex hull of the honest inputs`;
+  if (points.length === 1) return `${who} decided ${point}${where}`;
+  if (verdictOf('epsilon-agreement') !== 'pass') {
+    const epsilon =
+      result.config.experiment === 'vectors'
+        ? exactValue('rational', result.config.vectors.epsilon)
+        : ZERO;
+    return diameter <= toNumber(epsilon)
+      ? `${who} decided ${point}${where}`
+      : `No agreement: the decisions of ${count(points.length, 'node')} are up to ${formatShort(diameter, 2)} apart${where}`;
+  }
+  return `${who} agreed on ${point}${diameter === 0 ? '' : `, to within ${formatRoundedUp(diameter)}`}${where}`;
+}
+
+function vectorsOutcome(result: VectorsResult, width: number): string[] {
+  const { nodes, rounds, outsideHull } = result;
+  const resolution = visibleDistanceIn(result);
+  const decided = nodes.filter(({ decision }) => decision !== null).length;
+  const honest = nodes.filter(({ fate }) => fate !== 'byzantine').length;
+  const shown = nodes.length <= NODES_SHOWN ? nodes : [];
+  const last = rounds.at(-1);
+  return [
+    ...shown.flatMap(({ id, input, decision, fate }) => {
+      const end =
+        decision === null
+          ? { correct: 'did not decide', crashed: 'crashed', byzantine: 'lied' }[fate]
+          : `decided ${pointText(decision, resolution)}`;
+      return hangingIndent(`  ${id.padEnd(8)}  `, `${pointText(input, resolution)}: ${end}`, width);
+    }),
+    ...hangingIndent(
+      '  nodes     ',
+      `${decided} of ${count(honest, 'honest node')} decided.`,
+      width,
+    ),
+    ...(last === undefined
+      ? []
+      : hangingIndent(
+          '  diameter  ',
+          `After ${count(last.round, 'round')}, the points are ${last.diameter === 0 ? 'equal' : `at most ${formatSignificant(last.diameter, 4)} apart`}; ` +
+            `${limitText(result, `at most ${formatSignificant(last.bound, 4)}`)}.`,
+          width,
+        )),
+    ...(outsideHull.length === 0
+      ? []
+      : hangingIndent(
+          '  outside   ',
+          `${outsideHull.join(', ')} decided outside the convex hull of the honest inputs.`,
+          width,
+        )),
+  ];
+}
+
+/** The distance that printed coordinates must resolve: epsilon, or the diameter of the inputs if that is smaller. */
+function visibleDistance(epsilon: ValueJson, [inputs]: readonly VectorRoundResult[]): number {
+  return smallestDistance(toNumber(exactValue('rational', epsilon)), inputs?.diameter ?? 0);
+}
+
+function visibleDistanceIn({ config, rounds }: VectorsResult): number {
+  return config.experiment === 'vectors' ? visibleDistance(config.vectors.epsilon, rounds) : 0;
+}
+
+function pointText(point: PointJson, resolution: number): string {
+  const coordinates = point.map((json) => {
+    const exact = typeof json === 'string' ? fromText(json) : undefined;
+    const value = exact === undefined ? Number(json) : toNumber(exact);
+    return formatSignificant(value, digitsFor(value, resolution, DIGITS));
+  });
+  return `(${coordinates.join(', ')})`;
+}
+
+/** The figures: the path of each point, the diameter against its bound, and the messages. */
+function vectorsFigures(plan: VectorsPlan, records: readonly TraceRecord[]): readonly Figure[] {
+  const history = VectorsHistory.of(plan, records);
+  const rounds = roundResults(history);
+  const resolution = visibleDistance(plan.epsilon, rounds);
+  const messages = messagesFigure(records, {
+    ids: plan.ids,
+    liars: plan.liars,
+    events: roundEventsOf(plan.ids, records, resolution),
+    resolution: resolution,
+    matters: wasValueUsedIn(records),
+    inferred: (max) => inferMessages(records, max),
+    meaning: 'a point that was used',
+  });
+  const title = titleOf(history, rounds);
+  const paths =
+    dimensionOf(plan) === 2
+      ? [planeFigure(history, title, resolution)]
+      : Array.from({ length: dimensionOf(plan) }, (_, axis) => axisFigure(history, axis, title));
+  return [
+    ...(rounds.length === 0 ? [] : [...paths, diameterFigure(plan, rounds)]),
+    ...(messages === undefined ? [] : [messages]),
+  ];
+}
+
+function titleOf(history: VectorsHistory, rounds: readonly VectorRoundResult[]): string {
+  const { plan, survivors } = history;
+  const outsiders = plan.validity === 'hull' ? decidedOutsideHull(history) : [];
+  if (outsiders.length > 0)
+    return `${namesOrCount(outsiders)} decided outside the convex hull of the honest inputs`;
+  const reached = Math.min(...survivors.map((node) => node.rounds.length)) - 1;
+  const near = 1 + rounds.findLastIndex(({ round }) => !history.isCloseIn(round));
+  if (near <= reached && near < rounds.length)
+    return `After ${count(near, 'round')}, all points are close enough`;
+  const last = rounds[reached] ?? rounds.at(-1);
+  return `After ${count(last?.round ?? 0, 'round')}, the points are still ${formatShort(last?.diameter ?? 0, 2)} apart`;
+}
+
+function roleOf({ dead }: VectorNodeHistory): Role {
+  return dead ? 'crashed' : 'correct';
+}
+
+function planePointOf(point: Point): PlanePoint {
+  return [toNumber(point[0] ?? ZERO), toNumber(point[1] ?? ZERO)];
+}
+
+function planeFigure(history: VectorsHistory, title: string, resolution: number): LinesFigure {
+  const { honest, inputs, plan } = history;
+  const nodes = sampleOf(honest);
+  const area = hullArea(inputs.map(planePointOf), plan.validity);
+  return {
+    kind: 'lines',
+    title,
+    caption:
+      'Each line is a node, and leads from its input to its decision, round by round. ' +
+      `Behind it is the ${plan.validity === 'hull' ? 'convex hull of' : 'smallest box around'} the honest inputs, ` +
+      `which no point may leave.${samplingNote(nodes.length, honest.length, 'nodes')}`,
+    plane: true,
+    x: { name: 'first coordinate' },
+    y: { name: 'second coordinate' },
+    areas: area.length < 2 ? [] : [{ name: 'allowed points', role: 'bound', points: area }],
+    series: nodes.map((node) => ({
+      name: node.id,
+      role: roleOf(node),
+      points: node.rounds.map(({ value }) => planePointOf(value)),
+    })),
+    marks: nodes.flatMap(({ id, decisions: [decision] }): Mark[] => {
+      if (decision === undefined) return [];
+      const [x, y] = planePointOf(decision.value);
+      const text = `${id} decides ${stepValueText([x, y], resolution)}`;
+      return [{ x, y, shape: 'dot', role: 'goal', text }];
+    }),
+  };
+}
+
+/** Plots one coordinate by round, for points with more than two coordinates. */
+function axisFigure(history: VectorsHistory, axis: number, title: string): LinesFigure {
+  const { honest, inputs } = history;
+  const nodes = sampleOf(honest);
+  const at = (point: Point): number => toNumber(point[axis] ?? ZERO);
+  const coordinates = inputs.map(at);
+  const [low, high] = [Math.min(...coordinates), Math.max(...coordinates)];
+  const last = history.roundCount - 1;
+  const range: Area['points'] = [0, last].map((round) => [round, low, high]);
+  return {
+    kind: 'lines',
+    title: axis === 0 ? title : `Coordinate ${axis + 1} of the points`,
+    caption:
+      `Coordinate ${axis + 1} of each node, round by round, within the range of the honest inputs.` +
+      samplingNote(nodes.length, honest.length, 'nodes'),
+    x: { name: 'round', counted: true },
+    y: { name: `coordinate ${axis + 1}` },
+    areas: last < 1 ? [] : [{ name: 'range of the inputs', role: 'bound', points: range }],
+    series: nodes.map((node) => ({
+      name: node.id,
+      role: roleOf(node),
+      points: node.rounds.map(({ value }, round) => [round, at(value)]),
+    })),
+  };
+}
+
+function diameterFigure(plan: VectorsPlan, rounds: readonly VectorRoundResult[]): LinesFigure {
+  const isProven = plan.outsideModel === undefined;
+  const beyond = rounds.find(({ diameter, bound }) => diameter > bound * ROUNDING_FACTOR);
+  return declineFigure({
+    title: !isProven
+      ? 'How close the points come; theory guarantees nothing'
+      : beyond === undefined
+        ? 'The points are never further apart than theory allows'
+        : `In round ${beyond.round}, the points are further apart than theory allows`,
+    caption: 'The distance between the two furthest points, on a logarithmic scale.',
+
+    step: 'round',
+    y: { name: 'distance' },
+    measured: rounds.map(({ diameter }) => diameter),
+    theory: rounds.map(({ bound }) => (isProven ? bound : undefined)),
+    theoryName: 'theory: at most',
+    level: {
+      name: 'epsilon',
+      y: toNumber(exactValue('rational', plan.epsilon)),
+      role: 'goal',
+    },
+  });
+}

@@ -1,0 +1,56 @@
+/** The catalogue of everything that an experiment file can name, with a line of help each, from the registries. */
+import { ALGORITHMS } from '../algorithms/agreement/models/registry.ts';
+import { NEIGHBOUR_RULES } from '../algorithms/agreement/neighbour-rules.ts';
+import { isAverage } from '../algorithms/agreement/plan.ts';
+import { AVERAGING_RULES } from '../algorithms/agreement/rules.ts';
+import { ADVERSARIES } from '../faults/adversaries/registry.ts';
+import { TOPOLOGIES } from '../algorithms/topology/spec.ts';
+import { KIND_LIST } from '../kinds/kind-lookup.ts';
+
+export interface CatalogueEntry {
+  readonly name: string;
+  /** The entry's category within its list; empty if the list has no categories. */
+  readonly kind: string;
+  readonly doc: string;
+}
+
+/** The lists by topic. A new list also needs its name in `CATALOGUE_NAMES`. */
+export const CATALOGUE = {
+  experiments: KIND_LIST.map(([name, { doc }]) => ({ name, kind: '', doc })),
+  algorithms: Object.values(ALGORITHMS).map(({ model, timing, doc }) => ({
+    name: model,
+    kind: timing,
+    doc,
+  })),
+  rules: [
+    ...[...Object.values(AVERAGING_RULES), ...Object.values(NEIGHBOUR_RULES)].map(
+      ({ name, summary }) => ({
+        name,
+        kind: isAverage(name) ? 'complete graph' : 'sync-graph',
+        doc: summary,
+      }),
+    ),
+    {
+      name: '{file: ...}',
+      kind: 'complete graph',
+      doc: 'a rule of your own, in JavaScript or TypeScript',
+    },
+  ],
+  adversaries: ADVERSARIES.map(([name, { kind, doc }]) => ({ name, kind, doc })),
+  topologies: Object.entries(TOPOLOGIES).map(([name, doc]) => ({ name, kind: '', doc })),
+  checkers: KIND_LIST.flatMap(([kind, { checks }]) =>
+    checks.map(({ name, doc }) => ({ name, kind, doc })),
+  ),
+} as const satisfies Readonly<Record<string, readonly CatalogueEntry[]>>;
+
+export type CatalogueName = keyof typeof CATALOGUE;
+
+/** The topics, in the order in which they are offered. */
+export const CATALOGUE_NAMES: readonly CatalogueName[] = [
+  'experiments',
+  'algorithms',
+  'rules',
+  'adversaries',
+  'topologies',
+  'checkers',
+];

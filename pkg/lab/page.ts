@@ -1,0 +1,183 @@
+/** Builds the report page (`report/page.ts`) of a run of any kind from its result, its plan and its trace. */
+import { MASTER, type NodeId } from '../core/ids.ts';
+import type { Json } from '../core/json.ts';
+import type { CheckLine, Figure, MessagesFigure, NodeEvent, Page } from '../report/page.ts';
+import type { TraceRecord } from '../trace/record.ts';
+import { kindOf } from '../kinds/kind-lookup.ts';
+import { summaryOf } from './result.ts';
+import { summarizeFaults } from '../experiment/view/fault-text.ts';
+import { duration } from '../core/rounding.ts';
+import { roundPageMs } from '../experiment/view/time-axis.ts';
+import { violationIn } from './violation.ts';
+import type {
+  ExperimentConfig,
+  ExperimentPlan,
+  KindName,
+  Result,
+} from '../experiment/experiment.ts';
+
+/** @param records In order for each node; the records of different nodes may interleave in any way. */
+export function pageOf(
+  result: Result,
+  plan: ExperimentPlan,
+  records: readonly TraceRecord[],
+): Page {
+  return {
+    name: result.name,
+    verdict: result.verdict,
+    summary: summaryOf(result),
+    ...('why' in result && result.why !== undefined ? { why: result.why } : {}),
+    about: aboutOf(result),
+    checks: checksOf(result),
+    figures: withViolations(figuresOf(plan, records), violationsOf(result, plan, records)),
+  };
+}
+
+/** Marking more violations would add little, because one violation leads to others. */
+const VIOLATIONS_MAX = 3;
+
+/** The steps that violated a check, for the rows of the space-time diagram. */
+function violationsOf(
+  { verdict, checks }: Result,
+  plan: ExperimentPlan,
+  records: readonly TraceRecord[],
+): readonly NodeEvent[] {
+  if (verdict !== 'fail') return [];
+  const failed = checks.filter((check) => check.verdict === 'fail').slice(0, VIOLATIONS_MAX);
+  return failed.flatMap((finding): NodeEvent[] => {
+    const { name } = finding;
+    const violation = violationIn(plan, records, name, finding);
+    if (violation === undefined) return [];
+    const { step, detail } = violation;
+    // The master writes the record of a death, with the dead node in `id`.
+    const id = step.node === MASTER ? step['id'] : step.node;
+    const node = accusedIndex(detail, plan.ids, id);
+    const text = `Here, the check ${name} fails: ${detail}`;
+    return node < 0
+      ? []
+      : [{ node, atMs: roundPageMs(step.at), label: '!', text, role: 'violation' }];
+  });
+}
+
+/**
+ * The index of the node that a violation is blamed on: the first node that the sentence names, or the actor if the
+ * sentence names the actor too, or no node.
+ */
+function accusedIndex(sentence: string, ids: readonly NodeId[], actor: Json | undefined): number {
+  const named = sentence.split(/[^\w-]+/).filter((word) => ids.some((id) => id === word));
+  const accused = named.length === 0 || named.some((id) => id === actor) ? actor : named[0];
+  return ids.findIndex((id) => id === accused);
+}
+
+/** Marks the violations in the space-time diagram, and centres its initial window on the first one. */
+function withViolations(
+  figures: readonly Figure[],
+  violations: readonly NodeEvent[],
+): readonly Figure[] {
+  const first = Math.min(...violations.map(({ atMs }) => atMs));
+  if (violations.length === 0) return figures;
+  const diagram = figures.find((figure) => figure.kind === 'messages');
+  if (diagram === undefined) return figures;
+  const marked = {
+    ...diagram,
+    events: [...diagram.events, ...violations],
+    ...windowAround(diagram, first),
+  };
+  const steps = lastStepsOf(diagram, violations, first);
+  return [...steps, ...figures.map((figure) => (figure === diagram ? marked : figure))];
+}
+
+/** How many steps lead up to a violation. */
+const STEPS_SHOWN = 8;
+
+/** The last things that users' code reported before a violation, and the faults among them. */
+function lastStepsOf(
+  { events, bands, endMs }: MessagesFigure,
+  violations: readonly NodeEvent[],
+  atMs: number,
+): readonly Figure[] {
+  if (!events.some(({ role }) => role === 'other')) return [];
+  const before = (ms: number): boolean => ms <= atMs;
+  const faults = bands.filter(({ from }) => before(from)).slice(-STEPS_SHOWN / 2);
+  const steps = [
+    ...faults.map(({ from, until, text }) => ({
+      atMs: from,
+      text: until < endMs ? `${text}, until ${duration(until)}` : text,
+    })),
+    ...events.filter((event) => before(event.atMs)).slice(-STEPS_SHOWN),
+    ...violations.filter((event) => before(event.atMs)),
+  ].toSorted((a, b) => a.atMs - b.atMs);
+  const rows = steps.map((step) => [duration(step.atMs), step.text]);
+  return [
+    {
+      kind: 'table',
+      title: 'What led to the failure',
+      caption: 'The last faults and steps before it.',
+      columns: ['after', 'what happened'],
+      rows,
+    },
+  ];
+}
+
+/** So many messages before and after a violation are shown first. */
+const MESSAGES_AROUND = [60, 20] as const;
+
+function windowAround(
+  { from, endMs, messages: { sentMs } }: MessagesFigure,
+  atMs: number,
+): Pick<MessagesFigure, 'from'> {
+  const [before, after] = MESSAGES_AROUND;
+  if (from === undefined && sentMs.length <= 2 * (before + after)) return {};
+  const place = sentMs.findLastIndex((ms) => ms <= atMs);
+  const start = Math.min(sentMs[place - before] ?? 0, atMs);
+  const end = Math.max(
+    sentMs[place + after] ?? sentMs.at(-1) ?? endMs,
+    atMs + (atMs - start) / 4 + 1,
+  );
+  return { from: [start, Math.max(start + 1, Math.min(end, endMs))] };
+}
+
+function aboutOf(result: Result): string[] {
+  const { name, config, seed, faults, engine, timing, cause } = result;
+  const head = headOf(config, seed).trim();
+  const outside = 'outsideModel' in result ? result.outsideModel : undefined;
+  const time = duration(timing.runMs);
+  return [
+    // The name is the title of the page.
+    head.startsWith(`${name}: `) ? head.slice(name.length + 2) : head,
+    ...(config.fromFiles?.notes ?? []),
+    ...summarizeFaults(faults),
+    ...(outside === undefined
+      ? []
+      : [
+          `Theory guarantees nothing here, because of ${outside}`,
+          ...(result.verdict === 'pass' ? ['This run passed, but others may fail'] : []),
+        ]),
+    engine === 'sim'
+      ? `The run was simulated, covers ${time} and ended because ${cause}`
+      : `The run took ${time} over TCP and ended because ${cause}`,
+  ].map((sentence) => `${sentence}.`);
+}
+
+function headOf<K extends KindName>(config: ExperimentConfig<K>, seed: number): string {
+  return kindOf<K>(config).view.lines(config, seed).head();
+}
+
+function checksOf(result: Result): CheckLine[] {
+  const { checks } = kindOf(result);
+  return result.checks.map(({ name, verdict, detail, more, skipped }) => ({
+    name,
+    verdict,
+    ...(more === undefined ? {} : { more }),
+    ...(skipped === undefined ? {} : { skipped }),
+    doc: checks.find((check) => check.name === name)?.doc ?? '',
+    detail,
+  }));
+}
+
+function figuresOf<K extends KindName>(
+  plan: ExperimentPlan<K>,
+  records: readonly TraceRecord[],
+): readonly Figure[] {
+  return kindOf<K>(plan).view.figures(plan, records);
+}

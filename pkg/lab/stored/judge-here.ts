@@ -1,0 +1,35 @@
+/** Judges a stored run with the current version, running the user's code in this process. */
+import { pageOf } from '../page.ts';
+import type { Page } from '../../report/page.ts';
+import { kindOf } from '../../kinds/kind-lookup.ts';
+import { reportOf, summaryOf } from '../result.ts';
+import type { RunSetup } from '../../experiment/plan.ts';
+import type { Metrics } from '../../experiment/search/kind-search.ts';
+import type { StoredRun } from './stored-run.ts';
+import type { ExperimentPlan, KindName, Result } from '../../experiment/experiment.ts';
+
+/** Judges a run by its trace, and rebuilds its result. */
+export function judgeHere(run: StoredRun): Result {
+  const { summary: _, ...stored } = run.result;
+  const result: Result = { ...stored, ...reportOf(run.setup(), run.records()) };
+  return { summary: summaryOf(result), ...result };
+}
+
+/** The data of the run's report. */
+export function pageHere(run: StoredRun): Page {
+  return pageOf(run.result, run.setup().plan, [...run.records()]);
+}
+
+/** The numbers by which runs of its kind are compared. */
+export function figuresHere(run: StoredRun): Metrics {
+  return computeFigures(run.setup(), run);
+}
+
+function computeFigures<K extends KindName>(
+  setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'trace'>,
+  run: StoredRun,
+): Metrics {
+  const follower = kindOf<K>(setup.plan).search.follow(setup);
+  for (const record of run.records()) follower.observe(record);
+  return follower.metrics();
+}

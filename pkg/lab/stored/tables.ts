@@ -1,0 +1,115 @@
+/**
+ * The trace as tidy tables: one line per message, per round and node, per rumor and node, and per other event. A table
+ * exists only if the run has rows for it.
+ */
+import { fromText, toNumber } from '../../core/rational.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Json } from '../../core/json.ts';
+import { MessageReader } from '../../trace/messages.ts';
+import type { TraceRecord } from '../../trace/record.ts';
+import { recordedMs } from '../../trace/recorder.ts';
+import type { Result } from '../../experiment/experiment.ts';
+
+interface ExportRow {
+  readonly table: string;
+  /** By column. All rows of a table have the same columns in the same order. */
+  readonly cells: Readonly<Record<string, unknown>>;
+}
+
+const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'drop', 'receive']);
+
+/** The records of a node's value at the start of a round, or after a cycle of averaging. */
+const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
+
+const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
+
+/** @param result Supplies the fate of each node. */
+export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
+  const rows: ExportRow[] = [];
+  const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
+  const nodes: readonly { readonly id: NodeId; readonly fate: string }[] =
+    'nodes' in result ? result.nodes : [];
+  const fates = new Map(nodes.map(({ id, fate }) => [id, fate]));
+  const messages = new MessageReader(({ body, ...message }) => {
+    const { kind = null, round = null, value = null } = body;
+    const { from, to, id, sentMs, receivedMs, fate } = message;
+    const content = { kind, round, value: plainValue(value), body };
+    add('messages', { from, to, id, sent_ms: sentMs, received_ms: receivedMs, fate, ...content });
+  });
+  const rumors = new RumorReader((cells) => add('rumors', cells));
+  for (const record of records) {
+    const { node, at, kind } = record;
+    messages.observe(record);
+    if (ROUND_KINDS.has(kind)) {
+      const round = record['round'] ?? record['cycle'];
+      add('rounds', { round, node, fate: fates.get(node), at_ms: at, ...valuesOf(record) });
+    } else if (!rumors.observe(record) && !MESSAGE_KINDS.has(kind)) {
+      const { node: _node, seq: _seq, at: _at, kind: _kind, ...data } = record;
+      if (kind !== 'run') add('events', { node, at_ms: at, kind, data });
+    }
+    yield* rows.splice(0);
+  }
+  messages.end();
+  rumors.end();
+  yield* rows;
+}
+
+/** Produces a row for each node that publishes or hears a rumor. */
+class RumorReader {
+  readonly #add: (cells: ExportRow['cells']) => void;
+  readonly #publishedAt = new Map<Json | undefined, number>();
+  /** Deliveries that were recorded before the publication, because the clocks of two processes differ a little. */
+  #early: TraceRecord[] = [];
+
+  constructor(add: (cells: ExportRow['cells']) => void) {
+    this.#add = add;
+  }
+
+  /** @returns whether the record is about a rumor. */
+  observe(record: TraceRecord): boolean {
+    const { kind, at, id } = record;
+    if (kind === 'publish') {
+      this.#publishedAt.set(id, at);
+      this.#addRow({ ...record, from: null, hops: 0 });
+      const early = this.#early;
+      this.#early = early.filter((other) => other['id'] !== id);
+      for (const other of early) if (other['id'] === id) this.#addRow(other);
+    } else if (kind === 'deliver') {
+      if (this.#publishedAt.has(id)) this.#addRow(record);
+      else this.#early.push(record);
+    }
+    return kind === 'publish' || kind === 'deliver';
+  }
+
+  end(): void {
+    for (const record of this.#early) this.#addRow(record);
+  }
+
+  #addRow({ node, at, id, from, hops }: TraceRecord): void {
+    const begun = this.#publishedAt.get(id);
+    const after = begun === undefined ? null : recordedMs(at - begun);
+    this.#add({ rumor: id, node, from, hops, at_ms: at, after_ms: after });
+  }
+}
+
+/** The scalar fields of a record. A point gets a column for each coordinate. */
+function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
+  const cells: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(record)) {
+    if (COMMON_FIELDS.has(name)) continue;
+    if (name === 'value' && Array.isArray(value)) {
+      for (const [index, part] of value.entries()) {
+        cells[`value_${index + 1}`] = plainValue(part);
+      }
+    } else if (typeof value !== 'object') {
+      cells[name] = plainValue(value);
+    }
+  }
+  return cells;
+}
+
+/** Converts an exact fraction, which is a string in the trace, to a number. */
+function plainValue(value: unknown): unknown {
+  const fraction = typeof value === 'string' ? fromText(value) : undefined;
+  return fraction === undefined ? value : toNumber(fraction);
+}

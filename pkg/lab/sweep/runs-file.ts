@@ -1,0 +1,193 @@
+/**
+ * The file of a sweep's finished runs, one JSON object per line, from which an interrupted sweep continues. Its
+ * first line identifies the sweep. The format is described in `docs/sweeps.md`.
+ */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import * as z from 'zod';
+import type { Verdict } from '../../checkers/check.ts';
+import { ConfigError, LabError } from '../../core/errors.ts';
+import { valueAt } from '../../experiment/schema/problem.ts';
+import { metricsOf } from '../../kinds/kind-lookup.ts';
+import { replaceFile } from '../../trace/folder.ts';
+import type { Metric, Metrics } from '../../experiment/search/kind-search.ts';
+import { isSameExperiment } from '../same-experiment.ts';
+import { UNSHARDED, shardField, shardSchema, shardText, type Shard } from '../shard.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
+
+/** One finished run. In the file its figures are stored beside the other fields. */
+export interface SweepRun {
+  readonly cell: number;
+  /** From 0; run k of every cell has the same seed. */
+  readonly repeat: number;
+  readonly seed: number;
+  readonly verdict: Verdict;
+  readonly figures: Metrics;
+}
+
+const count = z.int().min(0);
+
+const runSchema = z.object({
+  cell: count,
+  repeat: count,
+  seed: count,
+  verdict: z.enum(['pass', 'fail', 'unknown']),
+});
+
+const headSchema = z.object({
+  version: z.literal(1),
+  seed: count,
+  shard: shardSchema,
+  config: z.unknown(),
+});
+
+interface SweepJournalOptions {
+  /** The part of the sweep whose runs it holds. */
+  readonly shard?: Shard;
+  /** Runs that were done elsewhere. They replace those of the journal. */
+  readonly merged?: readonly SweepRun[];
+}
+
+export class SweepJournal {
+  /** The runs of an earlier session, each once. */
+  readonly earlier: readonly SweepRun[];
+  /** How many lines of the file could not be read: their runs are to be done again. */
+  readonly damaged: number;
+  /** Run k has this seed + k. */
+  readonly seed: number;
+  readonly #path: string;
+
+  private constructor(path: string, seed: number, earlier: readonly SweepRun[], damaged: number) {
+    this.#path = path;
+    this.seed = seed;
+    this.earlier = earlier;
+    this.damaged = damaged;
+  }
+
+  /**
+   * Creates a journal, or continues an existing one. The number of runs may have changed since.
+   * @param drawSeed Called for a new sweep whose file names no seed.
+   * @throws {ConfigError} when the journal belongs to another sweep or part; it is left unchanged.
+   */
+  static open(
+    path: string,
+    config: ExperimentConfig,
+    drawSeed: () => number,
+    { shard = UNSHARDED, merged = [] }: SweepJournalOptions = {},
+  ): SweepJournal {
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+    const stored = text === undefined ? undefined : parseJournal(text, config);
+    if (typeof stored === 'string') throw refusal(path, REMEDIES[stored]);
+    if (stored !== undefined && shardText(stored.shard) !== shardText(shard)) {
+      throw refusal(
+        path,
+        `holds ${nameOf(stored.shard)}, not ${nameOf(shard)}; take another --out`,
+      );
+    }
+    const seed = stored?.seed ?? config.seed ?? drawSeed();
+    const head = stored?.head ?? JSON.stringify({ version: 1, seed, ...shardField(shard), config });
+    const earlier = withoutDuplicates([...merged, ...(stored?.runs ?? [])]);
+    const kept = `${head}\n${earlier.map(runLine).join('')}`;
+    if (kept !== text) replaceFile(path, kept);
+    return new SweepJournal(path, seed, earlier, stored?.damaged ?? 0);
+  }
+
+  add(run: SweepRun): void {
+    appendFileSync(this.#path, runLine(run));
+  }
+}
+
+/**
+ * Reads the journal of a part, which a process may be writing at this moment.
+ * @throws {LabError} `ERR_PARTS` when it is not a part of this sweep.
+ */
+export function readSweepPart(
+  path: string,
+  config: ExperimentConfig,
+): Pick<StoredSweep, 'seed' | 'shard' | 'runs'> {
+  const stored = existsSync(path) ? parseJournal(readFileSync(path, 'utf8'), config) : 'unreadable';
+  if (typeof stored !== 'string') return stored;
+  throw new LabError(
+    'ERR_PARTS',
+    stored === 'unreadable'
+      ? 'has no runs.jsonl that can be read'
+      : 'is of another sweep; merge with the --config, --set, --seed and --engine of the parts',
+  );
+}
+
+interface StoredSweep {
+  /** The first line. */
+  readonly head: string;
+  readonly seed: number;
+  readonly shard: Shard;
+  /** Without duplicates. */
+  readonly runs: readonly SweepRun[];
+  /** The number of unreadable lines. */
+  readonly damaged: number;
+}
+
+const REMEDIES = {
+  unreadable: 'line 1, which says what sweep this is, cannot be read; take another --out',
+  foreign:
+    'holds the runs of another sweep, or of this one before it was changed; take another --out, or put ' +
+    'the experiment back as it was (sweep.repeat may change)',
+} as const;
+
+function parseJournal(text: string, config: ExperimentConfig): StoredSweep | keyof typeof REMEDIES {
+  // A run that was being written when the process died has no line break, and is run again.
+  const [first = '', ...lines] = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
+  const { data: head } = headSchema.safeParse(tryParseJson(first));
+  if (head === undefined) return 'unreadable';
+  if (!isSameExperiment(head.config, config)) return 'foreign';
+  const written = lines.filter((line) => line !== '');
+  const figures = metricsOf(config);
+  const runs = written.flatMap((line) => parseRun(line, figures) ?? []);
+  const damaged = written.length - runs.length;
+  const { seed, shard } = head;
+  return { head: first, seed, shard, runs: withoutDuplicates(runs), damaged };
+}
+
+function refusal(path: string, message: string): ConfigError {
+  return new ConfigError(path, [{ path: '', message }]);
+}
+
+function nameOf(shard: Shard): string {
+  return shard.of === 1 ? 'a complete sweep' : `part ${shardText(shard)}`;
+}
+
+function runLine({ figures, ...run }: SweepRun): string {
+  return `${JSON.stringify({ ...run, ...figures })}\n`;
+}
+
+/** If a run has several lines, the first one counts. */
+function withoutDuplicates(runs: readonly SweepRun[]): readonly SweepRun[] {
+  const first = new Map(runs.toReversed().map((run) => [`${run.cell}:${run.repeat}`, run]));
+  return [...first.values()].toReversed();
+}
+
+function tryParseJson(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}
+
+/** @returns undefined when the line is damaged. */
+function parseRun(line: string, wanted: readonly Metric[]): SweepRun | undefined {
+  const data = tryParseJson(line);
+  const { data: run } = runSchema.safeParse(data);
+  const figures = parseFigures(data, wanted);
+  return run === undefined || figures === undefined ? undefined : { ...run, figures };
+}
+
+function parseFigures(data: unknown, wanted: readonly Metric[]): Metrics | undefined {
+  const figures: Record<string, number | null> = {};
+  for (const { name, mayLack, optional } of wanted) {
+    const value = valueAt(data, [name]);
+    if (value === undefined && optional === true) continue;
+    const isLacking = value === null && mayLack === true;
+    if (!isLacking && typeof value !== 'number') return undefined;
+    figures[name] = value;
+  }
+  return figures;
+}

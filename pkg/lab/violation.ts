@@ -1,0 +1,70 @@
+/** Finds the step at which a run first violates a check, so that the report can mark it. */
+import type { Finding, ViolationMoment } from '../checkers/check.ts';
+import type { TraceRecord } from '../trace/record.ts';
+import { kindOf } from '../kinds/kind-lookup.ts';
+import type { ExperimentPlan, KindName } from '../experiment/experiment.ts';
+import { withoutMessages } from '../trace/messages.ts';
+
+/** The limit on facts plus pairs of nodes. Bisection judges a run about ten times, which is too slow above it. */
+const SIZE_MAX = 40_000;
+
+interface FirstViolation {
+  /** The first record after which the check fails. */
+  readonly step: TraceRecord;
+  /** The check's finding at that record. */
+  readonly detail: string;
+}
+
+/**
+ * Bisects the trace for the first record after which the check fails. This works only for checks whose violations are
+ * final (`Check.final`). Checks that the kind does not list come from a user's protocol, and count as final, as
+ * invariants are.
+ * @param records The whole trace, in order of time.
+ * @param finding That of the whole run, which may name the moment itself.
+ * @returns undefined if the check passes, if it can judge only a whole run, or if the run is too large.
+ */
+export function violationIn<K extends KindName>(
+  plan: ExperimentPlan<K>,
+  records: readonly TraceRecord[],
+  check: string,
+  finding?: Finding,
+): FirstViolation | undefined {
+  const { checks, report } = kindOf<K>(plan);
+  const known = checks.find(({ name }) => name === check);
+  const facts = withoutMessages(records);
+  if (finding?.moment !== undefined) return violationAtMoment(facts, finding, finding.moment);
+  if (known !== undefined && known.final !== true) return undefined;
+  if (facts.length + plan.ids.length ** 2 > SIZE_MAX) return undefined;
+  const failureAfter = (length: number): Finding | undefined =>
+    report({ plan }, facts.slice(0, length)).checks.find(
+      ({ name, verdict }) => name === check && verdict === 'fail',
+    );
+  let failure = failureAfter(facts.length);
+  if (failure === undefined) return undefined;
+  if (failure.moment !== undefined) return violationAtMoment(facts, failure, failure.moment);
+  let [passing, failing] = [0, facts.length];
+  while (failing - passing > 1) {
+    const middle = (passing + failing) >> 1;
+    const earlier = failureAfter(middle);
+    if (earlier === undefined) passing = middle;
+    else [failing, failure] = [middle, earlier];
+  }
+  const step = facts[failing - 1];
+  if (step === undefined || step.kind === 'end') return undefined;
+  return { step, detail: failure.detail };
+}
+
+/** The last record up to the moment that the check reports, from the node that it names, if any. */
+function violationAtMoment(
+  facts: readonly TraceRecord[],
+  failure: Finding,
+  { at, node }: ViolationMoment,
+): FirstViolation | undefined {
+  const step = facts.findLast(
+    (fact) => fact.at <= at && fact.kind !== 'counts' && (node === undefined || fact.node === node),
+  );
+  if (step !== undefined) return { step, detail: failure.detail };
+  // The node has recorded nothing but its final counts.
+  const last = facts.findLast((fact) => fact.node === node);
+  return last && { step: { ...last, at }, detail: failure.detail };
+}
