@@ -30,7 +30,7 @@ import {
   label,
   setting,
   settingsUpTo,
-} from '../support/settings.ts';
+} from '../support/runs/settings.ts';
 
 const N_MAX = 16;
 

@@ -22,7 +22,7 @@ import {
   reachedByHand,
   roundsByHand,
   roundsToAllKnow,
-} from '../support/gossip-theory.ts';
+} from '../support/gossip/theory.ts';
 import { binomialTest, chiSquare } from '../support/statistics.ts';
 
 const MODES = ['push', 'pull', 'push-pull'] as const;

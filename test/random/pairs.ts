@@ -5,8 +5,8 @@
 import { Random } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
 import { configOf } from '../../pkg/config/load.ts';
-import { freePorts } from '../support/ports.ts';
-import { simulateResult } from '../support/simulate-result.ts';
+import { freePorts } from '../support/network/ports.ts';
+import { simulateResult } from '../support/runs/simulate-result.ts';
 import { runDrawn, type Fault } from './run-drawn.ts';
 import { Draw, drawSmallExperiment, type Fields, type SmallKind } from './small-experiments.ts';
 

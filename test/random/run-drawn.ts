@@ -1,7 +1,7 @@
 /** Runs one drawn experiment as a user would, and says what was wrong with it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { EXIT } from '../../pkg/cli/exit-codes.ts';
-import { Bench, running } from '../support/lab-process.ts';
+import { Bench, running } from '../support/processes/lab-process.ts';
 
 /** Far more than any of them takes, even where others compute. */
 const HANG_MS = 180_000;

@@ -3,7 +3,7 @@ import type { AgreementPlan } from '../../pkg/algorithms/agreement/plan.ts';
 import { buildTopology } from '../../pkg/algorithms/topology/build.ts';
 import { propagationRounds } from '../../pkg/algorithms/topology/propagation.ts';
 import type { TopologySpec } from '../../pkg/algorithms/topology/spec.ts';
-import { idsOf } from './plans.ts';
+import { idsOf } from './agreement/plans.ts';
 
 /** Who speaks to whom on n nodes; with f given, of a graph that tolerates f liars, how fast news crosses it. */
 export function wiring(

@@ -49,7 +49,7 @@ describe('the repository', () => {
     const found = ['pkg', 'test', 'cmd', 'docs', 'examples']
       .flatMap(filesBelow)
       // Where there is no browser, its tests cannot run.
-      .filter((path) => path !== 'test/support/browser.ts' && leftover.test(read(path)));
+      .filter((path) => path !== 'test/support/pages/browser.ts' && leftover.test(read(path)));
     expect(found).to.deep.equal([]);
   });
 

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { it } from 'mocha';
 import { ask, errorOf, grouped, valueOf, valuesOf } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

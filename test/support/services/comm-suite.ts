@@ -12,7 +12,7 @@ import {
   type Cluster,
   type Member,
 } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

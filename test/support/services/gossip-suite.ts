@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ask, errorOf, grouped, groupOf, services, valueOf, valuesOf } from './cluster.ts';
 import { listen, tell } from './rumor-ears.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 export function gossipSuite(current: Current): void {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { GroupServices } from '../../../pkg/services/api.ts';
 import { ask, bySid, errorOf, grouped, groupOf, services, valueOf, valuesOf } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 
 type Done = (error: unknown, value?: unknown) => void;
 

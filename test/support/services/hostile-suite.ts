@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { addressText } from '../../../pkg/services/node-info.ts';
 import { ask, errorOf, groupOf, valueOf } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 /** Values that are no text, no node, no list of arguments and no target. */

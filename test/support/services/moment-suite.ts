@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import type { Group } from '../../../pkg/services/groups.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { grouped, groupOf, services, valueOf, type Cluster, type Member } from './cluster.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

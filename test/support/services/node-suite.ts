@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
 import { ask, errorOf, groupOf, services, valueOf, type Take } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 /** Calls that nobody looks at. */

@@ -6,10 +6,10 @@ import { runName } from '../../../pkg/runtime/secret.ts';
 import { TcpNode } from '../../../pkg/runtime/tcp-node.ts';
 import type { Server } from '../../../pkg/services/api.ts';
 import { sidOf, type NodeInfo } from '../../../pkg/services/node-info.ts';
-import { until } from '../lab-process.ts';
+import { until } from '../processes/lab-process.ts';
 import type { Cluster, ClusterOptions, Member } from './cluster.ts';
 import { memberOf } from './simulated.ts';
-import { freePort } from '../ports.ts';
+import { freePort } from '../network/ports.ts';
 
 export const SECRET = 'a secret that only these tests know';
 

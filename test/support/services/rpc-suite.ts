@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { errorOf, grouped, valueOf } from './cluster.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { expectTold } from '../facts.ts';
 
 type Done = (error: unknown, value?: unknown) => void;

@@ -12,7 +12,7 @@ import {
   type Member,
 } from './cluster.ts';
 import { begin, listen, tell } from './rumor-ears.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 
 function deaf(): never {
   throw new Error('deaf');

@@ -8,7 +8,7 @@ import { describe, it } from 'mocha';
 import type { Template } from '../../../pkg/services/local-groups.ts';
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { Callable } from '../../../pkg/wire/values/callable.ts';
-import type { Current } from '../services-suite.ts';
+import type { Current } from './services-suite.ts';
 import { errorOf, grouped, groupOf, valueOf, valuesOf, type Take } from './cluster.ts';
 import { expectTold } from '../facts.ts';
 

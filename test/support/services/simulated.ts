@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { digest } from '../../../pkg/runtime/digest.ts';
 import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
-import { SimCluster, type SimClusterOptions } from '../sim-cluster.ts';
+import { SimCluster, type SimClusterOptions } from './sim-cluster.ts';
 import { sidOf, type NodeInfo } from '../../../pkg/services/node-info.ts';
 import type { NodeServices } from '../../../pkg/services/node-services.ts';
 import type { Cluster, Member } from './cluster.ts';

@@ -5,7 +5,7 @@ import { main as run } from '../../../pkg/cli/run.ts';
 import { ADVERSARIES } from '../../../pkg/faults/adversaries/registry.ts';
 import { CATALOGUE, CATALOGUE_NAMES } from '../../../pkg/lab/catalogue.ts';
 import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
-import { captured } from '../../support/capture.ts';
+import { captured } from '../../support/processes/capture.ts';
 import { expectTold } from '../../support/facts.ts';
 
 const listOutput = async (...options: string[]): Promise<string> => {

@@ -2,8 +2,8 @@ import { Server } from 'node:http';
 import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { allowedHosts, servePages } from '../../../pkg/cli/page-server.ts';
-import { occupyPort } from '../../support/ports.ts';
-import { expectRefusal } from '../../support/refusal.ts';
+import { occupyPort } from '../../support/network/ports.ts';
+import { expectRefusal } from '../../support/runs/refusal.ts';
 
 /** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;

@@ -20,7 +20,7 @@ import {
   value,
   type Effects,
   type Message,
-} from '../../support/lying-node.ts';
+} from '../../support/agreement/lying-node.ts';
 
 /** Strategies that replace the value of every message, or send nothing. */
 const ONE_FOR_ONE = [

@@ -13,7 +13,7 @@ import {
   send,
   setTimer,
   type Note,
-} from '../../support/host-rig.ts';
+} from '../../support/network/host-rig.ts';
 
 const always = (...holds: number[]): readonly LinkRule[] => [{ apply: () => holds.map(millis) }];
 

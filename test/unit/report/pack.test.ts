@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { packPage, unpackPage } from '../../../pkg/report/pack.ts';
 import type { MessageColumns, Page } from '../../../pkg/report/page.ts';
-import { examplePage } from '../../support/pages.ts';
+import { examplePage } from '../../support/pages/pages.ts';
 
 function pageWith(messages: MessageColumns): Page {
   const { figures, ...page } = examplePage();

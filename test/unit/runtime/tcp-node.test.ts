@@ -14,7 +14,7 @@ import { TcpNode } from '../../../pkg/runtime/tcp-node.ts';
 import type { TcpNodeOptions } from '../../../pkg/runtime/tcp-node-options.ts';
 import type { LocalServices } from '../../../pkg/services/api.ts';
 import { sidOf, type NodeInfo } from '../../../pkg/services/node-info.ts';
-import { occupyPort } from '../../support/ports.ts';
+import { occupyPort } from '../../support/network/ports.ts';
 
 const IP = '127.0.0.1';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { main } from '../../../../pkg/cli/maelstrom.ts';
-import { captured } from '../../../support/capture.ts';
+import { captured } from '../../../support/processes/capture.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { didYouMean } from '../../../support/texts.ts';
 

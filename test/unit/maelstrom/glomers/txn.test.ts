@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { FaultName } from '../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
-import { glomer, runGlomer } from '../../../support/glomers.ts';
-import { LoneNode, type Sent } from '../../../support/maelstrom.ts';
+import { glomer, runGlomer } from '../../../support/maelstrom/glomers.ts';
+import { LoneNode, type Sent } from '../../../support/maelstrom/maelstrom.ts';
 
 const txn = glomer('txn', 'available');
 

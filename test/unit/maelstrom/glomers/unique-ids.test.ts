@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { glomer, runGlomer } from '../../../support/glomers.ts';
+import { glomer, runGlomer } from '../../../support/maelstrom/glomers.ts';
 
 const uniqueIds = glomer('unique-ids', 'only');
 

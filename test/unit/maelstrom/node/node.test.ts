@@ -4,7 +4,7 @@ import type { Answer } from '../../../../pkg/maelstrom/node/pending-requests.ts'
 import type { Node } from '../../../../pkg/maelstrom/node/node.ts';
 import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
 import { asInteger } from '../../../../pkg/wire/schema.ts';
-import { LoneNode } from '../../../support/maelstrom.ts';
+import { LoneNode } from '../../../support/maelstrom/maelstrom.ts';
 
 describe('a node of a challenge', () => {
   it('answers whoever asked, with the number of the question', () => {

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { callsOf } from '../../../../pkg/maelstrom/workbench/history.ts';
 import { FAULTS } from '../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
-import { echoNode, floodNode, nodeNames, simulate } from '../../../support/maelstrom-session.ts';
+import { echoNode, floodNode, nodeNames, simulate } from '../../../support/maelstrom/session.ts';
 
 interface Numbers {
   readonly net: {

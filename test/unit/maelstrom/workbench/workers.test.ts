@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import type { Body } from '../../../../pkg/maelstrom/message.ts';
 import type { Op } from '../../../../pkg/maelstrom/workbench/history.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { nodeNames, simulate, type NodeProgram } from '../../../support/maelstrom-session.ts';
+import { nodeNames, simulate, type NodeProgram } from '../../../support/maelstrom/session.ts';
 
 const MS = 1e6;
 

@@ -3,7 +3,7 @@ import { array, assert, constantFrom, integer, property, record } from 'fast-che
 import { describe, it } from 'mocha';
 import { checkCounter } from '../../../../../pkg/maelstrom/workbench/checkers/counter.ts';
 import type { OpType } from '../../../../../pkg/maelstrom/workbench/history.ts';
-import { historyOf, type Step } from '../../../../support/histories.ts';
+import { historyOf, type Step } from '../../../../support/maelstrom/histories.ts';
 
 function add(value: number, type: OpType): Step {
   return { process: 0, type, f: 'add', value };

@@ -4,7 +4,7 @@ import { describe, it } from 'mocha';
 import type { BigJson, BigJsonObject } from '../../../../../pkg/maelstrom/json.ts';
 import { Random } from '../../../../../pkg/core/random.ts';
 import { checkKafka } from '../../../../../pkg/maelstrom/workbench/checkers/kafka.ts';
-import { historyOf, sequence, type Step } from '../../../../support/histories.ts';
+import { historyOf, sequence, type Step } from '../../../../support/maelstrom/histories.ts';
 
 /** Each an operation of its own; `process send key message offset` or `process poll key offset:message ...`. */
 function steps(...texts: readonly string[]): readonly Step[] {

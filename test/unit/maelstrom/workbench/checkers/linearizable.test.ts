@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { BigJsonObject } from '../../../../../pkg/maelstrom/json.ts';
 import { checkLinearizable } from '../../../../../pkg/maelstrom/workbench/checkers/linearizable.ts';
-import { historyOf, sequence, type Step } from '../../../../support/histories.ts';
+import { historyOf, sequence, type Step } from '../../../../support/maelstrom/histories.ts';
 
 describe('linearizable', () => {
   const cases: readonly { name: string; steps: readonly Step[]; valid: boolean }[] = [

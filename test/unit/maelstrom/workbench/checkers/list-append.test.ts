@@ -11,7 +11,7 @@ import {
   oneByOne,
   simulate,
   type Isolation,
-} from '../../../../support/transactions.ts';
+} from '../../../../support/maelstrom/transactions.ts';
 
 function anomaliesOf(history: OperationHistory, model = 'strict-serializable'): unknown {
   return checkListAppend(history, { consistencyModels: [model] })['anomaly-types'] ?? [];

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { netStats } from '../../../../../pkg/maelstrom/workbench/checkers/net.ts';
 import type { JournalEvent } from '../../../../../pkg/maelstrom/workbench/journal.ts';
-import { historyOf, sequence } from '../../../../support/histories.ts';
+import { historyOf, sequence } from '../../../../support/maelstrom/histories.ts';
 
 function event(kind: 'send' | 'recv', id: number, src: string, dest: string): JournalEvent {
   return { kind, id, time: id, message: { src, dest, body: { type: 'read' } } };

@@ -10,7 +10,7 @@ import {
   microOps,
   simulate,
   type Isolation,
-} from '../../../../support/transactions.ts';
+} from '../../../../support/maelstrom/transactions.ts';
 
 function anomaliesOf(history: OperationHistory, model: string): unknown {
   return checkRwRegister(history, { consistencyModels: [model] })['anomaly-types'] ?? [];

@@ -12,8 +12,8 @@ import {
 import { describe, it } from 'mocha';
 import { checkSetFull } from '../../../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import type { OperationHistory } from '../../../../../pkg/maelstrom/workbench/history.ts';
-import { historyOf, sequence, type Step } from '../../../../support/histories.ts';
-import { setFullByDefinition } from '../../../../support/set-full-by-definition.ts';
+import { historyOf, sequence, type Step } from '../../../../support/maelstrom/histories.ts';
+import { setFullByDefinition } from '../../../../support/maelstrom/set-full-by-definition.ts';
 
 const BROADCAST = { add: 'broadcast' } as const;
 

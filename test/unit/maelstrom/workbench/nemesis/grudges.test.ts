@@ -11,7 +11,7 @@ import {
   NEMESIS_TARGETS,
   chooseTargets,
 } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
-import { nodeNames } from '../../../../support/maelstrom-session.ts';
+import { nodeNames } from '../../../../support/maelstrom/session.ts';
 
 /** How many nodes each node still hears, itself included, ascending. */
 function heard(grudges: Grudges, nodes: readonly string[]): number[] {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { FAULTS, type FaultName } from '../../../../../pkg/maelstrom/workbench/nemesis/nemesis.ts';
-import { echoNode, simulate } from '../../../../support/maelstrom-session.ts';
+import { echoNode, simulate } from '../../../../support/maelstrom/session.ts';
 
 const SECONDS = 1e9;
 

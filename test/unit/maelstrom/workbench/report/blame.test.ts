@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { call, expectEvidence, linesFor, storyOf } from '../../../../support/blame.ts';
+import { call, expectEvidence, linesFor, storyOf } from '../../../../support/maelstrom/blame.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
-import { historyOf, type Step } from '../../../../support/histories.ts';
-import { message, type Sent } from '../../../../support/journals.ts';
-import { expectLines } from '../../../../support/run-events.ts';
-import { concurrent, listOps } from '../../../../support/transactions.ts';
+import { historyOf, type Step } from '../../../../support/maelstrom/histories.ts';
+import { message, type Sent } from '../../../../support/maelstrom/journals.ts';
+import { expectLines } from '../../../../support/runs/run-events.ts';
+import { concurrent, listOps } from '../../../../support/maelstrom/transactions.ts';
 
 const SOUND = historyOf([
   ...call('n0', 'broadcast', [100, 102], [17, 17]),

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { checkSetFull } from '../../../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import { pageOfRun } from '../../../../../pkg/maelstrom/workbench/report/page.ts';
-import { historyOf, sequence } from '../../../../support/histories.ts';
-import { journalOf, message } from '../../../../support/journals.ts';
+import { historyOf, sequence } from '../../../../support/maelstrom/histories.ts';
+import { journalOf, message } from '../../../../support/maelstrom/journals.ts';
 
 const history = historyOf([
   ...sequence([[0, 'broadcast', 17]]),

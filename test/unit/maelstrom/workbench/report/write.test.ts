@@ -16,8 +16,8 @@ import { faultPhasesOf } from '../../../../../pkg/maelstrom/workbench/report/pha
 import { plotsOf } from '../../../../../pkg/maelstrom/workbench/report/plots.ts';
 import { timelineHtml } from '../../../../../pkg/maelstrom/workbench/report/timeline-html.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
-import { historyOf, sequence } from '../../../../support/histories.ts';
-import { journalOf, message } from '../../../../support/journals.ts';
+import { historyOf, sequence } from '../../../../support/maelstrom/histories.ts';
+import { journalOf, message } from '../../../../support/maelstrom/journals.ts';
 import { temporaryFolders } from '../../../../support/temporary.ts';
 
 const history = historyOf([

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Body } from '../../../../../pkg/maelstrom/message.ts';
 import { printEdn } from '../../../../../pkg/maelstrom/workbench/report/edn.ts';
-import { logs } from '../../../../support/maelstrom-programs.ts';
-import { nodeNames, simulate, type NodeProgram } from '../../../../support/maelstrom-session.ts';
+import { logs } from '../../../../support/maelstrom/programs.ts';
+import { nodeNames, simulate, type NodeProgram } from '../../../../support/maelstrom/session.ts';
 
 const SETTINGS = {
   workload: 'kafka',

@@ -1,0 +1,287 @@
+/** Runs whose processes are started one by one, in any order, as on several hosts. */
+import {
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect } from 'chai';
+import { after, describe, it } from 'mocha';
+import { crowding } from '../../support/processes/crowding.ts';
+import { tries } from '../../support/effort.ts';
+import { expectTold, tells, type Fact } from '../../support/facts.ts';
+import { commandsHere, meanwhile, type CommandHere } from '../../support/processes/in-process.ts';
+import {
+  Bench,
+  PATIENCE_MS,
+  readResult,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
+import { freePort, isFree, occupyPort } from '../../support/network/ports.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import { PROGRESS } from '../../support/texts.ts';
+
+/** Three nodes that need some 0.3 s. */
+const THREE = {
+  experiment: 'agreement',
+  nodes: { count: 3, inputs: [0, 0.5, 1] },
+  agreement: { model: 'async-crash', rule: 'select', f: 1, epsilon: 0.01, stop: 'rounds' },
+  network: { delayMs: 20 },
+};
+
+/** A node gives a master that is gone 2 s, and a master a node whose link is down as long. */
+const LOST_MS = 2000;
+
+/** Reads many secrets, each of which the first who needs it makes, as soon as it is told to. */
+const SECRETS = tries(300, 1000);
+const RACE = `
+import { existsSync } from 'node:fs';
+import { readSecret } from ${JSON.stringify(new URL('../../../pkg/lab/launch/secret.js', import.meta.url))};
+console.log('ready');
+while (!existsSync('go'));
+for (let i = 0; i < ${SECRETS}; i++) console.log(readSecret(undefined, \`\${i}/a.yaml\`));
+`;
+
+type AnyCommand = Command | CommandHere;
+
+/** An experiment, and where its processes meet. */
+interface Place {
+  readonly file: string;
+  readonly port: number;
+  /** Of the run. */
+  readonly out: string;
+}
+
+/** Demands that a node ends for lack of a run, and says why. */
+async function expectLoss(command: AnyCommand, ...why: readonly Fact[]): Promise<void> {
+  expect(await command.end(), command.transcript()).to.deep.equal({ code: 2, signal: null });
+  expectTold(command.stderr, ...why);
+}
+
+async function expectDone(...commands: readonly AnyCommand[]): Promise<void> {
+  for (const command of commands) {
+    expect(await command.end(), command.transcript()).to.deep.equal({ code: 0, signal: null });
+  }
+}
+
+/** The master writes its log when it gets round to it. */
+async function expectLogged({ out }: Place, ...facts: readonly Fact[]): Promise<void> {
+  const lines = (): string[] => readFileSync(join(out, 'logs', 'master.log'), 'utf8').split('\n');
+  await until(`the log tells ${facts.join(', ')}`, () =>
+    lines().some((line) => facts.every((fact) => tells(line, fact))),
+  );
+}
+
+describe('by hand', () => {
+  const folder = temporaryFolders();
+  const bench = new Bench();
+  after(() => bench.clear());
+  const here = commandsHere();
+
+  async function place(changes: object = {}, masterChanges: object = {}): Promise<Place> {
+    const port = await freePort();
+    const master = { ip: '127.0.0.1', port, ...masterChanges };
+    const own = folder();
+    const file = join(own, 'three.yaml');
+    writeFileSync(file, JSON.stringify({ ...THREE, ...changes, master }));
+    return { file, port, out: join(own, 'out') };
+  }
+  const master = ({ file, out }: Place, ...options: string[]): CommandHere =>
+    here('master', ['--config', file, '--out', out, ...options]);
+  const node = ({ file }: Place, id: string, ...options: string[]): CommandHere =>
+    here('node', ['--config', file, '--id', id, ...options]);
+
+  it('--print-scripts writes all that another host needs: its scripts run in any order', async () => {
+    const [own, scripts, elsewhere] = ['own', 'scripts', 'elsewhere'].map((name) =>
+      bench.path(name),
+    );
+    mkdirSync(own!);
+    writeFileSync(
+      join(own!, 'own.mjs'),
+      'export default { start: (node) => node.decide(node.self) };',
+    );
+    const experiment = {
+      experiment: 'protocol',
+      nodes: { count: 2 },
+      protocol: { file: './own.mjs' },
+    };
+    const file = bench.experiment(join('own', 'own.yaml'), experiment);
+    await expectDone(here('run', ['--config', file, '--print-scripts', scripts!, '--seed', '5']));
+    expect(readdirSync(own!)).to.have.members(['own.mjs', 'own.yaml']);
+    rmSync(own!, { recursive: true });
+
+    const names = ['config.yaml', 'master.sh', 'n1.sh', 'n2.sh', 'protocol.js', 'secret'];
+    expect(readdirSync(scripts!).toSorted()).to.deep.equal(names);
+    const mode = (name: string): number => statSync(join(scripts!, name)).mode & 0o777;
+    expect(mode('secret'), 'for its owner alone').to.equal(0o600);
+    expect(mode('master.sh') & 0o700).to.equal(0o700);
+    expect(readFileSync(join(scripts!, 'secret'), 'utf8').trim()).to.have.length.above(40);
+
+    renameSync(scripts!, bench.path('copied'));
+    mkdirSync(elsewhere!);
+    const order = ['master', 'n1', 'n2'].toSorted(() => Math.random() - 0.5);
+    const started: Command[] = [];
+    for (const name of order) {
+      const args = name === 'master' ? ['--out', bench.path('out')] : [];
+      const script = [bench.path('copied', `${name}.sh`), ...args];
+      const command = bench.start('/bin/sh', script, { cwd: elsewhere! });
+      started.push(command);
+      // Each is up before the next one starts, or else the order would be left to chance.
+      await command.said(name === 'master' ? PROGRESS.listening : PROGRESS.nodeWaits);
+    }
+    await expectDone(...started);
+    expect(readResult(bench.path('out'))).to.include({ verdict: 'pass', seed: 5 });
+  });
+
+  it('runs a master and its nodes from one file, with a secret that the first one makes', async () => {
+    const run = await place();
+    const early = ['n3', 'n1'].map((id) => node(run, id));
+    for (const one of early) await one.said(PROGRESS.nodeWaits);
+    await expectDone(master(run), node(run, 'n2'), ...early);
+
+    expect(readResult(run.out).verdict).to.equal('pass');
+    expect(await isFree('127.0.0.1', run.port)).to.equal(true);
+    const secret = join(dirname(run.file), '.murmuration-secret');
+    expect(statSync(secret).mode & 0o777).to.equal(0o600);
+  });
+
+  it('gives one secret to all who ask for it at the same moment', async () => {
+    const cwd = folder();
+    for (let i = 0; i < SECRETS; i++) mkdirSync(join(cwd, String(i)));
+    const racers = [1, 2, 3].map(() =>
+      bench.start(process.execPath, ['--input-type=module', '--eval', RACE], { cwd }),
+    );
+    for (const racer of racers) await racer.said(/ready/);
+    writeFileSync(join(cwd, 'go'), '');
+    await expectDone(...racers);
+    expect(new Set(racers.map(({ stdout }) => stdout))).to.have.property('size', 1);
+    expect(readdirSync(join(cwd, '0'))).to.deep.equal(['.murmuration-secret']);
+  });
+
+  it('refuses a node with a wrong secret by name, and runs all the same', async () => {
+    const run = await place();
+    const wrong = join(dirname(run.file), 'wrong');
+    writeFileSync(wrong, 'this-is-not-the-secret-of-the-run\n', { mode: 0o600 });
+    const monitor = master(run);
+    await monitor.said(PROGRESS.listening);
+    await expectLoss(node(run, 'n3', '--secret-file', wrong), 'master', 'ERR_WRONG_RUN');
+    await expectLogged(run, 'turned-away', 'n3');
+    await expectDone(node(run, 'n1'), node(run, 'n2'), node(run, 'n3'), monitor);
+  });
+
+  it('refuses a second process with the same id, and keeps the first', async () => {
+    const run = await place();
+    const monitor = master(run);
+    await monitor.said(PROGRESS.listening);
+    const both = [node(run, 'n1'), node(run, 'n1')];
+    const loser = await Promise.race(both.map((one) => one.ended.then(() => one)));
+    await expectLoss(loser, 'ERR_DUPLICATE_ID', 'n1', '127.0.0.1');
+    await expectLogged(run, 'ERR_DUPLICATE_ID', 'n1');
+    const winner = both.filter((one) => one !== loser);
+    await expectDone(node(run, 'n2'), node(run, 'n3'), monitor, ...winner);
+  });
+
+  it('is reached at the addresses that are given, wherever it listens', async () => {
+    const address = { ip: 'localhost', listen: '127.0.0.1' };
+    const nodes = [0, 0.5, 1].map((input) => ({ ...address, input }));
+    const run = await place({ nodes }, address);
+    await expectDone(master(run), ...['n1', 'n2', 'n3'].map((id) => node(run, id)));
+    expect(readResult(run.out).verdict).to.equal('pass');
+  });
+
+  it('ends a node whose master never comes', async () => {
+    const run = await place();
+    const lonely = node(run, 'n1', '--set', 'master.joinMs=500');
+    await expectLoss(lonely, 500, `127.0.0.1:${run.port}`, 'ECONNREFUSED');
+  });
+
+  it('ends a node that is interrupted while it waits', async () => {
+    const { file } = await place();
+    const waiting = bench.lab('node', ['--config', file, '--id', 'n1']);
+    await waiting.said(PROGRESS.nodeWaits);
+    waiting.kill('SIGINT');
+    await expectLoss(waiting, 'SIGINT');
+  });
+
+  it('names a port that is taken, to the one whose it is', async () => {
+    const taken = await occupyPort();
+    const monitor = master(await place({}, { port: taken.port }));
+    expect(await monitor.end()).to.deep.equal({ code: 2, signal: null });
+    expectTold(monitor.stdout, `127.0.0.1:${taken.port}`);
+    await taken.close();
+  });
+
+  it(
+    'goes on without a node that is killed within the budget',
+    meanwhile(async () => {
+      const run = await place();
+      const monitor = master(run, '--set', 'network.delayMs=100');
+      const others = ['n1', 'n2'].map((id) => node(run, id));
+      const third = bench.lab('node', ['--config', run.file, '--id', 'n3']);
+      await monitor.said(PROGRESS.round(0));
+      third.kill('SIGKILL');
+      await expectDone(monitor, ...others);
+      const { verdict, faults } = readResult(run.out);
+      expect(verdict).to.equal('pass');
+      expect(faults[0]).to.include({ kind: 'killed', node: 'n3' });
+    }),
+  );
+
+  it(
+    'ends the nodes of a master that is killed, after 2 s',
+    meanwhile(async () => {
+      const run = await place({ network: { delayMs: 5000 } });
+      const monitor = bench.lab('master', ['--config', run.file, '--out', run.out]);
+      const nodes = ['n1', 'n2', 'n3'].map((id) => node(run, id));
+      await monitor.said(PROGRESS.running);
+      monitor.kill('SIGKILL');
+      const killedAt = performance.now();
+      for (const one of nodes) await expectLoss(one, 'master', LOST_MS);
+      // Their own links get another second to end.
+      const soonMs = (LOST_MS + 1000 + 1000) * crowding();
+      expect(performance.now() - killedAt).to.be.within(LOST_MS - 100, soonMs);
+    }),
+  );
+
+  it(
+    'ends when a node never joins, and names it',
+    meanwhile(async () => {
+      const run = await place();
+      const nodes = [node(run, 'n1'), node(run, 'n2')];
+      for (const early of nodes) await early.said(PROGRESS.nodeWaits);
+      const joinMs = Math.ceil(1000 * crowding());
+      const monitor = master(run, '--set', `master.joinMs=${joinMs}`);
+      expect(await monitor.end()).to.deep.equal({ code: 2, signal: null });
+      const { cause } = readResult(run.out);
+      expectTold(cause, 'n3', joinMs);
+      expect(tells(cause, 'n1')).to.equal(false);
+      for (const one of nodes) await expectLoss(one, 'master');
+      expect(await isFree('127.0.0.1', run.port)).to.equal(true);
+    }),
+  );
+
+  for (const [when, joinMsOf] of [
+    ['when it has waited for long enough', () => Math.ceil(1000 * crowding())],
+    ['soon, when to wait longer would not help', () => 2 * PATIENCE_MS],
+  ] as const) {
+    it(
+      `says which nodes others cannot reach, at which address, and why: ${when}`,
+      meanwhile(async () => {
+        const nodes = [{ input: 0 }, { input: 0.5 }, { input: 1, listen: '127.0.0.2' }];
+        const run = await place({ nodes });
+        // The nodes are up before the master, so that their start does not use up its `joinMs`.
+        const started = ['n1', 'n2', 'n3'].map((id) => node(run, id));
+        for (const early of started) await early.said(PROGRESS.nodeWaits);
+        const monitor = master(run, '--set', `master.joinMs=${joinMsOf()}`);
+        expect(await monitor.end(), monitor.transcript()).to.deep.equal({ code: 2, signal: null });
+        expectTold(readResult(run.out).cause, 'n1', 'n3', '127.0.0.1', 'ECONNREFUSED');
+        for (const one of started) await one.end();
+      }),
+    );
+  }
+});

@@ -1,0 +1,128 @@
+/** `challenge` and `grade` as learners and teachers type them. */
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect } from 'chai';
+import { zipSync } from 'fflate';
+import { describe, it } from 'mocha';
+import type { Grade } from '../../../pkg/challenge/grader.ts';
+import { command, type Ended } from '../../support/processes/command.ts';
+import { expectTold } from '../../support/facts.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const lab = (cwd: string, ...args: string[]): Promise<Ended> =>
+  command('murmuration', args, undefined, cwd);
+const submission = (name: string): string => join(TOP, 'test/fixtures/submissions', name);
+
+function edit(file: string, from: string, to: string): void {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
+}
+
+function gradesIn(cwd: string): readonly Grade[] {
+  return JSON.parse(readFileSync(join(cwd, 'out/grades.json'), 'utf8')).grades;
+}
+
+describe('challenges', () => {
+  const folder = temporaryFolders();
+
+  /** A folder with a teacher's copy of `rounds`. */
+  function withCopy(change = 'runs: 3,'): string {
+    const cwd = folder();
+    mkdirSync(cwd, { recursive: true });
+    cpSync(join(TOP, 'examples/challenges/3-rounds'), join(cwd, 'own'), { recursive: true });
+    edit(join(cwd, 'own/challenge.mjs'), 'runs: 40,', change);
+    return cwd;
+  }
+
+  it('lead from the start over a story and a hint to the solution', async () => {
+    const cwd = withCopy();
+    expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(0);
+    const failed = await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1');
+    expect(failed.code, failed.stderr).to.equal(1);
+    expectTold(failed.stdout, '5 nodes', 'dies', 'Hint', '--hint 2');
+    const [, shrunk = ''] = /--config (\S+)/.exec(failed.stdout) ?? [];
+    expect((await lab(cwd, 'run', '--config', shrunk, '--quiet')).code).to.equal(1);
+    edit(join(cwd, 'mine.ts'), 'node.ids.length', 'node.ids.length - node.f');
+    expect((await lab(cwd, 'challenge', 'crash', '--start', 'mine.ts')).code).to.equal(64);
+    expect((await lab(cwd, 'challenge', 'crash', 'mine.ts', '--seed', '1')).code).to.equal(0);
+  });
+
+  it('grade each submission, whatever the others do', async () => {
+    const cwd = withCopy();
+    const names = ['loops.mjs', 'garbage.py', 'crashes.py', 'clock.py', 'wrong.mjs', 'right.mjs'];
+    const ended = await lab(
+      cwd,
+      'grade',
+      './own',
+      ...names.map(submission),
+      '--seed',
+      '1',
+      '--out',
+      'out',
+    );
+    expect(ended.code, ended.stdout + ended.stderr).to.equal(0);
+    const grades = gradesIn(cwd);
+    expect(grades.map((grade) => basename(grade.submission))).to.deep.equal(names);
+    expect(grades.map(({ points }) => points)).to.deep.equal([0, 0, 0, 0, 0, 3]);
+    expectTold(grades[2]!.reason, 'crashes.py', 'KeyError');
+    expect(readFileSync(join(cwd, 'out/grades.csv'), 'utf8').trim().split('\n')).to.have.length(7);
+  });
+
+  it('grade files of any name, folders and zip files, and do not fail what cannot be run', async () => {
+    const cwd = folder();
+    const [js, py] = ['mjs', 'py'].map((ending) =>
+      readFileSync(join(TOP, `examples/challenges/1-hello/solution.${ending}`)),
+    );
+    const files = {
+      'UPPER.MJS': js!,
+      'ada.py': py!,
+      'json.py': py!,
+      'mine.txt': py!,
+      'bob/src/node.js': js!,
+      'cem.zip': zipSync({ 'cem/a.py': py!, '__MACOSX/cem/._a.py': new Uint8Array(9) }),
+      'notes.pdf': '%PDF-1.4',
+      'typo.mjs': 'export default { start( }',
+      'typo.py': 'def (',
+    };
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(join(cwd, name, '..'), { recursive: true });
+      writeFileSync(join(cwd, name), content);
+    }
+    const names = Object.keys(files).map((name) => name.split('/')[0]!);
+    await lab(cwd, 'grade', 'hello', ...names, '--seed', '1', '--out', 'out');
+    expect(gradesIn(cwd).map(({ verdict }) => verdict)).to.deep.equal([
+      ...Array(6).fill('pass'),
+      ...Array(3).fill('unknown'),
+    ]);
+    expectTold(gradesIn(cwd)[8]!.reason, 'typo.py:1', 'SyntaxError');
+  });
+
+  it('do not fail a submission for being slow', async () => {
+    const cwd = withCopy();
+    const { code } = await lab(
+      cwd,
+      'grade',
+      'rounds',
+      submission('slow.py'),
+      '--limit',
+      '2',
+      '--out',
+      'out',
+    );
+    expect([code, gradesIn(cwd)[0]?.verdict]).to.deep.equal([2, 'unknown']);
+  });
+
+  it('do not blame a submission for a mistake of the challenge', async () => {
+    const cwd = withCopy();
+    edit(join(cwd, 'own/checks.mjs'), 'export default', 'export defaults');
+    const { code, stderr } = await lab(cwd, 'grade', './own', submission('right.mjs'));
+    expect(code).to.equal(65);
+    expectTold(stderr, 'checks.mjs');
+  });
+
+  it('say what may be meant', async () => {
+    const cwd = withCopy('rnus: 3,');
+    expectTold((await lab(cwd, 'challenge', 'rouns')).stderr, 'did you mean rounds');
+    expectTold((await lab(cwd, 'challenge', './own')).stderr, 'challenge.mjs', 'rnus');
+  });
+});

@@ -1,0 +1,75 @@
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { command, type Ended } from '../../support/processes/command.ts';
+import { expectTold } from '../../support/facts.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const init = (file: string): Promise<Ended> => command('murmuration', ['init', '--protocol', file]);
+
+describe('init --protocol', () => {
+  const folder = temporaryFolders();
+
+  for (const name of ['averaging.mjs', 'averaging.ts', 'averaging.py', 'my own.mjs']) {
+    it(`writes ${name} and an experiment that passes in both engines`, async () => {
+      const file = join(folder(), name);
+      const experiment = file.replace(/\.\w+$/, '.yaml');
+      const { code, stdout, stderr } = await init(file);
+      expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
+      expect(stdout).to.match(/ run --config .*\.yaml'?$/m);
+      expectTold(readFileSync(experiment, 'utf8'), name);
+
+      for (const engine of ['sim', 'tcp']) {
+        const run = await command('run', [
+          '--config',
+          experiment,
+          '--engine',
+          engine,
+          '--seed',
+          '1',
+          '--out',
+          join(folder(), 'run'),
+        ]);
+        expect(run.code, run.stdout + run.stderr).to.equal(0);
+        expect(run.stdout).to.match(/✓ +close +/);
+      }
+    });
+  }
+
+  it('writes a check that can fail', async () => {
+    const file = join(folder(), 'averaging.mjs');
+    await init(file);
+    const settings = ['--set', 'protocol.settings.rounds=1', '--set', 'protocol.settings.within=0'];
+    const options = ['--engine', 'sim', '--seed', '1', '--out', join(folder(), 'run')];
+    const experiment = file.replace('.mjs', '.yaml');
+    const { code, stdout } = await command('run', [
+      '--config',
+      experiment,
+      ...settings,
+      ...options,
+    ]);
+    expect(stdout).to.match(/✗ +close .*\b0\.\d+\b/);
+    expect(code).to.equal(1);
+  });
+
+  for (const taken of ['averaging.mjs', 'averaging.yaml']) {
+    it(`overwrites no ${taken}, and writes nothing then`, async () => {
+      const here = folder();
+      writeFileSync(join(here, taken), 'mine');
+      const { code, stderr } = await init(join(here, 'averaging.mjs'));
+      expectTold(stderr, taken);
+      expect(code).to.equal(2);
+      expect(readdirSync(here)).to.deep.equal([taken]);
+      expect(readFileSync(join(here, taken), 'utf8')).to.equal('mine');
+    });
+  }
+
+  it('refuses a language that it has no example of', async () => {
+    const here = folder();
+    const { code, stderr } = await init(join(here, 'averaging.rb'));
+    expectTold(stderr, '.mjs', '.js', '.ts', '.mts', '.py');
+    expect(code).to.equal(64);
+    expect(readdirSync(here)).to.deep.equal([]);
+  });
+});

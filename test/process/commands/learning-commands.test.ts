@@ -1,0 +1,41 @@
+/** One short run each of `explore`, `challenge` and `grade`. Slower tests cover their details. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import { Bench } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+describe('the command', () => {
+  let bench: Bench;
+  beforeEach(() => void (bench = new Bench()));
+  afterEach(() => bench.clear());
+
+  async function lab(code: number, ...args: string[]): Promise<string> {
+    const command = bench.lab('murmuration', args);
+    expect((await command.end()).code, command.transcript()).to.equal(code);
+    return command.stdout;
+  }
+
+  it('`explore` passes a correct algorithm', async () => {
+    const file = bench.experiment('small.yaml', {
+      experiment: 'agreement',
+      nodes: { inputs: [0, 0.5, 1] },
+      agreement: { f: 1, epsilon: 0.5, stop: 'rounds' },
+    });
+    expectTold(await lab(0, 'explore', '--config', file), 'PASS');
+  });
+
+  it('`challenge` writes a file to start from, which fails', async () => {
+    await lab(0, 'challenge', 'crash', '--start', 'mine.mjs');
+    expectTold(await lab(1, 'challenge', 'crash', 'mine.mjs', '--seed', '1'), 'Hint');
+  });
+
+  it('`grade` gives a wrong solution no points', async () => {
+    const wrong = join(TOP, 'test/fixtures/submissions/wrong.mjs');
+    await lab(0, 'grade', 'rounds', wrong, '--seed', '1', '--out', 'out');
+    const { grades } = JSON.parse(readFileSync(bench.path('out/grades.json'), 'utf8'));
+    expect(grades[0]).to.include({ points: 0 });
+  });
+});

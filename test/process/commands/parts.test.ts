@@ -1,0 +1,171 @@
+/** Sweeps and searches in parts, from outside: merged they are the whole. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { after, before, describe, it } from 'mocha';
+import { tries } from '../../support/effort.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { TOP } from '../../support/repository.ts';
+import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { VERDICT_LINES } from '../../support/texts.ts';
+
+/** Some runs fail: a round or two are not always enough. */
+const SWEEP = `
+experiment: agreement
+engine: sim
+nodes: { count: 4, inputs: { uniform: { min: 0, max: 1 } } }
+agreement: { f: 1, epsilon: 0.1 }
+network: { delayMs: { min: 1, max: 5 } }
+sweep: { repeat: 5, agreement.maxRounds: [1, 2, 30] }
+`;
+
+const SPLIT = join(TOP, 'examples/controls/async-crash-split.yaml');
+/** Fails after some seeds. */
+const SEARCH = ['--config', SPLIT, '--check', 'epsilon-agreement', '--seed', '2', '--runs', '60'];
+
+/** One is enough for a few runs, and starts sooner than many. */
+const ALONE = ['--jobs', '1'];
+
+describe('parts of sweeps and searches', () => {
+  let folder = '';
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'murmuration-parts-'));
+    writeFileSync(join(folder, 'sweep.yaml'), SWEEP);
+  });
+  after(() => rmSync(folder, { recursive: true }));
+
+  const text = (...path: readonly string[]): string => readFileSync(join(folder, ...path), 'utf8');
+  const here = (name: 'run' | 'sim', args: readonly string[]): Promise<Said> =>
+    call(name, args, { cwd: folder });
+  const run = (...args: readonly string[]): Promise<Said> =>
+    here('run', ['--config', 'sweep.yaml', '--seed', '7', ...args]);
+
+  /** What `search.json` says, but for the time and the folder. */
+  const found = (out: string): unknown => {
+    const report = JSON.parse(text(out, 'search.json').replaceAll(`${out}/`, '')) as object;
+    return { ...report, seconds: undefined };
+  };
+
+  /** Does all parts, and returns their folders. */
+  async function inParts(
+    name: 'run' | 'sim',
+    args: readonly string[],
+    of: number,
+  ): Promise<readonly string[]> {
+    const parts = Array.from({ length: of }, (_, index) => `${name}-${index + 1}-of-${of}`);
+    for (const [index, out] of parts.entries()) {
+      const shard = ['--shard', `${index + 1}/${of}`, '--out', out];
+      const { code, stderr } = await here(name, [...args, ...ALONE, ...shard]);
+      expect(code, stderr).to.be.oneOf([0, 1]);
+    }
+    return parts;
+  }
+
+  it('give the same files as the complete sweep, with any number of cores', async () => {
+    const whole = await run('--out', 'whole');
+    expect(whole.code, whole.stderr).to.equal(1);
+    for (const of of tries([2], [2, 4])) {
+      const parts = await inParts('run', ['--config', 'sweep.yaml', '--seed', '7'], of);
+      const merged = await run('--merge', ...parts, '--out', `all-${of}`);
+      expect(merged.code, merged.stderr).to.equal(1);
+      for (const file of ['sweep.json', 'sweep.csv', 'report.html']) {
+        expect(text(`all-${of}`, file) === text('whole', file), `${file} of ${of}`).to.equal(true);
+      }
+    }
+  });
+
+  it('go on after an interruption, and end well when their own runs pass', async () => {
+    const sets = ['--set', 'agreement.epsilon=1'];
+    const part = (of: string): readonly string[] => [
+      ...sets,
+      ...ALONE,
+      '--shard',
+      `${of}/2`,
+      '--out',
+      `i${of}`,
+    ];
+    const all = ['--config', 'sweep.yaml', '--seed', '7'];
+    const first = await call('run', [...all, ...part('1')], {
+      cwd: folder,
+      // As the terminal does when it is closed. What stands there then is the heading.
+      heard: once(() => process.emit('SIGHUP', 'SIGHUP')),
+    });
+    expect(first.code, first.stderr).to.equal(2);
+    expectTold(first.stdout, 'node', 'sweep.yaml', '--shard 1/2');
+    for (const of of ['1', '2']) {
+      const { code, stdout, stderr } = await run(...part(of));
+      expect(code, stderr).to.equal(0);
+      expect(stdout).to.match(VERDICT_LINES.pass);
+      expectTold(stdout, `${of}/2`);
+    }
+    // As if it had been interrupted after three of its eight runs.
+    const lines = text('i1', 'runs.jsonl').trimEnd().split('\n');
+    expect(lines).to.have.length(1 + 8);
+    const known = `${lines.slice(0, 1 + 3).join('\n')}\n`;
+    writeFileSync(join(folder, 'i1', 'runs.jsonl'), known);
+    const early = await run(...sets, '--merge', 'i1', 'i2', '--out', 'i');
+    expect([early.code, early.stdout]).to.deep.equal([2, '']);
+    expectTold(early.stderr, 'ERR_PARTS', 'i1', '1/2', 8 - 3);
+    const other = await run(...sets, '--shard', '2/2', '--out', 'i1');
+    expect(other.code).to.equal(65);
+    expectTold(other.stderr, '1/2', '2/2');
+    const again = await run(...part('1'));
+    expect(again.code, again.stderr).to.equal(0);
+    expect(text('i1', 'runs.jsonl').startsWith(known)).to.equal(true);
+    const foreign = await run('--merge', 'i1', 'i2', 'nothing', '--out', 'i');
+    expect(foreign.code).to.equal(2);
+    expectTold(foreign.stderr, 'ERR_PARTS', 'i1', 'i2', 'nothing');
+    const merged = await run(...sets, '--merge', 'i1', 'i2', '--out', 'i');
+    expect(merged.code, merged.stderr).to.equal(0);
+    expect(merged.stdout).to.match(VERDICT_LINES.pass);
+  });
+
+  it('of a search find the smallest failure of the whole', async () => {
+    const whole = await here('sim', [...SEARCH, '--out', 'searched']);
+    expect(whole.code, whole.stderr).to.equal(1);
+    for (const of of tries([2], [2, 3])) {
+      const parts = await inParts('sim', SEARCH, of);
+      const merged = await here('sim', [...SEARCH, '--merge', ...parts, '--out', `found-${of}`]);
+      expect(merged.code, merged.stderr).to.equal(1);
+      expect(found(`found-${of}`)).to.deep.equal(found('searched'));
+      expect(text(`found-${of}`, 'shrunk.yaml').replaceAll(`found-${of}/`, 'searched/')).to.equal(
+        text('searched', 'shrunk.yaml'),
+      );
+    }
+    const few = await here('sim', [...SEARCH, '--merge', 'sim-1-of-2', '--out', 'no']);
+    expect(few.code).to.equal(2);
+    expectTold(few.stderr, 'ERR_PARTS', 2);
+    const other = await here('sim', [...SEARCH, '--fast', '--merge', 'sim-1-of-2', '--out', 'no']);
+    expect(other.code).to.equal(2);
+    expectTold(other.stderr, 'ERR_PARTS', 'sim-1-of-2');
+  });
+
+  it('need options that fit together', async () => {
+    const seeded = ['--config', 'sweep.yaml', '--seed', '7'];
+    const refused: readonly (readonly [args: readonly string[], ...tells: Fact[]])[] = [
+      [['--config', 'sweep.yaml', '--shard', '1/2'], '--seed'],
+      [[...seeded, '--shard', '0/2'], '--shard 0/2'],
+      [[...seeded, '--shard', '1/16'], '--shard 1/16', 15],
+      [[...seeded, '--shard', '1/2', '--merge', 'a'], '--shard 1/2', '--merge'],
+      [[...seeded, '--shard', '1/2', '--open'], '--shard 1/2', '--open'],
+      [[...seeded, '--jobs', '0'], '--jobs', 1],
+      [['--config', join(TOP, 'config.yaml'), '--jobs', '2'], '--jobs', 'sweep'],
+    ];
+    for (const [args, ...tells] of refused) {
+      const { code, stderr } = await here('run', [...args, '--out', 'no']);
+      expect(code, stderr).to.equal(64);
+      expectTold(stderr, ...tells);
+    }
+  });
+});
+
+/** Does something the first time only. */
+function once(act: () => void): () => void {
+  let isDone = false;
+  return () => {
+    if (isDone) return;
+    isDone = true;
+    act();
+  };
+}

@@ -1,0 +1,112 @@
+/** `murmuration play`, as a user starts it. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { PlayLaunch } from '../../../pkg/lab/play/scene.ts';
+import { expectTold } from '../../support/facts.ts';
+import { read, TOP } from '../../support/repository.ts';
+import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+/** What a page got. */
+function dataOf(page: string): PlayLaunch {
+  const [, packed = ''] = /id="data">([^<]*)</.exec(page) ?? [];
+  return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString());
+}
+
+async function fetched(url: string): Promise<PlayLaunch> {
+  const page = await (await fetch(url)).text();
+  const [, action] = /<form method="post" action="([^"]+)"/.exec(page) ?? [];
+  if (action === undefined) return dataOf(page);
+  const answer = await fetch(new URL(action, url), { method: 'POST' });
+  return dataOf(await answer.text());
+}
+
+/** What the page gets when the command is called like this. */
+async function opened(...args: readonly string[]): Promise<PlayLaunch> {
+  let data: Promise<PlayLaunch> | undefined;
+  const { code, stderr } = await call('murmuration', ['play', ...args], {
+    heard: (stdout) => {
+      const [url = ''] = stdout.split('\n');
+      // As if the terminal was closed.
+      data ??= fetched(url).finally(() => process.emit('SIGHUP', 'SIGHUP'));
+    },
+  });
+  expect(code, stderr).to.equal(0);
+  if (data === undefined) throw new Error(`it has named no page\n${stderr}`);
+  return data;
+}
+
+describe('murmuration play', () => {
+  const folder = temporaryFolders();
+
+  it('opens an experiment file until Ctrl-C, and names the command that runs it', async () => {
+    const args = ['cmd/murmuration.js', 'play', 'config.yaml'];
+    const child = spawn(process.execPath, args, { cwd: TOP });
+    let said = '';
+    while (!said.includes('\n')) said += String(await once(child.stdout, 'data'));
+    const [url = ''] = said.split('\n');
+    const data = await fetched(url).finally(() => child.kill('SIGINT'));
+    const [code] = await once(child, 'exit');
+    expect(code).to.equal(0);
+    expect(data).to.deep.equal({
+      text: read('config.yaml'),
+      file: 'config.yaml',
+      run: 'node cmd/murmuration.js run --config',
+    });
+  });
+
+  it('opens a run folder, and tells what came of a run over TCP', async () => {
+    const out = join(folder(), 'run');
+    const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
+    await tcpRun(two, out);
+    const { summary } = JSON.parse(readFileSync(join(out, 'result.json'), 'utf8'));
+    const { text, overTcp } = await opened(out);
+    expect(text).to.equal(readFileSync(join(out, 'config.yaml'), 'utf8'));
+    expect(overTcp).to.equal(summary);
+  });
+
+  it('records a run of a user in Node, as browsers cannot make it', async () => {
+    const { recorded } = await opened(join('examples', 'protocol', 'averaging.yaml'));
+    expect(recorded?.page.verdict).to.equal('pass');
+    expect(recorded?.steps.kept.length).to.be.above(10);
+    expect(recorded?.steps.kept.some(({ state = '' }) => state.includes('state'))).to.equal(true);
+  });
+
+  it('runs no code of a file before somebody has agreed, and names it', async () => {
+    const base = folder();
+    const mark = join(base, 'it-ran');
+    const program = ['node', '-e', `require('fs').writeFileSync(${JSON.stringify(mark)}, '')`];
+    const gift = { experiment: 'protocol', protocol: { program }, nodes: { count: 2 } };
+    writeFileSync(join(base, 'gift.yaml'), JSON.stringify(gift));
+    let asked = '';
+    const { code } = await call('murmuration', ['play', join(base, 'gift.yaml')], {
+      heard: (stdout) => {
+        if (asked !== '') return;
+        asked = 'nothing';
+        const [url = ''] = stdout.split('\n');
+        void (async () => {
+          const foreign = await fetch(new URL('/run/guessed', url), { method: 'POST' });
+          expect(foreign.status).to.equal(404);
+          asked = await (await fetch(url)).text();
+        })().finally(() => process.emit('SIGHUP', 'SIGHUP'));
+      },
+    });
+    expect(code).to.equal(0);
+    expectTold(asked, 'node -e', 'gift.yaml');
+    expect(existsSync(mark)).to.equal(false);
+  });
+
+  for (const [path, ...tells] of [['no.yaml'], ['docs', 'config.yaml']]) {
+    it(`refuses what is no run and no experiment: ${path}`, async () => {
+      const { code, stderr } = await call('murmuration', ['play', path!]);
+      expect(code).to.equal(65);
+      expectTold(stderr, path!, ...tells);
+    });
+  }
+});

@@ -1,0 +1,78 @@
+/** `report.html` from outside: where it is named, how it is opened, and that a run does not need it. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import { expect } from 'chai';
+import { after, afterEach, before, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import { Bench, fiveNodes } from '../../support/processes/lab-process.ts';
+import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { VERDICT_LINES } from '../../support/texts.ts';
+
+describe('report.html', () => {
+  let bench: Bench;
+  let file: string;
+  const path = process.env['PATH'];
+  before(() => {
+    bench = new Bench();
+    file = bench.experiment('five.yaml', fiveNodes());
+  });
+  afterEach(() => {
+    process.env['PATH'] = path;
+  });
+  after(() => bench.clear());
+
+  async function run(out: string, ...more: readonly string[]): Promise<Said> {
+    const args = ['--config', file, '--engine', 'sim', '--out', out, ...more];
+    const said = await call('run', args, { cwd: bench.folder });
+    expect(said.code, said.stderr).to.equal(0);
+    return said;
+  }
+
+  it('is named on the last line, and has the summary as its title', async () => {
+    const { stdout } = await run('named');
+    expectTold(stdout.trimEnd().split('\n').at(-1) ?? '', 'named/report.html');
+    const { summary }: { summary: string } = JSON.parse(
+      readFileSync(bench.path('named', 'result.json'), 'utf8'),
+    );
+    const page = readFileSync(bench.path('named', 'report.html'), 'utf8');
+    expect(page).to.include(`<title>${summary}</title>`);
+  });
+
+  it('is refused for a run whose files were changed, and says so', async () => {
+    await run('changed');
+    const result = bench.path('changed', 'result.json');
+    const { checks: _, ...rest } = JSON.parse(readFileSync(result, 'utf8'));
+    writeFileSync(result, JSON.stringify(rest));
+    const { code, stderr } = await call('report', ['changed'], { cwd: bench.folder });
+    expect(code).to.equal(2);
+    expectTold(stderr, 'ERR_NO_RUN', 'changed');
+  });
+
+  it('is opened with --open, by the program that the system has for it', async () => {
+    // Programs of this name stand for those of Linux and macOS.
+    const opened = bench.path('opened.txt');
+    mkdirSync(bench.path('bin'));
+    for (const name of ['xdg-open', 'open']) {
+      const script = `#!/bin/sh\nprintf '%s\\n' "$@" > '${opened}'\n`;
+      writeFileSync(bench.path('bin', name), script, { mode: 0o755 });
+    }
+    process.env['PATH'] = [bench.path('bin'), path].join(delimiter);
+    await run('a folder', '--open');
+    expect(readFileSync(opened, 'utf8')).to.equal(`${bench.path('a folder', 'report.html')}\n`);
+  });
+
+  it('says where it is when there is no browser to open it with', async () => {
+    process.env['PATH'] = bench.path('nothing');
+    const { stderr } = await run('alone', '--open', '--quiet');
+    expect(stderr.trimEnd().split('\n')).to.have.length(1);
+    expectTold(stderr, bench.path('alone', 'report.html'));
+  });
+
+  it('changes no verdict when it cannot be written, which is one line on stderr', async () => {
+    mkdirSync(bench.path('full', 'report.html', 'in the way'), { recursive: true });
+    const { stdout, stderr } = await run('full', '--quiet');
+    expect(stdout).to.match(VERDICT_LINES.pass);
+    expect(stderr.trimEnd().split('\n')).to.have.length(1);
+    expectTold(stderr, 'report.html');
+  });
+});

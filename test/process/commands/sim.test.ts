@@ -1,0 +1,119 @@
+/** The command `sim`: exit codes, files, and its end on Ctrl-C. */
+import { readFileSync } from 'node:fs';
+import { expect } from 'chai';
+import { after, before, describe, it } from 'mocha';
+import { crowding } from '../../support/processes/crowding.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { Bench } from '../../support/processes/lab-process.ts';
+import { readPage } from '../../support/pages/pages.ts';
+import { TOP } from '../../support/repository.ts';
+import { call, type Said } from '../../support/processes/tcp-run-command.ts';
+import { VERDICT_LINES, didYouMean } from '../../support/texts.ts';
+
+describe('node cmd/sim.js', () => {
+  let bench: Bench;
+  before(() => {
+    bench = new Bench();
+  });
+  after(() => bench.clear());
+
+  /** On one core: these few runs are done before others would have started. */
+  const sim = (file: string, out: string, ...args: readonly string[]): Promise<Said> =>
+    call('sim', ['--config', file, '--out', bench.path(out), '--jobs', '1', ...args]);
+
+  const searched = (out: string): unknown =>
+    JSON.parse(readFileSync(bench.path(out, 'search.json'), 'utf8'));
+
+  it('exits with 0 when nothing was found', async () => {
+    const ended = await sim('config.yaml', 'sound', '--runs', '25', '--seed', '3');
+    expect(ended.code, ended.stderr).to.equal(0);
+    expect(ended.stdout).to.match(VERDICT_LINES.pass);
+    expectTold(ended.stdout, 3, 27, 25);
+  });
+
+  it('prints the verdict alone with --quiet', async () => {
+    const { stdout } = await sim('config.yaml', 'quiet', '--runs', '5', '--quiet');
+    expect(stdout).to.match(VERDICT_LINES.pass);
+    expect(stdout.trimEnd().split('\n')).to.have.length(1);
+    expectTold(stdout, 5);
+  });
+
+  it('exits with 1, writes the smallest failure, and prints one JSON document', async () => {
+    const file = 'examples/controls/async-crash-split.yaml';
+    const ended = await sim(file, 'split', '--check', 'epsilon-agreement', '--json');
+    expect(ended.code, ended.stderr).to.equal(1);
+    const report: unknown = JSON.parse(ended.stdout);
+    expect(report).to.deep.include({ version: 1, verdict: 'fail' });
+    expect(report).to.have.nested.property('failure.check', 'epsilon-agreement');
+    expect(report).to.deep.equal(searched('split'));
+    const shrunk = readFileSync(bench.path('split', 'shrunk.yaml'), 'utf8');
+    const [first = ''] = shrunk.split('\n', 1);
+    expect(first).to.match(/^# /);
+    expectTold(first, 'epsilon-agreement', 'n2', 1);
+    const repeat = `node cmd/run.js --config ${bench.path('split')}/shrunk.yaml --engine sim`;
+    expect(shrunk).to.include(repeat);
+    // The page shows the run of the smallest failure.
+    const page = readPage(bench.path('split'));
+    expect(page).to.deep.include({ verdict: 'fail', repeat });
+    const check = page.checks.find(({ name }) => name === 'epsilon-agreement');
+    expect(check?.verdict).to.equal('fail');
+    expect(page.figures.map(({ kind }) => kind)).to.include('messages');
+  });
+
+  it('says what is wrong with the code of a user', async () => {
+    const set = 'gossip.mode={file: ./nothing.mjs}';
+    const ended = await sim('examples/gossip.yaml', 'nothing', '--set', set, '--runs', '2');
+    expect(ended.code).to.equal(2);
+    expectTold(ended.stderr, 'ERR_PROTOCOL', 'gossip.mode.file', 'nothing.mjs');
+  });
+
+  it('exits with 2 and names the first unknown run when none failed', async () => {
+    const args = ['--set', 'master.runMs=5', '--seed', '4', '--runs', '5'];
+    const ended = await sim('config.yaml', 'unknown', ...args);
+    expect(ended.code, ended.stderr).to.equal(2);
+    expect(ended.stdout).to.include(
+      `node cmd/run.js --config config.yaml --set master.runMs=5 --engine sim --seed 4`,
+    );
+  });
+
+  it('ends within a second of Ctrl-C, with what it knows, and without colours in a pipe', async () => {
+    const args = ['--config', 'config.yaml', '--runs', '9999999', '--out', bench.path('stopped')];
+    const env = { CI: 'true', FORCE_COLOR: '1' };
+    const run = bench.lab('sim', args, { cwd: TOP, env });
+    await run.said(/\n/);
+    const start = performance.now();
+    run.kill('SIGINT');
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
+    expect(performance.now() - start).to.be.below(1000 * crowding());
+    expect(run.stdout).to.match(VERDICT_LINES.unknown).and.to.not.include('\u001B');
+    const report = searched('stopped') as { readonly tally: { readonly pass: number } };
+    expect(report).to.deep.include({ verdict: 'unknown', interrupted: true });
+    const { pass } = report.tally;
+    const told = run.stdout.split('\n').find((line) => VERDICT_LINES.unknown.test(line)) ?? '';
+    expectTold(told, pass, 9_999_999 - pass);
+  });
+
+  it('knows the checks of each kind, and who has a swarm', async () => {
+    const refused: readonly (readonly [string, readonly string[], ...Fact[]])[] = [
+      ['config.yaml', ['--check', 'terminaton'], didYouMean('termination')],
+      ['examples/gossip.yaml', ['--check', 'termination'], '--check termination', 'gossip'],
+      ['examples/clocks.yaml', ['--swarm'], '--swarm', 'agreement', 'clocks'],
+    ];
+    for (const [file, args, ...tells] of refused) {
+      const ended = await sim(file, 'no', ...args);
+      expect(ended.code, ended.stderr).to.equal(64);
+      expectTold(ended.stderr, ...tells);
+    }
+  });
+
+  it('refuses what it cannot do', async () => {
+    for (const args of [
+      ['--runs', '0'],
+      ['--engine', 'tcp'],
+      ['--check', 'luck'],
+    ]) {
+      const ended = await sim('config.yaml', 'no', ...args);
+      expect(ended.code, args.join(' ')).to.equal(64);
+    }
+  });
+});

@@ -1,0 +1,31 @@
+/** Runs on a graph end by themselves between real processes as well. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { run } from '../../../pkg/lab/index.ts';
+
+describe('gossip on a graph over TCP', () => {
+  it('keeps a rumor from crossing a cut edge', async () => {
+    const { measures } = await run<'gossip'>({
+      experiment: 'gossip',
+      nodes: { count: 4 },
+      // The second rumor begins long after every node has heard of the cut.
+      gossip: {
+        mode: 'push',
+        topology: ['n2 <> n3', 'n3 <> n4'],
+        messages: { count: 2, perSecond: 0.5 },
+      },
+      faults: { schedule: [{ fault: 'cut', edges: ['n3 <> n4'], atMs: 0 }] },
+    });
+    expect(measures.rumors?.graph?.cutOff).to.equal(3 + 2);
+  });
+
+  it('averages until all estimates are near enough', async () => {
+    const { measures } = await run<'gossip'>({
+      experiment: 'gossip',
+      nodes: { count: 4, inputs: [0, 1, 2, 5] },
+      averaging: { protocol: 'push-sum', topology: 'ring', tolerance: 0.02 },
+    });
+    expect(measures.averaging?.distance).to.be.below(0.5);
+    expect(measures.averaging?.settled).to.be.closeTo(2, 0.5);
+  });
+});

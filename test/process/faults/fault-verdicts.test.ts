@@ -1,0 +1,59 @@
+/** The small experiments of `sim/fault-verdicts.test.ts` that need a command, or real processes. */
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { run } from '../../../pkg/lab/index.ts';
+import { readReport } from '../../../pkg/lab/report-file.ts';
+import { Bench } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+const fixture = (name: string): string => join(TOP, 'test/fixtures/verdicts', `${name}.yaml`);
+
+describe('verdicts under faults over TCP', () => {
+  const cases = [
+    ['agreement with a node that is paused for good', 'after-the-end-agreement'],
+    ['a rumor with a node that is paused for good', 'paused-for-good'],
+    ['a restarted node that must learn who is dead', 'up'],
+  ] as const;
+  for (const [title, name] of cases) {
+    it(`are those of the simulator: ${title}`, async () => {
+      const [tcp, sim] = [
+        await run(fixture(name), { engine: 'tcp' }),
+        await run(fixture(name), { engine: 'sim' }),
+      ];
+      const verdicts = ({ checks }: typeof tcp) =>
+        checks.map((check) => `${check.name} ${check.verdict}`);
+      expect(verdicts(tcp)).to.deep.equal(verdicts(sim));
+      if (tcp.experiment === 'gossip') expect(tcp.measures.rumors?.coverage).to.equal(2 / 3);
+    });
+  }
+});
+
+describe('the table and the plots of a sweep', () => {
+  let bench: Bench;
+  beforeEach(() => void (bench = new Bench()));
+  afterEach(() => bench.clear());
+
+  async function sweep(name: string) {
+    const command = bench.lab('run', ['--config', fixture(name), '--out', bench.path('out')]);
+    await command.end();
+    return { table: command.stdout, figures: readReport(bench.path('out/report.html')).figures };
+  }
+
+  it('tell long values apart that begin alike', async () => {
+    const { figures } = await sweep('sweep-long-values');
+    const names = figures.flatMap((figure) =>
+      figure.kind === 'lines' ? [figure.series.map(({ name }) => name)] : [],
+    );
+    expect(names[0]).to.have.length(2);
+    expect(names[0]?.join()).to.match(/50.*900/);
+  });
+
+  it('do not round a coverage below 1 up to 1', async () => {
+    expect((await sweep('sweep-coverage')).table).to.match(/│ 8 .*│ 0\.999\d/);
+  });
+
+  it('say in how many runs a death was noticed', async () => {
+    expect((await sweep('sweep-detection')).table).to.contain('in only 1 of 4');
+  });
+});

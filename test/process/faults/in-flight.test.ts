@@ -1,0 +1,48 @@
+/** Over TCP: messages that were sent before a death arrive, though their receiver is stopped meanwhile. */
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { Bench, PATIENCE_MS, fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
+
+describe('messages in flight', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  /** n5 is stopped for longer than anybody waits for a connection; n2 dies meanwhile. */
+  async function flow(plan: readonly object[], others: readonly object[]): Promise<number[]> {
+    const pause = { fault: 'pause', nodes: ['n5'], atRound: 0, forMs: 3000 };
+    const changes = {
+      network: { delayMs: 40 },
+      trace: { level: 'full' },
+      faults: { ...(plan.length > 0 && { plan }), schedule: [pause, ...others] },
+    };
+    const file = bench.experiment('test.yaml', fiveNodes(changes));
+    const run = bench.lab('run', ['--config', file, '--json', '--quiet', '--out', 'out']);
+    const result = await run.result(2 * PATIENCE_MS);
+    expect(result.verdict, run.transcript()).to.equal('pass');
+    const trace = readTrace(bench.path('out'));
+    const sent = trace.filter(
+      ({ node, kind, to }) => node === 'n2' && kind === 'send' && to === 'n5',
+    );
+    const came = trace.filter(
+      ({ node, kind, from }) => node === 'n5' && kind === 'receive' && from === 'n2',
+    );
+    return [sent.length, came.length];
+  }
+
+  it('survive a planned crash of their sender', async () => {
+    // The last of four sends of each round goes to n5.
+    const [sent, came] = await flow([{ node: 'n2', afterSends: 12 }], []);
+    expect(sent).to.equal(3);
+    expect(came).to.equal(sent);
+  });
+
+  it('survive that their sender is killed', async () => {
+    const [sent = 0, came] = await flow([], [{ fault: 'crash', nodes: ['n2'], atRound: 3 }]);
+    expect(sent).to.be.above(1);
+    // The master learns of a message before it is sent, so the kill may come in between.
+    expect(came).to.be.within(sent - 1, sent);
+  });
+});

@@ -1,0 +1,94 @@
+/** Over TCP: nodes that are killed and stopped again and again by the schedule. */
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { beforeEach, describe, it } from 'mocha';
+import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import {
+  COMMON_FAULTS,
+  deadIn,
+  experimentsWith,
+  twice,
+} from '../../support/runs/repeated-faults.ts';
+import { tries } from '../../support/effort.ts';
+import { fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
+import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import type { Result as AnyResult } from '../../../pkg/experiment/experiment.ts';
+
+const fates = ({ nodes }: Result): string[] =>
+  nodes.map(
+    ({ id, fate, decision }) => `${id} ${fate} ${decision === null ? 'silent' : 'decided'}`,
+  );
+
+describe('over TCP a node that fails more than once', () => {
+  const folder = temporaryFolders();
+  let out = '';
+  beforeEach(() => {
+    out = join(folder(), 'run');
+  });
+
+  async function pass(schedule: readonly object[], delayMs: number): Promise<Result> {
+    const changes = { network: { delayMs }, faults: { schedule } };
+    const result = await tcpRun(fiveNodes(changes), out);
+    expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
+    return result;
+  }
+
+  const births = (): unknown[] =>
+    readTrace(out).flatMap(({ kind, id }) => (kind === 'back' ? [id] : []));
+
+  it('is taken back when its downtime is as long as a lost link is tolerated', async () => {
+    // The new process boots at the moment at which the link to the old one has been down for 2 s.
+    const result = await pass([{ fault: 'restart', nodes: ['n1'], atMs: 50, forMs: 1990 }], 100);
+    expect(fates(result)[0]).to.equal('n1 correct decided');
+    expect(births()).to.deep.equal(['n1']);
+  });
+
+  it('comes back from each restart, also from one that hits it while it boots', async () => {
+    const restarts = [50, 90, 130, 900].map((atMs) => ({ atMs, forMs: 1 }));
+    const schedule = restarts.map((when) => ({ fault: 'restart', nodes: ['n1'], ...when }));
+    const result = await pass(schedule, 100);
+    expect(fates(result)[0]).to.equal('n1 correct decided');
+    expect(births()).to.include('n1');
+  });
+
+  it('is dead for good after its last death only', async () => {
+    const result = await pass(
+      [
+        { fault: 'pause', nodes: ['n1', 'n2'], atMs: 50, forMs: 400 },
+        { fault: 'crash', nodes: ['n1', 'n2'], atMs: 100 },
+        { fault: 'pause', nodes: ['n1'], atMs: 110, forMs: 50 },
+        { fault: 'restart', nodes: ['n1'], atMs: 200, forMs: 50 },
+        { fault: 'crash', nodes: ['n2'], atMs: 300 },
+      ],
+      100,
+    );
+    expect(fates(result).slice(0, 2)).to.deep.equal(['n1 correct decided', 'n2 crashed silent']);
+    expect(births()).to.deep.equal(['n1']);
+  });
+
+  // The simulator tries each fault by itself.
+  for (const [index, name] of Object.keys(experimentsWith(1)).entries()) {
+    const kinds = faultsFor(index);
+    it(`is tolerated by ${name}, with each of these twice: ${kinds.join(', ')}`, async () => {
+      const experiment = experimentsWith(kinds.length + 2)[name];
+      const schedule = kinds.flatMap((fault, node) => twice(fault, `n${node + 1}`));
+      const result: AnyResult = await tcpRun({ ...experiment, faults: { schedule } }, out);
+      const failed = result.checks.filter(({ verdict }) => verdict === 'fail');
+      expect(failed, result.cause).to.deep.equal([]);
+      const begun = result.faults.filter(({ atMs }) => atMs !== undefined).map(({ kind }) => kind);
+      expect(begun.toSorted()).to.deep.equal(kinds.flatMap((kind) => [kind, kind]).toSorted());
+      expect(deadIn(readTrace(out))).to.deep.equal(['n1']);
+    });
+  }
+});
+
+/**
+ * Each hits a node of its own. Agreement has all of them: it waits for every node, and so notices what is not healed.
+ * Among the others all occur; with `test:long` in each.
+ */
+function faultsFor(experiment: number): readonly (typeof COMMON_FAULTS)[number][] {
+  const [crash = 'crash', ...others] = COMMON_FAULTS;
+  const some = others.filter((_, index) => index % 3 === experiment - 1);
+  return [crash, ...(experiment === 0 ? others : tries(some, others))];
+}

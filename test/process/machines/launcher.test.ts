@@ -1,0 +1,113 @@
+/** The launchers in a tree that was never built, as after `npm ci --ignore-scripts`. */
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { cpSync, existsSync, readdirSync, symlinkSync, unlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import {
+  Bench,
+  PATIENCE_MS,
+  fiveNodes,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+import { VERDICT_LINES } from '../../support/texts.ts';
+
+/** One line in which the launcher says that it builds the program. */
+const NOTICE = /^.*\bnpm run build\b.*\n/;
+
+/** Demands that a run passes, and says nothing else but, if it must, that it builds the program. */
+async function expectRun(command: Command, { builds }: { builds: boolean }): Promise<void> {
+  const { code } = await command.end(3 * PATIENCE_MS);
+  expect(code, command.transcript()).to.equal(0);
+  expect(command.stdout)
+    .to.match(VERDICT_LINES.pass)
+    .and.match(/^.*\n$/);
+  if (builds) expect(command.stderr).to.match(NOTICE);
+  expect(command.stderr.replace(NOTICE, '')).to.equal('');
+}
+
+describe('a tree without dist', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  function unbuiltTree(): string {
+    const top = bench.path('tree');
+    for (const name of ['cmd', 'pkg', 'package.json', 'tsconfig.json']) {
+      cpSync(join(TOP, name), join(top, name), { recursive: true });
+    }
+    symlinkSync(join(TOP, 'node_modules'), join(top, 'node_modules'));
+    return top;
+  }
+
+  const run = (top: string, out: string): Command => {
+    const file = bench.experiment('small.yaml', fiveNodes());
+    return bench.lab('run', ['--config', file, '--out', out, '--quiet'], { top });
+  };
+
+  it('says what to install when the packages are missing', async () => {
+    const top = unbuiltTree();
+    unlinkSync(join(top, 'node_modules'));
+    const command = run(top, 'a');
+    expect(await command.end()).to.deep.equal({ code: 70, signal: null });
+    const said = command.stderr.replace(NOTICE, '');
+    expectTold(said, 'esbuild', 'npm ci');
+    expect(said.trimEnd().split('\n'), 'no stack').to.have.length(2);
+  });
+
+  it('builds once, says so, and runs', async () => {
+    const top = unbuiltTree();
+    await expectRun(run(top, 'a'), { builds: true });
+    await expectRun(run(top, 'b'), { builds: false });
+  });
+
+  it('is built whole or not at all, so that two may start at the same time', async () => {
+    const top = unbuiltTree();
+    const runs = [run(top, 'a'), run(top, 'b')];
+    const lib = join(top, 'dist', 'lib');
+    await until('it is built', () => existsSync(lib), 3 * PATIENCE_MS);
+    expect(readdirSync(lib)).to.include.members(['cli.js', 'index.js', 'node.cjs']);
+    for (const one of runs) await expectRun(one, { builds: true });
+    expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
+  });
+});
+
+/** How the program starts when Node says that it has this version. */
+function start(version: string): SpawnSyncReturns<string> {
+  const pretend = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
+  const args = ['--import', `data:text/javascript,${pretend}`, join(TOP, 'cmd', 'murmuration.js')];
+  return spawnSync(process.execPath, args, { encoding: 'utf8' });
+}
+
+describe('versions of Node', () => {
+  const [old, fine] = [
+    ['20.18.3', '16.20.2', '18.20.8', '21.7.3', '22.11.0'],
+    ['20.19.0', '22.12.0', '23.0.0', '24.1.0', '26.0.0'],
+  ];
+
+  it('are told apart', async () => {
+    const launch = new URL('cmd/launch.js', pathToFileURL(`${TOP}/`)).href;
+    const { isSupported }: { isSupported: (version: string) => boolean } = await import(launch);
+    expect(old.filter(isSupported)).to.deep.equal([]);
+    expect(fine.filter(isSupported)).to.deep.equal(fine);
+  });
+
+  it('that are too old are told which one is needed', () => {
+    const { status, stdout, stderr } = start(old[0]!);
+    expect([status, stdout]).to.deep.equal([70, '']);
+    expectTold(stderr, '20.19', '22.12', '20.18.3');
+    expect(stderr).to.match(/^.*\n$/);
+  });
+
+  it('that will do start the program', () => {
+    const { status, stdout } = start(fine[0]!);
+    expect(status).to.equal(0);
+    expect(stdout).to.include('Usage: node');
+  });
+});

@@ -1,0 +1,131 @@
+/** Launch commands that misbehave, launch scripts in the hands of a student, and signals to a whole command. */
+import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import { Bench, readResult, readTrace, running } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+const fixture = (name: string): string => join(TOP, 'test/fixtures/engines', `${name}.yaml`);
+const PAUSE = 'faults.schedule=[{fault: pause, nodes: [n1], atMs: 100, forMs: 60000}]';
+
+describe('launching', () => {
+  let bench: Bench;
+  beforeEach(() => void (bench = new Bench()));
+  afterEach(() => bench.clear());
+
+  function launch(script: string, joinMs: number) {
+    writeFileSync(bench.path('connect.sh'), script);
+    return bench.lab('run', [
+      '--config',
+      fixture('hosts'),
+      '--launch',
+      'sh connect.sh {host}',
+      '--set',
+      `master.joinMs=${joinMs}`,
+    ]);
+  }
+
+  async function printScripts(file: string, ...sets: string[]) {
+    const command = bench.lab('run', [
+      '--config',
+      file,
+      '--print-scripts',
+      's',
+      ...sets.flatMap((set) => ['--set', set]),
+    ]);
+    return { ...(await command.end()), stderr: command.stderr };
+  }
+  const script = (name: string) => bench.start('sh', [`s/${name}.sh`]);
+  const writtenMode = () =>
+    /mode: (auth|tls)/.exec(readFileSync(bench.path('s/config.yaml'), 'utf8'))?.[1];
+
+  it('ignores output of a login script that has no line end', async () => {
+    const command = launch('printf title; shift; exec "$@"', 60_000);
+    expect((await command.end()).code, command.transcript()).to.equal(0);
+  });
+
+  it('ends a launch command that hangs, with its children', async () => {
+    const command = launch('sleep 1000; exit 255', 500);
+    expect((await command.end()).code).to.equal(2);
+    expect(running(command)).to.deep.equal([]);
+  });
+
+  it('does not wait for a process that the launch command leaves behind', async () => {
+    const command = launch('sleep 1000 </dev/null & shift; exec "$@"', 60_000);
+    expect((await command.end()).code, command.transcript()).to.equal(0);
+  });
+
+  it('writes scripts that encrypt, unless the user has chosen otherwise', async () => {
+    await printScripts(join(TOP, 'config.yaml'), 'master.ip=alpha', 'nodes.ip=0.0.0.0');
+    expect(writtenMode()).to.equal('tls');
+    await printScripts(fixture('three'));
+    expect(writtenMode()).to.equal('tls');
+    const { stderr } = await printScripts(
+      fixture('three'),
+      'master.ip=alpha',
+      'security.mode=auth',
+    );
+    expect(writtenMode()).to.equal('auth');
+    expectTold(stderr, 'not encrypted');
+  });
+
+  it('removes the scripts of nodes that are gone, and no others', async () => {
+    await printScripts(join(TOP, 'config.yaml'));
+    writeFileSync(bench.path('s/mine.sh'), 'sh n1.sh');
+    await printScripts(fixture('three'));
+    expect(readdirSync(bench.path('s')).filter((name) => name.endsWith('.sh'))).to.have.members([
+      'master.sh',
+      'mine.sh',
+      'n1.sh',
+      'n2.sh',
+      'n3.sh',
+    ]);
+  });
+
+  it('refuses scripts for faults that need a signal', async () => {
+    const { code, stderr } = await printScripts(fixture('three'), PAUSE);
+    expect(code).to.equal(65);
+    expectTold(stderr, 'pause', '--launch');
+  });
+
+  it('lets a node be started again before the run, and a second master do no harm', async () => {
+    await printScripts(fixture('three'), 'network.delayMs=0');
+    const [master, first] = [script('master'), script('n1')];
+    await master.said(/is listening/);
+    // Of two processes with one id, the later one is refused once the earlier one has joined.
+    const twin = script('n1');
+    await Promise.race([first.ended, twin.ended]);
+    const latest = readlinkSync(bench.path('runs/latest'));
+    for (const each of [first, twin]) each.kill('SIGTERM');
+    await Promise.all([first.end(), twin.end()]);
+    expect((await script('master').end()).code).to.equal(2);
+    for (const id of ['n2', 'n3', 'n1']) script(id);
+    expect((await master.end()).code, master.transcript()).to.equal(0);
+    expect(readlinkSync(bench.path('runs/latest'))).to.equal(latest);
+  });
+
+  for (const signal of ['SIGTERM', 'SIGHUP'] as const) {
+    it(`counts no crash when ${signal} hits all processes`, async () => {
+      const out = bench.path('run');
+      const command = bench.lab('run', [
+        '--config',
+        fixture('three'),
+        '--out',
+        out,
+        '--set',
+        PAUSE,
+        '--set',
+        'network.delayMs=5000',
+      ]);
+      await command.said(/is paused/);
+      const nodes = running(command).filter(({ pid }) => pid !== command.pid);
+      command.kill(signal);
+      for (const { pid } of nodes) process.kill(pid, signal);
+      await command.end();
+      expectTold(readResult(out).cause, signal);
+      expect(readTrace(out).filter(({ kind }) => kind === 'gone')).to.deep.equal([]);
+    });
+  }
+});

@@ -1,0 +1,253 @@
+/** Nodes on other hosts, for which commands stand in that start programs on this machine. */
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import {
+  Bench,
+  fiveNodes,
+  pidOf,
+  readResult,
+  readTrace,
+  running,
+  until,
+  type Command,
+} from '../../support/processes/lab-process.ts';
+import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { PROGRESS } from '../../support/texts.ts';
+
+/** The first five nodes on two hosts: n1, n3 and n5 run on alpha. */
+const TWO_HOSTS = {
+  nodes: { count: 5, inputs: [0, 0.25, 0.5, 0.75, 1], hosts: ['alpha', 'beta'] },
+};
+
+/** The first five nodes as a list, all with these fields. */
+const listed = (place: object): object =>
+  fiveNodes({ nodes: [0, 0.25, 0.5, 0.75, 1].map((input) => ({ ...place, input })) });
+
+/** Three are enough where it does not matter: n1 and n3 run on alpha, and one may be lost. */
+const THREE = {
+  nodes: { count: 3, inputs: [0, 0.5, 1], hosts: ['alpha', 'beta'] },
+  agreement: { model: 'async-crash', rule: 'select', f: 1, epsilon: 0.001, stop: 'rounds' },
+};
+
+/** Rounds of 100 ms: time to do something in the middle. */
+const SLOW = { network: { delayMs: 100 } };
+
+/** Which nodes of a run were on other hosts. */
+function hostsIn(folder: string): readonly string[] {
+  return Object.entries(readResult(folder).hosts ?? {}).map(([id, { host }]) => `${id} ${host}`);
+}
+
+/** The agent on a host: the process that starts nodes there. */
+function agentOf(run: Command, host: string): number {
+  const found = running(run).find(({ pid, node }) => {
+    const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
+    const command = readFileSync(`/proc/${pid}/cmdline`, 'latin1');
+    return node === '' && command.includes('--import') && environment.includes(`HOST_NAME=${host}`);
+  });
+  if (found === undefined) throw new Error(`no agent on ${host}\n${run.transcript()}`);
+  return found.pid;
+}
+
+describe('--launch', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+    mkdirSync(bench.path('tmp'));
+  });
+  afterEach(() => bench.clear());
+
+  const lab = (experiment: object, launch = 'env HOST_NAME={host}'): Command => {
+    const file = bench.experiment('test.yaml', experiment);
+    const env = { TMPDIR: bench.path('tmp') };
+    return bench.lab('run', [file, '--launch', launch, '--out', 'out'], { env });
+  };
+
+  /** Nothing is left of the run, neither processes nor files. */
+  const expectNothingLeft = async (run: Command): Promise<void> => {
+    await until('all processes have ended', () => running(run).length === 0);
+    await until('no folder is left', () => readdirSync(bench.path('tmp')).length === 0);
+  };
+
+  it('runs nodes on hosts in turn, with all faults, and brings back what they wrote', async () => {
+    const schedule = [
+      { fault: 'restart', nodes: ['n1'], atRound: 1, forMs: 50 },
+      { fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 300 },
+      { fault: 'burn', nodes: ['n3'], atRound: 1, forMs: 100 },
+      { fault: 'crash', nodes: ['n4'], atRound: 2 },
+    ];
+    const plan = [{ node: 'n5', afterSends: 9 }];
+    const faults = { plan, schedule, allowOverBudget: true };
+    const run = lab(fiveNodes({ ...TWO_HOSTS, ...SLOW, faults }));
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    expect(hostsIn(bench.path('out'))).to.deep.equal([
+      'n1 alpha',
+      'n2 beta',
+      'n3 alpha',
+      'n4 beta',
+      'n5 alpha',
+    ]);
+    const trace = readTrace(bench.path('out'));
+    const gone = trace.filter(({ kind }) => kind === 'gone');
+    expect(gone.map(({ id, planned }) => [id, planned])).to.have.deep.members([
+      ['n1', true],
+      ['n4', true],
+      ['n5', true],
+    ]);
+    expect(trace.filter(({ kind }) => kind === 'back').map(({ id }) => id)).to.deep.equal(['n1']);
+    expect(readFileSync(bench.path('out', 'logs', 'n1.memory.jsonl'), 'utf8')).to.match(/decide/);
+    expect(readFileSync(bench.path('out', 'logs', 'n2.log'), 'utf8')).to.match(/^{"time":/);
+    await expectNothingLeft(run);
+  });
+
+  it('runs listed nodes on their own hosts, and those without one beside the master', async () => {
+    const nodes = [{ host: 'beta' }, {}, { host: 'alpha' }].map((place, i) => ({
+      ...place,
+      input: i / 2,
+    }));
+    const run = lab(fiveNodes({ ...THREE, nodes }));
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    expect(hostsIn(bench.path('out'))).to.deep.equal(['n1 beta', 'n3 alpha']);
+    await expectNothingLeft(run);
+  });
+
+  it('takes the nodes of a host for dead when its agent is lost, and keeps what they wrote', async () => {
+    const run = lab(fiveNodes({ ...TWO_HOSTS, ...SLOW }));
+    await run.said(PROGRESS.round(1));
+    const file = bench.path('out', 'logs', 'n2.log');
+    const written = (): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
+    await until('the log of n2 is here', () => written() !== '');
+    process.kill(agentOf(run, 'beta'), 'SIGKILL');
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    const { faults } = readResult(bench.path('out'));
+    const killed = faults.map(({ kind, node }) => `${kind} ${node}`);
+    expect(killed).to.have.members(['killed n2', 'killed n4']);
+    const causes = readTrace(bench.path('out')).filter(({ kind }) => kind === 'gone');
+    expectTold(JSON.stringify(causes[0]?.['cause']), 'beta', 'SIGKILL');
+    // One whole line.
+    expect(JSON.parse(written())).to.have.property('source', 'n2');
+    expect(written()).to.match(/\n$/);
+    await expectNothingLeft(run);
+  });
+
+  it('leaves nothing behind when the job of an agent is ended from outside, as by scancel', async () => {
+    const run = lab(fiveNodes({ ...THREE, ...SLOW }));
+    await run.said(PROGRESS.round(1));
+    const agent = agentOf(run, 'beta');
+    process.kill(agent, 'SIGTERM');
+    await until('the agent has ended', () => !existsSync(`/proc/${agent}`));
+    expect(run.stdout, 'it has not waited for the master').not.to.match(PROGRESS.ending);
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    await expectNothingLeft(run);
+  });
+
+  it('ends a run though a connection has fallen silent without closing', async () => {
+    const run = lab(fiveNodes({ ...THREE, ...SLOW }));
+    await run.said(PROGRESS.round(1));
+    process.kill(agentOf(run, 'beta'), 'SIGSTOP');
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    await expectNothingLeft(run);
+  });
+
+  for (const signal of ['SIGINT', 'SIGKILL'] as const) {
+    it(`leaves nothing behind when the master gets ${signal}, not even a node that is paused`, async () => {
+      const schedule = [{ fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 60_000 }];
+      const run = lab(fiveNodes({ ...THREE, ...SLOW, faults: { schedule } }));
+      await run.said(PROGRESS.round(0));
+      const state = (): string => readFileSync(`/proc/${pidOf(run, 'n2')}/stat`, 'latin1');
+      await until('n2 is stopped', () => / T /.test(state()));
+      run.kill(signal);
+      await run.end();
+      await expectNothingLeft(run);
+    });
+  }
+
+  it('names the host on which nodes cannot be started, and why', async () => {
+    const run = lab(
+      fiveNodes(THREE),
+      `sh -c 'test $0 = alpha && exec "$@"; echo no way >&2' {host}`,
+    );
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
+    const { cause } = readResult(bench.path('out'));
+    expectTold(cause, 'beta', 'no way');
+    expect(cause).to.not.include('alpha');
+    await expectNothingLeft(run);
+  });
+
+  /** Why a run never began. */
+  async function causeOf(experiment: object, launch: string): Promise<string> {
+    const { verdict, cause } = await tcpRun(experiment, bench.path('out'), { launch });
+    expect(verdict).to.equal('unknown');
+    return cause;
+  }
+
+  it('says once what is wrong with several hosts', async () => {
+    const cause = await causeOf(fiveNodes(THREE), `sh -c 'echo no way to {host} >&2; exit 1'`);
+    expectTold(cause, 'no way to alpha', 'beta');
+    expect(cause.match(/no way/g)).to.have.length(1);
+  });
+
+  it('names the host that does not reach the master, and the address', async () => {
+    // A firewall, as far as programs on beta can tell.
+    const wall = `const { Socket } = require('node:net');
+      Socket.prototype.connect = function () {
+        this.destroy(Object.assign(new Error(), { code: 'ECONNREFUSED' }));
+        return this;
+      };`;
+    writeFileSync(bench.path('beta.cjs'), wall);
+    writeFileSync(bench.path('alpha.cjs'), '');
+    const options = `NODE_OPTIONS=--require ${bench.path('{host}.cjs')}`;
+    const cause = await causeOf(fiveNodes(THREE), `env "${options}"`);
+    expectTold(cause, 'beta', '127.0.0.1', 'ECONNREFUSED', 'master.ip');
+    expect(cause).to.not.include('alpha');
+  });
+
+  it('names the host that lacks the program of a protocol', async () => {
+    const program = ['murmuration-no-such-program'];
+    const nodes = { count: 2, hosts: ['alpha'] };
+    const experiment = { experiment: 'protocol', nodes, protocol: { program } };
+    const cause = await causeOf(experiment, 'env HOST_NAME={host}');
+    expectTold(cause, 'alpha', 'murmuration-no-such-program');
+  });
+
+  it('runs the combinations of a sweep there', async () => {
+    const sweep = { repeat: 1, 'agreement.epsilon': [0.1, 0.01] };
+    const run = lab(fiveNodes({ ...THREE, sweep }));
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
+    const logs = readdirSync(bench.path('out', 'logs'));
+    expect(logs).to.have.length(2);
+    for (const cell of logs) {
+      expect(readdirSync(bench.path('out', 'logs', cell))).to.include('n3.log');
+    }
+    await expectNothingLeft(run);
+  });
+
+  /** What stands on stderr when such an experiment is refused. */
+  async function refusal(code: number, experiment: object, launch?: string): Promise<string> {
+    const file = bench.experiment('test.yaml', experiment);
+    const more = launch === undefined ? [] : ['--launch', launch];
+    const said = await call('run', [file, ...more, '--out', 'out'], { cwd: bench.folder });
+    expect(said.code, said.stdout).to.equal(code);
+    return said.stderr;
+  }
+
+  it('and hosts need each other', async () => {
+    for (const [far, here, remedy] of [
+      [fiveNodes(TWO_HOSTS), fiveNodes(), 'nodes.hosts'],
+      [listed({ host: 'alpha' }), listed({}), 'nodes[0].host'],
+    ] as const) {
+      expectTold(await refusal(64, here, 'env HOST_NAME={host}'), remedy);
+      expectTold(await refusal(64, far), '--launch');
+    }
+  });
+
+  it('is not given names that could be options or shell text', async () => {
+    for (const host of ['-oProxyCommand=id', 'a;id', 'a b']) {
+      const hosted = fiveNodes({ nodes: { ...TWO_HOSTS.nodes, hosts: [host] } });
+      expectTold(await refusal(65, hosted, 'env HOST_NAME={host}'), 'nodes.hosts[0]');
+      expectTold(await refusal(65, listed({ host }), 'env HOST_NAME={host}'), 'nodes[0].host');
+    }
+  });
+});

@@ -1,0 +1,172 @@
+/** Master and nodes of different versions, and what no version says. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { MASTER, millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
+import { runName } from '../../../pkg/runtime/secret.ts';
+import { writeServiceMessage } from '../../../pkg/services/message.ts';
+import { expectTold, tells } from '../../support/facts.ts';
+import { Bench, readResult, type Command } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+import { TestNode, closeNodes } from '../../support/network/test-node.ts';
+import { PROGRESS } from '../../support/texts.ts';
+import { freePort } from '../../support/network/ports.ts';
+
+const SECRET = 'known to the whole run';
+
+const TWO = {
+  experiment: 'agreement',
+  nodes: { count: 2, inputs: [0, 1] },
+  agreement: { model: 'async-crash', rule: 'mean', f: 0, stop: 'rounds' },
+};
+
+const OWN = readFileSync(join(TOP, 'dist/lib/version.txt'), 'utf8').trim();
+const OTHER = '0.0.9+000000000000';
+
+/** Installs another version as soon as the first node starts. */
+const UPGRADE = `
+const program = process.argv[1] ?? '';
+if (program.endsWith('node.cjs')) {
+  const file = require('node:path').join(program, '..', 'version.txt');
+  const { renameSync, writeFileSync } = require('node:fs');
+  // Others read it at this moment.
+  writeFileSync(file + process.pid, '${OTHER}');
+  renameSync(file + process.pid, file);
+}`;
+
+/** What no process of the program says. */
+const NO_OBJECTS: readonly unknown[] = [7, '{"epochMs":', '[]'];
+const WRONG_FIELDS: readonly unknown[] = [
+  '{}',
+  '{"from":"n1","ip":[],"port":"x","missing":3,"epochMs":{},"id":1,"address":[],"faults":[{}]}',
+];
+
+/** A line of a stack trace that Node prints. */
+const STACK = /^ {4}at /m;
+
+/** What a node says for people before it ends, in a line that begins with its name. */
+function lastWords({ stderr }: Command, id: string): string {
+  const line = stderr.split('\n').find((text) => text.startsWith(`${id}: `));
+  if (line === undefined) throw new Error(`${id} said nothing\n${stderr}`);
+  return line;
+}
+
+let calls = 0;
+
+/** Calls a method of control. */
+function say(from: TestNode, to: NodeId, method: string, text: unknown): void {
+  calls += 1;
+  const service = to === MASTER ? 'master' : 'experiment';
+  const call = { kind: 'call', id: calls, epoch: 1, service, method, args: [text] } as const;
+  from.transport.send(to, writeServiceMessage({ ...call, silent: true }), millis(0));
+}
+
+describe('versions', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+    writeFileSync(bench.path('secret'), SECRET);
+  });
+  afterEach(async () => {
+    await closeNodes();
+    bench.clear();
+  });
+
+  /** Another installation of the program. */
+  function installed(version: string): string {
+    const top = bench.path('other');
+    for (const name of ['cmd', 'dist/lib', 'package.json']) {
+      cpSync(join(TOP, name), join(top, name), { recursive: true });
+    }
+    writeFileSync(join(top, 'dist/lib/version.txt'), `${version}\n`);
+    return top;
+  }
+
+  function start(what: 'master' | 'node', port: number, args: string[], top = TOP): Command {
+    const file = bench.experiment('two.yaml', { ...TWO, master: { ip: '127.0.0.1', port } });
+    return bench.lab(what, ['--config', file, '--secret-file', 'secret', ...args], { top });
+  }
+
+  for (const mode of ['auth', 'off']) {
+    it(`refuses a node of another version, and both sides say what to do: security ${mode}`, async () => {
+      const port = await freePort();
+      const options = ['--set', `security.mode=${mode}`];
+      const master = start('master', port, ['--out', 'out', ...options]);
+      const other = start('node', port, ['--id', 'n2', ...options], installed(OTHER));
+
+      expect(await other.end(), other.transcript()).to.deep.equal({ code: 2, signal: null });
+      expectTold(lastWords(other, 'n2'), OTHER, OWN);
+      expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
+      const { verdict, cause } = readResult(bench.path('out'));
+      expect(verdict).to.equal('unknown');
+      expectTold(cause, 'n2', OTHER, OWN);
+      expect(master.stdout).to.include(cause);
+    });
+  }
+
+  it('runs with nodes of the same version that are installed elsewhere', async () => {
+    const port = await freePort();
+    const master = start('master', port, ['--out', 'out']);
+    const nodes = ['n1', 'n2'].map((id, i) =>
+      start('node', port, ['--id', id], i === 0 ? TOP : installed(OWN)),
+    );
+    for (const each of [master, ...nodes]) {
+      expect(await each.end(), each.transcript()).to.deep.equal({ code: 0, signal: null });
+    }
+  });
+
+  it('ends a run when another version was installed after it had started', async () => {
+    writeFileSync(bench.path('upgrade.cjs'), UPGRADE);
+    const file = bench.experiment('two.yaml', TWO);
+    const run = bench.lab('run', ['--config', file, '--out', 'out'], {
+      top: installed(OWN),
+      env: { NODE_OPTIONS: `--require ${bench.path('upgrade.cjs')}` },
+    });
+
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
+    const { cause } = readResult(bench.path('out'));
+    expect(cause).to.match(/^n[12]\b/);
+    expectTold(cause, OTHER, OWN);
+  });
+
+  for (const [setup, isOther] of [
+    ['{}', true],
+    [JSON.stringify({ version: OWN }), false],
+  ] as const) {
+    it(`a node tolerates malformed texts, and leaves a master whose setup is ${setup}`, async () => {
+      const run = runName(SECRET);
+      const master = (await TestNode.open('master', { run, secret: SECRET })).bind();
+      const n1 = nodeId('n1');
+      master.mesh.addPeer({ id: n1, dial: false });
+      const node = start('node', master.mesh.address.port, ['--id', 'n1']);
+      await master.until(() => master.received.length > 0, 'a word of the node');
+      for (const method of ['go', 'command', 'gone', 'back', 'links', 'burn', 'drain', 'fin']) {
+        for (const text of [...NO_OBJECTS, ...WRONG_FIELDS]) say(master, n1, method, text);
+      }
+      for (const text of [...NO_OBJECTS, setup]) say(master, n1, 'setup', text);
+
+      expect(await node.end(), node.transcript()).to.deep.equal({ code: 2, signal: null });
+      // The version is worth a word where it is the reason.
+      expect(tells(lastWords(node, 'n1'), OWN)).to.equal(isOther);
+      expect(node.stderr).to.not.match(STACK);
+    });
+  }
+
+  it('a master tolerates malformed texts, and ends for a node that does not say its version', async () => {
+    const port = await freePort();
+    const master = start('master', port, ['--out', 'out']);
+    await master.said(PROGRESS.listening);
+    const n1 = (await TestNode.open('n1', { run: runName(SECRET), secret: SECRET })).bind();
+    n1.mesh.addPeer({ id: MASTER, dial: true, ip: '127.0.0.1', port });
+    await n1.untilEvent('up master');
+    for (const method of ['join', 'ready', 'drained']) {
+      for (const text of [...NO_OBJECTS, ...WRONG_FIELDS]) say(n1, MASTER, method, text);
+    }
+    say(n1, MASTER, 'join', JSON.stringify({ from: 'n1', ...n1.mesh.address }));
+
+    expect(await master.end(), master.transcript()).to.deep.equal({ code: 2, signal: null });
+    expectTold(readResult(bench.path('out')).cause, 'n1', OWN);
+    expect(master.stderr).to.not.match(STACK);
+  });
+});

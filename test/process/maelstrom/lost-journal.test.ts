@@ -1,0 +1,50 @@
+/** Runs whose journal does not fit on the disk. */
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import { Bench, readResult, type Command } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+describe('a journal that does not fit on the disk', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  /** No file of the run may have more than 20 or 40 kB, by what the shell takes for a block. */
+  const runWithSmallFiles = (...options: string[]): Command => {
+    const config = join(TOP, 'config.yaml');
+    const script = 'ulimit -f 40; exec "$@"';
+    const main = [process.execPath, join(TOP, 'cmd/run.js'), '--config', config, '--out', 'out'];
+    const sets = ['trace.level=full', 'agreement.epsilon=1e-9'].flatMap((set) => ['--set', set]);
+    const run = [...main, '--engine', 'sim', '--seed', '7', ...sets, ...options];
+    return bench.start('/bin/sh', ['-c', script, 'sh', ...run]);
+  };
+
+  it('is told on stderr and in the result, which is unknown', async () => {
+    const run = runWithSmallFiles('--quiet');
+    expect(await run.end(), run.transcript()).to.deep.equal({ code: 2, signal: null });
+    expectTold(run.stderr, 'ERR_JOURNAL', 'trace.jsonl', 'EFBIG');
+    const { verdict, checks } = readResult(bench.path('out'));
+    expect(verdict).to.equal('unknown');
+    const doubts = checks.filter((check) => check.verdict !== 'pass');
+    expect(doubts.map(({ name }) => name)).to.deep.equal(['journal']);
+    expectTold(doubts[0]?.detail ?? '', 'trace.jsonl', 'EFBIG');
+  });
+
+  it('leaves whole lines and no other file', async () => {
+    await runWithSmallFiles('--quiet').end();
+    expect(readdirSync(bench.path('out')).toSorted()).to.deep.equal([
+      'config.yaml',
+      'logs',
+      'result.json',
+      'trace.jsonl',
+    ]);
+    const text = readFileSync(bench.path('out', 'trace.jsonl'), 'utf8');
+    expect(text.endsWith('\n')).to.equal(true);
+    for (const line of text.trimEnd().split('\n')) JSON.parse(line);
+  });
+});

@@ -1,0 +1,152 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expectTold } from '../../support/facts.ts';
+import { maelstromIn } from '../../support/maelstrom/command.ts';
+import { writeNode, writeShell } from '../../support/maelstrom/node.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const folder = temporaryFolders();
+const maelstrom = maelstromIn(folder);
+
+/** Command lines of running processes that contain a text. */
+function running(text: string): string[] {
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
+    .map((pid) => {
+      try {
+        return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
+      } catch {
+        return '';
+      }
+    })
+    .filter((line) => line.includes(text));
+}
+
+/** Runs it in this process, and reads the one JSON document that it prints. */
+async function judged(args: readonly string[]) {
+  const { code, stdout, stderr } = await call('maelstrom', [...args, '--json'], { cwd: folder() });
+  return { code, stderr, results: JSON.parse(stdout) };
+}
+
+const ECHO = ['test', '-w', 'echo', '--node-count', '1', '--rate', '50', '--seed', '7'];
+
+describe('maelstrom test', () => {
+  it('runs a program found from the current folder, and keeps what there is to know', async () => {
+    const cwd = folder();
+    writeNode(cwd, `console.error(process.cwd(), process.argv.slice(2).join()); reply(echo);`);
+    const args = [
+      ...ECHO,
+      '--bin',
+      './node.js',
+      '--time-limit',
+      '0.5',
+      '--log-stderr',
+      '--',
+      'a',
+      '-b',
+    ];
+    const { code, stdout } = await maelstrom(args, { cwd });
+    expectTold(stdout.split('\n', 1)[0] ?? '', 'echo', 7);
+    expect(stdout).to.contain(':valid? true');
+    // The system's temporary folder, as there, and the arguments behind --.
+    expect(stdout).to.contain(`n0 ${realpathSync(tmpdir())} a,-b`);
+    expect(code).to.equal(0);
+    const latest = join(cwd, 'store', readlinkSync(join(cwd, 'store/latest')));
+    for (const link of ['store/current', 'store/echo/latest']) {
+      expect(realpathSync(join(cwd, link))).to.equal(realpathSync(latest));
+    }
+    expect(JSON.parse(readFileSync(join(latest, 'results.json'), 'utf8'))).to.have.property(
+      'valid?',
+      true,
+    );
+    expect(readFileSync(join(latest, 'results.edn'), 'utf8')).to.contain(':valid? true');
+    expect(readFileSync(join(latest, 'node-logs/n0.log'), 'utf8')).to.contain('a,-b');
+  });
+
+  it('says what is not valid with exit code 1 and one JSON document, by node and line', async () => {
+    const bin = writeNode(
+      folder(),
+      `if (requests === 5) console.log('debug: five'); reply(requests === 9 ? { ...echo, echo: 'x' } : echo);`,
+    );
+    const { code, results } = await judged([...ECHO, '--bin', bin, '--time-limit', '0.5']);
+    expect(code).to.equal(1);
+    expect(results).to.include({ 'valid?': false, seed: 7 });
+    expect(results.net.all).to.have.all.keys(
+      'send-count',
+      'recv-count',
+      'msg-count',
+      'msgs-per-op',
+    );
+    expect(results.nodes.n0.malformed.count).to.equal(1);
+    expectTold(results.nodes.n0.malformed.first[0], 6, 'debug: five');
+  });
+
+  it('ends when a node crashes, with its last words', async () => {
+    const bin = writeNode(
+      folder(),
+      `if (requests === 3) throw new Error('out of ideas'); reply(echo);`,
+    );
+    const args = [...ECHO, '--bin', bin, '--time-limit', '600'];
+    const cwd = folder();
+    const { code, stdout } = await call('maelstrom', args, { cwd });
+    expect(code).to.equal(1);
+    const { error } = JSON.parse(readFileSync(join(cwd, 'store/latest/results.json'), 'utf8'));
+    expectTold(error, 'n0', 1, 'Error: out of ideas', 'init_ok');
+    expect(stdout.match(/^ *Error: out of ideas/gm)).to.have.length(1);
+  });
+
+  it('says in a challenge what went wrong, and gives the program its arguments', async () => {
+    const bin = writeNode(folder(), `throw new Error('given ' + process.argv.slice(2).join());`);
+    const args = ['challenge', '1', '--bin', bin, 'a', '--', '-b'];
+    const { code, stdout } = await call('maelstrom', args, { cwd: folder() });
+    expect(code).to.equal(1);
+    expectTold(stdout, 'Error: given a,-b');
+  });
+
+  it('kills, pauses and restarts real nodes, and leaves none behind', async () => {
+    const marker = '7654321';
+    const bin = writeShell(folder(), marker);
+    const faults = ['--nemesis', 'kill,pause', '--nemesis-interval', '0.3', '--node-count', '3'];
+    const time = ['--time-limit', '3', '--recovery-time', '0'];
+    const args = ['test', '-w', 'echo', '--bin', bin, '--rate', '50', '--seed', '3'];
+    const { results, stderr } = await judged([...args, ...time, ...faults]);
+    expect(stderr)
+      .to.match(/start-kill \["\w[\w-]+",\["n/)
+      .and.to.contain('stop-kill');
+    expect(stderr).to.contain('start-pause').and.to.contain('stop-pause');
+    // Whoever is killed by the runner has not ended by itself.
+    expect(results).not.to.have.property('error');
+    expect(running(marker)).to.deep.equal([]);
+  });
+
+  it('stops within a second of a Ctrl-C, and writes what it knows', async () => {
+    const marker = '7654322';
+    const bin = writeShell(folder(), marker);
+    const ran = await maelstrom([...ECHO, '--bin', bin, '--log-net-send'], {
+      until: /Please echo/,
+    });
+    expect(ran.code).to.equal(2);
+    const results = readFileSync(join(ran.cwd, 'store/latest/results.json'), 'utf8');
+    expect(JSON.parse(results)).to.have.property('valid?', 'unknown');
+    expectTold(JSON.parse(results).error, 'SIGINT');
+    // 0.3 s on an idle machine; a busy one must not fail this.
+    expect(ran.endedMs).to.be.below(20_000);
+    expect(running(marker)).to.deep.equal([]);
+  });
+
+  it('leaves no node behind when it is killed itself', async () => {
+    const marker = '7654323';
+    const bin = writeShell(folder(), marker);
+    const killed = { until: /Please echo/, signal: 'SIGKILL' } as const;
+    await maelstrom([...ECHO, '--bin', bin, '--log-net-send'], killed);
+    const giveUpAt = performance.now() + 20_000;
+    while (running(marker).length > 0 && performance.now() < giveUpAt) {
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect(running(marker)).to.deep.equal([]);
+  });
+});

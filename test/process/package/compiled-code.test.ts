@@ -1,0 +1,78 @@
+/** What V8 has compiled of the program of nodes, which the build keeps so that they start faster. */
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { Bench, fiveNodes } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+/** Says whether V8 refuses what was kept. */
+const WATCH = `
+const vm = require('node:vm');
+vm.Script = class extends vm.Script {
+  constructor(...args) {
+    super(...args);
+    if (args[1]?.cachedData === undefined) return;
+    const line = 'refused: ' + this.cachedDataRejected + '\\n';
+    const file = process.env.WATCH_FILE;
+    if (file === undefined) process.stdout.write(line);
+    else require('node:fs').appendFileSync(file, line);
+  }
+};`;
+
+/** What the program of nodes prints when Node starts it with these options. */
+function start(options: readonly string[] = [], program = join(TOP, 'dist/lib/node.cjs')): string {
+  const bench = new Bench();
+  const watch = bench.path('watch.cjs');
+  writeFileSync(watch, WATCH);
+  const args = [...options, '--require', watch, program];
+  const { stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  bench.clear();
+  return stdout;
+}
+
+describe('the compiled code of nodes', () => {
+  it('is used by the version of Node that has built it', () => {
+    expect(start()).to.equal('refused: false\n');
+  });
+
+  it('is given to other machines as well', async () => {
+    const bench = new Bench();
+    const [watch, heard] = [bench.path('watch.cjs'), bench.path('heard.txt')];
+    writeFileSync(watch, WATCH);
+    const file = bench.experiment('hosts.yaml', {
+      ...fiveNodes(),
+      nodes: { inputs: [0, 0.25, 0.5, 0.75, 1], hosts: ['alpha', 'beta'] },
+      master: { ip: '127.0.0.1' },
+    });
+    const args = ['--config', file, '--launch', 'env HOST={host}', '--quiet'];
+    const run = bench.start(process.execPath, [join(TOP, 'cmd/run.js'), ...args], {
+      cwd: bench.folder,
+      env: { NODE_OPTIONS: `--require ${watch}`, WATCH_FILE: heard },
+    });
+    expect((await run.end()).code, run.transcript()).to.equal(0);
+    expect(readFileSync(heard, 'utf8')).to.equal('refused: false\n'.repeat(5));
+    bench.clear();
+  });
+
+  it('is not given to another build of Node, whose V8 would take it and crash', () => {
+    const bench = new Bench();
+    for (const name of ['node.cjs', 'program.cjs']) {
+      copyFileSync(join(TOP, 'dist/lib', name), bench.path(name));
+    }
+    const kept = readFileSync(join(TOP, 'dist/lib/program.cache'));
+    const version = kept.lastIndexOf(process.versions.node);
+    expect(version).to.be.above(0);
+    writeFileSync(bench.path('program.cache'), kept);
+    expect(start([], bench.path('node.cjs'))).to.equal('refused: false\n');
+    kept.write('0', version);
+    writeFileSync(bench.path('program.cache'), kept);
+    expect(start([], bench.path('node.cjs'))).to.equal('');
+    bench.clear();
+  });
+
+  it('is not used where V8 compiles in another way, and the program runs all the same', () => {
+    expect(start(['--max-lazy'])).to.equal('refused: true\n');
+  });
+});

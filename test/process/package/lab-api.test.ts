@@ -1,0 +1,93 @@
+/** `run` of `murmuration/lab` over TCP, in a program of its own, and the example of the documentation. */
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { Bench, PATIENCE_MS, until } from '../../support/processes/lab-process.ts';
+import { runModule } from '../../support/processes/module-run.ts';
+import { TOP, read } from '../../support/repository.ts';
+
+/** More runs at once than Node lets listen to one event without a warning. */
+const PROGRAM = `
+import { readdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { run } from '${pathToFileURL(join(TOP, 'dist/lib/lab.js')).href}';
+
+const listeners = () => process.eventNames().map((name) => [name, process.listenerCount(name)]);
+const before = listeners();
+const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
+const slow = { ...two, network: { delayMs: 60_000 }, master: { runMs: 600_000 } };
+const aborted = run(slow, { signal: AbortSignal.timeout(2000) }).catch(({ name }) => name);
+const results = await Promise.all(Array.from({ length: 11 }, () => run(two)));
+const end = {
+  verdicts: [...new Set(results.map(({ verdict }) => verdict))],
+  aborted: await aborted,
+  left: readdirSync(tmpdir()),
+  listeners: JSON.stringify(listeners()) === JSON.stringify(before),
+};
+console.log(JSON.stringify(end));
+`;
+
+/** It is ended by Ctrl-C in the middle of a run. */
+const INTERRUPTED = `
+import { run } from '${pathToFileURL(join(TOP, 'dist/lib/lab.js')).href}';
+const two = { experiment: 'agreement', nodes: { inputs: [0, 1] }, agreement: { f: 0 } };
+const slow = { ...two, network: { delayMs: 60_000 }, master: { runMs: 600_000 } };
+console.log('running');
+await run(slow);
+`;
+
+describe('run, for programs, over TCP', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  it('says nothing and leaves nothing behind, many times at once', async () => {
+    const file = bench.path('program.mjs');
+    writeFileSync(file, PROGRAM);
+    const home = bench.path('home');
+    const temporary = bench.path('temporary');
+    for (const folder of [home, temporary]) mkdirSync(folder);
+    const program = bench.start(process.execPath, [file], {
+      cwd: home,
+      env: { TMPDIR: temporary },
+    });
+    const ending = await program.end(3 * PATIENCE_MS);
+    expect(ending, program.transcript()).to.deep.equal({ code: 0, signal: null });
+    expect(program.stderr).to.equal('');
+    expect(JSON.parse(program.stdout)).to.deep.equal({
+      verdicts: ['pass'],
+      aborted: 'TimeoutError',
+      left: [],
+      listeners: true,
+    });
+    expect(readdirSync(home)).to.deep.equal([]);
+  });
+
+  it('leaves nothing behind when Ctrl-C ends the program', async () => {
+    const file = bench.path('program.mjs');
+    writeFileSync(file, INTERRUPTED);
+    const temporary = bench.path('temporary');
+    mkdirSync(temporary);
+    const program = bench.start(process.execPath, [file], {
+      cwd: bench.folder,
+      env: { TMPDIR: temporary },
+    });
+    await until('it has a folder for logs', () => readdirSync(temporary).length > 0);
+    program.kill('SIGINT');
+    expect(await program.end()).to.deep.equal({ code: null, signal: 'SIGINT' });
+    expect(readdirSync(temporary)).to.deep.equal([]);
+  });
+
+  it('prints what the documentation says', async () => {
+    const example = read('examples/lab.mjs').replace(/^\/\/.*\n/, '');
+    const { code, stdout, stderr } = await runModule(example);
+    expect({ code, stderr }).to.deep.equal({ code: 0, stderr: '' });
+    expect(read('docs/getting-started.md')).to.include(
+      `\`\`\`js\n${example}\`\`\`\n\n\`\`\`text\n${stdout}\`\`\`\n`,
+    );
+  });
+});

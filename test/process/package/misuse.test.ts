@@ -1,0 +1,191 @@
+/** What programs get wrong, and what services of other people do. */
+import { expect } from 'chai';
+import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
+import { createDistribution, type Distribution, type NodeInfo } from '../../../pkg/index.ts';
+import { expectTold } from '../../support/facts.ts';
+
+const HERE = { ip: '127.0.0.1', port: 0, log: () => undefined };
+
+/** What a promise fails with. */
+async function errorOf(promise: Promise<unknown>): Promise<unknown> {
+  try {
+    await promise;
+  } catch (error) {
+    return error;
+  }
+  throw new Error('it did not fail');
+}
+
+/** Runs in a child. */
+function dieWithABrace(): void {
+  process.stderr.write('{ a: 1 }\n');
+  process.exit(3);
+}
+
+type Spoken = Distribution & Record<string, Distribution['all']>;
+
+async function started(): Promise<Spoken> {
+  const here: Spoken = createDistribution(HERE);
+  await here.node.start();
+  return here;
+}
+
+async function end(here: Distribution): Promise<void> {
+  await here.local.status.stop().catch(() => undefined);
+  await here.node.ended;
+}
+
+describe('a node that is misused', () => {
+  let here: Spoken;
+  beforeEach(async () => {
+    here = await started();
+  });
+  afterEach(() => end(here));
+
+  it('survives a child whose last line only looks like one of a log', async () => {
+    const child = { ip: '127.0.0.1', port: 0, onStart: dieWithABrace };
+    expectTold(String(await errorOf(here.local.status.spawn(child))), 3, '{ a: 1 }');
+  });
+
+  it('is not stopped by an empty group, which can run nothing either', async () => {
+    await here.local.groups.put('none', {});
+    for (const call of [
+      here['none']!.status.stop(),
+      here['none']!.gossip.at(60_000, () => undefined),
+    ]) {
+      expect(await errorOf(call)).to.have.property('code', 'ERR_EMPTY_GROUP');
+    }
+    expect(await here.local.status.get('sid')).to.be.a('string');
+  });
+
+  it('starts once, and not again when it has ended', async () => {
+    expect(await errorOf(here.node.start())).to.have.property('code', 'ERR_STARTED');
+    await here.local.status.stop();
+    await here.node.ended;
+    expect(await errorOf(here.node.start())).to.have.property('code', 'ERR_STOPPED');
+  });
+
+  it('listens no more when its onStart fails, also later', async () => {
+    const failing = createDistribution({
+      ...HERE,
+      onStart: () => Promise.reject(new Error('not today')),
+    });
+    expectTold(String(await errorOf(failing.node.start())), 'not today');
+    await failing.node.ended;
+  });
+});
+
+/** What is said of a configuration before the node starts. */
+function warningsFor(config: object): unknown[] {
+  const said: unknown[] = [];
+  createDistribution({ ...HERE, ...config, log: (_, event, fields) => said.push(event, fields) });
+  return said;
+}
+
+describe('options that are misspelled', () => {
+  it('are a warning, as other fields are data of the program', () => {
+    expectTold(JSON.stringify(warningsFor({ timeoutMS: 9 })), 'timeoutMS', 'timeoutMs');
+    expectTold(JSON.stringify(warningsFor({ limits: { stallMs: 1 } })), 'stallMs', 'queueBytesMax');
+    expect(warningsFor({ rack: 7, listen: '127.0.0.1', timeoutMs: 9 })).to.deep.equal([]);
+  });
+
+  it('are an error where the node would be less secure', () => {
+    const security: object = { shipedCode: false };
+    const create = (): Distribution => createDistribution({ ...HERE, security });
+    expect(create).to.throw(/shipedCode.*shippedCode/);
+  });
+
+  it('leave the configuration readable, with the port that the node took', async () => {
+    const here = createDistribution(HERE);
+    expect(here.util.deserialize(here.util.serialize([1]))).to.deep.equal([1]);
+    const { address } = await here.node.start();
+    expect(here.node.config.port).to.equal(address.port);
+    await end(here);
+  });
+});
+
+describe('a node that has a child', () => {
+  let here: Spoken;
+  let node: NodeInfo;
+  let startedIn: number | undefined;
+  before(async () => {
+    here = await started();
+    await here.local.groups.put('one', {});
+    const onStart = here.util.wire.createRPC((_: unknown, callback: () => void) => {
+      startedIn = process.pid;
+      callback();
+    });
+    const child = { ip: '127.0.0.1', port: 0, id: 'n1', rack: 7, onStart };
+    node = await here['one']!.status.spawn(child);
+  });
+  after(() => end(here));
+
+  it('runs an RPC as onStart where that was made', () => {
+    expect(startedIn).to.equal(process.pid);
+  });
+
+  it('knows it by its address, whatever rides along', async () => {
+    expect(node).to.include({ id: 'n1', rack: 7 });
+    const remote = { node: { ip: node.ip, port: node.port }, service: 'status', method: 'get' };
+    expect(await here.local.comm.send(['rack'], remote)).to.equal(7);
+  });
+
+  it('makes an Error of whatever a method calls back with as one', async () => {
+    const service = { fail: (callback: (error: unknown) => void) => callback('a mere text') };
+    await here['one']!.routes.put(service, 'failing');
+    const remote = { service: 'failing', method: 'fail' };
+    const { errors, values } = await here['one']!.comm.send([], remote);
+    expect(Object.values(errors).map(({ message }) => message)).to.deep.equal(['a mere text']);
+    expect(values).to.deep.equal({});
+    const single = await errorOf(here.local.comm.send([], { node, ...remote }));
+    expect(single).to.be.instanceOf(Error).with.property('message', 'a mere text');
+  });
+
+  it('deletes what it runs for a group that it is not in', async () => {
+    const tick = here.util.wire.createRPC(() => undefined);
+    const id = await here['one']!.gossip.at(60_000, tick);
+    expect(await here['one']!.gossip.del(id)).to.deep.equal({ changed: true });
+  });
+
+  it('forgets it when it has died', async () => {
+    const other = await here.local.status.spawn({ ip: '127.0.0.1', port: 0 });
+    const sid = here.util.id.getSID(other);
+    expect(await here.local.groups.get('all')).to.have.property(sid);
+    const die = { die: () => process.kill(process.pid, 'SIGKILL') };
+    const put = { node: other, service: 'routes', method: 'put' };
+    await here.local.comm.send([die, 'deadly'], put);
+    await errorOf(here.local.comm.send([], { node: other, service: 'deadly', method: 'die' }));
+    // Bounded by the time of the test.
+    while (sid in (await here.local.groups.get('all'))) {
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  });
+});
+
+describe('a configuration that makes no sense', () => {
+  const BAD: readonly [path: string, config: object][] = [
+    ['config.security.mode', { security: { mode: 'TLS' } }],
+    ['config.security', { security: 'off' }],
+    ['config.security.shippedCode', { security: { shippedCode: 'no' } }],
+    ['config.secret', { secret: 5 }],
+    ['config.limits.frameBytesMax', { limits: { frameBytesMax: 'x' } }],
+  ];
+  for (const [path, bad] of BAD) {
+    it(`is refused, by name: ${path}`, async () => {
+      const refusal = errorOf((async () => createDistribution({ ...HERE, ...bad }))());
+      expectTold(String(await refusal), `${path}:`);
+    });
+  }
+
+  it('lets data of the program ride along whatever its fields are called', async () => {
+    const data = { listen: 'to me', launch: { at: 'dawn' } };
+    const node = createDistribution({ ...HERE, ...data });
+    let told: unknown;
+    await node.node.start((server) => {
+      told = server;
+    });
+    expect(told).to.not.equal(undefined);
+    await node.local.status.stop().catch(() => undefined);
+    await node.node.ended;
+  });
+});

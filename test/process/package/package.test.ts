@@ -1,0 +1,119 @@
+/** The package as others install it: packed, installed into an empty folder, and used from there. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { after, before, describe, it } from 'mocha';
+import { Bench, fiveNodes, type Command } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+/** Uses what the package exports; compiled with every check that TypeScript has for programs. */
+const PROGRAM = `
+import { createDistribution, type Distribution, type NodeInfo } from 'murmuration';
+import { run } from 'murmuration/lab';
+import { runNode, type Program } from 'murmuration/maelstrom';
+
+const echo: Program = (node) => node.on('echo', ({ echo }) => ({ type: 'echo_ok', echo }));
+// @ts-expect-error: a port is a number.
+void (() => createDistribution({ ip: '127.0.0.1', port: 'any' }));
+
+const one: Distribution = createDistribution({ ip: '127.0.0.1', port: 0 });
+await one.node.start();
+const other: NodeInfo = await one.local.status.spawn({ ip: '127.0.0.1', port: 0 });
+console.log(typeof other.port, typeof runNode, typeof echo);
+await one.local.status.stop();
+
+const three = { inputs: [0, 1, 2] };
+const { nodes, verdict } = await run({ experiment: 'agreement', nodes: three, agreement: { f: 1 } });
+const fates: ('correct' | 'crashed' | 'byzantine')[] = nodes.map(({ fate }) => fate);
+console.log(verdict, fates.length);
+// @ts-expect-error: f is a number.
+void (() => run({ experiment: 'agreement', nodes: three, agreement: { f: 'one' } }));
+`;
+
+describe('the package', () => {
+  let bench: Bench;
+  let home: string;
+  let installed: string;
+
+  before(() => {
+    bench = new Bench();
+    home = bench.path('a course');
+    mkdirSync(home);
+    // It is built already, and others use that build at this moment.
+    const npm = (...args: readonly string[]): string =>
+      execFileSync('npm', [...args, '--ignore-scripts', '--silent'], {
+        cwd: home,
+        encoding: 'utf8',
+      });
+    const tarball = npm('pack', TOP, '--pack-destination', bench.folder).trim();
+    writeFileSync(join(home, 'package.json'), '{"private": true, "type": "module"}');
+    npm('install', '--prefer-offline', '--no-audit', '--no-fund', join(bench.folder, tarball));
+    installed = join(home, 'node_modules', 'murmuration');
+  });
+  after(() => bench.clear());
+
+  /** The command that npm has linked: npx looks for it and starts it. */
+  const murmuration = (...args: readonly string[]): Command =>
+    bench.start(join(home, 'node_modules', '.bin', 'murmuration'), args, { cwd: home });
+
+  it('holds what runs and what is read, and no tests', () => {
+    expect(readdirSync(installed).toSorted()).to.deep.equal([
+      'LICENSE',
+      'README.md',
+      'cmd',
+      'config.yaml',
+      'dist',
+      'docs',
+      'examples',
+      'package.json',
+    ]);
+    expect(readdirSync(join(installed, 'dist')).toSorted()).to.deep.equal(['lib', 'types']);
+  });
+
+  it('takes less than 34 MB with all that it needs, and no compiler', () => {
+    const kilobytes = execFileSync('du', ['-sk', join(home, 'node_modules')], { encoding: 'utf8' });
+    expect(Number.parseInt(kilobytes, 10)).to.be.below(34_000);
+    expect(readdirSync(join(home, 'node_modules'))).to.not.include('typescript');
+  });
+
+  it('writes an experiment, and prints commands that run and repeat it', async () => {
+    const init = murmuration('init', 'mine.yaml');
+    expect(await init.end()).to.deep.equal({ code: 0, signal: null });
+    const [first = 'false'] = /npx .* run --config mine\.yaml$/m.exec(init.stdout) ?? [];
+    const run = bench.start('sh', ['-c', `${first} --engine sim`], { cwd: home });
+    expect((await run.end()).code, run.transcript()).to.equal(0);
+    const [repeat = 'false'] = /npx .* run --config .*config\.yaml$/m.exec(run.stdout) ?? [];
+    const again = bench.start('sh', ['-c', repeat], { cwd: home });
+    expect((await again.end()).code, again.transcript()).to.equal(0);
+  });
+
+  it('writes launch scripts that work from any folder', async () => {
+    const small = { nodes: { count: 2, inputs: [0, 1] }, agreement: { f: 0, epsilon: 0.1 } };
+    const file = bench.experiment('two.yaml', fiveNodes(small));
+    const printed = murmuration('run', '--config', file, '--print-scripts', 'by hand');
+    expect((await printed.end()).code, printed.transcript()).to.equal(0);
+    const scripts = readdirSync(join(home, 'by hand')).filter((name) => name.endsWith('.sh'));
+    expect(scripts).to.have.length(3);
+    const started = scripts.map((name) => bench.start(join(home, 'by hand', name), []));
+    for (const one of started) expect((await one.end()).code, one.transcript()).to.equal(0);
+  });
+
+  it('is imported by strict TypeScript programs', async () => {
+    writeFileSync(join(home, 'program.ts'), PROGRAM);
+    const options = { strict: true, exactOptionalPropertyTypes: true, skipLibCheck: false };
+    const compilerOptions = { ...options, target: 'es2023', module: 'nodenext', types: [] };
+    const config = { compilerOptions, files: ['program.ts'] };
+    writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(config));
+    const tsc = join(TOP, 'node_modules', 'typescript', 'bin', 'tsc');
+    const compiled = bench.start(process.execPath, [tsc], { cwd: home });
+    expect((await compiled.end()).code, compiled.transcript()).to.equal(0);
+    expect(readFileSync(join(home, 'program.js'), 'utf8')).to.include('createDistribution');
+    const bundled = ['--module', 'esnext', '--moduleResolution', 'bundler', '--noEmit'];
+    const checked = bench.start(process.execPath, [tsc, ...bundled], { cwd: home });
+    expect((await checked.end()).code, checked.transcript()).to.equal(0);
+    const run = bench.start(process.execPath, ['program.js'], { cwd: home });
+    expect(await run.end()).to.deep.equal({ code: 0, signal: null });
+    expect(run.stdout).to.equal('number function function\npass 3\n');
+  });
+});

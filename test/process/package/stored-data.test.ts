@@ -1,0 +1,99 @@
+/**
+ * What the first release stored stays readable. `test/fixtures/released` holds a sample of each format:
+ * run folders of all kinds of experiments (result and trace version 1), one with the memory of a node that
+ * was restarted, a sweep (runs version 1), a shrunk experiment, and launch scripts, whose secret is not committed.
+ */
+import { randomBytes } from 'node:crypto';
+import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { afterEach, beforeEach, describe, it } from 'mocha';
+import { StableStorage, memoryOf } from '../../../pkg/lab/node/node-recorder.ts';
+import { Bench, readResult } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { freePort } from '../../support/network/ports.ts';
+
+const RELEASED = join(TOP, 'test/fixtures/released');
+/** Folders of runs in the simulator: their experiments come to the same again. */
+const SIMULATED = ['agreement', 'averaging', 'broadcast', 'clocks', 'gossip', 'vectors'];
+
+describe('data stored by the first release', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  /** A copy, as reading may write beside. */
+  const copied = (name: string): string => {
+    cpSync(join(RELEASED, name), bench.path(name), { recursive: true });
+    return bench.path(name);
+  };
+
+  /** Runs an experiment in this process. @returns what would be the exit code. */
+  const run = async (file: string, out = 'again'): Promise<number> => {
+    const { code } = await call('run', ['--config', file, '--out', out], { cwd: bench.folder });
+    return code;
+  };
+
+  for (const name of SIMULATED) {
+    it(`repeats the run of ${name} from its folder`, async () => {
+      const folder = copied(name);
+      expect(await run(join(folder, 'config.yaml'))).to.equal(0);
+      const [old, now] = [readResult(folder), readResult(bench.path('again'))];
+      for (const field of ['version', 'experiment', 'engine', 'seed', 'verdict'] as const) {
+        expect(now[field], field).to.deep.equal(old[field]);
+      }
+      expect(Object.keys(now)).to.include.members(Object.keys(old));
+      expect(now.traffic.sent).to.be.above(0);
+    });
+  }
+
+  it('reads what a restarted node was not to forget', () => {
+    const storage = new StableStorage(join(copied('restart'), 'logs', 'n2.memory.jsonl'));
+    expect(memoryOf(storage.read())).to.deep.equal({
+      values: [0.4, 0.4, 8 / 15, 8 / 15],
+      lastRound: 3,
+      decidedRound: 3,
+    });
+  });
+
+  it('takes up a sweep where it was', async () => {
+    const folder = copied('sweep');
+    const runs = join(folder, 'runs.jsonl');
+    const lines = readFileSync(runs, 'utf8').trimEnd().split('\n');
+    writeFileSync(runs, `${lines.slice(0, 3).join('\n')}\n`);
+    const { config } = JSON.parse(lines[0] ?? '') as { config: object };
+    expect(await run(bench.experiment('sweep.yaml', config), folder)).to.equal(0);
+    const after = readFileSync(runs, 'utf8').trimEnd().split('\n');
+    expect(after.slice(0, 3)).to.deep.equal(lines.slice(0, 3));
+    expect(after).to.have.length(lines.length);
+  });
+
+  it('finds the same violation in a shrunk experiment', async () => {
+    const file = join(copied('search'), 'shrunk.yaml');
+    expect(await run(file)).to.equal(1);
+    const { checks } = readResult(bench.path('again'));
+    const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+    expect(failed).to.include('termination');
+  });
+
+  it('starts its launch scripts, with a secret as it wrote them', async () => {
+    const folder = copied('scripts');
+    writeFileSync(join(folder, 'secret'), `${randomBytes(32).toString('base64url')}\n`);
+    const file = join(folder, 'config.yaml');
+    const text = readFileSync(file, 'utf8');
+    writeFileSync(file, text.replace(/port: \d{4,5}/, `port: ${await freePort()}`));
+    const env = { MURMURATION: TOP };
+    const scripts = readdirSync(folder).filter((name) => name.endsWith('.sh'));
+    const [master, ...nodes] = scripts.map((name) => {
+      const more = name === 'master.sh' ? ['--out', bench.path('out')] : [];
+      return bench.start('/bin/sh', [join(folder, name), ...more], { env });
+    });
+    expect(await master?.end(), master?.transcript()).to.deep.equal({ code: 0, signal: null });
+    // Some crash, as planned.
+    const endings = await Promise.all(nodes.map((node) => node.end()));
+    expect(endings.filter(({ code }) => code === 0)).to.have.length.within(5, 7);
+  });
+});

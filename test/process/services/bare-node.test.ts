@@ -1,0 +1,48 @@
+/** One node that is started by hand for programs to use: `node cmd/node.js` without an experiment. */
+import { writeFileSync } from 'node:fs';
+import { expect } from 'chai';
+import { after, describe, it } from 'mocha';
+import { createDistribution } from '../../../pkg/index.ts';
+import { expectTold } from '../../support/facts.ts';
+import { commandsHere, interruptHere } from '../../support/processes/in-process.ts';
+import { Bench } from '../../support/processes/lab-process.ts';
+
+const HERE = { ip: '127.0.0.1', port: 0 };
+const ADDRESS = /127\.0\.0\.1:\d{2,}/;
+
+describe('a node by hand', () => {
+  const bench = new Bench();
+  after(() => bench.clear());
+  const here = commandsHere();
+
+  it('takes where to listen from its configuration', async () => {
+    const secret = bench.path('secret');
+    writeFileSync(secret, 'known to nobody else\n');
+    const node = here('node', ['--config', JSON.stringify(HERE), '--secret-file', secret]);
+    await node.said(ADDRESS);
+    interruptHere();
+    expect(await node.end(), node.transcript()).to.include({ code: 0 });
+  });
+
+  it('puts options first, and knows itself as distribution in its onStart', async () => {
+    const { util } = createDistribution({ ...HERE, port: 1 });
+    const onStart = util.deserialize(
+      JSON.stringify({
+        $: 'function',
+        v: "() => distribution.local.status.get('ip').then((ip) => console.log('I am at', ip))",
+      }),
+    );
+    const config = util.serialize({ ...HERE, port: 1, onStart });
+    const node = bench.lab('node', [`--config=${config}`, '--port', '0']);
+    await node.said(ADDRESS);
+    await node.said(/I am at 127\.0\.0\.1/);
+    node.kill('SIGTERM');
+    expect(await node.end(), node.transcript()).to.include({ code: 0 });
+  });
+
+  it('says what is missing when nothing tells where to listen', async () => {
+    const node = here('node', ['--config', '{"ip":"127.0.0.1"}']);
+    expect(await node.end()).to.include({ code: 64 });
+    expectTold(node.stderr, '--port');
+  });
+});

@@ -1,0 +1,264 @@
+/** Nodes that die, hang or never come up, and what is left of them: nothing. */
+import { expect } from 'chai';
+import { after, afterEach, before, beforeEach, describe, it } from 'mocha';
+import { long } from '../../support/effort.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { Bench, PATIENCE_MS, until, type Command } from '../../support/processes/lab-process.ts';
+import { childrenOf, commandLine, program, saidBy } from '../../support/services/script.ts';
+import { isFree, occupyPort } from '../../support/network/ports.ts';
+
+const SECRET = 'known to the nodes of this test alone';
+
+/**
+ * Starts a node, and spawns others with such fields; says what is called back. A command stands in for one that
+ * reaches other machines.
+ */
+const SPAWNING = `
+  const launch = 'env HOST_NAME={host}';
+  const own = { ip: '127.0.0.1', port: 0, launch, secret: '${SECRET}', log: () => {} };
+  const d = createDistribution(own);
+  const server = await d.node.start();
+  const spawn = (name, more, then = () => {}) => {
+    const config = { ip: '127.0.0.1', port: 0, bootMs: ${PATIENCE_MS}, ...more };
+    d.local.status.spawn(config, (error, node) => {
+      say('answer', name, told(error), node);
+      then();
+    });
+  };
+  const hanging = { onStart: () => new Promise(() => {}) };
+  const long = (letters) => {
+    // Of two bytes each.
+    const text = 'é'.repeat(letters);
+    return { onStart: new Function('return () => console.log("it has", "' + text + '".length)')() };
+  };
+`;
+
+interface Answer {
+  readonly error: { readonly code: string; readonly message: string } | null;
+  readonly node: unknown;
+}
+
+/** What was called back so far, by name. */
+function answers(command: Command): ReadonlyMap<unknown, Answer> {
+  const said = saidBy(command).filter(([kind]) => kind === 'answer');
+  const byName = new Map(
+    said.map(([, name, error, node]) => [name, { error, node } as Answer] as const),
+  );
+  expect(byName.size, 'each is called back once').to.equal(said.length);
+  return byName;
+}
+
+function answered(command: Command, count: number): Promise<number> {
+  return until(`${count} answers`, () => answers(command).size === count);
+}
+
+function nobody(command: Command): Promise<number> {
+  return until('no process is left', () => childrenOf(command).length === 0);
+}
+
+describe('nodes that cannot be spawned', () => {
+  /** Functions that fail, and what the errors tell of that. */
+  const FAILING: Readonly<Record<string, readonly [onStart: string, ...tells: Fact[]]>> = {
+    throws: ["() => { throw new Error('not in this weather'); }", 'not in this weather'],
+    'throws a text': ["() => { throw 'a mere text'; }", 'a mere text'],
+    rejects: ["async () => { throw new Error('broken promise'); }", 'broken promise'],
+    exits: ['() => process.exit(7)', 7],
+    'exits with 0': ['() => process.exit(0)'],
+    'speaks and dies': ["() => { console.error('last words'); process.exit(3); }", 3, 'last words'],
+    'kills itself': ["() => { process.kill(process.pid, 'SIGKILL'); }", 'SIGKILL'],
+    'stops its own server': ['(server) => server.close()'],
+  };
+  const ENDLESS = {
+    'waits for ever': '() => new Promise(() => {})',
+    'is busy for ever': '() => { for (;;); }',
+  };
+
+  let bench: Bench;
+  let parent: Command;
+  let port = 0;
+  before(async () => {
+    bench = new Bench();
+    const taken = await occupyPort();
+    ({ port } = taken);
+    const spawns = [
+      ...Object.entries(FAILING).map(([name, [onStart]]) => [name, `{ onStart: ${onStart} }`]),
+      ...Object.entries(ENDLESS).map(([name, onStart]) => {
+        return [name, `{ bootMs: 700, onStart: ${onStart} }`];
+      }),
+      ['a taken port', `{ port: ${port} }`],
+      ['no host', "{ host: '-x' }"],
+      ['too long', 'long(1_000_000)'],
+    ];
+    const calls = spawns.map(([name, config]) => `spawn(${JSON.stringify(name)}, ${config});`);
+    parent = program(bench, `${SPAWNING} ${calls.join('\n')}`);
+    await answered(parent, spawns.length);
+    await taken.close();
+  });
+  after(() => bench.clear());
+
+  /** The error of one of them, which tells these facts. */
+  function expectFailure(name: string, ...tells: readonly Fact[]): void {
+    const { code, message = '' } = answers(parent).get(name)?.error ?? {};
+    expect(code, message).to.equal('ERR_SPAWN');
+    if (tells.length > 0) expectTold(message, ...tells);
+  }
+
+  for (const [name, [, ...tells]] of Object.entries(FAILING)) {
+    it(`are an Error with their last words when onStart ${name}`, () => {
+      expectFailure(name, ...tells);
+    });
+  }
+
+  for (const name of Object.keys(ENDLESS)) {
+    it(`are an Error after bootMs when onStart ${name}`, () => expectFailure(name, 700));
+  }
+
+  it('are an Error when their port is taken by a stranger', () => {
+    expectFailure('a taken port', port);
+  });
+
+  it('are an Error when their host cannot be one, and when onStart is too long', () => {
+    expectFailure('no host', '-x');
+    expectFailure('too long', 1_500_000, 'onStart');
+  });
+
+  it('are gone, and their parent lives on', async () => {
+    await nobody(parent);
+    expect(childrenOf(parent)).to.deep.equal([]);
+    parent.kill('SIGTERM');
+    await parent.end();
+  });
+});
+
+describe('nodes that are spawned as processes', () => {
+  let bench: Bench;
+  beforeEach(() => {
+    bench = new Bench();
+  });
+  afterEach(() => bench.clear());
+
+  it('run what they are told, here or elsewhere, keep their secret, and end after their parent is killed', async () => {
+    const onStart = "() => console.log('on', process.env.HOST_NAME)";
+    const parent = program(
+      bench,
+      `${SPAWNING}
+      spawn('here', {});
+      spawn('any usual length', long(130_000));
+      spawn('elsewhere', { host: 'beta', onStart: ${onStart} });`,
+    );
+    await answered(parent, 3);
+    for (const [name, { error }] of answers(parent)) expect(error, String(name)).to.equal(null);
+    expect(answers(parent).get('elsewhere')?.node).to.include({ host: 'beta' });
+    // They write where their parent writes.
+    await parent.said(/it has 130000/);
+    await parent.said(/on beta/);
+    const children = childrenOf(parent).map(commandLine);
+    expect(children.filter((line) => line.includes('node.cjs'))).to.have.length.of.at.least(2);
+    for (const line of children) expect(line).to.not.include(SECRET);
+    parent.kill('SIGKILL');
+    await parent.end();
+    await nobody(parent);
+  });
+
+  it('are an Error that names the signal that kills them while they boot, and end with their parent then', async () => {
+    const then = "() => { spawn('second', hanging); spawn('third', {}); }";
+    const parent = program(bench, `${SPAWNING} spawn('first', hanging, ${then});`);
+    // Asked once: a child that is gone again would leave no number, and 0 means the runner's own group.
+    let child: number | undefined;
+    await until('a child', () => ([child] = childrenOf(parent)).length === 1);
+    if (child === undefined) throw new Error('there is no child to kill');
+    process.kill(child, 'SIGKILL');
+    await answered(parent, 1);
+    const { code, message = '' } = answers(parent).get('first')?.error ?? {};
+    expect(code).to.equal('ERR_SPAWN');
+    expectTold(message, 'SIGKILL', '127.0.0.1');
+    await until('two children', () => childrenOf(parent).length === 2);
+    parent.kill('SIGKILL');
+    await parent.end();
+    await nobody(parent);
+  });
+
+  it('end after a parent that dies of an exception', async () => {
+    const parent = program(
+      bench,
+      `${SPAWNING} spawn('one', {}); setTimeout(() => { throw new Error('bug'); });`,
+    );
+    expect((await parent.end()).code).to.equal(1);
+    await nobody(parent);
+  });
+
+  it('write nothing for their program to show but what goes wrong, with the ports that they got', async () => {
+    const text = `
+      const config = { ip: '127.0.0.1', port: 0 };
+      const d = createDistribution(config);
+      const { address } = await d.node.start();
+      const [one, two] = [await d.local.status.spawn(config), await d.local.status.spawn(config)];
+      const on = (node, method, ...args) =>
+        d.local.comm.send(args, { node, service: 'status', method });
+      await on(one, 'get', 'ip');
+      const known = { node: one, service: 'comm', method: 'send' };
+      const ask = () => d.local.comm.send([['pid'], { node: two, service: 'status', method: 'get' }], known);
+      await ask();
+      await on(two, 'stop');
+      await on(one, 'spawn', two);
+      await ask();
+      const stranger = createDistribution({ ...config, secret: 'another', log: () => {} });
+      await stranger.node.start();
+      for (const to of [address, one]) {
+        const remote = { node: to, service: 'status', method: 'get' };
+        await stranger.local.comm.send(['ip'], remote).catch(() => {});
+      }
+      say('ports', address.port, one.port);
+      await stranger.local.status.stop();
+      await d.all.status.stop();
+    `;
+    const parent = program(bench, text);
+    expect((await parent.end()).code, parent.transcript()).to.equal(0);
+    const ports = saidBy(parent)[0]?.slice(1) ?? [];
+    const sources = parent.stderr
+      .trim()
+      .split('\n')
+      .map((line) => (JSON.parse(line) as { source: string }).source);
+    expect(sources).to.have.members(ports.map((port) => `127.0.0.1:${String(port)}`));
+  });
+
+  long('call back, all of 50 that are spawned at once, each with its own node', async () => {
+    const text = `${SPAWNING}
+      const nodes = await Promise.all(Array.from({ length: 50 }, (_, number) =>
+        d.local.status.spawn({ ip: '127.0.0.1', port: 0, number, bootMs: 60_000 })));
+      say('nodes', nodes);
+      const { values } = await d.all.status.get('pid');
+      say('pids', Object.values(values));
+      await d.all.status.stop();
+    `;
+    const parent = program(bench, text);
+    const { code } = await parent.end(2 * PATIENCE_MS);
+    expect(code, parent.transcript()).to.equal(0);
+    const said = Object.fromEntries(saidBy(parent) as [string, unknown[]][]);
+    const nodes = said['nodes'] as { number: number; port: number }[];
+    expect(nodes.map(({ number }) => number)).to.deep.equal(
+      Array.from({ length: 50 }, (_, i) => i),
+    );
+    expect(new Set(nodes.map(({ port }) => port)).size).to.equal(50);
+    expect(new Set(said['pids']).size, 'with the parent').to.equal(51);
+    await nobody(parent);
+  });
+
+  it('leave nothing behind when their parent is closed: no handle, no port, no child', async () => {
+    const text = `${SPAWNING}
+      await d.local.status.spawn({ ip: '127.0.0.1', port: 0 });
+      spawn('under way', hanging);
+      say('port', server.address.port);
+      server.close(() => say('closed'));
+    `;
+    const parent = program(bench, text);
+    const { code } = await parent.end();
+    expect(code, parent.transcript()).to.equal(0);
+    expect(childrenOf(parent)).to.deep.equal([]);
+    const kinds = saidBy(parent).map(([kind]) => kind);
+    expect(kinds.filter((kind) => kind === 'closed')).to.have.length(1);
+    expect(answers(parent).get('under way')?.error).to.have.property('code');
+    const port = Number(saidBy(parent).find(([kind]) => kind === 'port')?.[1]);
+    expect(await isFree('127.0.0.1', port)).to.equal(true);
+  });
+});

@@ -1,0 +1,41 @@
+/** The mode in which the code of a program runs on other nodes: that of the program. */
+import { writeFileSync } from 'node:fs';
+import { expect } from 'chai';
+import { after, before, describe, it } from 'mocha';
+import { Bench } from '../../support/processes/lab-process.ts';
+import { TOP } from '../../support/repository.ts';
+
+const PROGRAM = `
+const run = async () => {
+  const d = createDistribution({ ip: '127.0.0.1', port: 0 });
+  await d.node.start();
+  const node = await d.local.status.spawn({ ip: '127.0.0.1', port: 0 });
+  const service = { assign: () => { undeclared = 'sloppy'; return undeclared; } };
+  await d.all.routes.put(service, 'mode');
+  const call = d.local.comm.send([], { node, service: 'mode', method: 'assign' });
+  console.log(await call.catch((error) => 'strict: ' + error.message));
+  await d.local.status.stop();
+};
+run();
+`;
+
+describe('code on other nodes', () => {
+  let bench: Bench;
+  before(() => {
+    bench = new Bench();
+  });
+  after(() => bench.clear());
+
+  const from = JSON.stringify(`${TOP}/dist/lib/index.js`);
+  for (const [file, load, expected] of [
+    ['program.mjs', `import { createDistribution } from ${from};`, 'strict: undeclared is not'],
+    ['program.cjs', `const { createDistribution } = require(${from});`, 'sloppy'],
+  ] as const) {
+    it(`of ${file} runs in the mode of that program`, async () => {
+      writeFileSync(bench.path(file), load + PROGRAM);
+      const program = bench.start(process.execPath, [bench.path(file)]);
+      await program.end();
+      expect(program.stdout, program.transcript()).to.include(expected);
+    });
+  }
+});

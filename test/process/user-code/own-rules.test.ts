@@ -1,0 +1,53 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import { expectTold } from '../../support/facts.ts';
+import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const EXPERIMENT = {
+  experiment: 'agreement',
+  nodes: { count: 4, inputs: [0, 1, 2, 3] },
+  agreement: { f: 1, stop: 'rounds', rule: { file: './mine.ts', factor: '1/2' } },
+};
+
+const detailOf = ({ checks }: Result, name: string): string =>
+  checks.find((check) => check.name === name)?.detail ?? '';
+
+describe('averaging rules of the user over TCP', () => {
+  const folder = temporaryFolders();
+
+  async function run(code: string): Promise<Result> {
+    const here = folder();
+    writeFileSync(join(here, 'mine.ts'), code);
+    return tcpRun(EXPERIMENT, join(here, 'run'), { baseFolder: here });
+  }
+
+  it('are run by the nodes', async () => {
+    const result = await run(
+      "import type { AveragingRule } from 'murmuration/protocol';\n" +
+        'const middle: AveragingRule = (values) => (values[0]! + values.at(-1)!) / 2;\n' +
+        'export default middle;\n',
+    );
+    expect(result.verdict).to.equal('pass');
+    expectTold(detailOf(result, 'contraction'), 0.5);
+    // The middles of any three inputs.
+    const values = Object.values(result.rounds[1]?.values ?? {});
+    expect(values).to.have.length(4);
+    for (const value of values) expect(value).to.be.oneOf([1, 1.5, 2]);
+  });
+
+  it('name node and line when they fail', async () => {
+    const result = await run(
+      'export default (values: readonly number[]): number => {\n' +
+        "  if (values[0]! > 0 && values.at(-1)! > 1) throw new Error('too large');\n" +
+        '  return (values[0]! + values.at(-1)!) / 2;\n};\n',
+    );
+    expect(result.verdict).to.equal('fail');
+    const detail = detailOf(result, 'integrity');
+    expectTold(detail, 'mine.ts:2', 'Error: too large');
+    expect(detail).to.match(/\bn\d\b/);
+  });
+});

@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { TOP } from '../../support/repository.ts';
+import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const fixture = (name: string): object => ({ file: join(TOP, 'test/fixtures/protocol', name) });
+
+describe('errors of protocols over TCP', () => {
+  const folder = temporaryFolders();
+
+  /** Two nodes run a protocol. */
+  const run = (protocol: object, more: object = {}): Promise<Result> => {
+    const experiment = { experiment: 'protocol', nodes: { count: 2 }, protocol, ...more };
+    return tcpRun(experiment, join(folder(), 'run'));
+  };
+
+  const cases: Readonly<Record<string, readonly Fact[]>> = {
+    'type-error.mjs': ['type-error.mjs:6', 'TypeError', 'hi'],
+    'lost-rejection.mjs': ['lost-rejection.mjs:3', 'start', 'Error: lost'],
+  };
+  for (const [name, tells] of Object.entries(cases)) {
+    it(`name node and line, and what it was about: ${name}`, async () => {
+      const { verdict, checks } = await run(fixture(name));
+      expect(verdict).to.equal('fail');
+      const { detail = '' } = checks.find((check) => check.name === 'no-errors') ?? {};
+      expectTold(detail, ...tells);
+      expect(detail).to.match(/\bn[12]\b/);
+    });
+  }
+
+  it('name a program that a node cannot start, and kill nobody else', async () => {
+    const { verdict, cause } = await run({ program: ['./none'] });
+    expect(verdict).to.equal('unknown');
+    expect(cause).to.match(/^n[12]\b/);
+    expectTold(cause, './none');
+  });
+
+  it('tell nodes that live, and do not decide, from those that do not answer', async () => {
+    const { verdict, cause } = await run(fixture('never-decides.mjs'), { master: { runMs: 500 } });
+    expect(verdict).to.equal('unknown');
+    expectTold(cause, 500, 'n1', 'n2', 'alive');
+  });
+});

@@ -1,0 +1,134 @@
+/** Mistakes and oddities of users' code end in a verdict with their line, and leave nothing behind. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { settingMismatch, settingsForMaster } from '../../../pkg/lab/control/settings.ts';
+import { command } from '../../support/processes/command.ts';
+import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { TOP, read } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const files = { 'murmuration.py': read('examples/protocol/murmuration.py') };
+const python = (start: string, message = 'self.decide(message)') =>
+  `#!\nimport math, statistics\nfrom murmuration import Node, run\nclass Mine(Node):\n    def start(self, saved=None): ${start}\n    def message(self, message, sender): ${message}\nrun(Mine)\n`;
+
+describe('a Python program', () => {
+  const runProtocol = protocolRunner();
+  const simulate = (code: string) => runProtocol(code, { files, nodes: { count: 2 } });
+
+  it('sends what a value was at that moment, with numbers as keys', async () => {
+    const result = await simulate(
+      python('m = {7: 1}; self.broadcast(m); m[7] = 2', 'assert message == {7: 1}; self.decide()'),
+    );
+    expect(result.verdict, saidBy(result, 'no-errors')).to.equal('pass');
+  });
+
+  it('may keep anything in its attributes', async () => {
+    const start =
+      'self.state = {(1, 2): math.inf, 3: 2**70, 4: self}; self.message_ = object(); self.broadcast(1)';
+    expect((await simulate(python(start))).verdict).to.equal('pass');
+  });
+
+  for (const [what, start, said] of [
+    [
+      'a number that would be rounded',
+      'self.broadcast({"a": [2**63 + 1]})',
+      'effects[0].message.a[0] is 9223372036854775809',
+    ],
+    ['a second decision', 'self.decide(1); self.decide(2)', 'has decided already'],
+    ['an error in a library', 'statistics.mean([])', 'mine.py:5'],
+  ] as const) {
+    it(`fails for ${what}`, async () => {
+      expect(saidBy(await simulate(python(start)), 'no-errors'))
+        .to.match(/^fail/)
+        .and.to.include(said);
+    });
+  }
+});
+
+describe('code of a user', () => {
+  const folder = temporaryFolders();
+
+  function experimentWith(code: string, protocol = 'file: ./mine.mjs'): string {
+    const cwd = folder();
+    writeFileSync(join(cwd, 'mine.mjs'), code);
+    writeFileSync(
+      join(cwd, 'x.yaml'),
+      `experiment: protocol\nengine: sim\nnodes: {count: 1}\nprotocol: {${protocol}}`,
+    );
+    return cwd;
+  }
+
+  const lab = (cwd: string, ...args: string[]) => command('murmuration', args, undefined, cwd);
+
+  for (const [where, name, code] of [
+    ['after await', 'run', 'export default { async start() { await 0;\nfor (;;) {} } };'],
+    ['at the top of its file', 'run', '\nfor (;;) {}\nexport default { start() {} };'],
+    ['under explore', 'explore', 'export default { start() {\nfor (;;) {} } };'],
+  ] as const) {
+    it(`is stopped in a loop ${where}`, async () => {
+      const { stdout, stderr } = await lab(experimentWith(code), name, '--config', 'x.yaml');
+      expect(stdout + stderr)
+        .to.include('loop without end')
+        .and.to.include('mine.mjs:');
+    });
+  }
+
+  it('may have a cycle in its state, but no hole in a message', async () => {
+    const code =
+      'export default { start(node) { node.state.me = node.state; node.decide({ list: new Array(2) }); } };';
+    const { code: exit, stdout } = await lab(experimentWith(code), 'run', '--config', 'x.yaml');
+    expect([exit, stdout.includes('decision.list[0] is undefined')]).to.deep.equal([1, true]);
+  });
+
+  it('cannot control the terminal', async () => {
+    const code = String.raw`export default { start(node) { node.log('\x1b]0;title\x07'); node.decide(1); }, checks: { 'red \x1b[31m': () => '\x1b[2J' } };`;
+    const { stdout } = await lab(experimentWith(code), 'run', '--config', 'x.yaml');
+    expect(stdout)
+      .to.include(String.raw`red \u001b[31m`)
+      .and.not.to.include('\u001b');
+  });
+
+  it('reaches no module of Node under report', async () => {
+    const check =
+      "({ ids }) => `reached ${typeof ids.constructor.constructor('return process')()}`";
+    const cwd = experimentWith(
+      `export default { start: (node) => node.decide(1), checks: { own: ${check} } };`,
+    );
+    await lab(cwd, 'run', '--config', 'x.yaml', '--out', 'run');
+    expect((await lab(cwd, 'report', 'run', '--check')).stdout).to.include(
+      'Code generation from strings disallowed',
+    );
+  });
+
+  it('does not outlive a command that is killed', async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const program = `import net from 'node:net'; net.connect(${Object(server.address()).port}, '127.0.0.1');`;
+    const cwd = experimentWith(program, 'program: [node, ./mine.mjs], twice: false');
+    const run = spawn(process.execPath, [join(TOP, 'cmd/run.js'), '--config', 'x.yaml'], {
+      cwd,
+      stdio: 'ignore',
+    });
+    const socket: Socket = (await once(server, 'connection'))[0];
+    run.kill('SIGKILL');
+    await once(socket.resume(), 'close');
+    server.close();
+    expect(socket.destroyed).to.equal(true);
+  });
+});
+
+describe('a setting of a node that is started by hand', () => {
+  it('must be that of the master, unless the node uses it itself', () => {
+    const own = { nodes: { inputs: [21.5, 0] }, master: { ip: 'alpha' } };
+    const settings = settingsForMaster(own, ['nodes.inputs[0]=21.5', 'master.ip=alpha']);
+    expect(settingMismatch('n1', settings, { nodes: { inputs: [21.5, 7] } })).to.equal(undefined);
+    expect(settingMismatch('n1', settings, { nodes: { inputs: [0, 0] } })).to.include(
+      'nodes.inputs.0 = 21.5',
+    );
+  });
+});

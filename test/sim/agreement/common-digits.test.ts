@@ -1,0 +1,68 @@
+/** Values that have many digits in common: the readings of clocks, and places on a map. */
+import { expect } from 'chai';
+import { before, describe, it } from 'mocha';
+import { runSummary } from '../../../pkg/cli/view/summary.ts';
+import { configOf } from '../../../pkg/config/load.ts';
+import { play, type PlayedRun } from '../../../pkg/lab/play/play.ts';
+import { expectTold } from '../../support/facts.ts';
+
+const CASES = {
+  'readings of clocks': {
+    inputs: [
+      '1700000000.12',
+      '1700000000.125',
+      '1700000000.133',
+      '1700000000.101',
+      '1700000000.111',
+    ],
+    agreed: '1700000000.118',
+    fields: (inputs: readonly string[]) => ({
+      experiment: 'agreement',
+      nodes: { inputs: inputs.map(Number) },
+      agreement: { model: 'sync-byzantine', rule: 'midpoint', f: 1, epsilon: 0.001 },
+    }),
+  },
+  'places on a map': {
+    inputs: ['47.37639', '47.37645', '47.37651', '47.3763', '47.37661', '47.37629'],
+    agreed: '47.3764',
+    fields: (inputs: readonly string[]) => ({
+      experiment: 'vectors',
+      nodes: { count: inputs.length },
+      vectors: { f: 1, epsilon: 0.000_01, inputs: inputs.map((first) => [Number(first), 8.54]) },
+    }),
+  },
+};
+
+for (const [name, { inputs, agreed, fields }] of Object.entries(CASES)) {
+  describe(`agreement on ${name}`, () => {
+    let run: PlayedRun;
+    before(async () => {
+      const config = configOf({ engine: 'sim', ...fields(inputs) }, { folder: '.' });
+      run = await play(config, { seed: 1 });
+    });
+
+    it('tells the values apart in the terminal', () => {
+      const text = runSummary(run.result, 'here', {
+        colour: false,
+        columns: undefined,
+        details: true,
+      });
+      expectTold(text, ...inputs);
+    });
+
+    it('tells the value that was agreed on as exactly as epsilon asks for', () => {
+      expect(run.page.summary).to.include(agreed);
+    });
+
+    it('tells them apart in the report', () => {
+      const messages = run.page.figures.find((figure) => figure.kind === 'messages');
+      const begun = messages?.events.filter(({ text }) => text.includes('round 0')) ?? [];
+      expectTold(begun.map(({ text }) => text).join('\n'), ...inputs);
+    });
+
+    it('tells them apart in the playground', () => {
+      const held = run.stage.nodes.map(({ holds }) => holds[0]?.text);
+      expect(new Set(held)).to.have.property('size', inputs.length);
+    });
+  });
+}

@@ -1,0 +1,121 @@
+/** Negative controls: experiments that must fail are found, shrunk and explained. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
+import { nodeCount } from '../../../pkg/experiment/schema/nodes.ts';
+import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+import { long, tries } from '../../support/effort.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { hunt } from '../../support/runs/search.ts';
+import { agreementConfig } from '../../support/runs/config.ts';
+
+interface Control {
+  readonly file: string;
+  readonly check: string;
+  /** Shrinking it takes long, and another one here is like it. */
+  readonly slow?: true;
+  /** The smallest case: theory's own example. */
+  readonly want: { readonly n: number; readonly f: number; readonly inputs: readonly number[] };
+  /** What the explanation tells: who decided or held what, and in which round. */
+  readonly tells: readonly Fact[];
+}
+
+const CONTROLS: readonly Control[] = [
+  {
+    file: 'async-crash-split',
+    check: 'epsilon-agreement',
+    want: { n: 2, f: 1, inputs: [0, 1] },
+    tells: ['n1', 0, 'n2', 1, 0.5],
+  },
+  {
+    file: 'async-crash-half',
+    check: 'termination',
+    want: { n: 2, f: 1, inputs: [0, 1] },
+    tells: ['n1', 0, 'n2', 1, 3],
+  },
+  {
+    file: 'sync-byzantine-third',
+    check: 'termination',
+    want: { n: 3, f: 1, inputs: [0, 1, 0] },
+    tells: ['n1', 0, 'n2', 1, 3],
+  },
+  {
+    file: 'median',
+    slow: true,
+    check: 'termination',
+    want: { n: 5, f: 1, inputs: [0, 0, 1, 1, 0] },
+    tells: ['n1', 0, 'n4', 1, 3],
+  },
+  {
+    file: 'chord',
+    slow: true,
+    check: 'epsilon-agreement',
+    want: { n: 7, f: 2, inputs: [0, 0, 1, 0, 1, 0, 0] },
+    tells: ['n4', 0, 'n5', 1, 50],
+  },
+  {
+    file: 'two-cliques',
+    check: 'epsilon-agreement',
+    want: { n: 4, f: 1, inputs: [0, 0, 0, 1] },
+    tells: ['n1', 0, 'n4', 1, 50],
+  },
+];
+
+describe('negative controls', () => {
+  for (const { file, check, want, tells, slow } of CONTROLS) {
+    const declare = slow === true ? long : it;
+    declare(`${file} is found, shrunk to theory's smallest case, and explained`, async () => {
+      const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
+      const counterexample = await hunt({ config, check });
+      expect(counterexample?.check).to.equal(check);
+      if (counterexample === undefined) return;
+      expectTold(counterexample.sentence, ...tells);
+      const text = shrunkFile(counterexample, 'shrunk.yaml');
+      const shrunk = agreementConfig({ file: 'shrunk.yaml', text });
+      expect({
+        n: nodeCount(shrunk),
+        f: shrunk.agreement.f,
+        inputs: 'count' in shrunk.nodes ? shrunk.nodes.inputs : undefined,
+      }).to.deep.equal(want);
+      const again = await simRunner(false)(shrunk, shrunk.seed ?? 0);
+      const finding = again.judgement.checks.find(({ name }) => name === check);
+      expect(finding?.verdict, text).to.equal('fail');
+    });
+  }
+
+  it('name the bound that they break', () => {
+    const bounds: readonly (readonly [string, ...Fact[]])[] = [
+      ['chord', 'agreement.topology', 2, '{n1, n2}'],
+      ['two-cliques', 'agreement.topology', 1, '{n1}'],
+      ['async-crash-half', 'agreement.f', 'n > 2f', 'async-crash'],
+      ['async-crash-split', 'agreement.f', 'n > 3f', 'async-crash', 'local'],
+    ];
+    for (const [file, ...facts] of bounds) {
+      const config = agreementConfig({ file: `examples/controls/${file}.yaml` });
+      expectTold(outsideModel(config) ?? '', ...facts);
+    }
+  });
+
+  it('depend on breaking the model: one node more, or a rule with a factor, and nothing fails', async () => {
+    const mended: readonly (readonly [string, readonly string[]])[] = [
+      ['sync-byzantine-third', ['nodes.count=7', 'agreement.outsideModel=refuse']],
+      ['median', ['agreement.rule=midpoint']],
+      ['chord', ['agreement.topology=complete', 'agreement.stop=master']],
+      ['two-cliques', ['agreement.topology=complete', 'agreement.stop=master']],
+      [
+        'async-crash-half',
+        ['agreement.f=1', 'agreement.outsideModel=refuse', 'agreement.maxRounds=100'],
+      ],
+      [
+        'async-crash-split',
+        ['agreement.f=1', 'agreement.outsideModel=refuse', 'agreement.maxRounds=100'],
+      ],
+    ];
+    for (const [file, sets] of mended) {
+      const path = `examples/controls/${file}.yaml`;
+      const config = agreementConfig({ file: path, overrides: { sets } });
+      expect(await hunt({ config, runs: tries(10, 100) }), file).to.equal(undefined);
+    }
+  });
+});

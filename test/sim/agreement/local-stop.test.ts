@@ -1,0 +1,88 @@
+/** Nodes that count their rounds themselves, among liars who want them to count wrong. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { settingOfPlan } from '../../../pkg/algorithms/agreement/plan.ts';
+import {
+  targetSpread,
+  roundsToReach,
+} from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { exactReader } from '../../../pkg/algorithms/agreement/spread.ts';
+import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
+import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
+import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
+import { detailsOf, expectTold, tells } from '../../support/facts.ts';
+import { expectRefused } from '../../support/runs/refusal.ts';
+import { experimentOf, simulate, type Simulated } from '../../support/runs/simulate.ts';
+
+const SEEDS = 5;
+
+const experiment = (agreement: object, inputs: unknown, faults: object = {}) =>
+  experimentOf({
+    nodes: { count: 7, inputs },
+    agreement: { f: 2, stop: 'local', ...agreement },
+    faults,
+  });
+
+/** How many rounds were used, and how many bring the inputs within epsilon when nobody lies. */
+function roundsOf({ plan: { setup }, records }: Simulated): { used: number; enough: number } {
+  const { plan } = setup;
+  const history = AgreementHistory.of(plan, records);
+  const used = history.honest.flatMap(({ decisions: [decision] }) => decision?.round ?? []);
+  const goal = targetSpread(plan.arithmetic, exactReader(plan.arithmetic)(plan.epsilon)!);
+  const apart = roundsTable(history)[0]!.spread;
+  const enough = roundsToReach(settingOfPlan(plan), apart, goal, plan.maxRounds);
+  return { used: Math.max(...used), enough: enough! };
+}
+
+const contractionOf = ({ judgement }: Simulated): string =>
+  detailsOf(judgement.checks.find(({ name }) => name === 'contraction')!);
+
+describe('stop: local', () => {
+  const TENTHS = [0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
+  for (const inputs of [TENTHS, TENTHS.map(() => 0.1)]) {
+    it(`ends among liars of every kind, with the inputs ${inputs.join(', ')}`, async () => {
+      for (const strategy of usableLiars('sync-byzantine')) {
+        for (let seed = 1; seed <= SEEDS; seed++) {
+          const faults = { liars: { nodes: 2, strategy } };
+          const config = experiment({ model: 'sync-byzantine' }, inputs, faults);
+          const run = await simulate(config, seed);
+          const { judgement } = run;
+          const wrong = judgement.checks.filter(({ verdict }) => verdict !== 'pass');
+          expect(wrong, `${strategy}, seed ${seed}`).to.deep.equal([]);
+          // What is enough without lies is told, but nothing that always is.
+          const { used, enough } = roundsOf(run);
+          expectTold(contractionOf(run), used, enough);
+          if (used !== enough + 1) expect(tells(contractionOf(run), enough + 1)).to.equal(false);
+        }
+      }
+    });
+  }
+
+  it('never takes more rounds than it says are always enough', async () => {
+    for (const model of ['sync-crash', 'async-crash']) {
+      for (let seed = 0; seed < 40; seed++) {
+        const uniform = { min: 0, max: 10 ** (seed % 4) };
+        const crash = { probability: 0.02 };
+        const run = await simulate(experiment({ model }, { uniform }, { crash }), seed);
+        const { used, enough } = roundsOf(run);
+        // One more to estimate.
+        expect(used, `${model}, seed ${seed}`).to.be.at.most(enough + 1);
+        expectTold(contractionOf(run), used, enough + 1);
+      }
+    }
+  });
+
+  it('is refused where no factor is proven, however close the inputs are', () => {
+    const agreement = { model: 'sync-byzantine', rule: 'median', epsilon: 2 };
+    const facts = ['agreement.stop', 'median', 7, 2, 'sync-byzantine'];
+    expectRefused(() => experiment(agreement, TENTHS), 'ERR_CONFIG', ...facts);
+  });
+
+  it('is refused where maxRounds are too few for the inputs, with the one for the estimate', () => {
+    // 0.6 to 0.1 takes 3 rounds at a factor of 1/2.
+    const agreement = { model: 'sync-byzantine', epsilon: 0.1 };
+    const refused = () => experiment({ ...agreement, maxRounds: 3 }, TENTHS);
+    expectRefused(refused, 'ERR_CONFIG', 'agreement.maxRounds = 3');
+    expect(() => experiment({ ...agreement, maxRounds: 4 }, TENTHS)).not.to.throw();
+  });
+});

@@ -1,0 +1,125 @@
+/**
+ * Mutants of the program itself: the search must find each, shrink it, and say what went wrong.
+ * Averages are computed again by the integrity check, so most are caught there.
+ */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { AsyncEngine, SyncEngine } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
+import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
+import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
+import { runnerOn, type Runner } from '../../../pkg/lab/search/trial.ts';
+import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { experiment, hunt, mutated } from '../../support/runs/search.ts';
+
+/** The part of an engine that says when a round is complete; not public, but where mutants bite. */
+interface Gathering {
+  gather(own: unknown): readonly ReceivedValue<unknown>[] | undefined;
+}
+
+const engineOf = (engine: { readonly prototype: unknown }): Gathering =>
+  engine.prototype as Gathering;
+
+const ASYNC = experiment(`
+experiment: agreement
+nodes: { count: 7, inputs: { uniform: { min: 0, max: 1 } } }
+agreement: { model: async-crash, rule: select, f: 2 }
+network: { delayMs: { min: 0, max: 20 }, duplicate: 0.1 }
+faults: { crash: { probability: 0.03 } }
+`);
+
+const BYZANTINE = experiment(`
+experiment: agreement
+nodes: { count: 7, inputs: { uniform: { min: 0, max: 1 } } }
+agreement: { model: sync-byzantine, rule: mean, f: 2 }
+network: { delayMs: { min: 0, max: 20 } }
+faults: { liars: { nodes: 2, strategy: extreme } }
+`);
+
+/** Nodes that follow another plan than the one by which they are judged. */
+const misled = (change: (f: number) => number): Runner =>
+  runnerOn((plan, context) => {
+    const { setup } = plan;
+    if (setup.plan.experiment !== 'agreement') throw new Error('f is of agreement');
+    const wrong = { ...setup.plan, f: change(setup.plan.f) };
+    return simEngine({ fast: true })({ ...plan, setup: { ...setup, plan: wrong } }, context);
+  });
+
+interface Mutant {
+  readonly name: string;
+  readonly config: AgreementConfig;
+  readonly run: Runner;
+  readonly check: string;
+  readonly nodesMax: number;
+  readonly tells: readonly Fact[];
+}
+
+const without =
+  (count: number) =>
+  (original: Gathering['gather']): Gathering['gather'] =>
+    function (this: Gathering, own) {
+      const heard = original.call(this, own);
+      return heard === undefined ? undefined : heard.slice(0, Math.max(1, heard.length - count));
+    };
+
+const MUTANTS: readonly Mutant[] = [
+  {
+    name: 'averaging one value less than was waited for',
+    config: ASYNC,
+    run: mutated(engineOf(AsyncEngine), 'gather', without(1)),
+    check: 'integrity',
+    nodesMax: 2,
+    tells: ['n1', 0, 1, 2],
+  },
+  {
+    name: 'counting the own value twice',
+    config: ASYNC,
+    run: mutated(engineOf(AsyncEngine), 'gather', (original) => {
+      return function (this: Gathering, own) {
+        const heard = original.call(this, own);
+        return heard?.[0] === undefined ? heard : [heard[0], ...heard];
+      };
+    }),
+    check: 'integrity',
+    nodesMax: 2,
+    tells: ['n1', 0, 2],
+  },
+  {
+    name: 'putting 0 in place of what did not come',
+    config: BYZANTINE,
+    run: mutated(engineOf(SyncEngine), 'gather', (original) => {
+      return function (this: Gathering, own) {
+        return original.call(this, own)?.map(([from]): ReceivedValue<unknown> => [from, 0]);
+      };
+    }),
+    check: 'validity',
+    nodesMax: 2,
+    tells: ['n1', 0, '[1, 1]'],
+  },
+  {
+    name: 'trimming one value less on each side',
+    config: BYZANTINE,
+    run: misled((f) => f - 1),
+    check: 'validity',
+    nodesMax: 4,
+    tells: ['n1', '[0, 1]', 'n4', 1e9],
+  },
+];
+
+describe('mutants of the program', () => {
+  for (const { name, config, run, check, nodesMax, tells } of MUTANTS) {
+    it(`${name}: found, shrunk to ${nodesMax} nodes, explained`, async () => {
+      const counterexample = await hunt({ config, run });
+      expect(counterexample?.check).to.equal(check);
+      expectTold(counterexample?.sentence ?? '', ...tells);
+      expect(
+        counterexample === undefined ? 0 : nodePlaces(counterexample.config).length,
+      ).to.be.within(1, nodesMax);
+    });
+  }
+
+  it('the program itself has nothing to find', async () => {
+    for (const config of [ASYNC, BYZANTINE]) expect(await hunt({ config })).to.equal(undefined);
+  });
+});

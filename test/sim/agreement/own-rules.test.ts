@@ -1,0 +1,329 @@
+/** Averaging rules in files of the user's own: what the lab makes of good ones, and what it says of others. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { supportsRule } from '../../../pkg/algorithms/agreement/models/algorithm.ts';
+import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts';
+import { MODELS } from '../../../pkg/algorithms/agreement/plan.ts';
+import { errorText } from '../../../pkg/core/errors.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { kindOf } from '../../../pkg/kinds/kind-lookup.ts';
+import { SEARCHED_NODES_MAX } from '../../../pkg/kinds/agreement/user-rule-search.ts';
+import { printScripts } from '../../../pkg/lab/launch/scripts.ts';
+import { judgeStored } from '../../../pkg/lab/stored/judge.ts';
+import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
+import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { detailsOf, expectTold, tells, type Fact } from '../../support/facts.ts';
+import { expectRefused } from '../../support/runs/refusal.ts';
+import { hunt } from '../../support/runs/search.ts';
+import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { store } from '../../support/runs/stored-runs.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+
+const MIDPOINT = 'export default (values) => (values[0] + values.at(-1)) / 2;';
+const MEAN = 'export default (values) => values.reduce((a, b) => a + b) / values.length;';
+
+/** Found before the run. */
+const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonly Fact[]]>> = {
+  'code that does not parse': ['export default (values) => values[0;', 'mine.mjs:1:36'],
+  'a module of Node': [
+    "import { cpus } from 'node:os';\nexport default () => cpus().length;",
+    'mine.mjs:1:22',
+    'node:os',
+  ],
+  'an error while it is loaded': ['const a = null;\na.b();', 'mine.mjs:2:3', 'TypeError'],
+  'no default function': [
+    'export const rule = (values) => values[0];',
+    'mine.mjs',
+    'export default',
+    'rule',
+  ],
+  'no number': [
+    '// The first.\nexport default (values) => {\n  return values.first;\n};',
+    'mine.mjs:2',
+    'undefined',
+    '[1, 2, 3]',
+    '{ n: 5, f: 1, own: 0 }',
+  ],
+  'an exception': [
+    'const firstOf = (list) => list.first.value;\nexport default (values) => firstOf(values);',
+    'mine.mjs:1:38',
+    'firstOf',
+    'TypeError',
+    '[1, 2, 3]',
+  ],
+  'a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
+  'a random number': ['export default () => Math.random();', 'mine.mjs:1:27', '[1, 2, 3]'],
+  'a memory': [
+    'let calls = 0;\nexport default (values) => values[0] + (calls++ % 2);',
+    'mine.mjs:2',
+    1,
+    2,
+  ],
+};
+
+/** Wrong for values that only come up in the run. */
+const LATE = `export default (values) => {
+  if (values[0] > 1.2) throw new Error('too late');
+  return (values[0] + values.at(-1)) / 2;
+};`;
+
+const ENDLESS = `export default (values) => {
+  let x = 0;
+  while (x < 1) {
+    x *= 2;
+  }
+  return x;
+};`;
+
+const LATE_ENDLESS = `export default (values) => {
+  let sum = 1;
+  while (values[0] > 1.2 && sum > 0) sum += 1;
+  return (values[0] + values.at(-1)) / 2;
+};`;
+
+const claiming = (factor: number | string): object => ({ rule: { file: './mine.mjs', factor } });
+
+/** The verdict and the detail of these checks. */
+type Findings = Readonly<Record<'contraction' | 'integrity' | 'termination' | 'validity', string>>;
+
+async function findings(config: ExperimentConfig): Promise<Findings> {
+  const { result } = await simulateResult(config, 1);
+  const lines = result.checks.map((check) => [check.name, `${check.verdict}: ${detailsOf(check)}`]);
+  return Object.fromEntries(lines) as Findings;
+}
+
+describe('an averaging rule of the user', () => {
+  const folder = temporaryFolders();
+
+  /** An experiment of five nodes beside the file `mine.mjs`, with these fields of its section `agreement`. */
+  function load(code: string, fields: object = {}, others: object = {}): ExperimentConfig {
+    const here = folder();
+    writeFileSync(join(here, 'mine.mjs'), code);
+    writeFileSync(join(here, 'mean.mjs'), MEAN);
+    const experiment = {
+      experiment: 'agreement',
+      engine: 'sim',
+      nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },
+      agreement: { model: 'sync-byzantine', f: 1, rule: { file: './mine.mjs' }, ...fields },
+      ...others,
+    };
+    return loadConfig({ file: join(here, 'x.yaml'), text: JSON.stringify(experiment) });
+  }
+
+  it('gets the values that are left in order, and what else it may need', async () => {
+    const demanding = `export default (values, { n, f, own, heard }) => {
+      const isSorted = heard.every((value, i) => i === 0 || heard[i - 1] <= value);
+      const isLeft = heard.slice(f, n - f).join() === values.join();
+      if (n !== 5 || f !== 1 || heard.length !== 5 || !heard.includes(own)) throw new Error('sizes');
+      if (!isSorted || !isLeft) throw new Error('values');
+      return values[1];
+    };`;
+    const { validity, integrity } = await findings(load(demanding, { maxRounds: 5 }));
+    expect(validity).to.match(/^pass/);
+    expect(integrity).to.match(/^pass/);
+  });
+
+  for (const model of MODELS.filter((name) => supportsRule(ALGORITHMS[name], 'own'))) {
+    it(`takes the place of the mean in ${model}`, async () => {
+      const nodes = { nodes: { count: 7, inputs: { uniform: { min: 0, max: 1 } } } };
+      const [own, built] = await Promise.all(
+        [{ file: './mine.mjs' }, 'mean'].map((rule) =>
+          simulateResult(load(MEAN, { model, rule }, nodes), 3),
+        ),
+      );
+      expect(own?.result.verdict, JSON.stringify(own?.result.checks)).to.equal('pass');
+      const values = [own, built].map((run) =>
+        run?.records.filter(({ kind }) => kind === 'round').map(({ value }) => value),
+      );
+      expect(values[0]).to.have.length.above(7);
+      expect(values[0]).to.deep.equal(values[1]);
+    });
+  }
+
+  it('keeps equal values, which the mean of doubles does not', async () => {
+    const nodes = { nodes: { count: 5, inputs: [0.1, 0.1, 0.1, 0.1, 0.1] } };
+    expect((0.1 + 0.1 + 0.1) / 3).to.be.above(0.1);
+    expect((await findings(load(MEAN, {}, nodes)))['validity']).to.match(/^pass/);
+  });
+
+  describe('that claims a factor', () => {
+    it('decides after the rounds that it needs, when the claim holds', async () => {
+      for (const stop of ['rounds', 'local']) {
+        const config = load(MIDPOINT, { ...claiming('1/2'), stop, epsilon: 0.1 });
+        const { termination, contraction } = await findings(config);
+        expect(termination).to.match(/^pass/);
+        expect(contraction).to.match(/^pass/);
+        expectTold(contraction, 0.5);
+      }
+    });
+
+    it('is told the round in which it does not', async () => {
+      const { contraction } = await findings(load(MIDPOINT, claiming(0.25)));
+      expect(contraction).to.match(/^fail/);
+      expectTold(contraction, 0.25, 0.5);
+      // What the honest nodes hold, and what two of them hear.
+      expectTold(contraction, '0, 0, 0, 1', '0, 0, 0, 0, 1', '0, 0, 0, 1, 1');
+    });
+
+    it('is caught by a search for failures as well, in a smaller experiment', async () => {
+      const found = await hunt({ config: load(MIDPOINT, claiming(0.25)), check: 'contraction' });
+      if (found === undefined) throw new Error('nothing was found');
+      expectTold(found.sentence, 0.25, 0.5);
+      const again = loadConfig({ file: 'x.yaml', text: shrunkFile(found, 'x.yaml') });
+      expect((await findings(again))['contraction']).to.match(/^fail/);
+    });
+
+    it('counts all rounds of sync-crash by it', async () => {
+      const fields = { ...claiming('1/2'), model: 'sync-crash', stop: 'rounds', epsilon: 0.1 };
+      const { plan } = planRun(load(MIDPOINT, fields), 1).setup;
+      // 4 / 2^6 is the first below 0.1; of the rules of the lab, f + 1 = 2 rounds are enough.
+      expect(plan.experiment === 'agreement' && plan.rounds).to.equal(6);
+    });
+
+    it('is not searched for worse rounds with many nodes', async () => {
+      const nodes = { nodes: { count: 40, inputs: { uniform: { min: 0, max: 1 } } } };
+      const { contraction } = await findings(load(MIDPOINT, claiming(0.5), nodes));
+      expect(contraction).to.match(/^pass/);
+      expectTold(contraction, 0.5, SEARCHED_NODES_MAX);
+    });
+  });
+
+  it('that claims nothing leaves the end to the master', async () => {
+    const { contraction } = await findings(load(MIDPOINT));
+    expect(contraction).to.match(/^pass/);
+    expectTold(contraction, 0.5);
+    const counted = () => load(MIDPOINT, { stop: 'rounds' });
+    expectRefused(counted, 'ERR_CONFIG', 'agreement.stop', 'factor');
+  });
+
+  it('is named when it leaves the range of its values', async () => {
+    const { validity } = await findings(load('export default (values) => values.at(-1) + 1;'));
+    expect(validity).to.match(/^fail: .*\bn\d\b/);
+    expectTold(validity, 4, '1, 2, 3', 1);
+  });
+
+  it('needs doubles, and a model that averages what is left', () => {
+    expectRefused(
+      () => load(MIDPOINT, { arithmetic: 'rational' }),
+      'ERR_CONFIG',
+      'agreement.arithmetic',
+      'float',
+    );
+    for (const model of ['async-witness', 'sync-graph', 'sync-fca', 'async-delphi']) {
+      expectRefused(() => load(MIDPOINT, { model }), 'ERR_CONFIG', 'agreement.rule', model);
+    }
+    expectRefused(
+      () => load(MIDPOINT, claiming('3/2')),
+      'ERR_CONFIG',
+      'agreement.rule.factor',
+      '3/2',
+      0,
+      1,
+    );
+  });
+
+  for (const [what, [code, ...facts]] of Object.entries(REFUSED)) {
+    it(`is refused before the run: ${what}`, async () => {
+      const refusal = await findings(load(code)).then(() => 'nothing', errorText);
+      expectTold(refusal, ...facts);
+    });
+  }
+
+  /** Demands that the run ends as the rule failed on a node, and that both checks name it. */
+  async function expectEnded(code: string, ...facts: readonly Fact[]): Promise<void> {
+    const { integrity, termination } = await findings(load(code));
+    const [, node = 'none'] = /^fail: .*?\b(n\d)\b/.exec(integrity) ?? [];
+    expectTold(integrity, node, ...facts);
+    expect(termination).to.match(/^unknown/);
+    expectTold(termination, node);
+  }
+
+  it('ends the run with an exception', () => expectEnded(LATE, 'mine.mjs:2:30', 'Error: too late'));
+
+  describe('that never returns', () => {
+    losePatienceSoon();
+
+    it('is refused before the run', async () => {
+      const refusal = await findings(load(ENDLESS)).then(() => 'nothing', errorText);
+      expect(refusal).to.match(/\bmine\.mjs:[34]\b/);
+      expectTold(refusal, userCodeTimeouts.stepMs, '[1, 2, 3]');
+    });
+
+    it('ends the run', () => expectEnded(LATE_ENDLESS, 'mine.mjs:3', userCodeTimeouts.stepMs));
+  });
+
+  it('writes into the log of its node', async () => {
+    const talking = 'export default (values) => {\n  console.log(values);\n  return values[1];\n};';
+    const { records } = await simulateResult(load(talking, { maxRounds: 3 }), 1);
+    const texts = records.filter(({ kind }) => kind === 'log').map(({ text }) => text);
+    expect(texts).to.include('[1,2,3]');
+  });
+
+  it('stands in the run folder, from which the run is the same again', async () => {
+    const helper = 'export const half = (a, b) => (a + b) / 2;';
+    const config = load(
+      "import { half } from './half.mjs';\nexport default (v) => half(v[0], v[2]);",
+    );
+    if (config.experiment !== 'agreement' || typeof config.agreement.rule === 'string') return;
+    writeFileSync(join(dirname(config.agreement.rule.file), 'half.mjs'), helper);
+    const first = await store(config, 3, folder());
+    const second = await store(
+      loadConfig({ file: join(first.folder, 'config.yaml') }),
+      3,
+      folder(),
+    );
+    for (const name of ['rule.js', 'config.yaml', 'trace.jsonl', 'result.json']) {
+      const texts = [first, second].map((run) => readFileSync(join(run.folder, name), 'utf8'));
+      expect(texts[0] === texts[1], name).to.equal(true);
+    }
+    // JSON has no undefined.
+    expect(JSON.parse(JSON.stringify(judgeStored(first)))).to.deep.equal(first.result);
+    writeFileSync(join(first.folder, 'rule.js'), 'changed');
+    expectRefused(() => judgeStored(first), 'ERR_TRACE', 'rule.js');
+  });
+
+  it('goes with the launch scripts', async () => {
+    const to = folder();
+    const config = { ...load(MIDPOINT), engine: 'tcp' as const };
+    await printScripts({ config, source: 'x.yaml', folder: to });
+    const written = loadConfig({ file: join(to, 'config.yaml') });
+    const { plan } = planRun(written, 1).setup;
+    expect(plan).to.deep.equal(planRun(config, 1).setup.plan);
+    expect(written.experiment === 'agreement' && written.agreement.rule).to.deep.equal({
+      file: join(to, 'rule.js'),
+    });
+  });
+
+  it('can be swept, also beside the rules of the lab', async () => {
+    const rules = ['midpoint', { file: './mine.mjs' }, { file: './mean.mjs', factor: '1/3' }];
+    const config = load(MIDPOINT, {}, { sweep: { repeat: 1, 'agreement.rule': rules } });
+    if (config.experiment !== 'agreement' || typeof config.agreement.rule === 'string') return;
+    const { cells } = expandSweep(config, dirname(config.agreement.rule.file));
+    expect(cells.map(({ values }) => values[0]?.value)).to.deep.equal(rules);
+    const details = [];
+    for (const cell of cells) details.push((await findings(cell.config))['contraction']);
+    // With the proven factor 12 rounds are always enough, and with the claimed one 8; without any nobody knows.
+    expectTold(details[0]!, 0.5, 12);
+    expect(tells(details[1]!, 12)).to.equal(false);
+    expectTold(details[2]!, '1/3', 8);
+  });
+
+  it('can be explored', () => {
+    const nodes = { nodes: { count: 3, inputs: [0, 0, 1] } };
+    const fields = { model: 'async-crash', stop: 'rounds', epsilon: 0.6 };
+    const explored = (factor: string): string | undefined => {
+      const config = load(MIDPOINT, { ...fields, ...claiming(factor) }, nodes);
+      const { setup } = planRun(config, 1);
+      return kindOf(config).explore?.(setup, { statesMax: 100_000 }).violation?.text;
+    };
+    expect(explored('1/2')).to.equal(undefined);
+    expect(explored('1/4')).to.match(/^contraction: /);
+    expectTold(explored('1/4')!, 0.25, 0.5);
+  });
+});

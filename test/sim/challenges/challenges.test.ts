@@ -1,0 +1,67 @@
+/** Solutions hold, typical mistakes break the promise that they name, and each start fails. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  loadChallenge,
+  builtInChallengeFolders,
+  starterFileOf,
+} from '../../../pkg/challenge/definition.ts';
+import { judgeAttempt, type WorldResult } from '../../../pkg/challenge/judge.ts';
+import { challengeDocuments } from '../../docs/challenges.ts';
+import { tries } from '../../support/effort.ts';
+import { read } from '../../support/repository.ts';
+
+async function lastWorld(folder: string, program: string, runs: number): Promise<WorldResult> {
+  const challenge = { ...(await loadChallenge(folder)), runs };
+  const results: WorldResult[] = [];
+  for await (const result of judgeAttempt({ challenge, program, seed: 1 })) results.push(result);
+  return results.at(-1)!;
+}
+
+for (const [name, folder] of builtInChallengeFolders()) {
+  describe(`the challenge ${name}`, () => {
+    for (const [ending, runs] of [
+      ['.mjs', tries(8, 200)],
+      ['.py', tries(8, 120)],
+    ] as const) {
+      it(`is solved by solution${ending}`, async () => {
+        const { verdict, reason } = await lastWorld(
+          folder,
+          join(folder, `solution${ending}`),
+          runs,
+        );
+        expect(verdict, reason).to.equal('pass');
+      });
+
+      it(`begins with a program in ${ending} that fails, with hints`, async () => {
+        const challenge = await loadChallenge(folder);
+        const { verdict, check, reason } = await lastWorld(
+          folder,
+          starterFileOf(challenge, ending),
+          20,
+        );
+        expect(verdict, reason).to.equal('fail');
+        expect(Object.keys(challenge.hints), reason).to.include(check);
+      });
+    }
+
+    for (const file of readdirSync(join(folder, 'wrong'))) {
+      it(`finds the mistake of ${file}`, async () => {
+        const program = join(folder, 'wrong', file);
+        const [, check] = /Breaks: (.*)/.exec(readFileSync(program, 'utf8'))!;
+        const result = await lastWorld(folder, program, 60);
+        expect(result, result.reason).to.include({ verdict: 'fail', check });
+      });
+    }
+  });
+}
+
+describe('docs/challenges.md', () => {
+  it('is what npm run docs generates', async () => {
+    for (const [path, text] of await challengeDocuments(read('docs/challenges.md'))) {
+      expect(read(path) === text, path).to.equal(true);
+    }
+  });
+});

@@ -1,0 +1,257 @@
+/** Rumors and averages on graphs, with records of each node and with sums. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
+import { complaints, gossipConfig } from '../../support/runs/config.ts';
+import { tries } from '../../support/effort.ts';
+import { expectTold } from '../../support/facts.ts';
+import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+
+const nodes = (count: number): string =>
+  `nodes: {count: ${count}, inputs: {uniform: {min: 0, max: 1}}}`;
+const rumor = (fields: string): string => `gossip: {messages: {count: 1}, ${fields}}`;
+const pushSum = (fields: string): string => `averaging: {protocol: push-sum, ${fields}}`;
+const cut = (fields: string): string => `faults: {schedule: [{fault: cut, atMs: 0, ${fields}}]}`;
+const textOf = (lines: readonly string[]): string =>
+  ['experiment: gossip', 'engine: sim', ...lines].join('\n');
+
+type Report = ReturnType<typeof reportGossip>;
+
+async function reportOf(lines: readonly string[], seed?: number): Promise<Report> {
+  const { plan, records } = await simulateGossip(textOf(lines), seed);
+  return reportGossip(plan, records);
+}
+
+const said = ({ checks }: Report): string => checks.map(({ detail }) => detail).join(' ');
+
+function expectMean(values: readonly number[], expected: number): void {
+  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  const error = Math.hypot(...values.map((value) => value - mean)) / values.length;
+  expect(mean).to.be.closeTo(expected, 4 * error);
+}
+
+for (const level of ['facts', 'sums']) {
+  const trace = `trace: {level: ${level}}`;
+  const run = (...lines: string[]): Promise<Report> => reportOf([trace, ...lines]);
+
+  describe(`a rumor on a graph, with trace.level: ${level}`, () => {
+    // From the Markov chain over the sets of nodes that know it.
+    for (const [topology, n, mode, exact] of [
+      ['line', 10, 'push', 17],
+      ['ring', 10, 'pull', 9],
+      ['grid', 9, 'push-pull', 4.6868],
+      ['star', 10, 'push', 25.4607],
+    ] as const) {
+      it(`takes ${exact} rounds with ${mode} on a ${topology} of ${n}`, async () => {
+        const rounds: number[] = [];
+        for (let seed = 1; seed <= tries(50, 1000); seed++) {
+          const report = await reportOf(
+            [trace, nodes(n), rumor(`mode: ${mode}, topology: ${topology}`)],
+            seed,
+          );
+          expect(report.verdict, said(report)).to.equal('pass');
+          rounds.push(report.measures.rumors!.graph!.rounds!);
+        }
+        expectMean(rounds, exact);
+      });
+    }
+
+    it('fails when fewer nodes hear it than theory expects', async () => {
+      const text = textOf([
+        trace,
+        nodes(200),
+        rumor('mode: push, topology: grid'),
+        'network: {loss: 0.6}',
+      ]);
+      const { plan, records } = await simulateGossip(text);
+      expect(reportGossip(plan, records).verdict).to.equal('pass');
+      const lossless = records.map((record) =>
+        record.kind === 'spread' ? { ...record, expected: 2 * Number(record['expected']) } : record,
+      );
+      expect(reportGossip({ ...plan, loss: 0 }, lossless).checks[0]).to.include({
+        name: 'coverage',
+        verdict: 'fail',
+      });
+    });
+
+    for (const mode of ['push', 'pull', 'push-pull', 'spec']) {
+      it(`ends at a cut edge with ${mode}, and says who is beyond it`, async () => {
+        const report = await run(
+          nodes(12),
+          rumor(`mode: ${mode}, topology: line`),
+          cut('edges: ["n5 <> n6"]'),
+        );
+        expect(report.verdict, said(report)).to.equal('pass');
+        expect(report.measures.rumors?.graph).to.include({ missed: 7, cutOff: 7 });
+        expectTold(said(report), 5, 12, 7);
+      });
+    }
+
+    it('waits for an edge that comes back, and passes one that is cut the other way', async () => {
+      const line = [nodes(6), rumor('mode: push, topology: line')];
+      const healed = (await run(...line, cut('edges: 1, forMs: 30000'))).measures.rumors?.graph;
+      expect(healed?.missed).to.equal(0);
+      expect(healed?.rounds).to.be.above(300);
+      expect(
+        (await run(...line, cut('edges: ["n4 > n3"]'))).measures.rumors?.graph?.missed,
+      ).to.equal(0);
+    });
+
+    it('lets the last message of a node arrive, and tells silence from a missing path', async () => {
+      const report = await run(
+        nodes(8),
+        rumor('mode: push, topology: star, stop: {counter: 1, feedback: false}'),
+      );
+      expect(report.measures.rumors?.graph).to.include({ missed: 6, cutOff: 0 });
+    });
+  });
+
+  describe(`averaging on a graph, with trace.level: ${level}`, () => {
+    it('goes on until all estimates are near the mean, longer on a line than on a grid', async () => {
+      const [line, grid] = [
+        await run(nodes(16), pushSum('topology: line')),
+        await run(nodes(16), pushSum('topology: grid')),
+      ];
+      expect([line.verdict, grid.verdict], said(line)).to.deep.equal(['pass', 'pass']);
+      expect(line.measures.averaging?.distance).to.be.below(0.001);
+      expect(line.measures.averaging?.graph?.nearAfter).to.be.above(
+        2 * grid.measures.averaging!.graph!.nearAfter!,
+      );
+    });
+
+    it('fails when it is far slower than theory expects', async () => {
+      const { plan, records } = await simulateGossip(
+        textOf([trace, nodes(32), pushSum('topology: line, cycles: 80')]),
+      );
+      expect(reportGossip(plan, records).verdict).to.equal('unknown');
+      const averaging = { ...plan.averaging!, topology: { kind: 'hypercube' } } as const;
+      expect(reportGossip({ ...plan, averaging }, records).verdict).to.equal('fail');
+    });
+
+    it('is unknown when nodes stop too early, and passes when they do not', async () => {
+      const early = await run(nodes(30), pushSum('topology: line, stop: {below: 0.001}'));
+      const { decided, undecided, largest } = early.measures.averaging!.graph!;
+      expect(early.verdict).to.equal('unknown');
+      expect(largest).to.be.above(0.01);
+      expect(decided + undecided!).to.equal(30);
+      expectTold(said(early), decided, undecided!);
+      expect((await run(nodes(16), pushSum('topology: grid, stop: {}'))).verdict).to.equal('pass');
+    });
+
+    it('ends on a graph in two parts', async () => {
+      const report = await run(nodes(8), pushSum('topology: line'), cut('edges: ["n4 <> n5"]'));
+      expect(report.verdict).to.equal('unknown');
+      expect(report.measures.averaging?.graph?.parts).to.equal(2);
+    });
+
+    it('goes on over edges that lead one way, whatever the order of the nodes', async () => {
+      for (const edges of ['"n3 > n2", "n2 > n1"', '"n1 > n2", "n3 > n2"']) {
+        const report = await run(nodes(3), pushSum(`topology: [${edges}]`));
+        expect(report.verdict, said(report)).not.to.equal('fail');
+        expect(report.measures.averaging?.graph?.parts).to.equal(1);
+      }
+    });
+
+    it('ends when a node is torn between two that hear nobody', async () => {
+      const report = await run(
+        nodes(3),
+        'averaging: {topology: line, cycles: 2000}',
+        cut('edges: ["n2 > n1", "n2 > n3"]'),
+      );
+      expect(report.measures.averaging?.graph?.parts).to.equal(2);
+      expect(report.measures.averaging?.graph?.cycles.at(-1)).to.be.below(10);
+    });
+
+    it('names the parts of the graph when decisions are far off', async () => {
+      const report = await run(nodes(4), pushSum('topology: ["n1 <> n2", "n3 <> n4"], stop: {}'));
+      expectTold(said(report), '2 parts');
+    });
+
+    it('ends when all inputs are equal', async () => {
+      const report = await run(
+        'nodes: {count: 5, inputs: {uniform: {min: 1, max: 1}}}',
+        pushSum('topology: line'),
+      );
+      expect(report.verdict, said(report)).to.equal('pass');
+    });
+  });
+}
+
+const graphOf = async (topology: string, seed: number): Promise<unknown> =>
+  (await simulateGossip(textOf([nodes(9), rumor(`mode: push, topology: ${topology}`)]), seed)).plan
+    .rumors?.topology;
+
+const refusal = (...lines: string[]): string => complaints(textOf([nodes(5), ...lines])).join(' ');
+
+describe('gossip on a graph', () => {
+  it('counts the messages of nodes that tell in vain, although it does not simulate them', async () => {
+    const report = await reportOf([nodes(2000), rumor('mode: push, topology: line')]);
+    // On average half of the nodes know the rumor, and each sends once in a round.
+    expect(report.traffic.sent / report.measures.rumors!.graph!.rounds!).to.be.closeTo(1000, 30);
+    expect(report.verdict, said(report)).to.equal('pass');
+  });
+
+  it('is the same run in a sweep as on its own', async () => {
+    const lines = ['trace: {level: sums}', nodes(100), rumor('mode: push, topology: line')];
+    const trial = await simRunner(true)(gossipConfig({ file: 'x.yaml', text: textOf(lines) }), 5);
+    const { measures, traffic } = await reportOf(lines, 5);
+    expect(trial.follower.metrics()).to.include({
+      rounds: measures.rumors?.graph?.rounds,
+      sent: traffic.sent,
+    });
+  });
+
+  it('places named nodes in the order of the file', async () => {
+    const report = await reportOf([
+      'nodes: [{id: c}, {id: a}, {id: b}]',
+      rumor('mode: push, topology: ["a <> b"]'),
+    ]);
+    expect(report.rumors[0]?.missed).to.deep.equal(['c']);
+  });
+
+  it('ends although a node is paused for good', async () => {
+    const pause = 'faults: {schedule: [{fault: pause, nodes: [n3, n5], atMs: 50}]}';
+    const spread = await reportOf([nodes(6), rumor('mode: push, topology: line'), pause]);
+    expect(spread.measures.rumors?.graph).to.include({ missed: 4, cutOff: 4 });
+    expect((await reportOf([nodes(6), pushSum('topology: line'), pause])).verdict).to.equal(
+      'unknown',
+    );
+  });
+
+  it('tells the rumor to a node that comes back', async () => {
+    const restart = 'faults: {schedule: [{fault: restart, nodes: [n4], atMs: 0, forMs: 3000}]}';
+    const report = await reportOf([nodes(4), rumor('mode: push, topology: line'), restart]);
+    expect(report.measures.rumors?.graph?.missed).to.equal(0);
+  });
+
+  it('goes on averaging when a node comes back with its input', async () => {
+    const restart = 'faults: {schedule: [{fault: restart, nodes: [n4], atMs: 9000, forMs: 3000}]}';
+    for (let seed = 1; seed <= 5; seed++) {
+      const report = await reportOf([nodes(8), 'averaging: {topology: ring}', restart], seed);
+      expect(report.verdict, said(report)).to.equal('pass');
+    }
+  });
+
+  it('does not blame silence for what lasting faults did', async () => {
+    const partition = 'faults: {schedule: [{fault: partition, nodes: [n3], atMs: 0}]}';
+    for (const fault of [partition, cut('edges: 1')]) {
+      const report = await reportOf([nodes(4), rumor('mode: push, topology: complete'), fault]);
+      expect(said(report)).not.to.include('silent');
+    }
+  });
+
+  it('draws a graph for each seed, unless the graph has its own', async () => {
+    expect(await graphOf('imperfect-grid', 1)).not.to.deep.equal(
+      await graphOf('imperfect-grid', 2),
+    );
+    const fixed = '{kind: imperfect-grid, seed: 5}';
+    expect(await graphOf(fixed, 1)).to.deep.equal(await graphOf(fixed, 2));
+  });
+
+  it('refuses what cannot run there, with a hint', () => {
+    expectTold(refusal(rumor('topology: line')), 'reliable', 'push');
+    expectTold(refusal(rumor('mode: push, topology: line'), 'membership: {}'), 'membership');
+    expectTold(refusal(rumor('mode: push'), cut('edges: ["n1 <> n9"]')), 'n9');
+  });
+});

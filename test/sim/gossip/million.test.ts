@@ -1,0 +1,119 @@
+/** The example with a million nodes, with fewer of them: the run has to be as theory says. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import type { GossipConfig } from '../../../pkg/kinds/gossip/schema.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
+import type { Page } from '../../../pkg/report/page.ts';
+import { complaints, gossipConfig } from '../../support/runs/config.ts';
+import { tries } from '../../support/effort.ts';
+import { expectTold } from '../../support/facts.ts';
+import { expectRefused } from '../../support/runs/refusal.ts';
+import { TOP } from '../../support/repository.ts';
+import { expectSound, simulatePage } from '../../support/pages/run-pages.ts';
+import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';
+
+const FILE = join(TOP, 'examples/million.yaml');
+const AVERAGE_FILE = join(TOP, 'examples/million-average.yaml');
+const NODES = tries(2500, 10_000);
+const LIVING = 0.9 * NODES;
+
+function load(file: string, ...sets: string[]): GossipConfig {
+  const crashes =
+    file === FILE ? [`faults.schedule=[{fault: crash, nodes: ${NODES - LIVING}, atMs: 0}]`] : [];
+  return gossipConfig({ file, overrides: { sets: [`nodes.count=${NODES}`, ...crashes, ...sets] } });
+}
+
+async function run(
+  config: GossipConfig,
+  seed = 1,
+): Promise<{ readonly result: GossipResult; readonly page: Page }> {
+  const { page, result } = await simulatePage(config, seed);
+  if (result.experiment !== 'gossip') throw new Error('it is an experiment of gossip');
+  return { result, page };
+}
+
+/** Reads the same trace with another plan, as if the protocol had not followed its own. */
+async function verdicts(
+  config: GossipConfig,
+  change: (plan: Parameters<typeof reportGossip>[0]) => Parameters<typeof reportGossip>[0],
+): Promise<Readonly<Record<string, string>>> {
+  const { plan, records } = await simulateGossip(JSON.stringify(config));
+  const { checks } = reportGossip(change(plan), records);
+  return Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
+}
+
+describe('gossip among so many nodes that they are counted', () => {
+  it('spreads a rumor as theory says, with messages lost and nodes dead', async () => {
+    const { result, page } = await run(load(FILE));
+    expect(result.checks.map(({ name, verdict }) => `${name} ${verdict}`)).to.deep.equal([
+      'coverage pass',
+      'exactly-once pass',
+      'accounting pass',
+    ]);
+    const { crowd, traffic } = result;
+    const [rumor] = crowd?.rumors ?? [];
+    expect(crowd).to.include({ nodes: NODES, crashed: NODES / 10 });
+    expect(1 + rumor!.delivered + rumor!.missed).to.equal(LIVING);
+    expectTold(result.summary ?? '', (1 + rumor!.delivered) / LIVING, LIVING);
+    expect(traffic.droppedByFault / traffic.sent).to.be.closeTo(0.1, 0.01);
+    expectSound(page);
+  });
+
+  for (const mode of ['push', 'pull', 'push-pull']) {
+    it(`reaches all living nodes with ${mode}, in as many rounds as theory says`, async () => {
+      const { result } = await run(load(FILE, `gossip.mode=${mode}`));
+      expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
+      const theory = result.measures.rumors?.theory;
+      if (theory?.kind !== 'rounds') throw new Error('theory tells the number of rounds');
+      expect(result.measures.rumors?.all).to.equal(1);
+      expect(theory.measuredMean).to.be.closeTo(theory.mean, 6);
+    });
+  }
+
+  it('averages as theory says, and keeps the sum of the inputs unless something is lost', async () => {
+    const calm = await run(load(AVERAGE_FILE));
+    expect(calm.result.verdict, JSON.stringify(calm.result.checks)).to.equal('pass');
+    expect(calm.result.measures.averaging?.bias).to.be.closeTo(0, 1e-9);
+    const variance = calm.result.measures.averaging?.variance ?? [];
+    expect((variance[20]! / variance[0]!) ** (1 / 20)).to.be.closeTo(0.303, 0.02);
+    const { result, page } = await run(load(AVERAGE_FILE, 'network.loss=0.1'));
+    expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
+    expect(Math.abs(result.measures.averaging?.bias ?? 0)).to.be.above(1e-9);
+    expectSound(page);
+  });
+
+  it('fails when nodes do not do what theory assumes', async () => {
+    // So little shows among many nodes only.
+    const many = 'nodes.count=10000';
+    const spec = await verdicts(load(FILE, many), (plan) => ({
+      ...plan,
+      rumors: { ...plan.rumors!, fanOut: { kind: 'fixed', peers: 9 } },
+    }));
+    expect(spec).to.include({ coverage: 'fail', accounting: 'pass' });
+    const push = await verdicts(load(FILE, many, 'gossip.mode=push'), (plan) => ({
+      ...plan,
+      loss: 0,
+    }));
+    expect(push).to.include({ coverage: 'fail' });
+    const averaging = await verdicts(load(AVERAGE_FILE, 'averaging.cycles=10'), (plan) => ({
+      ...plan,
+      averaging: { ...plan.averaging!, cycles: 60 },
+    }));
+    expect(averaging).to.include({ average: 'fail' });
+  });
+
+  it('says of other experiments why they take fewer nodes', () => {
+    const text = readFileSync(FILE, 'utf8');
+    const of = (...sets: string[]): string => complaints(text, { sets }).join('\n');
+    expect(of()).to.equal('');
+    expectTold(of('engine=tcp'), 1000, 'engine: sim');
+    expectTold(of('gossip.mode=reliable'), 1000, 'spec', 'push', 'pull', 'push-pull');
+    expect(of('nodes.count=1000', 'gossip.mode=reliable')).to.equal('');
+    const agreement = { file: join(TOP, 'config.yaml'), overrides: { sets: ['nodes.count=1001'] } };
+    expectRefused(() => loadConfig(agreement), 'ERR_CONFIG', 'nodes.count = 1001', 1000);
+  });
+});

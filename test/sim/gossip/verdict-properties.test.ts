@@ -1,0 +1,157 @@
+/**
+ * Runs of gossip and broadcast with drawn inputs and faults. The protocols are sound, so no check may fail; and
+ * what a check confirms must be seen in the result, by other means than those of the check.
+ */
+import { expect } from 'chai';
+import * as fc from 'fast-check';
+import { describe, it } from 'mocha';
+import { AVERAGING_PROTOCOLS, GOSSIP_MODES } from '../../../pkg/algorithms/gossip/plan.ts';
+import type { Finding } from '../../../pkg/checkers/check.ts';
+import type { TraceRecord } from '../../../pkg/trace/record.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { tries } from '../../support/effort.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+import type { Result } from '../../../pkg/experiment/experiment.ts';
+
+const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];
+
+/** Equal ones come up by themselves: huge, tiny, cancelling and ordinary. */
+const input = fc.constantFrom(0, 0.1, 0.1, 3, 1e16, -1e16, 1, 1e-300, 5e-324, 1e308, -1e308);
+
+/** Some of the nodes, never all. */
+const some = fc.subarray(NODES.slice(1), { minLength: 1, maxLength: 4 });
+const time = {
+  atMs: fc.integer({ min: 0, max: 4000 }),
+  forMs: fc.integer({ min: 100, max: 5000 }),
+};
+const share = fc.constantFrom(0.1, 0.5, 0.9);
+
+const fault = fc.oneof(
+  fc.record({ fault: fc.constant('crash'), nodes: some, atMs: time.atMs }),
+  fc.record({
+    fault: fc.constantFrom('restart', 'pause', 'burn', 'partition'),
+    nodes: some,
+    ...time,
+  }),
+  fc.record({
+    fault: fc.constantFrom('loss', 'duplicate', 'reorder'),
+    nodes: some,
+    share,
+    ...time,
+  }),
+  fc.record({ fault: fc.constant('delay'), nodes: some, ms: fc.constantFrom(20, 300), ...time }),
+);
+
+const network = fc.record({
+  delayMs: fc.constantFrom<unknown>(0, 5, { min: 1, max: 40 }),
+  loss: fc.constantFrom(0, 0, 0.1, 0.3),
+  duplicate: fc.constantFrom(0, 0, 0.2),
+});
+
+const surroundings = {
+  faults: fc.record({ schedule: fc.array(fault, { maxLength: 1 }) }),
+  network,
+};
+
+const count = { count: fc.constant(NODES.length) };
+const messages = fc.record({ count: fc.constantFrom(1, 20), perSecond: fc.constant(20) });
+
+const KINDS = {
+  rumors: fc.record({
+    ...surroundings,
+    experiment: fc.constant('gossip'),
+    nodes: fc.record(count),
+    gossip: fc.record({ mode: fc.constantFrom(...GOSSIP_MODES), messages }),
+  }),
+  membership: fc.record({
+    ...surroundings,
+    experiment: fc.constant('gossip'),
+    nodes: fc.record(count),
+    membership: fc.constant({}),
+    gossip: fc.record({ messages }),
+  }),
+  averaging: fc.record({
+    ...surroundings,
+    experiment: fc.constant('gossip'),
+    nodes: fc.record({
+      ...count,
+      inputs: fc.array(input, { minLength: NODES.length, maxLength: NODES.length }),
+    }),
+    averaging: fc.record({ protocol: fc.constantFrom(...AVERAGING_PROTOCOLS) }),
+  }),
+  broadcast: fc.record({
+    ...surroundings,
+    experiment: fc.constant('broadcast'),
+    nodes: fc.record(count),
+    broadcast: fc.record({
+      // Not `flood`, which loses values by design.
+      variant: fc.constantFrom('direct', 'batched', 'star', 'tree', 'topology'),
+      rate: fc.constant(30),
+      loadMs: fc.constant(2000),
+      recoveryMs: fc.constantFrom(1000, 10_000),
+    }),
+  }),
+};
+
+interface Judged {
+  readonly result: Result;
+  readonly records: readonly TraceRecord[];
+}
+
+/** What must be there to see when a check passes, by its name. */
+const EVIDENCE: Readonly<Record<string, (run: Judged, finding: Finding) => boolean>> = {
+  coverage: ({ records }) => records.some(({ kind }) => kind === 'publish'),
+  reunion: ({ result }) => survivors(result).length > 1,
+  // Those that were killed for good are to be noticed, unless nobody had the time.
+  detection: ({ records }, { detail }) => {
+    const back = new Set(records.flatMap(({ kind, id }) => (kind === 'back' ? [id] : [])));
+    const isLost = ({ kind, id }: TraceRecord): boolean => kind === 'gone' && !back.has(id);
+    return /\bn\d+\b/.test(detail) || !records.some(isLost);
+  },
+  average: ({ result }) => {
+    const ends = survivors(result).map((node) => ('average' in node ? node.average : null));
+    const inputs =
+      'nodes' in result
+        ? result.nodes.flatMap((node) => ('input' in node ? [Number(node.input)] : []))
+        : [];
+    const [low, high] = [Math.min(...inputs), Math.max(...inputs)];
+    // Within the tolerance of one number is within twice that of each other; the rest is rounding.
+    const near = 0.002 * high - 0.002 * low + 1e-9 * Math.max(high, -low) + 1e-290;
+    const numbers = ends.flatMap((end) => (typeof end === 'number' ? [end] : []));
+    return numbers.length === ends.length && Math.max(...numbers) - Math.min(...numbers) <= near;
+  },
+  'nothing-lost': ({ records }) => {
+    const dead = new Set(records.flatMap(({ kind, id }) => (kind === 'gone' ? [id] : [])));
+    const reads = records.filter(
+      ({ kind, f, node }) => kind === 'operation' && f === 'read' && !dead.has(node),
+    );
+    const last = new Map(reads.map(({ node, value }) => [node, (value as number[]).length]));
+    return last.size > 1 && new Set(last.values()).size === 1;
+  },
+};
+
+function survivors(result: Result) {
+  return 'nodes' in result
+    ? result.nodes.filter((node) => 'fate' in node && node.fate !== 'crashed')
+    : [];
+}
+
+describe('verdicts on drawn runs', () => {
+  for (const [kind, experiments] of Object.entries(KINDS)) {
+    it(`of ${kind} never blame a sound protocol, and confirm only what can be seen`, async () => {
+      await fc.assert(
+        fc.asyncProperty(experiments, fc.integer({ min: 1, max: 1e6 }), async (fields, seed) => {
+          const text = JSON.stringify({ engine: 'sim', ...fields });
+          const run = await simulateResult(loadConfig({ file: 'drawn.yaml', text }), seed);
+          for (const finding of run.result.checks) {
+            const { name, verdict, detail } = finding;
+            expect(verdict, `${name}: ${detail}`).to.not.equal('fail');
+            if (verdict !== 'pass') continue;
+            expect(EVIDENCE[name]?.(run, finding) ?? true, `${name}: ${detail}`).to.equal(true);
+          }
+        }),
+        { seed: 7, numRuns: tries(12, 40) },
+      );
+    });
+  }
+});

@@ -1,0 +1,229 @@
+/**
+ * What the checks say of whole runs of gossip that are easy to judge wrongly: nothing was violated, though
+ * it looks so, or nothing was looked at, though all seems well.
+ */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { Verdict } from '../../../pkg/checkers/check.ts';
+import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
+import { gossipConfig } from '../../support/runs/config.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { simulateBroadcast } from '../../support/gossip/simulate-broadcast.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+
+async function judged(fields: object, seed: number): Promise<GossipResult> {
+  const text = JSON.stringify({ experiment: 'gossip', engine: 'sim', ...fields });
+  const { result } = await simulateResult(gossipConfig({ file: 'x.yaml', text }), seed);
+  if (result.experiment !== 'gossip') throw new Error('it is a result of gossip');
+  return result;
+}
+
+interface Case {
+  readonly name: string;
+  readonly fields: object;
+  readonly seed?: number;
+  readonly verdict: Verdict;
+  readonly tells: readonly Fact[];
+}
+
+/** Declares one test for each run: what a check says of it. */
+function itSays(check: string, cases: readonly Case[]): void {
+  for (const { name, fields, seed = 1, verdict, tells } of cases) {
+    it(`${verdict}: ${name}`, async () => {
+      const { checks } = await judged(fields, seed);
+      const found = checks.find((each) => each.name === check);
+      expect(found?.verdict, found?.detail).to.equal(verdict);
+      expectTold(found?.detail ?? '', ...tells);
+    });
+  }
+}
+
+const six = { count: 6, inputs: [0, 1, 2, 3, 4, 5] };
+const scheduled = (...schedule: readonly object[]) => ({ faults: { schedule } });
+
+describe('the verdict on averaging', () => {
+  it('rests on the exact mean, though a plain sum loses the ones', async () => {
+    const inputs = [1e16, 1, -1e16, 1];
+    const { measures, nodes } = await judged({ nodes: { count: 4, inputs }, averaging: {} }, 1);
+    expect(nodes.map(({ average }) => average)).to.deep.equal([0.5, 0.5, 0.5, 0.5]);
+    expect(measures.averaging).to.include({ mean: 0.5, settled: 0.5, bias: 0 });
+  });
+
+  itSays('average', [
+    ...(['push-sum', 'push-pull', 'pairwise'] as const).map((protocol) => ({
+      name: `equal inputs differ by rounding at most (${protocol})`,
+      fields: { nodes: { count: 3, inputs: [0.1, 0.1, 0.1] }, averaging: { protocol } },
+      verdict: 'pass' as const,
+      tells: [0.1],
+    })),
+    {
+      name: 'a node slept while the others averaged',
+      fields: {
+        nodes: six,
+        averaging: {},
+        ...scheduled({ fault: 'pause', nodes: ['n1'], atMs: 0, forMs: 5000 }),
+      },
+      verdict: 'unknown',
+      tells: [1, 0.005],
+    },
+    {
+      name: 'two halves averaged each for itself',
+      fields: {
+        nodes: six,
+        averaging: {},
+        ...scheduled({ fault: 'partition', nodes: ['n1', 'n2', 'n3'], atMs: 0, forMs: 4000 }),
+      },
+      verdict: 'unknown',
+      tells: [4000, 'averaging.cycles', 70],
+    },
+    {
+      name: 'a node began anew when the others were nearly done',
+      fields: {
+        nodes: six,
+        averaging: {},
+        ...scheduled({ fault: 'restart', nodes: ['n6'], atMs: 2900, forMs: 300 }),
+      },
+      verdict: 'unknown',
+      tells: [1, 0.005],
+    },
+    ...(['push-pull', 'pairwise'] as const).map((protocol) => ({
+      name: `every message came twice, and values ran away (${protocol})`,
+      fields: { nodes: six, averaging: { protocol }, network: { duplicate: 1 } },
+      verdict: 'unknown' as const,
+      tells: [0.005],
+    })),
+    {
+      name: 'every message came twice, and push-sum agrees all the same',
+      fields: { nodes: six, averaging: { protocol: 'push-sum' }, network: { duplicate: 1 } },
+      verdict: 'pass',
+      tells: [0.005],
+    },
+    {
+      name: 'there were too few cycles for what was asked',
+      fields: { nodes: six, averaging: { cycles: 3 } },
+      verdict: 'unknown',
+      tells: [3, 'averaging.cycles'],
+    },
+  ]);
+});
+
+describe('the verdict on rumors', () => {
+  for (const seed of [12, 39]) {
+    itSays('coverage', [
+      {
+        name: `a lawful run far from the mean of a skewed distribution (seed ${seed})`,
+        fields: { nodes: { count: 10 }, gossip: { mode: 'spec' } },
+        seed,
+        verdict: 'pass',
+        tells: [0.99, 0.9, 0.99995],
+      },
+    ]);
+  }
+
+  itSays('knowledge', [
+    {
+      name: 'the run was over before a receipt came through the losses',
+      fields: { nodes: { count: 10 }, gossip: {}, network: { loss: 0.2 } },
+      seed: 26,
+      verdict: 'unknown',
+      tells: ['n5:1', 5450],
+    },
+    {
+      name: 'origins took nodes for dead that lost all messages, and waited for the others only',
+      fields: {
+        nodes: { count: 7 },
+        gossip: { messages: { count: 20, perSecond: 5 } },
+        membership: {},
+        ...scheduled({
+          fault: 'loss',
+          nodes: ['n5', 'n6', 'n7'],
+          share: 1,
+          atMs: 1500,
+          forMs: 5000,
+        }),
+      },
+      verdict: 'pass',
+      tells: [20],
+    },
+  ]);
+});
+
+describe('the verdict on membership', () => {
+  const partition = { fault: 'partition', nodes: ['n1'], atMs: 1000, forMs: 5000 };
+  const loss = { fault: 'loss', share: 0.3, atMs: 0 };
+  const pause = { fault: 'pause', nodes: ['n1', 'n2'], atMs: 2000, forMs: 10_000 };
+  itSays('detection', [
+    {
+      name: 'nodes were taken for dead already when they died',
+      fields: {
+        nodes: { count: 5 },
+        membership: {},
+        ...scheduled(partition, { fault: 'crash', nodes: ['n1'], atMs: 6050 }),
+      },
+      verdict: 'pass',
+      tells: ['n1'],
+    },
+    {
+      name: 'the others noticed in time, although their links were lossy',
+      fields: { nodes: { count: 10 }, membership: {}, ...scheduled(loss, pause) },
+      verdict: 'pass',
+      tells: ['n1', 'n2'],
+    },
+    {
+      name: 'most nodes died at once',
+      fields: {
+        nodes: { count: 3 },
+        membership: {},
+        ...scheduled({ fault: 'crash', nodes: ['n1', 'n3'], atMs: 2372 }),
+      },
+      verdict: 'unknown',
+      tells: ['n2', 'n3', 5100, 3000],
+    },
+    {
+      name: 'the only other node that could confirm a death was cut off',
+      fields: {
+        nodes: { count: 3 },
+        membership: {},
+        ...scheduled(
+          { fault: 'loss', nodes: ['n3'], share: 1, atMs: 2186, forMs: 5000 },
+          { fault: 'crash', nodes: ['n1'], atMs: 2735 },
+        ),
+      },
+      verdict: 'unknown',
+      tells: ['n1', 'n2', 5100, 3000],
+    },
+  ]);
+
+  itSays('stability', [
+    {
+      name: 'a node that lost nine of ten messages was taken for dead',
+      fields: {
+        nodes: { count: 8 },
+        membership: {},
+        ...scheduled({ fault: 'loss', nodes: ['n5'], atMs: 3305, forMs: 4195, share: 0.9 }),
+      },
+      verdict: 'unknown',
+      tells: ['n5', 5316],
+    },
+  ]);
+});
+
+/** A lossy tree of values. */
+const lossyTree = (recoveryMs: number) => ({
+  nodes: { count: 12 },
+  broadcast: { variant: 'tree', topology: 'total', rate: 50, loadMs: 1500, recoveryMs },
+  network: { loss: 0.3 },
+});
+
+describe('the verdict on broadcast', () => {
+  it('is unknown when the last reads came before values got through the losses', async () => {
+    const [finding] = (await simulateBroadcast(lossyTree(10_000))).result.checks;
+    expect(finding?.verdict, finding?.detail).to.equal('unknown');
+    expectTold(finding?.detail ?? '', 11_500);
+  });
+
+  it('is a pass when there was time', async () => {
+    const [finding] = (await simulateBroadcast(lossyTree(40_000))).result.checks;
+    expect(finding?.verdict, finding?.detail).to.equal('pass');
+  });
+});

@@ -1,0 +1,121 @@
+/** What users' protocols do too much of is told as their mistake: it neither stops the lab nor hides. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+
+const MISTAKES: Readonly<
+  Record<string, { readonly code: string; readonly tells: readonly Fact[] }>
+> = {
+  'a timer without a delay that sets itself again': {
+    code: `export default { start: (node) => node.after(0, 'again'), timer: (node) => node.after(0, 'again') };`,
+    tells: ['again'],
+  },
+  'messages without end in one step': {
+    code: `export default { start(node) { for (;;) node.log('more'); } };`,
+    tells: ['mine.mjs:1', 'start', 100_000],
+  },
+  'a message that no link would carry': {
+    code: `export default { start(node) { node.broadcast('x'.repeat(20e6)); } };`,
+    tells: ['mine.mjs:1', 'network.frameBytesMax', 16_777_216],
+  },
+  'a delay that is a text': {
+    code: `export default { start(node) { node.after('10', 'x'); } };`,
+    tells: ['node.after', '"10"'],
+  },
+  'an answer to nothing': {
+    code: `export default { start(node) { node.answer(undefined, 1); } };`,
+    tells: ['node.answer', 'undefined'],
+  },
+};
+
+const ECHO = (answer: string): string => `#!/usr/bin/env python3
+import json, sys
+sys.stdin.reconfigure(encoding="utf-8"); sys.stdout.reconfigure(encoding="utf-8")
+for line in sys.stdin:
+    event = json.loads(line)["event"]
+    effects = []
+    if event["kind"] == "init": me = event
+${answer}
+    print(json.dumps({"effects": effects}, ensure_ascii=False), flush=True)
+`;
+
+describe('too much of something in a protocol', () => {
+  const simulate = protocolRunner();
+
+  for (const [what, { code, tells }] of Object.entries(MISTAKES)) {
+    it(`is told: ${what}`, async () => {
+      const said = saidBy(await simulate(code), 'no-errors');
+      expect(said).to.match(/^fail/);
+      expectTold(said, ...tells);
+    });
+  }
+
+  it('is no request that is lost with its node, as servers forget them', async () => {
+    const code = `export default {
+      request: (node, { id }) => node.after(30, String(id)),
+      timer: (node, id) => node.answer(Number(id), true),
+    };`;
+    const result = await simulate(code, {
+      protocol: { f: 1, requests: [{ atMs: 40, node: 'n2', name: 'add' }] },
+      faults: { schedule: [{ fault: 'restart', nodes: ['n2'], atMs: 50, forMs: 20 }] },
+    });
+    expect(result.verdict).to.equal('pass');
+    expect(result.timing.runMs).to.be.below(1000);
+  });
+
+  it('tells nobody was asked from nobody answered', async () => {
+    const requests = [{ atMs: 10, node: 'n1', name: 'read', args: { key: 'a' } }];
+    const code = 'export default { request() {} };';
+    const said = saidBy(
+      await simulate(code, { protocol: { forMs: 100, requests } }),
+      'linearizable',
+    );
+    expect(said).to.match(/^unknown/);
+    expectTold(said, 1);
+  });
+});
+
+describe('a program in another language', () => {
+  const simulate = protocolRunner();
+
+  it('may say long texts in any script, and log as much as it likes', async () => {
+    const code = ECHO(`    elif event["kind"] == "start":
+        for i in range(3000): print("looking at €", i, file=sys.stderr)
+        if me["self"] == "n1": effects = [{"send": "n2", "message": "€" * 100000}, {"decide": 0}]
+    elif event["kind"] == "message": effects = [{"decide": event["message"] == "€" * 100000}]`);
+    const result = await simulate(code, { nodes: { count: 2 } });
+    expect(result.nodes.map(({ decision }) => decision)).to.deep.equal([0, true]);
+    expect(result.verdict).to.equal('pass');
+  });
+
+  it('hears of a misspelled field', async () => {
+    const code = ECHO(
+      `    elif event["kind"] == "start": effects = [{"send": me["peers"][0], "mesage": 1}]`,
+    );
+    const said = saidBy(await simulate(code, { nodes: { count: 2 } }), 'no-errors');
+    expect(said).to.match(/^fail/);
+    expectTold(said, 'message', 'mesage');
+  });
+
+  for (const [what, load, verdict] of [
+    ['fails the run on a machine with time', Infinity, 'fail'],
+    ['leaves the verdict open on a busy machine', -1, 'unknown'],
+  ] as const) {
+    it(`that does not answer ${what}`, async () => {
+      const before = { ...userCodeTimeouts };
+      Object.assign(userCodeTimeouts, { answerMs: 400, load });
+      try {
+        const code = ECHO(`    elif event["kind"] == "start":
+        import time
+        time.sleep(60)`);
+        const result = await simulate(code, { nodes: { count: 1 }, protocol: { twice: false } });
+        expect(saidBy(result, 'no-errors')).to.match(new RegExp(`^${verdict}`));
+        expect(result.verdict).to.equal(verdict);
+      } finally {
+        Object.assign(userCodeTimeouts, before);
+      }
+    });
+  }
+});

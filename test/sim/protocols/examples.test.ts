@@ -1,0 +1,120 @@
+/** The protocols in `examples/protocol/` hold what they promise, and a typical bug in each is found. */
+import { expect } from 'chai';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'mocha';
+import { LIES } from '../../../pkg/kinds/protocol/checks/registry.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+import { read, TOP } from '../../support/repository.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+
+interface Bug {
+  readonly what: string;
+  /** The source of the example, and what stands there instead. */
+  readonly right: string;
+  readonly wrong: string;
+  readonly check: string;
+  /** Settings that bring it out. */
+  readonly sets?: readonly string[];
+}
+
+const restartOfOne = (atMs: number): string =>
+  `{ fault: restart, nodes: [n1], atMs: ${atMs}, forMs: 1 }`;
+
+const BUGS: Readonly<Record<string, readonly Bug[]>> = {
+  'raft-election.ts': [
+    {
+      what: 'a vote is sent and not saved',
+      right: 'node.save({ term, votedFor });',
+      wrong: 'node.save({ term, votedFor: null });',
+      check: 'one leader per term',
+      sets: [
+        'nodes.count=3',
+        'network.delayMs={min: 1, max: 60}',
+        'protocol.settings.electionMs=100',
+        `faults.schedule=[${[140, 160, 180, 200].map(restartOfOne).join(', ')}]`,
+      ],
+    },
+    {
+      what: 'a vote that arrives twice counts twice',
+      right: 'if (!state.votes.includes(from)) state.votes.push(from);',
+      wrong: 'state.votes.push(from);',
+      check: 'one leader per term',
+    },
+  ],
+  'two-phase-commit.py': [
+    {
+      what: 'a vote is sent and not saved',
+      right: 'return save(node) if node["vote"]',
+      wrong: 'return [] if node["vote"]',
+      check: 'atomic',
+    },
+  ],
+  'ben-or.ts': [
+    {
+      what: 'a node decides as soon as one honest node proposes',
+      right: 'if (isCertain && !state.decided)',
+      wrong: 'if (count(most) > f && !state.decided)',
+      check: 'agreement',
+    },
+  ],
+};
+
+/** Seeds in which the correct protocols have to pass. */
+const PASSING = 5;
+
+/** Seeds among which a bug has to show. */
+const SEARCHED = 100;
+
+describe('example protocols', () => {
+  let folder = '';
+
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'murmuration-protocols-'));
+  });
+
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  for (const [file, bugs] of Object.entries(BUGS)) {
+    const experiment = `examples/protocol/${file.replace(/\.\w+$/, '.yaml')}`;
+    const load = (place: string, sets: Bug['sets'] = []): ExperimentConfig =>
+      loadConfig({
+        file: join(place, 'x.yaml'),
+        text: read(experiment),
+        overrides: { engine: 'sim', sets },
+      });
+
+    it(`${file} passes every check`, async () => {
+      const config = load(join(TOP, 'examples/protocol'));
+      const idle: number[] = [];
+      for (let seed = 1; seed <= PASSING; seed++) {
+        const { judgement } = await simRunner(true)(config, seed);
+        const open = judgement.checks.filter(({ verdict }) => verdict !== 'pass');
+        // There may be nothing to lie about.
+        if (open.some(({ name }) => name === LIES)) idle.push(seed);
+        const wrong = open.filter(({ name }) => name !== LIES);
+        expect(wrong, `seed ${seed}`).to.deep.equal([]);
+      }
+      expect(idle.length).to.be.below(PASSING);
+    });
+
+    for (const { what, right, wrong, check, sets } of bugs) {
+      it(`${file}: it is found when ${what}`, async () => {
+        const source = read(`examples/protocol/${file}`);
+        expect(source.split(right)).to.have.length(2);
+        writeFileSync(join(folder, file), source.replace(right, wrong));
+        const config = load(folder, sets);
+        const violated = new Set<string>();
+        for (let seed = 1; seed <= SEARCHED && violated.size === 0; seed++) {
+          const { judgement } = await simRunner(true)(config, seed);
+          for (const { name, verdict } of judgement.checks) {
+            if (verdict === 'fail') violated.add(name);
+          }
+        }
+        expect([...violated]).to.deep.equal([check]);
+      });
+    }
+  }
+});

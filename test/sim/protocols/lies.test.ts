@@ -1,0 +1,73 @@
+/** A liar counts when it has lied: a run in which nobody did says nothing of liars. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
+import { simRunner } from '../../../pkg/lab/search/trial.ts';
+import { expectTold } from '../../support/facts.ts';
+import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { TOP } from '../../support/repository.ts';
+
+/** n1 gives an order, and the others obey whatever they hear. */
+const GENERALS = (order: string): string => `export default {
+  start(node) {
+    if (node.self === 'n1') { node.broadcast({ order: ${order} }); node.decide(); }
+  },
+  message: (node, { order }) => node.decide(order),
+  checks: { same: ({ living }) => new Set(living.map(({ decision }) => JSON.stringify(decision))).size === 1 },
+};`;
+
+const lying = (strategy: string): object => ({ liars: { nodes: ['n1'], strategy } });
+
+describe('liars in a protocol', () => {
+  const simulate = protocolRunner();
+
+  for (const [what, order] of Object.entries({
+    texts: `'ATTACK'`,
+    booleans: 'true',
+    numbers: '1',
+  })) {
+    it(`alter ${what}, and break what believes them`, async () => {
+      const result = await simulate(GENERALS(order), {
+        protocol: { f: 1 },
+        nodes: { count: 4 },
+        faults: lying('alter'),
+      });
+      expect(saidBy(result, 'same')).to.match(/^fail/);
+      const [fault] = result.faults;
+      expect(fault).to.include({ kind: 'liar', node: 'n1' });
+      expect(fault?.lies).to.be.above(0);
+    });
+  }
+
+  it('that tell no lie leave the verdict open, and the result says who', async () => {
+    // Both halves of it have nothing to say that depends on an input.
+    const result = await simulate(GENERALS(`'ATTACK'`), {
+      protocol: { f: 1 },
+      nodes: { count: 4 },
+      faults: lying('equivocate'),
+    });
+    expect(result.verdict).to.equal('unknown');
+    expect(saidBy(result, 'lies')).to.match(/^unknown/);
+    expectTold(saidBy(result, 'lies'), 'n1', 'equivocate', 'faults.liars.strategy');
+    expect(result.faults[0]?.lies).to.equal(0);
+    expect(saidBy(result, 'crash-budget')).to.match(/^pass/);
+  });
+
+  it('have to lie in one run of a search, not in each', async () => {
+    const file = `${TOP}/examples/protocol/ben-or.yaml`;
+    const config = loadConfig({ file, overrides: { engine: 'sim' } });
+    const options = {
+      config,
+      firstSeed: 1,
+      runs: 6,
+      swarm: false,
+      fast: true,
+      run: simRunner(true),
+    };
+    const { tally } = await searchSeedRange(options);
+    expect(tally).to.deep.equal({ pass: 6, fail: 0, unknown: 0 });
+    const idle = await searchSeedRange({ ...options, firstSeed: 4, runs: 1 });
+    expect(idle.tally).to.deep.equal({ pass: 0, fail: 0, unknown: 1 });
+  });
+});

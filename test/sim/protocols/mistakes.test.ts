@@ -1,0 +1,127 @@
+/** What users get wrong in a protocol, in `test/fixtures/protocol`, and what the lab tells them. */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { errorText } from '../../../pkg/core/errors.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { TOP } from '../../support/repository.ts';
+import { losePatienceSoon } from '../../support/sim-patience.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import { didYouMean } from '../../support/texts.ts';
+
+const FOLDER = 'test/fixtures/protocol';
+
+/** Found when the file is loaded: file and line, and what it is about. */
+const REFUSED: Readonly<Record<string, readonly Fact[]>> = {
+  'syntax.mjs': ['syntax.mjs:3:18'],
+  'node-module.mjs': ['node-module.mjs:1', 'node:fs'],
+  'at-load.mjs': ['at-load.mjs:1', 'TypeError', 'first'],
+  'no-default.mjs': ['no-default.mjs', 'export default'],
+  'handler-name.mjs': ['handler-name.mjs', 'onMessage', didYouMean('message')],
+};
+
+/** Found in the run: a check, and what it tells beside the node: the line, the event, and what it is about. */
+const FAILED: Readonly<Record<string, readonly [check: string, ...tells: readonly Fact[]]>> = {
+  'type-error.mjs': ['no-errors', 'type-error.mjs:6', 'hi', 'TypeError', 'length'],
+  'later-error.mjs': ['no-errors', 'later-error.mjs:3', 'later', 'start', 'value'],
+  'waits-forever.mjs': ['no-errors', 'waits-forever.mjs:2', 'start', 'node.after'],
+  'lost-rejection.mjs': ['no-errors', 'lost-rejection.mjs:3', 'start', 'Error: lost'],
+  'empty-rejection.mjs': ['no-errors', 'start', 'undefined'],
+  'set-timeout.mjs': ['no-errors', 'set-timeout.mjs:3', 'start', 'node.after'],
+  'process.mjs': ['no-errors', 'process.mjs:3', 'start', 'process is not defined'],
+  'global.mjs': ['no-errors', 'global.mjs:3', 'start', 'count'],
+  'set-in-message.mjs': ['no-errors', 'set-in-message.mjs:4', 'start', 'message.seen', 'Set'],
+  'nan-in-message.mjs': ['no-errors', 'nan-in-message.mjs:3', 'start', 'message.value', 'NaN'],
+  'stranger.mjs': ['no-errors', 'stranger.mjs:3', 'start', 'n9'],
+  'nobody.mjs': ['no-errors', 'nobody.mjs:3', 'node.send', 'undefined'],
+  'no-handler.mjs': ['no-errors', 'no-handler.mjs:1', 'hi', 'message'],
+  'never-decides.mjs': ['termination', 'n1', 'n2', 'n3'],
+  'broken-check.mjs': ['same', 'broken-check.mjs:6', 'TypeError', 'decision'],
+  'prints.py': ['no-errors', 'start', 'hello', 'stderr'],
+  'raises.py': ['no-errors', 'start', 'raises.py:9', "KeyError: 'input'"],
+  'unseeded.py': ['determinism', 'start'],
+};
+
+/** Found in the run after a while. */
+const HANGING = ['endless.mjs', 'hangs.py'];
+
+function run(name: string): Promise<readonly { name: string; detail: string }[]> {
+  return name.endsWith('.py')
+    ? runWith({ program: ['python3', `${FOLDER}/${name}`] }, 1)
+    : runWith({ file: join(TOP, FOLDER, name) }, 3);
+}
+
+/** @param count Each node of a program is two processes, which take a while to start, or to be given up. */
+async function runWith(
+  protocol: object,
+  count: number,
+): Promise<readonly { name: string; detail: string }[]> {
+  const text = JSON.stringify({
+    experiment: 'protocol',
+    nodes: { count, inputs: { uniform: { min: 0, max: 1 } } },
+    protocol,
+  });
+  const { result } = await simulateResult(loadConfig({ file: join(TOP, 'x.yaml'), text }), 1);
+  expect(result.verdict).to.not.equal('pass');
+  return result.checks;
+}
+
+/** What a check says of a protocol. */
+async function findingOf(check: string, protocol: string): Promise<string> {
+  return (await run(protocol)).find(({ name }) => name === check)?.detail ?? '';
+}
+
+describe('mistakes in protocols', () => {
+  const folder = temporaryFolders();
+
+  it('are all listed here', () => {
+    const listed = [...Object.keys(REFUSED), ...Object.keys(FAILED), ...HANGING];
+    expect(readdirSync(join(TOP, FOLDER))).to.have.members(listed);
+  });
+
+  for (const [name, tells] of Object.entries(REFUSED)) {
+    it(`are refused with file and line: ${name}`, async () => {
+      const refusal = await run(name).then(() => 'nothing', errorText);
+      expectTold(refusal, ...tells);
+    });
+  }
+
+  for (const [name, [check, ...tells]] of Object.entries(FAILED)) {
+    it(`fail with node, event and line: ${name}`, async () => {
+      const detail = await findingOf(check, name);
+      expectTold(detail, ...tells);
+      // A check that is itself wrong is no node's mistake.
+      if (check !== 'same') expect(detail).to.match(/\bn\d\b/);
+    });
+  }
+
+  describe('that hang', () => {
+    losePatienceSoon();
+
+    it('fail with node, event and line', async () => {
+      const detail = await findingOf('no-errors', 'endless.mjs');
+      expect(detail).to.match(/\bn\d\b.*\bendless\.mjs:[45]\b/);
+      expectTold(detail, 'start', userCodeTimeouts.stepMs);
+    });
+
+    it('fail with node, event and program', async () => {
+      const detail = await findingOf('no-errors', 'hangs.py');
+      expect(detail).to.match(/\bn\d\b/);
+      expectTold(detail, 'start', 'hangs.py', userCodeTimeouts.answerMs);
+    });
+  });
+
+  it('fail when the system cannot start the program', async () => {
+    const program = join(folder(), 'strange');
+    writeFileSync(program, '#!/no/such/interpreter\n', { mode: 0o755 });
+    const found = (await runWith({ program: [program] }, 1)).find(
+      ({ name }) => name === 'no-errors',
+    );
+    expect(found?.detail).to.match(/\bn\d\b/);
+    expectTold(found?.detail ?? '', 'start', 'strange');
+  });
+});

@@ -1,0 +1,90 @@
+/** What a protocol knows of its experiment, and what it can demand of it. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
+import { expectTold, type Fact } from '../../support/facts.ts';
+import { expectRefused } from '../../support/runs/refusal.ts';
+import { hunt } from '../../support/runs/search.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+
+/** Decides on what it is told of f, and checks that under two names. */
+const PROGRAM = `
+import json, sys
+for line in sys.stdin:
+    event = json.loads(line)["event"]
+    answer = {"effects": []}
+    if event["kind"] == "init":
+        f = event["f"]
+    elif event["kind"] == "start":
+        answer = {"effects": [{"decide": f}]}
+    elif event["kind"] == "check":
+        run = event["run"]
+        wrong = [node["id"] for node in run["nodes"] if node["decision"] == run["f"]]
+        answer = {"violations": {"told": [], "silent": wrong}}
+    print(json.dumps(answer), flush=True)
+`;
+
+describe('a protocol and its setting', () => {
+  const folder = temporaryFolders();
+
+  function experiment(file: string, text: string, nodes: number, f: number): ExperimentConfig {
+    const path = join(folder(), file);
+    writeFileSync(path, text);
+    const protocol = file.endsWith('.py') ? { program: ['python3', path] } : { file: path };
+    return loadConfig({
+      file: 'x.yaml',
+      text: JSON.stringify({
+        experiment: 'protocol',
+        protocol: { ...protocol, f, settings: { rounds: 0 } },
+        nodes: { count: nodes },
+      }),
+      overrides: { engine: 'sim' },
+    });
+  }
+
+  it('is told how many nodes may fail', async () => {
+    const code = 'export default { start(node) { node.decide(node.f); } };';
+    const { result } = await simulateResult(experiment('f.mjs', code, 3, 2), 1);
+    expect(result).to.nested.include({ verdict: 'pass', 'nodes[0].decision': 2 });
+  });
+
+  it('is told so as a program too, which names its checks itself', async () => {
+    const { result } = await simulateResult(experiment('f.py', PROGRAM, 2, 1), 1);
+    expect(result).to.nested.include({ 'nodes[0].decision': 1 });
+    const [told, silent] = result.checks.slice(-2);
+    expect(told).to.include({ name: 'told', verdict: 'pass' });
+    expect(silent).to.include({ name: 'silent', verdict: 'fail' });
+    // It names one of the two.
+    expectTold(silent?.detail ?? '', 'n1', 1);
+  });
+
+  const refused: Readonly<Record<string, readonly Fact[]>> = {
+    'needs: ({ n, f }) => n > 3 * f,': ['n > 3 * f', 'n = 3', 'f = 1'],
+    "needs: ({ settings }) => settings.rounds > 0 || 'take some rounds',": ['take some rounds'],
+    'needs({ n }) { return n > 3; },': ['n = 3', 'f = 1'],
+    'needs: ({ m }) => m.n > 3,': ['m.mjs:1', 'needs', 'TypeError'],
+  };
+  for (const [needs, tells] of Object.entries(refused)) {
+    it(`refuses an experiment outside ${needs}`, () => {
+      const config = experiment('m.mjs', `export default { ${needs} start() {} };`, 3, 1);
+      expectRefused(() => planRun(config, 1), 'ERR_PROTOCOL', 'm.mjs', ...tells);
+    });
+  }
+
+  it('is not shrunk to an experiment that it is not for', async () => {
+    const code = `export default {
+      needs: ({ n }) => n > 3,
+      start(node) { node.decide(1); },
+      checks: { zero: ({ nodes }) => nodes.every(({ decision }) => decision === 0) },
+    };`;
+    const config = experiment('m.mjs', code, 9, 1);
+    const found = await hunt({ config, check: 'zero' });
+    expect(found && nodePlaces(found.config)).to.have.length(4);
+  });
+});

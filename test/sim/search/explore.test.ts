@@ -1,0 +1,309 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
+import { AsyncEngine } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
+import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
+import type { AgreementMessage } from '../../../pkg/algorithms/agreement/protocol.ts';
+import type { AgreementPlan, RuleName } from '../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, compare, mul, toText, type Rational } from '../../../pkg/core/rational.ts';
+import { exactReader, spread } from '../../../pkg/algorithms/agreement/spread.ts';
+import { InvariantError } from '../../../pkg/core/errors.ts';
+import { millis, nodeId, type NodeId } from '../../../pkg/core/ids.ts';
+import type { Json } from '../../../pkg/core/json.ts';
+import type { Effect, Event, Explorable } from '../../../pkg/core/process.ts';
+import { agreementScope } from '../../../pkg/kinds/agreement/explore.ts';
+import {
+  exploreStates,
+  type Exploration,
+  type ReachedState,
+  type ExploreScope,
+} from '../../../pkg/sim/explore/explorer.ts';
+import { UnequalStatesError } from '../../../pkg/sim/explore/local-space.ts';
+import { long, tries } from '../../support/effort.ts';
+import { expectTold, tells, type Fact } from '../../support/facts.ts';
+import { MUTANTS, type Mutant } from '../../support/agreement/mutants.ts';
+import { provenFactor } from '../../../pkg/algorithms/agreement/bounds/contraction.ts';
+
+/** async-crash with f = 1 and fixed rounds, in exact fractions; epsilon is what is proven. */
+function smallPlan(rule: RuleName, rounds: number, inputs: readonly number[]): AgreementPlan {
+  const ids = inputs.map((_, index) => nodeId(`n${index + 1}`));
+  const setting = { model: 'async-crash', rule, n: ids.length, f: 1 } as const;
+  const factor = provenFactor(setting) ?? expect.fail('the rule does not converge');
+  let epsilon: Rational = ONE;
+  for (let round = 0; round < rounds; round++) epsilon = mul(epsilon, factor);
+  return {
+    experiment: 'agreement',
+    ids,
+    inputs: Object.fromEntries(ids.map((id, index) => [id, inputs[index] ?? 0])),
+    model: setting.model,
+    rule,
+    f: setting.f,
+    epsilon: toText(epsilon),
+    stop: 'rounds',
+    rounds,
+    maxRounds: rounds,
+    arithmetic: 'rational',
+    roundMs: millis(1000),
+    liars: [],
+    crashes: [],
+  };
+}
+
+type AgreementScope = ExploreScope<AgreementMessage>;
+
+/** Also notes the largest spread of each round, over all states. */
+function watching(scope: AgreementScope): { scope: AgreementScope; worst: () => string[] } {
+  const read = exactReader('rational');
+  const worst: Rational[] = [];
+  const look = ({ outlines }: ReachedState): void => {
+    const rounds = new Map<number, Rational[]>();
+    for (const { facts } of outlines.values()) {
+      for (const { kind, round, value } of facts) {
+        if (kind !== 'round') continue;
+        rounds.set(Number(round), [...(rounds.get(Number(round)) ?? []), read(value)!]);
+      }
+    }
+    for (const [round, values] of rounds) {
+      const apart = spread(values);
+      if (worst[round] === undefined || compare(apart, worst[round]) > 0) worst[round] = apart;
+    }
+  };
+  const check = (reached: ReachedState): string | undefined => {
+    look(reached);
+    return scope.check(reached);
+  };
+  return { scope: { ...scope, check }, worst: () => worst.map(toText) };
+}
+
+/** Puts the counts and the time into the title of the test that runs. */
+function report(context: Mocha.Context, found: Exploration, ms: number): void {
+  const { states, transitions, endings } = found;
+  const [s, t, e] = [states, transitions, endings].map((count) => count.toLocaleString('en'));
+  const size = `${s} states, ${t} transitions, ${e} endings`;
+  context.test!.title += ` (${size}; ${(ms / 1000).toFixed(1)} s)`;
+}
+
+function timed<T>(work: () => T): [T, number] {
+  const before = performance.now();
+  return [work(), performance.now() - before];
+}
+
+/** What there is to see with three nodes, by the number of rounds. */
+const SIZES: Readonly<Record<number, object>> = {
+  2: { states: 8228, transitions: 36_846, endings: 326 },
+  3: { states: 36_598, transitions: 202_122, endings: 998 },
+};
+
+describe('approximate agreement in small scope', () => {
+  const rounds = tries(2, 3);
+
+  it(`holds for n = 3, f = 1 over ${rounds} rounds in every state, from all inputs of 0 and 1`, function () {
+    const total = { states: 0, transitions: 0, endings: 0 };
+    const [, ms] = timed(() => {
+      for (let bits = 0; bits < 8; bits++) {
+        const inputs = [bits >> 2, (bits >> 1) & 1, bits & 1];
+        const { scope, worst } = watching(agreementScope(smallPlan('midpoint', rounds, inputs)));
+        const found = exploreStates(scope);
+        expect(found.violation, inputs.join()).to.equal(undefined);
+        total.states += found.states;
+        total.transitions += found.transitions;
+        total.endings += found.endings;
+        const equal = bits === 0 || bits === 7;
+        // The factor of 1/2 is attained in every round at once.
+        const factors = equal ? ['0', '0', '0', '0'] : ['1', '1/2', '1/4', '1/8'];
+        expect(worst()).to.deep.equal(factors.slice(0, rounds + 1));
+      }
+    });
+    expect(total).to.deep.equal(SIZES[rounds]);
+    report(this, { ...total, localStates: 0, checks: 0, audited: 0, complete: true, depth: 0 }, ms);
+  });
+
+  it('holds for n = 4, f = 1 in every state of a round', () => {
+    const { scope, worst } = watching(agreementScope(smallPlan('select', 1, [0, 0, 0, 1])));
+    const { violation, states } = exploreStates(scope);
+    expect(violation).to.equal(undefined);
+    expect(worst()).to.deep.equal(['1', '1/3']);
+    expect(states).to.equal(8313);
+  });
+
+  long('holds for n = 4, f = 1 over two rounds in every state', function () {
+    const { scope, worst } = watching(agreementScope(smallPlan('select', 2, [0, 0, 0, 1])));
+    const [found, ms] = timed(() => exploreStates(scope));
+    expect(found.violation).to.equal(undefined);
+    expect(worst()).to.deep.equal(['1', '1/3', '1/9']);
+    const { states, transitions, endings } = found;
+    expect({ states, transitions, endings }).to.deep.equal({
+      states: 270_510,
+      transitions: 2_278_872,
+      endings: 285,
+    });
+    report(this, found, ms);
+  });
+
+  it('holds on every path too, when all that was heard is part of the state', function () {
+    const scope = agreementScope(smallPlan('midpoint', 3, [0, 0, 1]));
+    const [found, ms] = timed(() => exploreStates({ ...scope, lasting: scope.canonical }));
+    expect(found.violation).to.equal(undefined);
+    expect(found.states).to.equal(12_238);
+    report(this, found, ms);
+  });
+});
+
+/** Waits for another number of values than n - f, its own included. */
+class Waiting extends AsyncEngine<number> {
+  readonly #others: number;
+
+  constructor(self: NodeId, plan: AgreementPlan, more: number) {
+    super({ self, plan, arithmetic: float });
+    this.#others = plan.ids.length - plan.f - 1 + more;
+  }
+
+  protected override gather(own: number): readonly ReceivedValue<number>[] | undefined {
+    if (this.inbox.size < this.#others) return undefined;
+    return [[this.self, own], ...this.inbox.take(this.#others)];
+  }
+
+  protected override engineFingerprint(): Json {
+    return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.valuesToJson(heard)]);
+  }
+}
+
+/** Each with what integrity tells, and what the properties of agreement tell by themselves. */
+const CASES: readonly (readonly [
+  string,
+  Mutant,
+  integrity: readonly Fact[],
+  agreement: readonly Fact[],
+])[] = [
+  [
+    'selects every second value instead of every one',
+    MUTANTS.selectsOffByOne,
+    ['n2', 1, 0.5, 'select', 1 / 3],
+    [0.5],
+  ],
+  ['counts a sender twice', MUTANTS.countsOneTwice, ['n2', 0, 'n1'], [2 / 3]],
+  ['forgets its own value', MUTANTS.forgetsItself, ['n2', 0, 'n1'], [2 / 3]],
+  ['waits for n - f - 1 values', (self, plan) => new Waiting(self, plan, -1), ['n2', 2, 3], [0.5]],
+];
+
+describe('a mutant in small scope', () => {
+  const exact = smallPlan('select', 2, [0, 0, 0, 1]);
+  const plan: AgreementPlan = { ...exact, arithmetic: 'float', epsilon: 0.2 };
+  const violationOf = (
+    mutant: Mutant,
+    always: readonly string[],
+    of = plan,
+  ): Exploration['violation'] => {
+    const make = (id: NodeId) => mutant(id, of) as Explorable<AgreementMessage>;
+    return exploreStates(agreementScope(of, { make, always })).violation;
+  };
+
+  for (const [name, mutant, integrity, agreement] of CASES) {
+    it(`that ${name} is found by integrity, and without it by what follows`, () => {
+      const exactly = violationOf(mutant, ['integrity'])!;
+      expect(exactly.text).to.match(/^integrity: /);
+      expectTold(exactly.text, ...integrity);
+      const { text, path } = violationOf(mutant, ['validity', 'contraction'])!;
+      expect(text).to.match(/^contraction: /);
+      // From one round to the next the values, 1 apart, come this near; 1/3 is proven.
+      expectTold(text, 0, 1, ...agreement, '1/3');
+      expectTold(path[0]!, 'n1');
+      expectTold(path[1]!, 'n2');
+    });
+  }
+
+  it('comes with the shortest path to its violation, step by step', () => {
+    const found = violationOf((self, of) => new Waiting(self, of, -1), ['contraction']);
+    // Three start, and two of them hear the first.
+    const steps = [['n1'], ['n2'], ['n4'], ['n2', 'n1', 0], ['n4', 'n1', 0]];
+    expect(found?.path).to.have.length(steps.length);
+    for (const [i, facts] of steps.entries()) expectTold(found!.path[i]!, ...facts);
+  });
+
+  it('that waits for all n values is found by the crash that leaves it waiting', () => {
+    const three = {
+      ...smallPlan('midpoint', 1, [0, 0, 1]),
+      arithmetic: 'float',
+      epsilon: 0.5,
+    } as const;
+    const found = violationOf((self, of) => new Waiting(self, of, 1), [], three);
+    expect(found?.text).to.match(/^termination: /);
+    expectTold(found!.text, 'n1', 0);
+    // n3 does nothing but crash: nobody hears of it.
+    expect(found!.path.filter((step) => tells(step, 'n3'))).to.have.length(1);
+  });
+});
+
+/** Counts what it hears, and says when it has heard two. */
+class Counter implements Explorable<{ readonly text: string }> {
+  readonly #id: NodeId;
+  readonly #lies: 'no' | 'state' | 'idleness';
+  #heard = '';
+
+  constructor(id: NodeId, lies: 'no' | 'state' | 'idleness') {
+    this.#id = id;
+    this.#lies = lies;
+  }
+
+  step(event: Event<{ readonly text: string }>): Effect<{ readonly text: string }>[] {
+    if (event.kind === 'start') {
+      if (this.#id === 'n1') return [];
+      return ['a', 'b'].map((text) => ({ kind: 'send', to: nodeId('n1'), body: { text } }));
+    }
+    if (event.kind !== 'message') return [];
+    // The liar about idleness does not hear a before it has heard b.
+    if (this.#lies === 'idleness' && event.body.text === 'a' && this.#heard === '') return [];
+    this.#heard += event.body.text;
+    return this.#heard.length === 2
+      ? [{ kind: 'emit', fact: { kind: 'heard', text: this.#lies === 'no' ? 2 : this.#heard } }]
+      : [];
+  }
+
+  view() {
+    return {};
+  }
+
+  fingerprint(): Json {
+    return this.#lies === 'state' ? this.#heard.length : this.#heard.split('').toSorted().join('');
+  }
+}
+
+const scopeOf = (
+  lies: 'no' | 'state' | 'idleness',
+  statesMax = 1000,
+): ExploreScope<{ text: string }> => ({
+  ids: ['n1', 'n2'].map(nodeId),
+  make: (id) => new Counter(id, lies),
+  crashes: 1,
+  skipIdle: true,
+  canonical: (fact) => fact,
+  lasting: (fact) => fact,
+  check: () => undefined,
+  describe: ({ body }) => body.text,
+  statesMax,
+});
+
+describe('explore', () => {
+  it('counts the states of a process small enough to count by hand', () => {
+    // n2 has not started: n1 has not either, has, or is dead: 3. Both sends of n2 are out: each in
+    // flight or heard, by n1 before or after its start: 8; or n1 is dead, having heard both or not: 2.
+    // n2 is dead, after 0, 1 or 2 sends, each in flight or heard: 1 + 2 + 4, with n1 in 2 ways: 14.
+    const { states, endings } = exploreStates(scopeOf('no'));
+    expect(states).to.equal(3 + 8 + 2 + 14);
+    // n1 heard both, or died, having heard both or not; n2 died after 0, 1 or 2 sends, all heard.
+    expect(endings).to.equal(1 + 2 + 3);
+  });
+
+  it('does not believe a fingerprint that leaves out what matters', () => {
+    expect(() => exploreStates(scopeOf('state'))).to.throw(UnequalStatesError, /\bn1\b/);
+  });
+
+  it('does not believe that what is ignored now is ignored for ever', () => {
+    expect(() => exploreStates(scopeOf('idleness'))).to.throw(InvariantError, /\bn1\b/);
+  });
+
+  it('says when it has reached its limit', () => {
+    expect(exploreStates(scopeOf('no', 10))).to.include({ complete: false });
+    expect(exploreStates(scopeOf('no')).complete).to.equal(true);
+  });
+});

@@ -1,0 +1,287 @@
+/** `<group>.agreement` on simulated machines: late callers, kills, restarts, pauses, partitions, loss and liars. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { errorCode, errorText } from '../../../pkg/core/errors.ts';
+import { millis } from '../../../pkg/core/ids.ts';
+import { Random } from '../../../pkg/core/random.ts';
+import type { LinkRule } from '../../../pkg/faults/link-rules.ts';
+import { promiseAdapter } from '../../../pkg/runtime/promise-adapter.ts';
+import { asGroupServices, asLocalServices } from '../../../pkg/runtime/public-types.ts';
+import type { AgreeOptions } from '../../../pkg/services/api.ts';
+import type { NodeInfo } from '../../../pkg/services/node-info.ts';
+import type { NodeServices } from '../../../pkg/services/node-services.ts';
+import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
+import { expectTold } from '../../support/facts.ts';
+import { tries } from '../../support/effort.ts';
+import { SimCluster } from '../../support/services/sim-cluster.ts';
+
+const EPSILON = 0.01;
+const ignore = (): void => undefined;
+
+const addressOf = (k: number): NodeInfo => ({ ip: '127.0.0.1', port: 7000 + k });
+
+function join(cluster: SimCluster, k: number, n: number): NodeServices {
+  const node = cluster.start(addressOf(k));
+  const group = Object.fromEntries(Array.from({ length: n }, (_, i) => [`m${i}`, addressOf(i)]));
+  asLocalServices(node.local).groups.put('g', group, ignore);
+  cluster.until(() => node.of('g') !== undefined, 10);
+  return node;
+}
+
+/** Delays each message by chance, some by far, and loses a share. */
+function unsteadyLink(random: Random, loss: number): LinkRule {
+  const delay = (): number => random.exponential(random.float() < 0.1 ? 40 : 2);
+  return { apply: () => (random.float() < loss ? [] : [millis(delay())]) };
+}
+
+/** Changes every value and decision that the node sends: low for some receivers, high for others. */
+function makeLiar(node: NodeServices, random: Random): void {
+  const send = node.process.send.bind(node.process);
+  node.process.send = (to, body) => {
+    const lie = (to.charCodeAt(5) % 2 === 0 ? -1 : 1) * random.uniform(0, 200);
+    const change = (key: string, value: unknown): unknown => {
+      if (key === 'value') return lie;
+      return key === 'decision' && value !== undefined ? [lie] : value;
+    };
+    send(to, body.kind === 'agreement' ? JSON.parse(JSON.stringify(body, change)) : body);
+  };
+}
+
+const OPTIONS = { f: 1, epsilon: EPSILON };
+const READ = { service: 'sensor', method: 'read' };
+
+/** A group `g` without faults. */
+function calmGroup(n: number) {
+  const cluster = new SimCluster({ seed: 1, adapter: (node) => promiseAdapter(node, ignore) });
+  const nodes = Array.from({ length: n }, (_, k) => join(cluster, k, n));
+  const of = (k: number) => asGroupServices(nodes[k]?.of('g')).agreement;
+  /** The values or errors of calls, once nothing is left to happen. */
+  const outcomes = async (...calls: Promise<unknown>[]): Promise<unknown[]> => {
+    const settled = Promise.all(calls.map((call) => call.catch((error: unknown) => error)));
+    cluster.until(() => false);
+    return settled;
+  };
+  return { cluster, nodes, of, outcomes };
+}
+
+/** Gives each node a sensor, and returns what the nodes are told. */
+function addSensors(nodes: readonly NodeServices[], readings: readonly unknown[]): unknown[] {
+  const told: unknown[] = [];
+  for (const [k, node] of nodes.entries())
+    node.routes.put('sensor', {
+      read: () => readings[k],
+      set: (value: unknown) => told.push(value),
+    });
+  return told;
+}
+
+/** Takes away the methods by which other nodes know that a node has the service. */
+function makeOutdated(node: NodeServices | undefined): void {
+  const own = Object(node?.routes.get(INTERNAL_RPC.service));
+  for (const method of ['agree', 'canAgree']) Reflect.deleteProperty(own, method);
+}
+
+function runRandom(seed: number, n: number, options: AgreeOptions): void {
+  const random = Random.fromSeed(seed);
+  const loss = seed % 3 === 0 ? 0.05 : 0;
+  const cluster = new SimCluster({ seed, rulesTo: () => [unsteadyLink(random, loss)] });
+  const nodes = Array.from({ length: n }, (_, k) => join(cluster, k, n));
+  const liars = options.tolerate === 'lies' ? random.integer(options.f + 1) : 0;
+  for (const node of nodes.slice(0, liars)) makeLiar(node, random);
+  const inputs = nodes.map(() => random.uniform(10, 20));
+  const answers = new Map<number, unknown>();
+  const decisions: number[] = [];
+  const call = (k: number): void => {
+    const { agreement } = asGroupServices(nodes[k]?.of('g'));
+    agreement.agree('x', inputs[k] ?? 0, { ...options, timeoutMs: 600_000 }, (error, value) => {
+      answers.set(k, error ?? value);
+      if (k >= liars && error === null) decisions.push(value);
+    });
+  };
+  const steps = nodes.map((_, k) => () => call(k));
+  const killed = nodes.map((_, k) => k).slice(liars, options.f);
+  const order = random.shuffle([
+    ...steps,
+    () => cluster.cut([addressOf(n - 1), addressOf(n - 2)], random.uniform(0, 3000)),
+  ]);
+  for (const step of order) {
+    step();
+    cluster.until(() => false, random.exponential(5));
+  }
+  cluster.pause(addressOf(n - 1));
+  for (const k of killed) {
+    cluster.until(() => false, random.exponential(10));
+    cluster.kill(addressOf(k));
+    answers.delete(k);
+    nodes[k] = join(cluster, k, n);
+    call(k);
+  }
+  cluster.until(() => false, random.exponential(500));
+  cluster.resume(addressOf(n - 1));
+  cluster.until(() => nodes.every((_, k) => k < liars || answers.has(k)), 500_000);
+  const honest = inputs.slice(liars);
+  for (let k = liars; k < n; k++)
+    expect(answers.get(k), `seed ${seed}, m${k}`).to.be.within(
+      Math.min(...honest),
+      Math.max(...honest),
+    );
+  expect(Math.max(...decisions) - Math.min(...decisions), `seed ${seed}`).to.be.at.most(EPSILON);
+  expect(cluster.errors).to.deep.equal([]);
+}
+
+describe('agreement of a group, in the simulator', () => {
+  const range = [0, 100] as const;
+  const settings: readonly (readonly [n: number, options: Omit<AgreeOptions, 'epsilon'>])[] = [
+    [3, { f: 1, range }],
+    [4, { f: 1 }],
+    [7, { f: 2 }],
+    [4, { f: 1, tolerate: 'lies', range }],
+    [6, { f: 1, tolerate: 'lies' }],
+    [11, { f: 2, tolerate: 'lies' }],
+  ];
+  for (const [n, options] of settings) {
+    it(`keeps its promises with ${n} members and ${JSON.stringify(options)}`, () => {
+      for (let seed = 1; seed <= tries(10, 200); seed++)
+        runRandom(seed, n, { ...options, epsilon: EPSILON });
+    });
+  }
+
+  it('lets only the larger side decide after both have removed each other', () => {
+    const cluster = new SimCluster({ seed: 1, membership: true });
+    const nodes = Array.from({ length: 7 }, (_, k) => join(cluster, k, 7));
+    cluster.until(() => false, 3000);
+    cluster.cut([addressOf(0), addressOf(1)], 100_000);
+    cluster.until(() => false, 40_000);
+    expect(nodes.map((node) => Object.keys(node.groups.get('g')).length)).to.deep.equal([
+      2, 2, 5, 5, 5, 5, 5,
+    ]);
+    const answers: unknown[] = [];
+    for (const [k, node] of nodes.entries()) {
+      asGroupServices(node.of('g')).agreement.agree(
+        'x',
+        k,
+        { f: 2, epsilon: 1 },
+        (error, value) => {
+          answers[k] = error === null ? value : errorCode(error);
+        },
+      );
+    }
+    cluster.until(() => false, 6000);
+    expect(answers).to.deep.equal(['ERR_TIMEOUT', 'ERR_TIMEOUT', 4, 4, 4, 4, 4]);
+  });
+});
+
+describe('agreement.agree', () => {
+  it('gives the mean of each coordinate with f = 0, and the decisions of all members', async () => {
+    const { of, outcomes } = calmGroup(3);
+    const calls = [0, 1, 2].map((k) => of(k).agree('x', [k, 10 * k], { f: 0, epsilon: 0.1 }));
+    const mean = [1, 10];
+    expect(await outcomes(...calls)).to.deep.equal([mean, mean, mean]);
+    expect(await calls[0]?.delivered).to.deep.equal({
+      errors: {},
+      values: { m0: mean, m1: mean, m2: mean },
+    });
+  });
+
+  it('gives a member that calls after the others have given up on it their decision', async () => {
+    const { of, outcomes } = calmGroup(4);
+    const [early] = await outcomes(...[0, 1, 2].map((k) => of(k).agree('x', k, OPTIONS)));
+    const [late] = await outcomes(of(3).agree('x', 1000, OPTIONS));
+    expect(late).to.be.closeTo(Number(early), EPSILON);
+  });
+
+  it('names the members that did not call', async () => {
+    const { of, outcomes } = calmGroup(4);
+    const [error] = await outcomes(of(0).agree('x', 1, OPTIONS), of(1).agree('x', 2, OPTIONS));
+    expect(errorCode(error)).to.equal('ERR_TIMEOUT');
+    expectTold(errorText(error), 'm2', 'm3', '3 of 4');
+  });
+
+  it('shows both sets of options if more than f members have other ones', async () => {
+    const { of, outcomes } = calmGroup(4);
+    const [error] = await outcomes(
+      ...[0, 1, 2, 3].map((k) => of(k).agree('x', k, { f: 1, epsilon: k === 0 ? 0.5 : 0.25 })),
+    );
+    expect(errorCode(error)).to.equal('ERR_MISMATCH');
+    expectTold(errorText(error), 'epsilon 0.5', 'epsilon 0.25');
+  });
+
+  it('names a member of an older version, and sends it nothing that it does not know', async () => {
+    const { nodes, of, outcomes } = calmGroup(2);
+    makeOutdated(nodes[1]);
+    const sent: string[] = [];
+    Object.assign(Object(nodes[0]?.process), { send: (to: string) => sent.push(to) });
+    const [error] = await outcomes(of(0).agree('x', 1, { f: 0, epsilon: 1 }));
+    expect(errorCode(error)).to.equal('ERR_MISMATCH');
+    expectTold(errorText(error), 'm1', 'older version');
+    expect(sent).to.deep.equal([]);
+  });
+
+  for (const [what, value, options, code, fact] of [
+    ['too few members', 1, { f: 2 }, 'ERR_TOO_FEW', '7 members'],
+    ['too few members for lies', 1, { tolerate: 'lies' }, 'ERR_TOO_FEW', 'range'],
+    ['a misspelled option', 1, { tolerates: 'lies' }, 'ERR_BAD_SHAPE', 'tolerates'],
+    ['NaN', NaN, {}, 'ERR_BAD_SHAPE', 'finite'],
+    ['a value outside the range', 11, { range: [0, 10] }, 'ERR_BAD_SHAPE', 'range'],
+    ['a value at which rounding exceeds epsilon', 1e18, {}, 'ERR_BAD_SHAPE', 'rounding'],
+  ] as const) {
+    it(`refuses ${what}`, async () => {
+      const { of, outcomes } = calmGroup(4);
+      const [error] = await outcomes(of(0).agree('x', value, { ...OPTIONS, ...options }));
+      expect(errorCode(error)).to.equal(code);
+      expect(errorText(error)).to.include(fact);
+    });
+  }
+
+  it('refuses a name for the second time, and the 4,097th call that waits', async () => {
+    const { of, outcomes } = calmGroup(4);
+    const names = ['0', ...Array.from({ length: 4097 }, (_, i) => String(i))];
+    const options = { ...OPTIONS, timeoutMs: 10 };
+    const codes = (await outcomes(...names.map((name) => of(0).agree(name, 1, options)))).map(
+      errorCode,
+    );
+    expect([codes[1], codes.at(-2), codes.at(-1)]).to.deep.equal([
+      'ERR_NAME_USED',
+      'ERR_TIMEOUT',
+      'ERR_QUEUE_FULL',
+    ]);
+  });
+
+  it('forgets old names, so that memory stays level', async () => {
+    const { of, outcomes } = calmGroup(1);
+    const agree = (name: number) => of(0).agree(String(name), 1, { f: 0, epsilon: 1 });
+    for (let first = 0; first < 66_000; first += 1000)
+      await outcomes(...Array.from({ length: 1000 }, (_, i) => agree(first + i)));
+    const [oldest, recent] = await outcomes(agree(0), agree(66_000 - 32_768));
+    expect([oldest, errorCode(recent)]).to.deep.equal([1, 'ERR_NAME_USED']);
+  });
+
+  it('gives way to a template of the same name', () => {
+    const cluster = new SimCluster({ seed: 1 });
+    const node = cluster.start(addressOf(0));
+    node.templates['agreement'] = () => ({ sign: () => true });
+    asLocalServices(node.local).groups.put('agreement', {}, ignore);
+    cluster.until(() => false);
+    expect(asGroupServices(node.of('agreement')).agreement).to.have.keys('sign');
+  });
+});
+
+describe('agreement.ask', () => {
+  it('drops a wrong reading, and tells every member the value', async () => {
+    const { nodes, of, outcomes } = calmGroup(4);
+    const told = addSensors(nodes, [20, 21, 22, 850]);
+    const [value] = await outcomes(of(0).ask([], READ, { ...OPTIONS, tell: 'set' }));
+    expect(value).to.be.within(20, 22);
+    expect(told).to.have.length(4);
+    for (const own of told) expect(own).to.be.closeTo(Number(value), EPSILON);
+  });
+
+  it('fails with the reasons if more than f members cannot take part', async () => {
+    const { nodes, of, outcomes } = calmGroup(4);
+    addSensors(nodes, [20, 21, 22, 'hot']);
+    makeOutdated(nodes[2]);
+    const [error] = await outcomes(of(0).ask([], READ, OPTIONS));
+    expect(errorCode(error)).to.equal('ERR_TOO_FEW');
+    expectTold(errorText(error), 'm2 runs an older version', 'hot');
+  });
+});

@@ -1,0 +1,89 @@
+/** Nodes with services agree again after crashes, pauses, partitions and restarts, whatever their groups were told. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { NodeInfo } from '../../../pkg/services/node-info.ts';
+import { tries } from '../../support/effort.ts';
+import { runAgreement } from '../../support/services/agreement.ts';
+import { ask, services, valueOf, type Member, type Take } from '../../support/services/cluster.ts';
+import { SimulatedCluster } from '../../support/services/simulated.ts';
+
+const SEEDS = Array.from({ length: tries(8, 400) }, (_, i) => i + 1);
+
+/** A service that answers with what it was made with. */
+const saying = (text: string) => ({
+  text,
+  read(take: Take): void {
+    take(null, Reflect.get(this, 'text'));
+  },
+});
+
+/** A program, and the nodes that it has started in the group `crew`. */
+async function crew(cluster: SimulatedCluster, size: number): Promise<[Member, NodeInfo[]]> {
+  const program = await cluster.start();
+  await valueOf(cluster, (take) => program.local.groups.put('crew', {}, take));
+  const nodes: NodeInfo[] = [];
+  for (let i = 0; i < size; i++) {
+    const config = { ip: program.node.ip, port: 0 };
+    const spawned = await valueOf(cluster, (t) =>
+      services(program, 'crew').status.spawn(config, t),
+    );
+    nodes.push(spawned as NodeInfo);
+  }
+  return [program, nodes];
+}
+
+describe('what groups were told, in the simulator', () => {
+  for (const seed of SEEDS) {
+    it(`is the same everywhere in the end (seed ${seed})`, async () => {
+      const cluster = new SimulatedCluster({ seed, membership: true });
+      await runAgreement(cluster, seed, 40);
+      await cluster.end();
+    });
+  }
+
+  it('is what was told last, though the clock of another program is an hour ahead', async () => {
+    const fast = 20_001;
+    const cluster = new SimulatedCluster({
+      membership: true,
+      aheadMs: ({ port }) => (port === fast ? 3_600_000 : 0),
+    });
+    const [first, nodes] = await crew(cluster, 3);
+    expect(first.node.port).to.equal(fast);
+    const second = await cluster.start();
+    const group = await valueOf(cluster, (take) => first.local.groups.get('crew', take));
+    await valueOf(cluster, (take) => second.local.groups.put('crew', Object(group), take));
+    const told: [Member, string][] = [
+      [first, 'one'],
+      [second, 'two'],
+      [second, 'three'],
+    ];
+    for (const [program, text] of told) {
+      const { routes, comm } = services(program, 'crew');
+      await ask(cluster, (take) => routes.put(saying(text), 'news', take));
+      const remote = { service: 'news', method: 'read' };
+      const { value } = await ask(cluster, (take) => comm.send([], remote, take));
+      expect(Object.values(Object(value)), text).to.deep.equal(nodes.map(() => text));
+    }
+  });
+
+  it('is known to a process that is started again before it answers the first call', async () => {
+    const cluster = new SimulatedCluster({ membership: true });
+    const [program, [one, two]] = await crew(cluster, 2);
+    if (one === undefined || two === undefined) throw new Error('two were started');
+    const { routes } = services(program, 'crew');
+    await ask(cluster, (take) => routes.put(saying('hello'), 'news', take));
+    cluster.sim.kill(one);
+    const answers = new Set<unknown>();
+    const read = (): void => {
+      const remote = { node: one, service: 'news', method: 'read' };
+      program.local.comm.send([], remote, (error, value) => {
+        answers.add(error === null ? value : Reflect.get(Object(error), 'code'));
+        if (error !== null) read();
+      });
+    };
+    read();
+    await valueOf(cluster, (take) => program.local.status.spawn(one, take));
+    await cluster.until(() => answers.has('hello'));
+    expect([...answers]).to.deep.equal(['ERR_UNREACHABLE', 'hello']);
+  });
+});

@@ -1,0 +1,57 @@
+/** A peer whose updates of groups are malformed does not end the node that gets them. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { INTERNAL_RPC } from '../../../pkg/services/rpc.ts';
+import {
+  ask,
+  errorOf,
+  groupOf,
+  services,
+  valueOf,
+  type Answer,
+  type Take,
+} from '../../support/services/cluster.ts';
+import { SimulatedCluster, memberOf } from '../../support/services/simulated.ts';
+
+const ANYWHERE = { ip: '10.0.0.1', port: 0 };
+
+/** Spawns a node into a group whose other member gives this answer when it is asked for newer updates. */
+async function spawnBeside(updates: unknown): Promise<Answer> {
+  const cluster = new SimulatedCluster();
+  const [parent, peer] = [await cluster.start(), cluster.sim.start(ANYWHERE)];
+  peer.routes.addBuiltIn(INTERNAL_RPC.service, {
+    newer: (_gids: unknown, _known: unknown, done: Take) => done(null, updates),
+  });
+  const crew = groupOf([parent, memberOf(peer)]);
+  await valueOf(cluster, (take) => parent.local.groups.put('crew', crew, take));
+  const answer = await ask(cluster, (take) =>
+    services(parent, 'crew').status.spawn(ANYWHERE, take),
+  );
+  await cluster.end();
+  return answer;
+}
+
+describe('malformed updates of groups', () => {
+  for (const lost of [7, [7]]) {
+    it(`are refused if the lost members are ${JSON.stringify(lost)}`, async () => {
+      const cluster = new SimulatedCluster();
+      const [a, b] = [await cluster.start(), await cluster.start()];
+      const remote = { node: b.node, service: INTERNAL_RPC.service, method: 'hand' };
+      const error = await errorOf(cluster, (take) => a.local.comm.send([[], lost], remote, take));
+      expect(error.code).to.equal('ERR_BAD_SHAPE');
+      await cluster.end();
+    });
+  }
+
+  for (const updates of [7, [7]]) {
+    it(`do not keep a node from being spawned: ${JSON.stringify(updates)}`, async () => {
+      expect((await spawnBeside(updates)).error).to.equal(null);
+    });
+  }
+
+  it('are an error of the caller if their arguments cannot be read to pass them on', async () => {
+    const stamp = { gid: 'crew', by: 'peer', at: 1, name: 'crew', sid: '' };
+    const { error } = await spawnBeside([{ ...stamp, service: 'groups', method: 'put', args: 7 }]);
+    expect(error).to.be.an.instanceOf(Error);
+  });
+});

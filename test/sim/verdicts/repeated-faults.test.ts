@@ -1,0 +1,95 @@
+/** Several faults of the schedule on one node: each pair of them, also while the first one lasts. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  COMMON_FAULTS,
+  deadIn,
+  experimentsWith,
+  faultOf,
+  twice,
+} from '../../support/runs/repeated-faults.ts';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { experimentOf, simulate, type Simulated } from '../../support/runs/simulate.ts';
+
+type Fault = (typeof COMMON_FAULTS)[number];
+
+const entry = (fault: Fault, atMs: number, forMs: number): object =>
+  faultOf(fault, { atMs, forMs });
+
+/** Five nodes that need some 200 ms, one of which may fail: n1, as often as it likes. */
+function run(schedule: readonly object[], changes: object = {}): Promise<Simulated> {
+  const experiment = experimentOf({
+    nodes: { count: 5, inputs: [0, 0.25, 0.5, 0.75, 1] },
+    agreement: { model: 'async-crash', f: 1, epsilon: 1e-6, stop: 'rounds', ...changes },
+    network: { delayMs: 20 },
+    faults: { schedule },
+  });
+  return simulate(experiment, 7);
+}
+
+const deciders = ({ records }: Simulated): string[] =>
+  records.flatMap(({ kind, node }) => (kind === 'decide' ? [node] : [])).toSorted();
+
+const ALL = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+describe('a node that fails more than once', () => {
+  const apart = { name: 'one after the other', second: 90 };
+  const overlapping = { name: 'at the same time', second: 40 };
+  for (const { name, second } of [apart, overlapping]) {
+    for (const first of COMMON_FAULTS) {
+      it(`tolerates ${first} and then any other fault, ${name}`, async () => {
+        for (const next of COMMON_FAULTS) {
+          const ran = await run([entry(first, 20, 60), entry(next, second, 60)]);
+          const what = `${first}, ${next}: ${ran.outcome.cause}`;
+          expect(ran.outcome.orderly, what).to.equal(true);
+          expect(ran.judgement.verdict, JSON.stringify(ran.judgement)).to.equal('pass');
+          // Dead for good is who was crashed and not restarted after that.
+          const isDead = next === 'crash' || (first === 'crash' && next !== 'restart');
+          expect(deciders(ran), what).to.deep.equal(isDead ? ALL.slice(1) : ALL);
+        }
+      });
+    }
+  }
+
+  it('counts once against f, and comes back from each death', async () => {
+    const crashLoop = [20, 60, 100, 140].map((atMs) => entry('restart', atMs, 15));
+    const ran = await run(crashLoop);
+    expect(ran.judgement.verdict).to.equal('pass');
+    expect(deciders(ran)).to.deep.equal(ALL);
+    const ends = ran.records.filter(({ kind }) => kind === 'gone' || kind === 'back');
+    expect(ends.map(({ kind }) => kind)).to.deep.equal(crashLoop.flatMap(() => ['gone', 'back']));
+  });
+
+  it('is not waited for when it would come back only if the others went on', async () => {
+    const back = { fault: 'restart', nodes: ['n1'], atRound: 900, forMs: 10 };
+    const ran = await run([entry('crash', 20, 0), back], { maxRounds: 1000 });
+    expect(ran.outcome.orderly, ran.outcome.cause).to.equal(true);
+    expect(deciders(ran)).to.deep.equal(ALL.slice(1));
+  });
+
+  it('stays stopped as long as it is paused, though it is busy as well', async () => {
+    const ran = await run([entry('pause', 20, 900), entry('burn', 30, 300)]);
+    const early = ran.records.filter(({ node, at }) => node === 'n1' && at > 21 && at < 919);
+    expect(early).to.deep.equal([]);
+    expect(deciders(ran)).to.deep.equal(ALL);
+  });
+});
+
+describe('the same fault twice on the same node', () => {
+  for (const [name, experiment] of Object.entries(experimentsWith(5))) {
+    for (const fault of COMMON_FAULTS) {
+      it(`is tolerated by ${name}: ${fault}`, async () => {
+        const fields = { ...experiment, engine: 'sim', faults: { schedule: twice(fault) } };
+        const config = loadConfig({ file: 'test.yaml', text: JSON.stringify(fields) });
+        const { result, records } = await simulateResult(config, 3);
+        expect(result.verdict, JSON.stringify(result.checks)).to.equal('pass');
+        const begun = result.faults.filter(
+          ({ kind, atMs }) => kind === fault && atMs !== undefined,
+        );
+        expect(begun).to.have.length(2);
+        expect(deadIn(records)).to.deep.equal(fault === 'crash' ? ['n1'] : []);
+      });
+    }
+  }
+});

@@ -1,0 +1,13 @@
+/** Experiments of vectors in the simulator. */
+import type { VectorsResult } from '../../../pkg/kinds/vectors/result.ts';
+import { simulateResult } from '../runs/simulate-result.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+
+export async function simulateVectors(
+  config: ExperimentConfig,
+  seed: number,
+): Promise<VectorsResult> {
+  const { result } = await simulateResult(config, seed);
+  if (result.experiment !== 'vectors') throw new Error('it is an experiment of vectors');
+  return result;
+}

@@ -1,0 +1,73 @@
+/** What the report says of a run that is given by its history and messages. */
+import { expect } from 'chai';
+import type { BigJson, BigJsonObject } from '../../../pkg/maelstrom/json.ts';
+import { checkAvailability, checkStats } from '../../../pkg/maelstrom/workbench/results.ts';
+import { checkCounter } from '../../../pkg/maelstrom/workbench/checkers/counter.ts';
+import { checkEcho } from '../../../pkg/maelstrom/workbench/checkers/echo.ts';
+import { checkKafka } from '../../../pkg/maelstrom/workbench/checkers/kafka.ts';
+import { checkLinearizable } from '../../../pkg/maelstrom/workbench/checkers/linearizable.ts';
+import { checkListAppend } from '../../../pkg/maelstrom/workbench/checkers/list-append.ts';
+import { checkSetFull } from '../../../pkg/maelstrom/workbench/checkers/set-full.ts';
+import { checkUniqueIds } from '../../../pkg/maelstrom/workbench/checkers/unique-ids.ts';
+import type { OperationHistory } from '../../../pkg/maelstrom/workbench/history.ts';
+import { blame } from '../../../pkg/maelstrom/workbench/report/blame.ts';
+import type { CheckResult } from '../../../pkg/maelstrom/workbench/verdict.ts';
+import { tells, type Fact } from '../facts.ts';
+import type { Step } from './histories.ts';
+import { journalOf, type Sent } from './journals.ts';
+
+const CHECKERS: Readonly<Record<string, (history: OperationHistory) => CheckResult>> = {
+  echo: checkEcho,
+  'unique-ids': checkUniqueIds,
+  broadcast: (history) => checkSetFull(history, { add: 'broadcast' }),
+  'g-counter': checkCounter,
+  'lin-kv': checkLinearizable,
+  kafka: checkKafka,
+  'txn-list-append': (history) => checkListAppend(history, { consistencyModels: ['serializable'] }),
+};
+
+/** The lines of the explanation. @param more What the run says beside its checkers. */
+export function linesFor(
+  workload: string,
+  {
+    history,
+    messages = [],
+    more = {},
+  }: { history: OperationHistory; messages?: readonly Sent[]; more?: BigJsonObject },
+): readonly string[] {
+  const checks = {
+    workload: CHECKERS[workload]?.(history) ?? { 'valid?': true },
+    stats: checkStats(history),
+    availability: checkAvailability(history, undefined),
+  };
+  const valid =
+    Object.values(checks).every((check) => check['valid?'] === true) && more['error'] === undefined;
+  return blame(workload, history, journalOf(messages), { ...checks, ...more, 'valid?': valid });
+}
+
+/** Demands a line of evidence that tells all of these. */
+export function expectEvidence(lines: readonly string[], ...facts: readonly Fact[]): void {
+  const found = lines.filter((line) => facts.every((fact) => tells(line, fact)));
+  expect(found, `${facts.join(', ')} in:\n${lines.join('\n')}`).to.not.have.length(0);
+}
+
+/** What is said after the first sentence: how the mistake came about. */
+export function storyOf(text = ''): string {
+  const [, ...story] = text.split(/(?<=\.) /);
+  return story.join(' ');
+}
+
+/** One call at a node: it begins and ends at these milliseconds. */
+export function call(
+  node: string,
+  f: string,
+  [from, to]: readonly [number, number],
+  [asked, answered]: readonly [BigJson, BigJson],
+  more: Partial<Step> = {},
+): readonly Step[] {
+  const process = Number(node.slice(1));
+  return [
+    { process, node, type: 'invoke', f, value: asked, ms: from },
+    { process, node, type: 'ok', f, value: answered, ms: to, ...more },
+  ];
+}

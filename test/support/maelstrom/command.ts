@@ -1,0 +1,55 @@
+/** The command `maelstrom` as users run it. */
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { TOP } from '../repository.ts';
+
+export interface Ran {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** From the first match of `until` to the end. */
+  readonly endedMs: number;
+  readonly cwd: string;
+}
+
+export interface RunOptions {
+  readonly cwd?: string;
+  /** Sends this signal when the output matches. */
+  readonly until?: RegExp;
+  readonly signal?: NodeJS.Signals;
+}
+
+type Maelstrom = (args: readonly string[], options?: RunOptions) => Promise<Ran>;
+
+/** `maelstrom` in a folder of its own, to its end. */
+export function maelstromIn(folder: () => string): Maelstrom {
+  return (args, options = {}) => run(args, { cwd: folder(), ...options });
+}
+
+function run(
+  args: readonly string[],
+  options: RunOptions & { readonly cwd: string },
+): Promise<Ran> {
+  const { cwd, until, signal = 'SIGINT' } = options;
+  const child = spawn(process.execPath, [join(TOP, 'cmd/maelstrom.js'), ...args], { cwd });
+  let [stdout, stderr, signalledAt] = ['', '', 0];
+  const heard = (): void => {
+    if (until === undefined || signalledAt > 0 || !until.test(stdout + stderr)) return;
+    signalledAt = performance.now();
+    child.kill(signal);
+  };
+  child.stdout.on('data', (data: Buffer) => {
+    stdout += data.toString();
+    heard();
+  });
+  child.stderr.on('data', (data: Buffer) => {
+    stderr += data.toString();
+    heard();
+  });
+  return new Promise((resolve) => {
+    child.on('close', (code) => {
+      const now = performance.now();
+      resolve({ code, stdout, stderr, cwd, endedMs: now - signalledAt });
+    });
+  });
+}

@@ -1,0 +1,95 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  lowerBoundRatio,
+  lowerBoundRounds,
+} from '../../../../../pkg/algorithms/agreement/bounds/lower-bound.ts';
+import { MODELS, type AgreementSetting } from '../../../../../pkg/algorithms/agreement/plan.ts';
+import { ONE, ZERO, compare, fraction, toText } from '../../../../../pkg/core/rational.ts';
+import { maxTolerableFaults } from '../../../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import {
+  roundsToReach,
+  worstCaseSpread,
+} from '../../../../../pkg/algorithms/agreement/bounds/contraction.ts';
+import { ALGORITHMS } from '../../../../../pkg/algorithms/agreement/models/registry.ts';
+import { InvariantError } from '../../../../../pkg/core/errors.ts';
+
+const setting = (model: AgreementSetting['model'], n: number, f: number): AgreementSetting => {
+  return { model, rule: ALGORITHMS[model].rules[0], n, f };
+};
+
+const ratios = (given: AgreementSetting): string[] =>
+  [0, 1, 2, 3].map((rounds) => toText(lowerBoundRatio(given, rounds)));
+
+describe('leastRatio', () => {
+  it('is that of crashes and omissions: 1 / (3 m (2 m + 3)^(R - 1)), m = ceil(n / floor(f/R))', () => {
+    expect(ratios(setting('async-crash', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
+    expect(ratios(setting('sync-omission', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
+  });
+
+  it('is that of liars: max t_1 ... t_R / (n + f)^R (Fekete 1990)', () => {
+    const [, ...of103] = ratios(setting('sync-byzantine', 10, 3));
+    expect(of103).to.deep.equal(['3/13', '2/169', '1/2197']);
+  });
+
+  it('is 0 where no theorem is known, and without faults', () => {
+    for (const model of ['async-witness', 'sync-gradecast', 'sync-crash'] as const) {
+      expect(lowerBoundRatio(setting(model, 7, 2), 1), model).to.equal(ZERO);
+    }
+    expect(lowerBoundRatio(setting('async-crash', 7, 0), 1)).to.equal(ZERO);
+  });
+
+  it('is never above what an algorithm of the lab is proven to reach', () => {
+    let compared = 0;
+    for (const model of MODELS) {
+      for (let n = 2; n <= 16; n++) {
+        for (let f = 0; f <= maxTolerableFaults(model, n, 'rounds'); f++) {
+          for (const rule of ALGORITHMS[model].rules) {
+            for (let rounds = 0; rounds <= f + 1; rounds++) {
+              const proven = worstCaseSpread({ model, rule, n, f }, rounds);
+              if (proven === undefined) continue;
+              const least = lowerBoundRatio({ model, rule, n, f }, rounds);
+              expect(compare(least, proven), `${model} ${rule} ${n} ${f} ${rounds}`).to.be.at.most(
+                0,
+              );
+              compared += 1;
+            }
+          }
+        }
+      }
+    }
+    expect(compared).to.be.above(1000);
+  });
+});
+
+describe('lowerBoundRounds', () => {
+  it('is what the bound leaves no choice about', () => {
+    const given = setting('async-crash', 7, 2);
+    // 0.8 / 357 is above 0.001, and of three rounds nothing is known.
+    expect(lowerBoundRounds(given, fraction(8n, 10n), fraction(1n, 1000n))).to.equal(3);
+    expect(lowerBoundRounds(given, ONE, fraction(1n, 12n))).to.equal(1);
+    expect(lowerBoundRounds(given, ONE, fraction(1n, 13n))).to.equal(2);
+  });
+
+  it('is never above what is enough', () => {
+    for (let f = 1; f <= 4; f++) {
+      for (let n = 2 * f + 1; n <= 16; n++) {
+        const given = setting('async-crash', n, f);
+        const enough = roundsToReach(given, ONE, fraction(1n, 1_000_000n), 100);
+        const least = lowerBoundRounds(given, ONE, fraction(1n, 1_000_000n));
+        expect(enough, `${n} ${f}`).to.be.at.least(least);
+      }
+    }
+  });
+
+  it('is 0 for close inputs and 1 without faults', () => {
+    expect(lowerBoundRounds(setting('async-crash', 4, 1), ONE, ONE)).to.equal(0);
+    expect(lowerBoundRounds(setting('async-crash', 4, 0), fraction(100n), ONE)).to.equal(1);
+    expect(lowerBoundRounds(setting('async-crash', 4, 0), ONE, ONE)).to.equal(0);
+  });
+
+  it('refuses an epsilon of 0, which no finite number of rounds reaches', () => {
+    const given = setting('async-crash', 4, 1);
+    expect(() => lowerBoundRounds(given, ONE, ZERO)).to.throw(InvariantError);
+  });
+});

@@ -1,0 +1,71 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { STOPS } from '../../../../../pkg/algorithms/agreement/plan.ts';
+import type { Model, StopKind } from '../../../../../pkg/algorithms/agreement/plan.ts';
+import {
+  maxTolerableFaults,
+  checkResilience,
+} from '../../../../../pkg/algorithms/agreement/bounds/resilience.ts';
+import { quorumOf, trimOf } from '../../../../../pkg/algorithms/agreement/rules.ts';
+import { PLAIN_MODELS } from '../../../../support/runs/settings.ts';
+import { expectTold, tells } from '../../../../support/facts.ts';
+
+const check = (model: Model, n: number, f: number, stop: StopKind = 'rounds') =>
+  checkResilience({ model, rule: 'mean', n, f }, stop);
+
+describe('resilience', () => {
+  const edges: readonly (readonly [model: Model, stop: StopKind, n: number, f: number])[] = [
+    ['sync-crash', 'rounds', 4, 3],
+    ['sync-crash', 'master', 4, 3],
+    ['sync-crash', 'local', 10, 3],
+    ['async-crash', 'rounds', 7, 3],
+    ['async-crash', 'master', 7, 3],
+    ['async-crash', 'local', 10, 3],
+    ['sync-byzantine', 'rounds', 10, 3],
+    ['sync-byzantine', 'local', 10, 3],
+    ['async-byzantine', 'rounds', 16, 3],
+    ['async-byzantine', 'local', 16, 3],
+  ];
+  for (const [model, stop, n, f] of edges) {
+    it(`lets ${n} nodes tolerate ${f} in ${model} with stop ${stop}, but ${n - 1} not`, () => {
+      expect(check(model, n, f, stop).holds).to.equal(true);
+      expect(check(model, n - 1, f, stop).holds).to.equal(false);
+      expect(maxTolerableFaults(model, n, stop)).to.equal(f);
+      expect(maxTolerableFaults(model, n - 1, stop)).to.equal(f - 1);
+    });
+  }
+
+  it('always holds without faults', () => {
+    for (const model of PLAIN_MODELS) {
+      for (const stop of STOPS) expect(check(model, 1, 0, stop).holds).to.equal(true);
+    }
+  });
+
+  it('leaves at least one value after trimming, in round 0 of a local stop too', () => {
+    for (const model of PLAIN_MODELS) {
+      for (let n = 1; n <= 30; n++) {
+        const f = maxTolerableFaults(model, n, 'local');
+        const setting = { model, rule: 'mean', n, f } as const;
+        // In sync-crash as few as n - f values may come.
+        const fewest = model === 'sync-crash' ? n - f : quorumOf(setting);
+        expect(fewest - 2 * trimOf(setting, true), `${model} ${n}`).to.be.at.least(1);
+      }
+    }
+  });
+
+  it('says the condition with the numbers', () => {
+    const table = [
+      ['async-crash', 4, 2, 'rounds', 'n > 2f', 1],
+      ['sync-crash', 3, 3, 'rounds', 'n > f', 2],
+      ['async-crash', 7, 3, 'local', 'n > 3f', 2],
+      ['sync-byzantine', 4, 1, 'rounds', 'n > 3f', 1],
+      ['async-byzantine', 11, 1, 'rounds', 'n > 5f', 2],
+      ['async-byzantine', 1, 1, 'rounds', 'n > 5f', 0],
+    ] as const;
+    for (const [model, n, f, stop, rule, most] of table) {
+      const { condition } = check(model, n, f, stop);
+      expectTold(condition, rule, model, `${n}`, `${most}`);
+      expect(tells(condition, 'local'), condition).to.equal(stop === 'local');
+    }
+  });
+});

@@ -1,0 +1,147 @@
+import { expect } from 'chai';
+import * as fc from 'fast-check';
+import { describe, it } from 'mocha';
+import { Random } from '../../../../pkg/core/random.ts';
+import { buildTopology, topologyProblem } from '../../../../pkg/algorithms/topology/build.ts';
+import {
+  inNeighbours,
+  diameter,
+  leastInDegree,
+} from '../../../../pkg/algorithms/topology/graph.ts';
+import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
+import { expectTold, type Fact } from '../../../support/facts.ts';
+
+/** Every kind, on as many nodes: how many edges (each way counts), least in-degree and diameter it has. */
+const KNOWN: readonly (readonly [TopologySpec, number, number, number, number])[] = [
+  [{ kind: 'complete' }, 5, 20, 4, 1],
+  [{ kind: 'line' }, 5, 8, 1, 4],
+  [{ kind: 'ring' }, 6, 12, 2, 3],
+  [{ kind: 'star' }, 6, 10, 1, 2],
+  [{ kind: 'wheel' }, 6, 20, 3, 2],
+  [{ kind: 'grid' }, 9, 24, 2, 4],
+  [{ kind: 'grid-3d' }, 27, 108, 3, 6],
+  [{ kind: 'grid-3d' }, 10, 26, 1, 5],
+  [{ kind: 'torus-3d' }, 27, 162, 6, 3],
+  [{ kind: 'honeycomb' }, 16, 36, 1, 7],
+  [{ kind: 'imperfect-grid', seed: 1 }, 4, 12, 3, 1],
+  [{ kind: 'torus', columns: 4 }, 12, 48, 4, 3],
+  [{ kind: 'torus', columns: 2 }, 4, 8, 2, 2],
+  [{ kind: 'tree', k: 3 }, 13, 24, 1, 4],
+  [{ kind: 'hypercube' }, 16, 64, 4, 4],
+  [{ kind: 'chord', offsets: [1, 2, 3, 4, 5] }, 7, 35, 5, 2],
+  [{ kind: 'chord', offsets: [2] }, 6, 6, 1, Infinity],
+  [{ kind: 'core', size: 3 }, 7, 30, 3, 2],
+  [{ kind: 'two-cliques' }, 8, 32, 4, 2],
+  [{ kind: 'barbell', clique: 3 }, 8, 18, 2, 5],
+  [{ kind: 'barbell', clique: 3 }, 6, 14, 2, 3],
+  [{ kind: 'erdos-renyi', probability: 1, seed: 1 }, 5, 20, 4, 1],
+  [{ kind: 'geometric', radius: 1.5, seed: 1 }, 5, 20, 4, 1],
+  [{ kind: 'small-world', degree: 2, rewire: 0, seed: 1 }, 6, 12, 2, 3],
+  [{ kind: 'edges', edges: [[0, 1], [1, 2], [2, 0]] }, 3, 3, 1, 2], // prettier-ignore
+];
+
+describe('topologies', () => {
+  for (const [spec, n, edges, degree, width] of KNOWN) {
+    it(`${JSON.stringify(spec)} on ${n} nodes is as known`, () => {
+      const graph = buildTopology(spec, n);
+      expect(topologyProblem(spec, n)).to.equal(undefined);
+      expect(graph).to.have.length(n);
+      expect(graph.flat()).to.have.length(edges);
+      expect(leastInDegree(graph)).to.equal(degree);
+      expect(diameter(graph)).to.equal(width);
+    });
+  }
+
+  it('say what they need of the number of nodes', () => {
+    const refused: readonly (readonly [TopologySpec, number, ...Fact[]])[] = [
+      [{ kind: 'ring' }, 2, 3],
+      [{ kind: 'two-cliques' }, 7],
+      [{ kind: 'hypercube' }, 6],
+      [{ kind: 'torus-3d' }, 30, 27],
+      [{ kind: 'torus', columns: 5 }, 12, 'columns', 5],
+      [{ kind: 'chord', offsets: [9] }, 7, 'offsets'],
+      [{ kind: 'core', size: 9 }, 7, 'size', 9],
+      [{ kind: 'barbell', clique: 4 }, 7, 4],
+      [{ kind: 'random-regular', degree: 3, seed: 1 }, 7, 'degree', 3],
+      [{ kind: 'random-regular', degree: 8, seed: 1 }, 7, 'degree'],
+      [{ kind: 'small-world', degree: 3, rewire: 0, seed: 1 }, 7, 'degree'],
+      [{ kind: 'edges', edges: [[0, 7]] }, 7],
+      [{ kind: 'two-cliques' }, 1_000_000, '10,000,000 edges'],
+      [{ kind: 'erdos-renyi', probability: 0.1, seed: 1 }, 1_000_000, '10,000,000 edges'],
+    ];
+    for (const [spec, n, ...facts] of refused) {
+      expectTold(topologyProblem(spec, n) ?? '', spec.kind, n, ...facts);
+    }
+  });
+
+  it('drawn at random have their degrees, no loops and no doubles, and follow the seed', () => {
+    const sizes = fc.record({
+      n: fc.integer({ min: 4, max: 14 }),
+      degree: fc.integer({ min: 1, max: 6 }),
+      seed: fc.nat(),
+    });
+    fc.assert(
+      fc.property(sizes, ({ n, degree, seed }) => {
+        const specs: readonly TopologySpec[] = [
+          { kind: 'random-regular', degree, seed },
+          { kind: 'small-world', degree, rewire: 0.5, seed },
+          { kind: 'erdos-renyi', probability: 0.5, seed },
+          { kind: 'geometric', radius: 0.4, seed },
+          { kind: 'imperfect-grid', seed },
+          { kind: 'imperfect-honeycomb', seed },
+        ];
+        for (const spec of specs.filter((some) => topologyProblem(some, n) === undefined)) {
+          const graph = buildTopology(spec, n);
+          expect(graph).to.deep.equal(buildTopology(spec, n));
+          expect(graph).to.deep.equal(inNeighbours(graph));
+          for (const [i, neighbours] of graph.entries()) {
+            expect(neighbours).not.to.include(i);
+            expect(new Set(neighbours).size).to.equal(neighbours.length);
+            if (spec.kind === 'random-regular') expect(neighbours).to.have.length(degree);
+          }
+          if (spec.kind === 'small-world') expect(graph.flat()).to.have.length(n * degree);
+        }
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  it('that are imperfect have exactly one edge more at each node, but for one of an odd number', () => {
+    for (const n of [64, 125]) {
+      const plain = buildTopology({ kind: 'grid-3d' }, n);
+      const imperfect = buildTopology({ kind: 'imperfect-grid-3d', seed: n }, n);
+      const more = imperfect.map((near, i) => near.length - (plain[i]?.length ?? 0));
+      expect(more.filter((edges) => edges === 1)).to.have.length(n - (n % 2));
+      expect(more.filter((edges) => edges === 0)).to.have.length(n % 2);
+    }
+  });
+
+  it('speak to whoever is near, whether there are few cells or many', () => {
+    for (const radius of [0.03, 0.2, 0.9]) {
+      const n = 300;
+      const near = buildTopology({ kind: 'geometric', radius, seed: 5 }, n);
+      // The places are the first numbers of the stream: this graph is found pair by pair.
+      const random = Random.fromSeed(5).fork('topology:geometric');
+      const places = near.map(() => [random.float(), random.float()] as const);
+      const found = places.map(([x, y], i) =>
+        places.flatMap(([u, v], j) => (i !== j && Math.hypot(x - u, y - v) <= radius ? [j] : [])),
+      );
+      expect(near).to.deep.equal(found);
+    }
+  });
+
+  it('drawn at random among many nodes have as many edges as expected', () => {
+    const [n, probability] = [20_000, 4e-4];
+    const edges = buildTopology({ kind: 'erdos-renyi', probability, seed: 3 }, n).flat().length / 2;
+    const expected = (probability * n * (n - 1)) / 2;
+    // Five standard deviations.
+    expect(Math.abs(edges - expected)).to.be.below(5 * Math.sqrt(expected));
+  });
+
+  it('drawn at random differ from seed to seed', () => {
+    const drawn = Array.from({ length: 20 }, (_, seed) =>
+      JSON.stringify(buildTopology({ kind: 'random-regular', degree: 3, seed }, 10)),
+    );
+    expect(new Set(drawn).size).to.be.above(15);
+  });
+});

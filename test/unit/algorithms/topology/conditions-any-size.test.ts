@@ -1,0 +1,77 @@
+import { expect } from 'chai';
+import * as fc from 'fast-check';
+import { describe, it } from 'mocha';
+import { buildTopology } from '../../../../pkg/algorithms/topology/build.ts';
+import { iabcCut } from '../../../../pkg/algorithms/topology/conditions.ts';
+import { inNeighbours, type Graph } from '../../../../pkg/algorithms/topology/graph.ts';
+import { cutAtAnySize } from '../../../../pkg/algorithms/topology/conditions-any-size.ts';
+import type { TopologySpec } from '../../../../pkg/algorithms/topology/spec.ts';
+
+/** Directed graphs on 1 to 9 nodes, of any density, with some nodes that speak to all and hear all. */
+const anyGraph: fc.Arbitrary<Graph> = fc
+  .record({
+    n: fc.integer({ min: 1, max: 9 }),
+    hubs: fc.integer({ min: 0, max: 5 }),
+    tenths: fc.integer({ min: 1, max: 10 }),
+    drawn: fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 81, maxLength: 81 }),
+  })
+  .map(({ n, hubs, tenths, drawn }) =>
+    Array.from({ length: n }, (_, i) =>
+      Array.from({ length: n }, (__, j) => j).filter(
+        (j) => j !== i && (i < hubs || j < hubs || (drawn[9 * i + j] ?? 0) < tenths),
+      ),
+    ),
+  );
+
+describe('cutAtAnySize', () => {
+  it('never says anything else than the search', () => {
+    const said = { none: 0, cut: 0, nothing: 0 };
+    fc.assert(
+      fc.property(anyGraph, fc.integer({ min: 0, max: 2 }), (graph, f) => {
+        const found = cutAtAnySize(graph, f);
+        if (found === undefined) {
+          said.nothing += 1;
+          return;
+        }
+        const search = iabcCut(graph, f, f + 1);
+        expect(found === 'none').to.equal(search === undefined);
+        said[found === 'none' ? 'none' : 'cut'] += 1;
+        if (found === 'none') return;
+        const { left, right, faulty } = found;
+        expect(faulty).to.have.length(f);
+        expect(new Set([...left, ...right, ...faulty]).size).to.equal(
+          left.length + right.length + faulty.length,
+        );
+        const heardBy = inNeighbours(graph);
+        for (const group of [left, right]) {
+          expect(group).not.to.deep.equal([]);
+          for (const i of group) {
+            const outside = (heardBy[i] ?? []).filter(
+              (j) => !group.includes(j) && !faulty.includes(j),
+            );
+            expect(outside.length).to.be.at.most(f);
+          }
+        }
+      }),
+      { numRuns: 3000, seed: 1 },
+    );
+    expect(Math.min(said.none, said.cut, said.nothing)).to.be.above(100);
+  });
+
+  const large: readonly (readonly [spec: TopologySpec, f: number, want: string])[] = [
+    [{ kind: 'ring' }, 0, 'none'],
+    [{ kind: 'ring' }, 1, 'cut'],
+    [{ kind: 'complete' }, 66, 'none'],
+    [{ kind: 'core', size: 5 }, 2, 'none'],
+    [{ kind: 'core', size: 4 }, 2, 'cut'],
+    [{ kind: 'random-regular', degree: 104, seed: 1 }, 3, 'none'],
+    [{ kind: 'torus', columns: 20 }, 1, 'unknown'],
+    [{ kind: 'edges', edges: [[0, 1]] }, 0, 'cut'],
+  ];
+  for (const [spec, f, want] of large) {
+    it(`of 200 nodes, ${spec.kind}, f = ${f}: ${want}`, () => {
+      const found = cutAtAnySize(buildTopology(spec, 200), f);
+      expect(typeof found === 'object' ? 'cut' : (found ?? 'unknown')).to.equal(want);
+    });
+  }
+});

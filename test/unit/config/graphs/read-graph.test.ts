@@ -1,0 +1,243 @@
+/** Edges of graphs in files, as people and collections of networks save them. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { nodeIds } from '../../../../pkg/experiment/schema/nodes.ts';
+import { run } from '../../../../pkg/lab/index.ts';
+import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { expectIssues, type Issue } from '../../../support/runs/config.ts';
+import { temporaryFolders } from '../../../support/temporary.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
+
+describe('edges in a file', () => {
+  const folder = temporaryFolders();
+
+  function load(
+    table: string | Buffer,
+    { topology = 'edges.csv', nodes = '' } = {},
+  ): ExperimentConfig<'gossip'> {
+    const file = join(folder(), 'x.yaml');
+    writeFileSync(join(file, '..', 'edges.csv'), table);
+    const text = `experiment: gossip\nengine: sim\n${nodes}gossip:\n  mode: push\n  topology: ${topology}\n`;
+    const config = loadConfig({ file, text });
+    if (config.experiment !== 'gossip') throw new Error('it is gossip');
+    return config;
+  }
+
+  const TABLES: readonly (readonly [name: string, table: string | Buffer])[] = [
+    ['with node ids', 'n1,n2\nn2,n3\nn3,n4\n'],
+    ['with titles', 'source,target\nn1,n2\nn2,n3\nn3,n4'],
+    ['with numbers from 1', '1,2\n2,3\n3,4\n'],
+    ['with numbers from 0', '0 1\n1 2\n2 3\n'],
+    ['of a collection', '# Nodes: 4 Edges: 3\r\n# FromNodeId\tToNodeId\r\n0\t1\r\n1\t2\r\n2\t3\r\n'],
+    ['with weights, in quotes', '"from";"to";"km"\n"1";"2";"0,5"\n"2";"3";"1"\n"3";"4";"2"'],
+    ['with names', 'a,b\nb,c\nc,d\n'],
+    ['with titles and names', 'Station A,Station B\nPrague,Brno\nBrno,Ostrava\nOstrava,Opava\n'],
+    ['with arrows', 'n1 <-> n2\n\nn2 -- n3\nn3 <> n4'],
+    ['with spaces in names', 'New York,New Haven\nNew Haven,"Boston, MA"\n"Boston, MA",Salem\n'],
+    ['of NetworkX', "0 1 {'weight': 1, 'km': 2}\n1 2 {}\n2 3 {}\n"],
+    ['of NumPy', '1.0e+00 2.0e+00\n2.0 3.0\n3.0e+00 4.0e+00\n'],
+    ['of pandas, with numbered rows', ',source,target\n0,a,b\n1,b,c\n2,c,d\n'],
+    ['of Matrix Market', '%%MatrixMarket matrix coordinate pattern symmetric\n4 4 3\n1 2\n2 3\n3 4\n'],
+    ['in UTF-16, from Windows', Buffer.from('\ufeff1\t2\r\n2\t3\r\n3\t4\r\n', 'utf16le')],
+    ['compressed', gzipSync('1 2\n2 3\n3 4\n')],
+    ['with the ends in any columns', 'sep=,\nId,Target,Weight,Source\n1,b,5,a\n2,c,5,b\n3,d,5,c\n'],
+    ['with gaps between the numbers', '4001,4017,0.8\n4017,4030,1.3\n4030,4045,1.2\n'],
+    ['with each edge twice, and a loop', '1 2\n2 1\n2 3\n3 2\n3 4\n4 4\n'],
+    ['below their number of nodes', '4\n0 1\n1 2\n2 3\n'],
+    ['between pairs', '(0, 0) (1, 0) {}\n(1, 0) (1, 1) {}\n(1, 1) (0, 1) {}\n'],
+    ['as a matrix', '0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
+    ['as a matrix with titles', ',a,b,c,d\na,0,2.5,,\nb,2.5,0,1,\nc,,1,0,1\nd,,,1,0\n'],
+    ['as a matrix of R', '"","V1","V2","V3","V4"\n"1",0,1,0,0\n"2",1,0,1,0\n"3",0,1,0,1\n"4",0,0,1,0\n'],
+    ['as a matrix below its size', '4\n0 1 0 0\n1 0 1 0\n0 1 0 1\n0 0 1 0\n'],
+    ['as a matrix below numbers', '1,2,3,4\n0,1,0,0\n1,0,1,0\n0,1,0,1\n0,0,1,0\n'],
+    ['between u and v', 'edge_id,u,v,length\n0,10,11,5.5\n1,11,12,3.2\n2,12,13,1.1\n'],
+    ['as lists after a colon', '0: [1]\n1: [0, 2]\n2: [1, 3]\n3: [2]\n'],
+    ['as Python prints them', '[(0, 1), (1, 2), (2, 3)]'],
+    ['in DOT, without arrowheads', '/* x */ digraph { edge [dir=none]; a -> b -> c -> d }'],
+    ['as neighbours', '1 2\n2 1 3\n3 2 4\n4 3\n'],
+    ['as neighbours after a colon', 'a: b\nb: a, c\nc: b, d\nd: c\n'],
+    ['of Matrix Market, with its size in a comment', '%%MatrixMarket matrix coordinate pattern symmetric\n%4 4 3\n1 2\n2 3\n3 4\n'],
+    ['as pairs in JSON', '[[0, 1], [1, 2], [2, 3]]'],
+    ['as node-link data', JSON.stringify({ nodes: [...'abcd'].map((name) => ({ name })), links: [0, 1, 2].map((i) => ({ source: i, target: i + 1 })) })],
+    ['in GML', `Creator "x"\ngraph\n[ ${[1, 2, 3, 4].map((i) => `node [ id ${i} label "v [${i}]" graphics [ id 9 ] ]`).join(' ')} ${[1, 2, 3].map((i) => `edge [ source ${i} target ${i + 1} ]`).join('\n')} ]`],
+    ['in GraphML', '<?xml version="1.0"?><graphml><graph edgedefault="undirected"><edge source="a" target="b"/><edge source="b" target="c"/><edge source="c" target="d"/></graph></graphml>'],
+    ['in DOT', '// a path\ngraph G {\n node [shape=box]; a -- b -- "c c"; subgraph s { "c c" -- {d} } }'],
+    ['of Pajek', '*Vertices 4\n1 "a a"\n2 "b"\n3 "c"\n4 "d"\n*Edges\n1 2 1\n2 3 1\n3 4 1\n'],
+    ['of DIMACS', 'c a path\np edge 4 3\ne 1 2\ne 2 3\ne 3 4\n'],
+  ]; // prettier-ignore
+  for (const [name, table] of TABLES) {
+    it(`are read: ${name}`, () => {
+      const { gossip, nodes } = load(table);
+      const ids = nodeIds({ nodes });
+      expect(gossip?.topology).to.deep.equal([0, 1, 2].map((i) => `${ids[i]} <> ${ids[i + 1]}`));
+      expect(ids).to.have.length(4);
+    });
+  }
+
+  it('go one way if the file says so, among as many nodes as are asked for', () => {
+    const options = {
+      topology: '{file: edges.csv, directed: true}',
+      nodes: 'nodes: {count: 5}\n',
+    };
+    const { gossip, nodes } = load('1,2\n2,3', options);
+    expect(gossip?.topology).to.deep.equal(['n1 > n2', 'n2 > n3']);
+    expect(nodes).to.include({ count: 5 });
+  });
+
+  const REFUSED: readonly (readonly [string, string, Issue])[] = [
+    ['an end that is missing', '1,2\n3\n', ['5: gossip.topology = "edges.csv"', 2, '3']],
+    [
+      '25,000 mistakes in one line',
+      `1,2\n${'3\n'.repeat(25_000)}`.replace('1,2\n', '1,2\n'.repeat(200)),
+      ['5: gossip.topology = "edges.csv"', 24_997],
+    ],
+    [
+      'a first line that may be the size',
+      '3 2\n1 2\n1 3\n',
+      ['5: gossip.topology = "edges.csv"', 'format: sized-edges'],
+    ],
+    [
+      'a first line that may have titles',
+      'Person,Friend\nann,bob\n',
+      ['5: gossip.topology = "edges.csv"', 'format: titled-edges'],
+    ],
+    [
+      'cells that may be neighbours or weights',
+      '1 2 5\n2 3\n',
+      ['5: gossip.topology = "edges.csv"', 'format: adjacency'],
+    ],
+    [
+      'a matrix that is not symmetric',
+      '0 1 0\n0 0 1\n1 0 0\n',
+      ['5: gossip.topology = "edges.csv"', 'directed: true'],
+    ],
+    [
+      'a matrix that is cut off',
+      '%%MatrixMarket matrix coordinate pattern general\n4 4 5\n2 1\n',
+      ['5: gossip.topology = "edges.csv"', 'announces 5'],
+    ],
+    [
+      'XML that is cut off',
+      '<graphml><graph><edge source="a" target="b"/>',
+      ['5: gossip.topology = "edges.csv"', 'not valid XML'],
+    ],
+    ['an empty file', '\n', ['5: gossip.topology = "edges.csv"', 'two columns']],
+  ];
+  for (const [what, table, issue] of REFUSED) {
+    it(`refuses ${what}`, () => {
+      expectIssues(() => load(table), [issue]);
+    });
+  }
+
+  it('refuses once if there are too few nodes', () => {
+    expectIssues(
+      () => load('1,2\n2,9', { nodes: 'nodes: {count: 2}\n' }),
+      [['6: gossip.topology = "edges.csv"', 3, 2]],
+    );
+  });
+
+  it('says what it has read', () => {
+    expect(load('ann bob\ncem dora\ndora eli\n').fromFiles?.notes).to.deep.equal([
+      'edges.csv: 5 nodes, 3 edges, 2 components',
+    ]);
+  });
+
+  function inFolder(files: Record<string, string>): string {
+    const base = folder();
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(base, name), text);
+    return base;
+  }
+
+  it('gives each node the input of the row with its name', async () => {
+    const baseFolder = inFolder({
+      'g.csv': 'from,to\nOslo,Bergen\nKiel,Köln\n',
+      'in.csv': 'city,temp\nBergen,2\nKöln,20\nKiel,24\nOslo,4\n',
+    });
+    const experiment: object = {
+      experiment: 'gossip',
+      nodes: { inputs: 'in.csv' },
+      averaging: { topology: 'g.csv' },
+    };
+    const { config } = await run(JSON.parse(JSON.stringify(experiment)), {
+      engine: 'sim',
+      seed: 1,
+      baseFolder,
+    });
+    expect(config.nodes).to.deep.include({
+      ids: ['Bergen', 'Koln', 'Kiel', 'Oslo'],
+      inputs: [2, 20, 24, 4],
+    });
+    expect(config).to.have.deep.nested.property('averaging.topology', [
+      'Oslo <> Bergen',
+      'Kiel <> Koln',
+    ]);
+  });
+
+  it('matches numbered nodes with their column, not with the numbers of the rows', () => {
+    const file = join(
+      inFolder({ 'g.txt': '1 2\n2 3\n', 'in.csv': '"","id","v"\n"1",3,33\n"2",2,22\n"3",1,11\n' }),
+      'x.yaml',
+    );
+    const text =
+      'experiment: gossip\nnodes: {inputs: {file: in.csv, column: v}}\naveraging: {topology: g.txt}';
+    expect(loadConfig({ file, text }).nodes).to.deep.include({
+      ids: ['n3', 'n2', 'n1'],
+      inputs: [33, 22, 11],
+    });
+  });
+
+  it('reads each file of a sweep', () => {
+    const file = join(inFolder({ 'a.txt': 'x y\ny z\n', 'b.txt': '1 2\n' }), 'x.yaml');
+    const text =
+      'experiment: gossip\nengine: sim\ngossip: {mode: push, messages: {from: [n2]}}\nsweep: {gossip.topology: [a.txt, b.txt]}';
+    const { cells } = expandSweep(loadConfig({ file, text }));
+    expect(cells.map(({ config }) => nodeIds(config))).to.deep.equal([
+      ['x', 'y', 'z'],
+      ['n1', 'n2'],
+    ]);
+    expect(cells[0]?.config).to.have.deep.nested.property('gossip.messages.from', ['y']);
+  });
+
+  it('refuses a mode that would answer against an edge', () => {
+    const text =
+      'experiment: gossip\nnodes: {count: 2}\ngossip: {mode: pull, topology: ["n1 > n2"]}';
+    expectIssues(
+      () => loadConfig({ file: 'x.yaml', text }),
+      [['3: gossip.mode = "pull"', 'n1 > n2']],
+    );
+  });
+
+  const INPUTS: readonly (readonly [
+    name: string,
+    table: string,
+    selection: string,
+    expected: number[] | string,
+  ])[] = [
+    ['serial numbers as titles', ',70411,70502\n00:00,61,63\n00:05,60,62\n', ', row: 1', [61, 63]],
+    ['a row that is commented out', 'sensor,temp\ns1,21\n# s2,99\ns3,23\n', '', [21, 23]],
+    ['amounts of money', 'shop,price\na,"$1,200.50"\nb,-$3\n', '', [1200.5, -3]],
+    ['a year as the title', 'city,2024\na,1\nb,2\n', '', [1, 2]],
+    ['a person called Max', 'name,v\nAnna,1\n#2,2\nMax,7\n', '', [1, 2, 7]],
+    ['a sum without a name', 'name,v\na,1\nb,2\n,3\n', '', 'line 4'],
+    ['points that may separate thousands', 'n;p\na;1.500 €\nb;950 €\n', '', 'thousands'],
+    ['one line', '10.5,11.5,12.5\n', '', [10.5, 11.5, 12.5]],
+    ['two rows of summaries', 'sensor,temp\ns1,21\ns2,22\nAverage,22\nStdev,0.8\n', '', 'line 4'],
+    ['two currencies', 'shop,price\na,$1\nb,2 €\n', '', 'one currency'],
+  ];
+  for (const [name, table, selection, expected] of INPUTS) {
+    it(`reads or refuses inputs with ${name}`, () => {
+      const file = join(inFolder({ 'in.csv': table }), 'x.yaml');
+      const read = () =>
+        loadConfig({
+          file,
+          text: `experiment: gossip\naveraging: {}\nnodes: {inputs: {file: in.csv${selection}}}`,
+        });
+      if (typeof expected === 'string') expect(read).to.throw(expected);
+      else expect(read().nodes).to.deep.include({ inputs: expected });
+    });
+  }
+});

@@ -1,0 +1,29 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { fromText } from '../../../pkg/core/rational.ts';
+import { interval, names } from '../../../pkg/core/wording.ts';
+import { expectTold, tells } from '../../support/facts.ts';
+import { idsOf } from '../../support/agreement/plans.ts';
+
+const told = (count: number): readonly string[] =>
+  idsOf(count).filter((id) => tells(names(idsOf(count)), id));
+
+describe('names', () => {
+  it('lists some nodes, and counts those of a crowd', () => {
+    for (const count of [1, 2, 3, 16]) expect(told(count)).to.deep.equal(idsOf(count));
+    expect(told(1000)).to.deep.equal(idsOf(5));
+    expectTold(names(idsOf(1000)), 995);
+  });
+
+  it('has a word for none', () => {
+    expect(names([])).to.match(/\w/);
+  });
+});
+
+describe('interval', () => {
+  it('has ends that look different', () => {
+    const [low, high] = ['1700000000101/1000', '1700000000133/1000'].map(fromText);
+    if (low === undefined || high === undefined) throw new Error('no numbers');
+    expectTold(interval({ low, high }), '1700000000.101', '1700000000.133');
+  });
+});

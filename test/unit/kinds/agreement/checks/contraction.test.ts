@@ -1,0 +1,251 @@
+import { CUT_SHORT } from '../../../../support/texts.ts';
+import { describe } from 'mocha';
+import { declareDead, edit, interrupt, renumber } from '../../../../support/agreement/doctor.ts';
+import {
+  graphRounds,
+  asyncCrash,
+  exactRounds,
+  fcaRounds,
+  itJudges,
+  localHalts,
+  scenario,
+  silentLiar,
+  syncByzantine,
+  syncCrash,
+} from '../../../../support/agreement/scenarios.ts';
+import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
+import { nodeId } from '../../../../../pkg/core/ids.ts';
+import { wiring } from '../../../../support/graphs.ts';
+import { planOf } from '../../../../support/agreement/plans.ts';
+
+const median = scenario({
+  plan: planOf({
+    inputs: [0, 0.2, 0.7, 1, 0.4, 0.6],
+    f: 2,
+    rule: 'median',
+    outsideModel: 'a median',
+  }),
+});
+/** Inputs so large that doubles lie 2 apart: rounding is all that happens in the end. */
+const coarse = scenario({
+  plan: planOf({
+    inputs: [9e15, 9e15 + 2, 9e15 + 4, 9e15 + 10],
+    rule: 'mean',
+    stop: 'rounds',
+    rounds: 9,
+  }),
+});
+
+/** Two cliques that one liar keeps apart. */
+const stuck = scenario({
+  strategy: 'split-brain',
+  plan: planOf({
+    inputs: [0, 0, 0, 0, 1, 1, 1, 1],
+    model: 'sync-graph',
+    ...wiring({ kind: 'two-cliques' }, 8),
+    rule: 'w-msr',
+    f: 1,
+    maxRounds: 5,
+    liars: [nodeId('n4')],
+    outsideModel: 'a thin graph',
+  }),
+});
+
+describe('contraction', () => {
+  itJudges('contraction', 'pass', [
+    {
+      name: 'every round shrinks the spread',
+      from: exactRounds,
+      tells: ['1/3', 2, 7, 3],
+    },
+    { name: 'crashed nodes take part', from: asyncCrash, tells: ['1/3'] },
+    { name: 'nodes halt', from: localHalts, tells: [0.4, 13] },
+    { name: 'a synchronous round has a crash', from: syncCrash, tells: ['2/7'] },
+    { name: 'liars split the others', from: syncByzantine, tells: [0.5] },
+    { name: 'own values stand in', from: silentLiar, tells: ['2/3'] },
+    {
+      name: 'blocks of rounds on a graph shrink the spread',
+      from: graphRounds,
+      tells: [0.875, 2],
+    },
+    {
+      name: 'nothing is proven on a graph that does not tolerate the liars but that the spread does not grow',
+      from: stuck,
+      tells: [1],
+    },
+    { name: 'doubles round', from: coarse, tells: ['1/3'] },
+    {
+      name: 'no factor is proven',
+      from: median,
+      tells: ['median', 'outside the model'],
+    },
+  ]);
+
+  itJudges('contraction', 'pass', [
+    {
+      name: 'a round widens a spread that began far below its bound',
+      from: fcaRounds,
+      // 4/7 of 4/5 is 16/35.
+      doctor: (trace) =>
+        ['n1', 'n2', 'n3', 'n4', 'n5'].reduce<readonly TraceRecord[]>(
+          (records, node) =>
+            edit(
+              edit(records, { node, kind: 'round', round: 1 }, { value: '1/2' }),
+              { node, kind: 'round', round: 2 },
+              { value: node === 'n1' ? '1/3' : '1/2' },
+            ),
+          trace,
+        ),
+      tells: ['4/7'],
+    },
+  ]);
+
+  itJudges('contraction', 'fail', [
+    {
+      name: 'a spread is above its bound from the start',
+      from: fcaRounds,
+      doctor: (trace) =>
+        edit(
+          edit(trace, { node: 'n1', kind: 'round', round: 1 }, { value: '1/10' }),
+          { node: 'n2', kind: 'round', round: 1 },
+          { value: '3/5' },
+        ),
+      tells: [1, 0.5, '16/35', '4/7'],
+    },
+    {
+      name: 'a round on a graph widens the spread',
+      from: graphRounds,
+      doctor: (trace) => edit(trace, { node: 'n1', kind: 'round', round: 2 }, { value: 2 }),
+      tells: [1, 2, 0.4, 1.65],
+    },
+    {
+      name: 'a block of rounds on a graph shrinks the spread too little',
+      from: stuck,
+      plan: { propagation: 1 },
+      tells: [0, 1, 0.9],
+    },
+    {
+      name: 'the spread shrinks too little',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 3 }, { value: 0.5 }),
+      tells: [2, 3, 0.0111111, 0.00740741, '1/3'],
+    },
+    {
+      name: 'a node that crashes later is too far off',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n5', kind: 'round', round: 3 }, { value: 0.5 }),
+      tells: [2, 3, '1/3'],
+    },
+    {
+      name: 'a bound is missed by less than any double shows',
+      from: exactRounds,
+      doctor: (trace) => {
+        // The proven factor is attained from round 2 to 3: nothing is left to give away.
+        const row = trace.filter(({ kind, round }) => kind === 'round' && round === 3);
+        const top = row.map(({ value }) => value as string).toSorted((a, b) => ratio(a) - ratio(b));
+        const [n = '', d = ''] = top.at(-1)!.split('/');
+        const highest = row.find(({ value }) => value === top.at(-1))!;
+        const value = `${BigInt(n) * 10n ** 40n + 1n}/${BigInt(d) * 10n ** 40n}`;
+        return edit(trace, { node: highest.node, kind: 'round', round: 3 }, { value });
+      },
+      tells: [2, 3, '1/90', '1/3'],
+    },
+    {
+      name: 'nodes differ after a synchronous round without a crash',
+      from: syncCrash,
+      doctor: (trace) =>
+        edit(
+          trace,
+          { node: 'n4', kind: 'round', round: 3 },
+          {
+            value: `109${'0'.repeat(40)}1/240${'0'.repeat(41)}`,
+          },
+        ),
+      tells: [2, 3, 0],
+    },
+    {
+      name: 'nodes differ after a round in which nobody crashed after all',
+      from: syncCrash,
+      doctor: (trace) =>
+        renumber(trace.filter(({ kind }) => !['crash', 'gone', 'missing'].includes(kind))),
+      tells: [0, 1, 0.8, '1/120'],
+    },
+    {
+      name: 'the round of the estimates widens the spread',
+      from: localHalts,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 41 }),
+      tells: [0, 1, 39.9, 40.5],
+    },
+    {
+      name: 'the estimate of a node rests on less than what others do later',
+      from: localHalts,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: 39 }),
+      tells: ['n3', 39, 1, 0.3, 0.9],
+    },
+    {
+      name: 'the spread stays in the round in which the first node halts',
+      from: localHalts,
+      doctor: (trace) => {
+        // n3 halts in round 8: what the others make of that round is no excuse yet.
+        const values = trace.filter(({ kind, round }) => kind === 'round' && round === 8);
+        const sorted = values
+          .map(({ value }) => value as string)
+          .toSorted((a, b) => ratio(a) - ratio(b));
+        const low = edit(trace, { node: 'n1', kind: 'round', round: 9 }, { value: sorted[0]! });
+        return edit(low, { node: 'n2', kind: 'round', round: 9 }, { value: sorted.at(-1)! });
+      },
+      tells: [8, 9, 0.4],
+    },
+    {
+      name: 'all that are left move away from those that have halted',
+      from: localHalts,
+      doctor: (trace) =>
+        ['n1', 'n2', 'n4', 'n7'].reduce(
+          (t, node) => edit(t, { node, kind: 'round', round: 13 }, { value: '9/10' }),
+          [...trace],
+        ),
+      tells: [12, 13, 1],
+    },
+    {
+      name: 'a node moves away when others have halted',
+      from: localHalts,
+      doctor: (trace) => {
+        const last = trace.findLast(({ kind }) => kind === 'round')!;
+        const match = { node: last.node, kind: 'round', round: last['round']! };
+        return edit(trace, match, { value: '9/10' });
+      },
+      tells: [12, 13, 1],
+    },
+  ]);
+
+  itJudges('contraction', 'unknown', [
+    { name: 'the run was broken off', from: asyncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+    {
+      name: 'facts of a node killed from outside may be lost',
+      from: exactRounds,
+      doctor: (trace) =>
+        declareDead(
+          edit(trace, { node: 'n3', kind: 'round', round: 3 }, { value: '1/10' }),
+          'n4',
+          false,
+        ),
+      tells: [2, 3, 'n4'],
+    },
+    {
+      name: 'a synchronous network was too slow',
+      from: syncCrash,
+      doctor: (trace) =>
+        edit(
+          edit(trace, { node: 'n5', kind: 'missing' }, { from: ['n2', 'n3'] }),
+          { node: 'n4', kind: 'round', round: 3 },
+          { value: '1/2' },
+        ),
+      tells: [2, 3, 'n5', 'n3'],
+    },
+  ]);
+});
+
+function ratio(text: string): number {
+  const [n, d = '1'] = text.split('/');
+  return Number(n) / Number(d);
+}

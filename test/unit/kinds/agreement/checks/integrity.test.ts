@@ -1,0 +1,304 @@
+import { CUT_SHORT } from '../../../../support/texts.ts';
+import { describe } from 'mocha';
+import {
+  edit,
+  find,
+  heardBy,
+  insert,
+  interrupt,
+  mishear,
+  remove,
+} from '../../../../support/agreement/doctor.ts';
+import {
+  asyncCrash,
+  exactRounds,
+  itJudges,
+  localHalts,
+  silentLiar,
+  syncByzantine,
+  syncCrash,
+  type Case,
+} from '../../../../support/agreement/scenarios.ts';
+
+const N3_ROUND_3 = { node: 'n3', kind: 'round', round: 3 };
+
+const N3_ROUND_4 = { node: 'n3', kind: 'round', round: 4 };
+
+const HEARING: readonly Case[] = [
+  {
+    name: 'a sender counts twice',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n7', 0.48888888888888893]),
+    tells: ['n3', 2, 'n7'],
+  },
+  {
+    name: 'the own value is not used',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n5', 0.48888888888888893]),
+    tells: ['n3', 2],
+  },
+  {
+    name: 'the own value counts twice in a model without stand-ins',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n3', 0.5]),
+    tells: ['n3', 2],
+  },
+  {
+    name: 'the own value is not the one it held',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n3', ['n3', 0.49]),
+    tells: ['n3', 2, 0.49, 0.5],
+  },
+  {
+    name: 'a value is not the one that was sent',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n4', 0.4999]),
+    tells: ['n3', 2, '0.4999', 'n4', '0.5'],
+  },
+  {
+    name: 'a value was never sent, as its sender had crashed before',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n2', 0.5]),
+    tells: ['n3', 2, 'n2'],
+  },
+  {
+    name: 'a stranger is heard',
+    from: asyncCrash,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n4', ['n9', 0.5]),
+    tells: ['n3', 2, 'n9'],
+  },
+  {
+    name: 'an asynchronous round ends with too few values',
+    from: asyncCrash,
+    doctor: (trace) =>
+      edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
+    tells: ['n3', 2, 4, 5],
+  },
+  {
+    name: 'an asynchronous round waits for more values',
+    from: asyncCrash,
+    doctor: (trace) =>
+      edit(trace, N3_ROUND_3, ({ heard }) => ({
+        heard: [...(heard as never[]), ['n5', 0.48888888888888893]],
+      })),
+    tells: ['n3', 2, 6, 5],
+  },
+  {
+    name: 'a synchronous round leaves a living node out',
+    from: syncCrash,
+    doctor: (trace) =>
+      edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
+    tells: ['n3', 2, 'n1'],
+  },
+  {
+    name: 'a living node is left out, and only missing later',
+    from: syncCrash,
+    doctor: (trace) => {
+      const [, , out] = heardBy(trace, N3_ROUND_3);
+      const short = edit(trace, N3_ROUND_3, ({ heard }) => ({
+        heard: (heard as (readonly string[])[]).filter(([from]) => from !== out),
+      }));
+      return insert(short, N3_ROUND_3, { kind: 'missing', round: 3, from: [out!] });
+    },
+    tells: ['n3', 2, 'n7'],
+  },
+  {
+    name: 'an own value stands in for one that was there',
+    from: syncByzantine,
+    doctor: (trace) => {
+      const own = find(trace, { node: 'n3', kind: 'round', round: 2 })['value']!;
+      return mishear(trace, N3_ROUND_3, 'n1', ['n3', own]);
+    },
+    tells: ['n3', 2, 'n1'],
+  },
+  {
+    name: 'a stand-in is missing',
+    from: silentLiar,
+    doctor: (trace) =>
+      edit(trace, N3_ROUND_3, ({ heard }) => ({ heard: (heard as never[]).slice(0, -1) })),
+    tells: ['n3', 2, 6, 7],
+  },
+  {
+    name: 'a frozen value is not the decision of the node that halted',
+    from: localHalts,
+    doctor: (trace) => {
+      const last = trace.findLast(({ kind }) => kind === 'round')!;
+      const match = { node: last.node, kind: 'round', round: last['round']! };
+      const halted = heardBy(trace, match).find((id) => id !== last.node)!;
+      return mishear(trace, match, halted, [halted, '2/5']);
+    },
+    tells: ['n7', 12, '2/5', 'n3'],
+  },
+];
+
+const WORKING: readonly Case[] = [
+  {
+    name: 'a node does not start with its input',
+    from: asyncCrash,
+    doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 0 }, { value: 0.51 }),
+    tells: ['n3', 0.51, 0.5],
+  },
+  {
+    name: 'a round is left out',
+    from: asyncCrash,
+    doctor: (trace) => remove(trace, { node: 'n3', kind: 'round', round: 2 }),
+    tells: ['n3', 1, 3],
+  },
+  {
+    name: 'a round comes twice',
+    from: asyncCrash,
+    doctor: (trace) =>
+      insert(trace, { node: 'n3', kind: 'round', round: 2 }, { kind: 'round', round: 2 }),
+    tells: ['n3', 2],
+  },
+  {
+    name: 'a value is not what the rule makes of what was heard',
+    from: asyncCrash,
+    doctor: (trace) => edit(trace, N3_ROUND_4, { value: 0.4951 }),
+    tells: ['n3', '0.4951', 4, 'select', '0.49506172839506174'],
+  },
+  {
+    name: 'a value differs from that in the last bit',
+    from: asyncCrash,
+    doctor: (trace) => edit(trace, N3_ROUND_4, { value: 0.4950617283950618 }),
+    tells: ['n3', '0.4950617283950618', 4, '0.49506172839506174'],
+  },
+  {
+    name: 'something heard is no number',
+    from: syncByzantine,
+    doctor: (trace) => mishear(trace, N3_ROUND_3, 'n6', ['n6', 'NaN']),
+    tells: ['n3', 3],
+  },
+];
+
+const DECIDING: readonly Case[] = [
+  {
+    name: 'a node decides twice',
+    from: asyncCrash,
+    doctor: (trace) => insert(trace, { node: 'n3', kind: 'decide' }, { kind: 'decide' }),
+    tells: ['n3'],
+  },
+  {
+    name: 'a node decides a value that it did not hold',
+    from: asyncCrash,
+    doctor: (trace) => edit(trace, { node: 'n3', kind: 'decide' }, { value: 0.495 }),
+    tells: ['n3', '0.495', 4, '0.49506172839506174'],
+  },
+  {
+    name: 'a node decides in a round that it did not reach',
+    from: asyncCrash,
+    doctor: (trace) => edit(trace, { node: 'n3', kind: 'decide' }, { round: 5 }),
+    tells: ['n3', 5],
+  },
+  {
+    name: 'a node decides another round than the oracle named',
+    from: asyncCrash,
+    doctor: (trace) =>
+      edit(trace, { node: 'n3', kind: 'decide' }, { round: 3, value: 0.4962962962962963 }),
+    tells: ['n3', 3, 4],
+  },
+  {
+    name: 'a node decides although the oracle said nothing',
+    from: asyncCrash,
+    doctor: (trace) => remove(trace, { kind: 'stop' }),
+    tells: ['n1', 4],
+  },
+  {
+    name: 'the oracle names two rounds',
+    from: asyncCrash,
+    doctor: (trace) => insert(trace, { kind: 'stop' }, { kind: 'stop', round: 3 }),
+    tells: [2],
+  },
+  {
+    name: 'a node decides before round R',
+    from: exactRounds,
+    doctor: (trace) =>
+      edit(
+        trace,
+        { node: 'n3', kind: 'decide' },
+        {
+          round: 6,
+          value: find(trace, { node: 'n3', kind: 'round', round: 6 })['value']!,
+        },
+      ),
+    tells: ['n3', 6, 7],
+  },
+  {
+    name: 'a node halts in another round than its estimate gives',
+    from: localHalts,
+    doctor: (trace) =>
+      edit(
+        trace,
+        { node: 'n7', kind: 'decide' },
+        {
+          round: 12,
+          value: find(trace, { node: 'n7', kind: 'round', round: 12 })['value']!,
+        },
+      ),
+    tells: ['n7', 12, 13],
+  },
+  {
+    name: 'a node goes on after it has decided',
+    from: asyncCrash,
+    doctor: (trace) =>
+      insert(trace, { node: 'n3', kind: 'decide' }, { kind: 'round', round: 5, heard: [] }),
+    tells: ['n3', 5],
+  },
+  {
+    name: 'a node acts after its crash',
+    from: asyncCrash,
+    doctor: (trace) =>
+      insert(trace, { node: 'n2', kind: 'crash' }, { kind: 'missing', round: 1, from: [] }),
+    tells: ['n2', 'missing'],
+  },
+];
+
+describe('integrity', () => {
+  itJudges('integrity', 'pass', [
+    { name: 'rounds are sound', from: asyncCrash, tells: [24] },
+    { name: 'fractions are exact', from: exactRounds, tells: [49] },
+    { name: 'nodes halt one after another', from: localHalts, tells: [78] },
+    { name: 'own values stand in for those of a silent liar', from: silentLiar, tells: [36] },
+    {
+      name: 'liars report nonsense about themselves',
+      from: syncByzantine,
+      doctor: (trace) => edit(trace, { node: 'n6', kind: 'round', round: 1 }, { value: 1e6 }),
+      tells: [50],
+    },
+  ]);
+  describe('of what was heard', () => itJudges('integrity', 'fail', HEARING));
+  describe('of rounds', () => itJudges('integrity', 'fail', WORKING));
+  describe('of decisions', () => itJudges('integrity', 'fail', DECIDING));
+
+  itJudges('integrity', 'unknown', [
+    {
+      name: 'a record cannot be read',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, N3_ROUND_3, { round: -1 }),
+      tells: ['n3', 3],
+    },
+    {
+      name: 'a record is missing',
+      from: asyncCrash,
+      doctor: (trace) => trace.filter(({ node, seq }) => node !== 'n3' || seq !== 5),
+      tells: ['n3', 5],
+    },
+    {
+      name: 'the run was broken off',
+      from: asyncCrash,
+      doctor: interrupt,
+      tells: [CUT_SHORT],
+    },
+    {
+      name: 'the last facts of a node killed from outside are lost',
+      from: exactRounds,
+      doctor: (trace) =>
+        insert(
+          trace.filter(({ node, seq }) => node !== 'n5' || seq < 2),
+          { kind: 'run' },
+          { kind: 'gone', id: 'n5', planned: false, cause: 'SIGKILL' },
+        ),
+      tells: ['n1', 3, 'n5'],
+    },
+  ]);
+});

@@ -1,0 +1,48 @@
+import { CUT_SHORT } from '../../../../support/texts.ts';
+import { describe } from 'mocha';
+import { millis } from '../../../../../pkg/core/ids.ts';
+import { edit, insert, interrupt, remove } from '../../../../support/agreement/doctor.ts';
+import {
+  asyncCrash,
+  itJudges,
+  silentLiar,
+  syncCrash,
+} from '../../../../support/agreement/scenarios.ts';
+
+const N1_ROUND_2 = { node: 'n1', kind: 'round', round: 2 };
+
+describe('synchrony', () => {
+  itJudges('synchrony', 'pass', [
+    { name: 'the model has no clock', from: asyncCrash, tells: ['async-crash'] },
+    { name: 'only a crashed node is missing', from: syncCrash, tells: [6] },
+    { name: 'only a liar is missing', from: silentLiar, tells: [6] },
+  ]);
+
+  itJudges('synchrony', 'unknown', [
+    {
+      name: 'a living node is missing',
+      from: syncCrash,
+      doctor: (trace) => insert(trace, N1_ROUND_2, { kind: 'missing', round: 2, from: ['n4'] }),
+      tells: ['n1', 'n4', 2, 'network.roundMs', 100],
+    },
+    {
+      name: 'a node is missing before the round in which it crashed',
+      from: syncCrash,
+      doctor: (trace) =>
+        insert(
+          remove(trace, { node: 'n2', kind: 'crash' }),
+          { node: 'n2', kind: 'round', round: 0 },
+          { kind: 'round', round: 1, value: '2/5', heard: [] },
+        ),
+      tells: ['n5', 'n2', 0],
+    },
+    {
+      name: 'the network loses messages',
+      from: syncCrash,
+      plan: { resendMs: millis(50) },
+      doctor: (trace) => edit(trace, { node: 'n5', kind: 'missing' }, { from: ['n2', 'n3'] }),
+      tells: ['n5', 'n3', 0],
+    },
+    { name: 'the run was broken off', from: syncCrash, doctor: interrupt, tells: [CUT_SHORT] },
+  ]);
+});

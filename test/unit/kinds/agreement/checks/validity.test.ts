@@ -1,0 +1,132 @@
+import { CUT_SHORT } from '../../../../support/texts.ts';
+import { describe } from 'mocha';
+import { edit, interrupt } from '../../../../support/agreement/doctor.ts';
+import {
+  asyncCrash,
+  exactRounds,
+  delphiRounds,
+  fcaRounds,
+  itJudges,
+  localHalts,
+  syncByzantine,
+} from '../../../../support/agreement/scenarios.ts';
+
+describe('validity', () => {
+  itJudges('validity', 'pass', [
+    {
+      name: 'all values are in range',
+      from: asyncCrash,
+      tells: [7, 0.1, 0.9],
+    },
+    {
+      name: 'nodes halt one after another',
+      from: localHalts,
+      tells: [7, 0.1, 40],
+    },
+    {
+      name: 'a liar reports nonsense about itself',
+      from: syncByzantine,
+      doctor: (trace) => edit(trace, { node: 'n6', kind: 'round', round: 1 }, { value: 1e6 }),
+      tells: [5, 0.1, 0.9],
+    },
+    {
+      name: 'an algorithm allows for values outside the range, and this one is',
+      from: fcaRounds,
+      // Half of what 2/7 of the bound 4/5 would allow.
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '-1/70' }),
+      tells: ['sync-fca', '8/15'],
+    },
+  ]);
+
+  itJudges('validity', 'fail', [
+    {
+      name: 'a value is further outside than Delphi allows for',
+      from: delphiRounds,
+      // Inputs from 0.1 to 0.9.
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '9/5' }),
+      tells: ['n3', 1, '9/5', -0.7, 1.7, 'async-delphi', 0.8],
+    },
+    {
+      name: 'a value is further outside than the algorithm allows for in all',
+      from: fcaRounds,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '3/2' }),
+      tells: ['n3', 1, '3/2', '-13/30', '43/30', 'sync-fca', '8/15'],
+    },
+    {
+      name: 'a value is further outside than the algorithm allows for in a round',
+      from: fcaRounds,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 1 }, { value: '-1/7' }),
+      tells: ['n3', 1, '-1/7', '-9/70', '79/70', 0],
+    },
+    {
+      name: 'a value lies above all inputs',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: 0.91 }),
+      tells: ['n3', 2, 0.91, 0.1, 0.9],
+    },
+    {
+      name: 'a value is the next double above the largest input',
+      from: asyncCrash,
+      doctor: (trace) =>
+        edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: 0.9000000000000001 }),
+      tells: ['n3', 2, '0.9000000000000001'],
+    },
+    {
+      name: 'an exact value is out of range by less than any double shows',
+      from: exactRounds,
+      doctor: (trace) =>
+        edit(
+          trace,
+          { node: 'n3', kind: 'round', round: 2 },
+          { value: `9${'0'.repeat(40)}1/1${'0'.repeat(42)}` },
+        ),
+      tells: ['n3', 2, 0.1, 0.9],
+    },
+    {
+      name: 'a node that crashed later held a value out of range',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n2', kind: 'round', round: 1 }, { value: 0.05 }),
+      tells: ['n2', 1, 0.05],
+    },
+    {
+      name: 'a decision is out of range',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n7', kind: 'decide' }, { value: -1 }),
+      tells: ['n7', -1],
+    },
+    {
+      name: 'a value is no number',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n7', kind: 'round', round: 3 }, { value: null }),
+      tells: ['n7', 3],
+    },
+    {
+      name: 'a value lies in the range of the inputs of liars only',
+      from: syncByzantine,
+      doctor: (trace) => edit(trace, { node: 'n1', kind: 'round', round: 1 }, { value: 2 }),
+      tells: ['n1', 1, 2, 0.1, 0.9],
+    },
+    {
+      name: 'a value leaves the range of the round before',
+      from: asyncCrash,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 3 }, { value: 0.51 }),
+      tells: ['n3', 3, 0.51, 0.488889, 0.5, 2],
+    },
+    {
+      name: 'a value is out of range in a run that was broken off',
+      from: asyncCrash,
+      doctor: (trace) =>
+        interrupt(edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: 0.91 })),
+      tells: ['n3', 2, 0.91],
+    },
+  ]);
+
+  itJudges('validity', 'unknown', [
+    {
+      name: 'the run was broken off and nothing is out of range so far',
+      from: asyncCrash,
+      doctor: interrupt,
+      tells: [CUT_SHORT],
+    },
+  ]);
+});

@@ -1,0 +1,65 @@
+import { describe } from 'mocha';
+import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
+import { edit, insert, remove } from '../../../../support/agreement/doctor.ts';
+import { delphiRounds, itJudges } from '../../../../support/agreement/scenarios.ts';
+
+type Pair = readonly [checkpoint: string, weight: string];
+
+/** Changes the weights with which n3 began a round. */
+function reweigh(
+  trace: readonly TraceRecord[],
+  round: number,
+  change: (weights: readonly Pair[]) => readonly Pair[],
+): TraceRecord[] {
+  return edit(trace, { node: 'n3', kind: 'weights', round }, ({ weights }) => ({
+    weights: change(weights as readonly Pair[]),
+  }));
+}
+
+describe('integrity of weights', () => {
+  itJudges('integrity', 'pass', [
+    { name: 'weights are agreed upon', from: delphiRounds, tells: [36] },
+  ]);
+
+  itJudges('integrity', 'fail', [
+    {
+      name: 'the value is not the output of the weights',
+      from: delphiRounds,
+      doctor: (trace) => edit(trace, { node: 'n3', kind: 'round', round: 2 }, { value: '1/3' }),
+      tells: ['n3', '1/3', 2, '1/2'],
+    },
+    {
+      name: 'a weight follows from none of the round before',
+      from: delphiRounds,
+      doctor: (trace) => reweigh(trace, 2, (weights) => [...weights, ['9:40', '1/4']]),
+      tells: ['n3', '9:40', '1/4', 2, 1],
+    },
+    {
+      name: 'no weights are told',
+      from: delphiRounds,
+      doctor: (trace) => remove(trace, { node: 'n3', kind: 'weights', round: 2 }),
+      tells: ['n3', 2],
+    },
+  ]);
+
+  itJudges('integrity', 'unknown', [
+    {
+      name: 'the weights of a record cannot be read',
+      from: delphiRounds,
+      doctor: (trace) =>
+        insert(trace, { node: 'n3', kind: 'weights', round: 2 }, { weights: [['x', '1/2']] }),
+      tells: ['n3', 4],
+    },
+  ]);
+});
+
+describe('contraction of weights', () => {
+  itJudges('contraction', 'fail', [
+    {
+      name: 'weights are further apart than they can be',
+      from: delphiRounds,
+      doctor: (trace) => reweigh(trace, 2, (weights) => [...weights, ['9:40', '1/3']]),
+      tells: [2, '9:40', '1/3', 'async-delphi', 0.25],
+    },
+  ]);
+});

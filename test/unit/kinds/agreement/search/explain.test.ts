@@ -1,0 +1,122 @@
+/** Sentences about runs of which every number is known. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { findingsOf } from '../../../../../pkg/checkers/check.ts';
+import { AGREEMENT_CHECKS } from '../../../../../pkg/kinds/agreement/checks/registry.ts';
+import { AgreementHistory } from '../../../../../pkg/kinds/agreement/checks/history.ts';
+import { MASTER, nodeId } from '../../../../../pkg/core/ids.ts';
+import type { JsonObject } from '../../../../../pkg/core/json.ts';
+import { explainFinding } from '../../../../../pkg/kinds/agreement/search/explain.ts';
+import { expectTold } from '../../../../support/facts.ts';
+import { experiment } from '../../../../support/runs/search.ts';
+import { planRun } from '../../../../../pkg/lab/planner.ts';
+
+type Told = readonly [node: string, fact: JsonObject & { readonly kind: string }];
+
+/** The history of four nodes with inputs 0, 1, 0 and 0, of which n3 lies and n4 does nothing. */
+function historyOf(facts: readonly Told[]): AgreementHistory {
+  const config = experiment(`
+experiment: agreement
+nodes: { count: 4, inputs: [0, 1, 0, 0] }
+agreement: { model: sync-byzantine, rule: mean, f: 1 }
+faults: { liars: { nodes: [n3] } }
+`);
+  const next = new Map<string, number>();
+  const end: Told = ['master', { kind: 'end', orderly: true, cause: 'over' }];
+  const records = [...facts, end].map(([node, fact]) => {
+    const seq = next.get(node) ?? 0;
+    next.set(node, seq + 1);
+    return { node: node === 'master' ? MASTER : nodeId(node), seq, at: 0, ...fact };
+  });
+  return AgreementHistory.of(planRun(config, 1).setup.plan, records);
+}
+
+type Heard = readonly (readonly [from: string, value: number])[];
+
+const round = (node: string, at: number, value: number, heard: Heard = []): Told => [
+  node,
+  { kind: 'round', round: at, value, heard },
+];
+const decide = (node: string, at: number, value: number): Told => [
+  node,
+  { kind: 'decide', round: at, value },
+];
+
+/** What is said of a check that fails on the history of these facts. */
+function explained(check: string, ...facts: readonly Told[]): string {
+  const history = historyOf(facts);
+  const finding = findingsOf(AGREEMENT_CHECKS, history).find(({ name }) => name === check);
+  if (finding?.verdict !== 'fail') throw new Error(`${check} does not fail`);
+  return explainFinding(history, finding);
+}
+
+/** Of two that decide 0.125 and 0.875, while n3 tells one of them 0.02 and the other this. */
+const disagreement = (toN2: number): string =>
+  explained(
+    'epsilon-agreement',
+    round('n1', 0, 0.5),
+    round('n2', 0, 0.5),
+    round('n1', 1, 0.125, Object.entries({ n1: 0.5, n2: 0.5, n3: 0.02 })),
+    round('n2', 1, 0.875, Object.entries({ n1: 0.5, n2: 0.5, n3: toN2 })),
+    decide('n1', 1, 0.125),
+    decide('n2', 1, 0.875),
+  );
+
+/** Of two that give up, each of which has heard this beside its own value and that of the other. */
+const exhaustion = (more: Readonly<Record<'n1' | 'n2', Heard>>): string =>
+  explained(
+    'termination',
+    round('n1', 0, 0),
+    round('n2', 0, 0.9),
+    round('n1', 1, 0.2, [['n1', 0], ['n2', 0.9], ...more.n1]),
+    round('n2', 1, 0.8, [['n2', 0.9], ['n1', 0], ...more.n2]),
+    ['n1', { kind: 'exhausted', round: 1 }],
+    ['n2', { kind: 'exhausted', round: 1 }],
+  );
+
+/** Of a value outside the inputs, to which n3 has contributed this. */
+const stray = (ofN3: number): string =>
+  explained(
+    'validity',
+    round('n1', 0, 0),
+    round('n2', 0, 1),
+    round('n1', 1, 3, Object.entries({ n1: 0, n2: 1, n3: ofN3 })),
+  );
+
+describe('explain', () => {
+  it('names the two decisions, the last time they met, and who told them different things', () => {
+    const sentence = disagreement(0.97);
+    expectTold(sentence, 'n1', 0.125, 'n2', 0.875, 0.75, 0.001);
+    expectTold(sentence, 0, 1, 0.5, 'n3', 0.02, 0.97);
+    expect(sentence.replace('0.97', '0.02')).to.not.equal(disagreement(0.02));
+  });
+
+  it('says who gave up, how far apart they were, and what stands in for silence', () => {
+    const sentence = exhaustion({ n1: [['n1', 0]], n2: [['n2', 0.9]] });
+    expectTold(sentence, 'n1', 0.2, 'n2', 0.8, 0.6, 0.001, 0.9, 1);
+    expect(sentence).to.not.equal(exhaustion({ n1: [], n2: [] }));
+  });
+
+  it('names the message that carried a value from outside the inputs', () => {
+    expectTold(stray(8), 'n1', 3, 'n2', 'n3', 8);
+    expect(stray(8).replace('8', '0.5')).to.not.equal(stray(0.5));
+  });
+
+  it('names round, extreme nodes and what they heard when a round does not contract', () => {
+    const sentence = explained(
+      'contraction',
+      round('n1', 0, 0),
+      round('n2', 0, 1),
+      round('n1', 1, 0.03, Object.entries({ n1: 0, n3: 0.06 })),
+      round('n2', 1, 0.96, Object.entries({ n2: 1, n3: 0.92 })),
+    );
+    expectTold(sentence, 0, 1, 0.93, 0.5, 'n1', 0.03, 'n2', 0.96, 'n3', 0.06, 0.92);
+  });
+
+  it('repeats the finding where there is nothing to add', () => {
+    for (const name of ['integrity', 'termination']) {
+      const finding = { name, verdict: 'fail', detail: 'n1 decided twice.' } as const;
+      expect(explainFinding(historyOf([]), finding)).to.equal(finding.detail);
+    }
+  });
+});

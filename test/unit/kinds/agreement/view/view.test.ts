@@ -1,0 +1,81 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { PlainLines } from '../../../../../pkg/kinds/agreement/view/view.ts';
+import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
+import { agreementConfig, SMALL } from '../../../../support/runs/config.ts';
+import { expectTold } from '../../../../support/facts.ts';
+import {
+  ending,
+  expectLines,
+  record,
+  round,
+  startUp,
+} from '../../../../support/runs/run-events.ts';
+import { PROGRESS } from '../../../../support/texts.ts';
+
+function lines(events: readonly RunEvent[], ...sets: string[]): string[] {
+  const config = agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } });
+  const plain = new PlainLines(config, 7);
+  return events.flatMap((event) => plain.observe(event));
+}
+
+describe('PlainLines', () => {
+  it('begin with what is run', () => {
+    const plain = new PlainLines(agreementConfig({ file: 'x.yaml', text: SMALL }), 7);
+    const [head = '', ...more] = plain.head().split('\n');
+    expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
+    expect(more).to.deep.equal(['']);
+  });
+
+  it('tell each step of a run once', () => {
+    const told = lines([
+      ...startUp(3),
+      ...round(0, { n1: 1, n2: 2 }),
+      ...record('n2', 'crash', { afterSends: 4 }),
+      ...round(1, { n1: 2 }),
+      ...round(0, { n3: 3 }),
+      ...record('master', 'gone', { id: 'n2', planned: true, cause: 'SIGKILL' }),
+      ...round(1, { n3: 2 }),
+      ...record('master', 'stop', { round: 1 }),
+      ...record('n1', 'decide', { round: 1, value: 2 }),
+      ending('all is said'),
+    ]);
+    expectLines(
+      told,
+      ['127.0.0.1:7000', 3],
+      [3],
+      [3],
+      PROGRESS.running,
+      ['n2', 4],
+      [0, 2, 3],
+      [1, 2],
+      [1, 'epsilon'],
+      ['all is said'],
+    );
+    expect(told[0]).to.match(PROGRESS.listening);
+    expect(told[5]).to.match(PROGRESS.round(0));
+    expect(told[8]).to.match(PROGRESS.ending);
+  });
+
+  it('tell of rounds that somebody will not reach as soon as that is known', () => {
+    const told = lines([
+      ...round(0, { n1: 1, n2: 2, n3: 3 }),
+      ...round(1, { n1: 1, n3: 3 }),
+      ...record('master', 'gone', { id: 'n2', planned: false, cause: 'x' }),
+      ...record('n1', 'decide', { round: 1, value: 1 }),
+      ...round(2, { n3: 2 }),
+    ]);
+    expectLines(told, [0, 2, 3], ['n2', 'x'], [1, 2], [2, 1]);
+  });
+
+  it('put a cause of several lines on one', () => {
+    expectLines(lines([ending('n1 said: {\n  "a": 1\n}')]), ['n1 said: { "a": 1 }']);
+  });
+
+  it('speak of one node as of one', () => {
+    const alone = ['nodes={count: 1, inputs: [1]}', 'agreement.f=0'];
+    const told = lines(startUp(1), ...alone).slice(0, 3);
+    expectLines(told, PROGRESS.listening, /node has/, /node has/);
+    expect(told.join('\n')).to.not.include('1 nodes');
+  });
+});

@@ -1,0 +1,59 @@
+import { expect } from 'chai';
+import { before, describe, it } from 'mocha';
+import { checkMass } from '../../../../../pkg/kinds/gossip/checks/averaging.ts';
+import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
+import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
+import { edit, find, interrupt } from '../../../../support/agreement/doctor.ts';
+import { expectTold } from '../../../../support/facts.ts';
+import {
+  simulateGossip,
+  type SimulatedGossip,
+} from '../../../../support/gossip/simulate-gossip.ts';
+
+const TEXT = `experiment: gossip
+engine: sim
+nodes: {count: 4, inputs: [1, 2, 3, 10]}
+averaging: {cycles: 5}
+`;
+
+describe('mass', () => {
+  let sound: SimulatedGossip;
+  before(async () => {
+    sound = await simulateGossip(TEXT);
+  });
+  const judge = (records: readonly TraceRecord[]) =>
+    checkMass(GossipHistory.of(sound.plan, records));
+  const last = { kind: 'average', cycle: 5, node: 'n2' };
+  /** Changes some of the last numbers of n2 by 1. */
+  const changed = (...fields: readonly string[]) =>
+    edit(sound.records, last, (record) =>
+      Object.fromEntries(fields.map((field) => [field, Number(record[field]) + 1])),
+    );
+
+  it('is conserved', () => {
+    expect(judge(sound.records).verdict).to.equal('pass');
+  });
+
+  it('fails when a node holds something else than its accounts say', () => {
+    const { verdict, detail } = judge(changed('mass'));
+    expect(verdict).to.equal('fail');
+    const mass = Number(find(sound.records, last)['mass']);
+    expectTold(detail, 'n2', mass + 1, mass);
+  });
+
+  it('fails when all has arrived and what the sum is divided by has changed', () => {
+    const { verdict, detail } = judge(changed('weight'));
+    expect(verdict).to.equal('fail');
+    expectTold(detail, 16, 5, 4);
+  });
+
+  it('is unknown when an exchange was still under way at the end', () => {
+    const { verdict, detail } = judge(changed('mass', 'receivedMass'));
+    expect(verdict).to.equal('unknown');
+    expectTold(detail, 0.25, 'averaging.cycleMs');
+  });
+
+  it('does not know of a run that was broken off', () => {
+    expect(judge(interrupt(sound.records)).verdict).to.equal('unknown');
+  });
+});

@@ -1,0 +1,60 @@
+import { expect } from 'chai';
+import { before, describe, it } from 'mocha';
+import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
+import { checkKnowledge } from '../../../../../pkg/kinds/gossip/checks/delivery.ts';
+import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
+import { SMALL_GOSSIP } from '../../../../support/runs/config.ts';
+import { edit, interrupt, remove } from '../../../../support/agreement/doctor.ts';
+import { expectTold } from '../../../../support/facts.ts';
+import {
+  simulateGossip,
+  type SimulatedGossip,
+} from '../../../../support/gossip/simulate-gossip.ts';
+
+/** Four rumors of four nodes. */
+const run = (faults = ''): Promise<SimulatedGossip> =>
+  simulateGossip(`${SMALL_GOSSIP.replace('{}', '{messages: {count: 4}}')}engine: sim\n${faults}`);
+
+const judge = ({ plan, records }: SimulatedGossip) =>
+  checkKnowledge(GossipHistory.of(plan, records));
+
+describe('knowledge', () => {
+  let sound: SimulatedGossip;
+  before(async () => {
+    sound = await run();
+  });
+  const doctored = (doctor: (trace: readonly TraceRecord[]) => readonly TraceRecord[]) =>
+    judge({ plan: sound.plan, records: doctor(sound.records) });
+
+  it('says of how many rumors the origins knew', () => {
+    const { verdict, detail } = judge(sound);
+    expect(verdict).to.equal('pass');
+    expectTold(detail, 4);
+  });
+
+  it('demands nothing where a node is dead and nobody finds out who is', async () => {
+    const { verdict, detail } = judge(await run('faults: {plan: [{node: n1, afterSends: 1}]}\n'));
+    expect(verdict).to.equal('pass');
+    expectTold(detail, 0, 4);
+  });
+
+  it('fails when an origin never learned it, though all live', () => {
+    const { verdict, detail } = doctored((trace) =>
+      remove(trace, { kind: 'complete', node: 'n3' }),
+    );
+    expect(verdict).to.equal('fail');
+    expectTold(detail, 'n3', 'n3:1');
+  });
+
+  it('fails when an origin was told too early', () => {
+    const { verdict, detail } = doctored((trace) =>
+      edit(trace, { kind: 'complete', node: 'n2' }, { at: 0 }),
+    );
+    expect(verdict).to.equal('fail');
+    expectTold(detail, 'n2', 'n2:1', 0);
+  });
+
+  it('does not know of a run that was broken off', () => {
+    expect(doctored(interrupt).verdict).to.equal('unknown');
+  });
+});

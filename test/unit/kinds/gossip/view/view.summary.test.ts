@@ -1,0 +1,153 @@
+/** The figures of gossip in words, as the summary of a run shows them. */
+import { stripVTControlCharacters } from 'node:util';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type {
+  GossipMeasures,
+  RumorMeasures,
+  RumorTheory,
+} from '../../../../../pkg/kinds/gossip/checks/measures.ts';
+import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
+import type { GossipResult } from '../../../../../pkg/kinds/gossip/result.ts';
+import { gossipConfig, SMALL_GOSSIP } from '../../../../support/runs/config.ts';
+import { expectTold } from '../../../../support/facts.ts';
+import { expectLines } from '../../../../support/runs/run-events.ts';
+import { VERDICT_LINES } from '../../../../support/texts.ts';
+
+const RESULT: GossipResult = {
+  version: 1,
+  experiment: 'gossip',
+  name: 'x',
+  engine: 'sim',
+  seed: 7,
+  verdict: 'pass',
+  cause: 'all is said',
+  checks: [{ name: 'coverage', verdict: 'pass', detail: 'both came' }],
+  nodes: [],
+  rumors: [],
+  measures: {},
+  traffic: {
+    sent: 14,
+    received: 14,
+    bytes: 700,
+    lostToCrash: 0,
+    lostToSevered: 0,
+    droppedByFault: 0,
+    duplicatedByFault: 0,
+    late: 0,
+    early: 0,
+    duplicate: 0,
+    byKind: {},
+  },
+  faults: [],
+  timing: { startupMs: 210, runMs: 84 },
+  config: gossipConfig({ file: 'x.yaml', text: SMALL_GOSSIP }),
+};
+
+/** The lines of a summary about what was measured. */
+function lines(measures: GossipMeasures, columns?: number): string[] {
+  const text = runSummary({ ...RESULT, measures }, 'runs/x', {
+    colour: false,
+    columns,
+    details: true,
+  });
+  expect(stripVTControlCharacters(text)).to.equal(text);
+  // Below the verdict and the checks.
+  return (text.split('\n\n')[2] ?? '').split('\n');
+}
+
+const RUMORS: RumorMeasures = {
+  rumors: 2,
+  fanOut: 3,
+  coverage: 0.98765,
+  all: 0.5,
+  payloadsPerDelivery: 1.03456,
+  controlPerDelivery: 2.3456,
+  lastHop: { mean: 2.512, max: 4 },
+  lastDeliveryMs: { p50: 12.345, p99: 90, max: 100 },
+  completeMs: { p50: 20, p99: 200, max: 1234.5 },
+  theory: null,
+};
+
+/** What stands beside the measures of rumors. */
+const beside = (theory: RumorTheory): string => lines({ rumors: { ...RUMORS, theory } })[1] ?? '';
+
+describe('the summary of gossip', () => {
+  it('follows the verdict and the checks', () => {
+    const options = { colour: false, columns: undefined, details: true };
+    const measures = { rumors: RUMORS };
+    const [verdict = '', checks = '', figures = ''] = runSummary(
+      { ...RESULT, measures },
+      'runs/x',
+      options,
+    ).split('\n\n');
+    expect(verdict).to.match(VERDICT_LINES.pass);
+    expectTold(checks, 'coverage', 'both came');
+    expect(figures.split('\n')).to.deep.equal(lines(measures));
+  });
+
+  it('reports the coverage, cost and latency of rumors', () => {
+    expectLines(
+      lines({ rumors: RUMORS }),
+      [2, 3, 0.98765, 0.5],
+      [1.03456, 2.3456],
+      [12.345, 90, 100, 2.512, 4],
+      [20, 200, 1234.5],
+    );
+  });
+
+  it('leaves out what was not measured', () => {
+    const nothing = {
+      payloadsPerDelivery: null,
+      controlPerDelivery: null,
+      lastHop: null,
+      lastDeliveryMs: null,
+      completeMs: null,
+    };
+    expect(lines({ rumors: { ...RUMORS, ...nothing } })).to.have.length(1);
+    const [, , latency = ''] = lines({ rumors: { ...RUMORS, lastHop: null } });
+    expectTold(latency, 12.345, 90, 100);
+    expect(latency).to.not.match(/null|NaN|undefined/);
+  });
+
+  it('puts theory beside what was measured', () => {
+    const reach = { kind: 'reach', coverage: 0.991, all: 1 } as const;
+    expectTold(beside(reach), 0.991, 1);
+    const rounds = { kind: 'rounds', mean: 7.256, p99: 11, measuredMean: 7.5 } as const;
+    expectTold(beside(rounds), 7.256, 11, 7.5);
+    const alone = beside({ ...rounds, measuredMean: null });
+    expectTold(alone, 7.256, 11);
+    expect(alone).to.not.match(/null|NaN|undefined/);
+  });
+
+  it('reports detection times, false alarms and the number of views', () => {
+    const views = {
+      ever: 3,
+      overTime: [
+        { atMs: 0, distinct: 1 },
+        { atMs: 9, distinct: 2 },
+      ],
+    };
+    const detectionMs = { n3: { p50: 1200, p99: 1500, max: 1500 } };
+    const membership = { detectionMs, falseSuspicions: 1, falseRemovals: 0, views };
+    expectLines(lines({ membership }), ['n3', 1200, 1500], [1, 0], [3, 2]);
+  });
+
+  it('reports the value, accuracy and pace of averaging', () => {
+    const averaging = {
+      mean: 3,
+      settled: 3.25,
+      bias: 0.25,
+      distance: 0.0001234,
+      range: 4,
+      variance: [4, 1, 0.25],
+    };
+    expectLines(lines({ averaging }), [3, 3.25, 0.25], [0.0001234, 0.25]);
+  });
+
+  it('wraps at the width of the terminal', () => {
+    const shown = lines({ rumors: RUMORS }, 40);
+    expect(shown.length).to.be.above(4);
+    for (const line of shown) expect(line.length).to.be.below(40);
+  });
+});

@@ -1,0 +1,36 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { parseRecord } from '../../../../pkg/lab/control/messages.ts';
+import { Trace } from '../../../support/runs/records.ts';
+import { expectRefused } from '../../../support/runs/refusal.ts';
+
+const RECORDS = new Trace()
+  .add('n1', 'round', { round: 0, value: -0.5, heard: [['n2', 0.1]] }, 1.25)
+  .add('n1', 'counts', { byKind: { value: 3 }, peers: { n2: [1, 0, 2] }, view: {}, gone: null })
+  .add('n2', 'crash', { afterSends: 3, planned: true, cause: 'ünïcode' }, 0.001).records;
+
+function line(fields: object): string {
+  return JSON.stringify({ node: 'n1', seq: 0, at: 0, kind: 'x', ...fields });
+}
+
+describe('parseRecord', () => {
+  for (const record of RECORDS) {
+    it(`gives back what was written down: ${record.kind}`, () => {
+      expect(parseRecord(JSON.stringify(record))).to.deep.equal(record);
+    });
+  }
+
+  for (const [name, text, ...told] of [
+    ['what is no text', 7, 'record', 'JSON'],
+    ['a line that was cut off', '{"node":"n1"', 'record', 'JSON'],
+    ['a list', '[]', 'record'],
+    ['a record of nobody', line({ node: '' }), 'record.node'],
+    ['a record without place', line({ seq: -1 }), 'record.seq'],
+    ['a record without time', line({ at: null }), 'record.at'],
+    ['a record of no kind', line({ kind: 5 }), 'record.kind'],
+  ] as const) {
+    it(`refuses ${name}`, () => {
+      expectRefused(() => parseRecord(text), 'ERR_BAD_SHAPE', ...told);
+    });
+  }
+});

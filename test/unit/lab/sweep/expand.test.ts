@@ -1,0 +1,221 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
+import { expectTold, type Fact } from '../../../support/facts.ts';
+import { expectRefused } from '../../../support/runs/refusal.ts';
+import { experiment } from '../../../support/runs/search.ts';
+import { temporaryFolders } from '../../../support/temporary.ts';
+import { didYouMean } from '../../../support/texts.ts';
+
+const BASE = `
+experiment: agreement
+seed: 3
+engine: sim
+nodes: { count: 4, inputs: { uniform: { min: 0, max: 1 } } }
+agreement: { model: async-crash, rule: mean, f: 1 }
+`;
+
+const sweepOf = (section: string): readonly (readonly unknown[])[] =>
+  expandSweep(experiment(`${BASE}sweep: ${section}`)).cells.map(({ values }) =>
+    values.map(({ value }) => value),
+  );
+
+/** What is wrong with an experiment; the sentences tell these facts. */
+function issuesOf(text: string, ...told: readonly Fact[]): readonly ConfigIssue[] {
+  const error = expectRefused(() => experiment(text), 'ERR_CONFIG', ...told);
+  return error instanceof ConfigError ? error.issues : [];
+}
+
+describe('the combinations of a sweep', () => {
+  it('are the product of lists, the last field varying fastest', () => {
+    expect(sweepOf('{ nodes.count: [4, 8], agreement.rule: [mean, select] }')).to.deep.equal([
+      [4, 'mean'],
+      [4, 'select'],
+      [8, 'mean'],
+      [8, 'select'],
+    ]);
+  });
+
+  it('take ranges with their ends, without losing a step to rounding', () => {
+    expect(sweepOf('{ agreement.f: { from: 0, to: 1, step: 1 } }')).to.deep.equal([[0], [1]]);
+    expect(sweepOf('{ network.loss: { from: 0, to: 0.3, step: 0.1 } }')).to.deep.equal([
+      [0],
+      [0.1],
+      [0.2],
+      [0.3],
+    ]);
+    expect(sweepOf('{ network.duplicate: { from: 0, to: 0.5, step: 0.2 } }')).to.have.length(3);
+  });
+
+  it('are valid experiments without a sweep of their own', () => {
+    const config = experiment(`${BASE}sweep: { nodes.count: [4, 8], repeat: 2 }`);
+    const { cells } = expandSweep(config);
+    expect(cells.map(({ config: { nodes } }) => nodes)).to.deep.equal([
+      { count: 4, inputs: { uniform: { min: 0, max: 1 } }, ip: '127.0.0.1' },
+      { count: 8, inputs: { uniform: { min: 0, max: 1 } }, ip: '127.0.0.1' },
+    ]);
+    for (const cell of cells) expect(cell.config).to.not.have.property('sweep');
+  });
+
+  it('may set whole sections and fields within lists', () => {
+    const { cells } = expandSweep(
+      experiment(`${BASE}sweep: { network.delayMs: [5, { mean: 3 }, { min: 0, max: 9 }] }`),
+    );
+    expect(cells.map(({ config }) => config.network.delayMs)).to.deep.equal([
+      5,
+      { mean: 3 },
+      { min: 0, max: 9 },
+    ]);
+  });
+
+  describe('that a protocol refuses', () => {
+    const folder = temporaryFolders();
+    /** What it needs, and what n and f are. */
+    const PICKY: readonly Fact[] = ['picky.mjs', 'n > 3 * f', 3, 1];
+    const sweepWith = (option: string, counts: string): ReturnType<typeof expandSweep> => {
+      const here = folder();
+      const code = 'export default { needs: ({ n, f }) => n > 3 * f, start() {} };';
+      writeFileSync(join(here, 'picky.mjs'), code);
+      const config = loadConfig({
+        file: join(here, 'x.yaml'),
+        text: `
+experiment: protocol
+nodes: { count: 4 }
+protocol: { file: ./picky.mjs, f: 1 }
+sweep: { nodes.count: ${counts}${option} }
+`,
+      });
+      return expandSweep(config, here);
+    };
+
+    it('are left out with skipInvalid', () => {
+      const { cells, skipped } = sweepWith(', skipInvalid: true', '[3, 4, 5]');
+      expect(cells.map(({ cell }) => cell)).to.deep.equal([1, 2]);
+      expect(skipped).to.have.length(1);
+      expect(skipped[0]).to.deep.include({
+        cell: 0,
+        values: [{ name: 'nodes.count', value: 3 }],
+      });
+      expectTold(skipped[0]?.problem ?? '', ...PICKY);
+    });
+
+    it('stop the sweep before its first run without it, or when none is left', () => {
+      const facts = ['nodes.count', ...PICKY];
+      expectRefused(() => sweepWith('', '[4, 3]'), 'ERR_PROTOCOL', ...facts, 'sweep.skipInvalid');
+      const { message } = expectRefused(
+        () => sweepWith(', skipInvalid: true', '[3, 2]'),
+        'ERR_PROTOCOL',
+        ...facts,
+      );
+      expect(message).to.not.include('skipInvalid');
+    });
+  });
+
+  const AGREEMENT_F = 'sweep["agreement.f"]';
+  /** Where the file is wrong, and what else the refusal names. */
+  const refused: readonly (readonly [
+    name: string,
+    text: string,
+    path: string,
+    ...told: readonly Fact[],
+  ])[] = [
+    [
+      'an unknown field',
+      `${BASE}sweep: { nodes.cuont: [4] }`,
+      'sweep',
+      'nodes.cuont',
+      didYouMean('count'),
+    ],
+    ['a value out of range', `${BASE}sweep: { agreement.f: [1, 9] }`, 'sweep', 'agreement.f', 9, 4],
+    [
+      'counts with inputs that do not vary with them',
+      `${BASE.replace('{ uniform: { min: 0, max: 1 } }', '[1, 2, 3, 4]')}sweep: { nodes.count: [4, 8] }`,
+      'sweep',
+      'nodes.count',
+      8,
+      'nodes.inputs: {uniform: {min: 0, max: 1}}',
+    ],
+    ['a single value', `${BASE}sweep: { agreement.f: 1 }`, AGREEMENT_F, '{from, to, step}'],
+    ['an empty list', `${BASE}sweep: { agreement.f: [] }`, AGREEMENT_F, '[]'],
+    [
+      'a step of 0',
+      `${BASE}sweep: { agreement.f: { from: 0, to: 1, step: 0 } }`,
+      `${AGREEMENT_F}.step`,
+      0,
+    ],
+    [
+      'an empty range',
+      `${BASE}sweep: { agreement.f: { from: 1, to: 0, step: 1 } }`,
+      AGREEMENT_F,
+      'from',
+      'to',
+    ],
+    [
+      'too many combinations',
+      `${BASE}sweep: { network.loss: { from: 0, to: 0.9, step: 0.001 }, nodes.count: [4, 5, 6] }`,
+      'sweep',
+      2703,
+      2000,
+    ],
+    ['seeds', `${BASE}sweep: { seed: [1, 2] }`, 'sweep.seed', 'sweep.repeat'],
+    ['names', `${BASE}sweep: { name: [a, b] }`, 'sweep.name'],
+    ['its own fields', `${BASE}sweep: { sweep.repeat: [3, 4] }`, 'sweep["sweep.repeat"]'],
+    ['traces', `${BASE}sweep: { trace.level: [off, full] }`, 'sweep["trace.level"]'],
+    [
+      'what only sockets need, in the simulator',
+      `${BASE}sweep: { security.mode: [auth, tls] }`,
+      'sweep["security.mode"]',
+      'engine: tcp',
+    ],
+    [
+      'a section and a field of it',
+      `${BASE}sweep: { nodes.count: [4, 7], nodes: [{ count: 5, inputs: [0, 1, 2, 3, 4] }] }`,
+      'sweep.nodes',
+      'nodes.count',
+    ],
+    [
+      'a field and its section',
+      `${BASE}sweep: { agreement: [{ f: 1 }], agreement.f: [0, 1] }`,
+      AGREEMENT_F,
+      'agreement',
+    ],
+    [
+      'a range of far too many values, with their number',
+      `${BASE}sweep: { agreement.epsilon: { from: 1, to: 5000, step: 1 } }`,
+      'sweep',
+      5000,
+      2000,
+    ],
+    [
+      'a seed with no room for those of all runs',
+      `${BASE.replace('seed: 3', 'seed: 9007199254740990')}sweep: { repeat: 3, agreement.f: [1] }`,
+      'seed',
+      '9007199254740990',
+      'sweep.repeat',
+      3,
+    ],
+    [
+      'a path into a value',
+      `${BASE}sweep: { agreement.f.x: [1] }`,
+      'sweep',
+      'agreement.f.x',
+      'agreement.f',
+    ],
+  ];
+  for (const [name, text, path, ...told] of refused) {
+    it(`are refused for ${name}, with the fix`, () => {
+      const [issue] = issuesOf(text, ...told);
+      expect(issue).to.include({ path, line: path === 'seed' ? 3 : 7 });
+    });
+  }
+
+  it('show three that are wrong, and count the others', () => {
+    const issues = issuesOf(`${BASE}sweep: { agreement.f: [1, 5, 6, 7, 8, 9] }`);
+    expect(issues).to.have.length(3);
+    expectTold(issues.at(-1)?.message ?? '', 'agreement.f', 7, 2);
+  });
+});

@@ -1,0 +1,30 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { violationIn } from '../../../pkg/lab/violation.ts';
+import { agreementConfig, SMALL } from '../../support/runs/config.ts';
+import { expectTold } from '../../support/facts.ts';
+import { Trace } from '../../support/runs/records.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+
+const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 7).setup;
+
+const begun = (): Trace => new Trace().round(0, { n1: 1, n2: 2, n3: 3 });
+
+describe('violationIn', () => {
+  it('finds the decision that is too far from another one', () => {
+    const { records } = begun()
+      .add('n1', 'decide', { round: 0, value: 1 }, 1)
+      .add('n2', 'decide', { round: 0, value: 2 }, 2)
+      .add('n3', 'decide', { round: 0, value: 3 }, 3)
+      .add('master', 'end', { orderly: true }, 4);
+    const { step, detail } = violationIn(plan, records, 'epsilon-agreement') ?? {};
+    expect(step).to.include({ node: 'n2', kind: 'decide', at: 2 });
+    expectTold(detail ?? '', 'n1', 1, 'n2', 2);
+  });
+
+  it('finds nothing where a check passes, or where only the whole run can tell', () => {
+    const { records } = begun().add('master', 'end', { orderly: true }, 4);
+    expect(violationIn(plan, records, 'validity')).to.equal(undefined);
+    expect(violationIn(plan, records, 'termination')).to.equal(undefined);
+  });
+});

@@ -1,0 +1,58 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { ConfigError } from '../../../../pkg/core/errors.ts';
+import { applyChoice, controlsOf } from '../../../../pkg/web/play/controls.ts';
+import { STARTERS } from '../../../../pkg/web/play/starters.ts';
+import { playgroundConfigOf, simulate } from '../../../../pkg/web/simulate.ts';
+import { tries } from '../../../support/effort.ts';
+
+describe('the playground', () => {
+  for (const { name, text } of STARTERS) {
+    it(`begins with experiments that end as they say: ${name}`, async () => {
+      const { result } = await simulate(text);
+      expect(result.verdict).to.equal(name.includes('too early') ? 'unknown' : 'pass');
+    });
+
+    it(`does what is chosen, or says why the lab refuses it: ${name}`, () => {
+      let refused = 0;
+      let done = 0;
+      for (const { field, value, choices } of controlsOf(playgroundConfigOf(text))) {
+        expect(choices.map((choice) => choice.value)).to.include(value);
+        for (const choice of choices) {
+          try {
+            const controls = controlsOf(playgroundConfigOf(applyChoice(text, field, choice.value)));
+            const now = controls.find((control) => control.field === field);
+            expect(now?.value ?? choice.value).to.equal(choice.value);
+            done += 1;
+          } catch (error) {
+            expect(error).to.be.instanceOf(ConfigError);
+            refused += 1;
+          }
+        }
+      }
+      expect(refused).to.be.below(done / 3);
+    });
+  }
+
+  it('changes from every algorithm to others', () => {
+    const [first] = STARTERS;
+    const text = first?.text ?? '';
+    const models = controlsOf(playgroundConfigOf(text))[0]?.choices ?? [];
+    expect(models.length).to.be.above(10);
+    for (const [place, from] of models.entries()) {
+      const before = applyChoice(text, 'agreement.model', from.value);
+      // The next two models in the list, wrapping around at its end.
+      const next = [...models, ...models].slice(place + 1, place + 3);
+      for (const to of tries(next, models)) {
+        const after = playgroundConfigOf(applyChoice(before, 'agreement.model', to.value));
+        expect(after).to.have.nested.property('agreement.model', to.value);
+      }
+    }
+  });
+
+  it('lets agreement fail with one liar more than it was built for', async () => {
+    const text = applyChoice(STARTERS[0]?.text ?? '', 'faults.liars.nodes', '3');
+    const { result } = await simulate(text);
+    expect(result.verdict).to.equal('fail');
+  });
+});
