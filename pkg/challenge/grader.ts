@@ -57,7 +57,7 @@ export async function gradeAttempt(
     reason: reason.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(),
   });
   const last = results[points];
-  if (points === worlds.length) return grade('pass', 'All promises held.');
+  if (points === worlds.length) return grade('pass', 'All checks passed.');
   if (last !== undefined) return grade(last.verdict, last.reason, last.check);
   if (signal.aborted) return grade('unknown', 'Grading was interrupted.');
   // Only the wall-clock limit stops a slow program, and a busy machine may be to blame, so this is not a failure.

@@ -57,10 +57,13 @@ export function programIn(path: string, challenge: string, scratch: string): str
   throw refusal('is no program in JavaScript, TypeScript or Python, and is not executable');
 }
 
+function isMain(file: string): boolean {
+  return SIGNATURES.some(([pattern]) => pattern.test(sourceOf(file)));
+}
+
 function programInFolder(folder: string, challenge: string): string {
   const files = filesIn(folder).slice(0, FILES_MAX);
-  const isMain = (file: string): boolean =>
-    SIGNATURES.some(([pattern]) => pattern.test(sourceOf(file)));
+
   const code = files.filter((file) => EXTENSIONS.some(([pattern]) => pattern.test(file)));
   const others = files.filter((file) => !/\.md$/i.test(file) && languageOf(file) !== undefined);
   const found = [code.filter(isMain), code, others].find(({ length }) => length > 0) ?? [];

@@ -231,7 +231,7 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
   if (json) return EXIT.pass;
   print(
     '',
-    verdictText('pass', 'All promises held.'),
+    verdictText('pass', 'All checks passed.'),
     ...wrap(challenge.next, WIDTH - 2).map((text) => `  ${text}`),
   );
   const next = nextChallengeOf(challenge);
@@ -249,9 +249,7 @@ async function explainResult(
   const { verdict, check: name = '', reason = '', failure } = result;
   const story = failure && (await storyOf(challenge, failure.config, name));
   const headline =
-    verdict === 'fail'
-      ? `Broken promise: ${promiseOf(name)}.`
-      : 'Your program could not be judged.';
+    verdict === 'fail' ? `Failed check: ${promiseOf(name)}.` : 'Your program could not be judged.';
   print(
     '',
     verdictText(verdict, headline),

@@ -40,7 +40,7 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
   const log = openMasterLog(folder);
   const path = displayPath(folder.path);
   try {
-    const { result, unwritten, journalLost, page } = await runExperiment({
+    const { result, unwritten, traceLost, page } = await runExperiment({
       config,
       seed,
       folder,
@@ -60,8 +60,8 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
       out.write(runSummary(result, path, { ...screen, launch, details }));
     }
     if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
-    if (journalLost !== undefined) {
-      process.stderr.write(`${journalLost.code}: ${journalLost.message}\n`);
+    if (traceLost !== undefined) {
+      process.stderr.write(`${traceLost.code}: ${traceLost.message}\n`);
     }
     await live?.end(result);
     if (unwritten !== undefined) throw unwritten;

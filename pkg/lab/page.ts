@@ -104,10 +104,11 @@ function lastStepsOf(
       atMs: from,
       text: until < endMs ? `${text}, until ${duration(until)}` : text,
     })),
-    ...events.filter((event) => before(event.atMs)).slice(-STEPS_SHOWN),
+    // A crash is among the faults.
+    ...events.filter((event) => before(event.atMs) && event.role !== 'crash').slice(-STEPS_SHOWN),
     ...violations.filter((event) => before(event.atMs)),
   ].toSorted((a, b) => a.atMs - b.atMs);
-  const rows = steps.map((step) => [duration(step.atMs), step.text]);
+  const rows = steps.map((step) => [duration(step.atMs).replace(' ', '\u00A0'), step.text]);
   return [
     {
       kind: 'table',

@@ -105,11 +105,11 @@ export interface Protocol<State, Message, Settings = any, Input = any> {
   down?(node: Node<State, Message, Settings, Input>, peer: string): void;
   /** A peer was started again. */
   back?(node: Node<State, Message, Settings, Input>, peer: string): void;
-  /** The protocol's preconditions. Returns the one that the experiment violates (a text, or false), or nothing. */
+  /** The protocol's preconditions. Returns the one that the experiment violates (a string, or false), or nothing. */
   needs?(setting: Setting<Settings>): boolean | string | void;
   /** What a run without `protocol.forMs` waits for. Default: answers if there are requests, else decisions. */
   until?: 'decided' | 'answered';
-  /** Evaluated when the run is over. Each returns what is wrong (texts, or false), or nothing. */
+  /** Evaluated when the run is over. Each returns what is wrong (strings, or false), or nothing. */
   checks?: {
     readonly [name: string]: (
       run: Run<State, Settings, Input>,
@@ -119,7 +119,7 @@ export interface Protocol<State, Message, Settings = any, Input = any> {
   sometimes?: {
     readonly [name: string]: (run: Run<State, Settings, Input>) => boolean;
   };
-  /** Must hold after every event. Each returns what is wrong (a text, or false), or nothing. */
+  /** Must hold after every event. Each returns what is wrong (a string, or false), or nothing. */
   invariants?: {
     readonly [name: string]: (moment: Moment<State>) => boolean | string | void;
   };
@@ -129,7 +129,7 @@ export interface Protocol<State, Message, Settings = any, Input = any> {
   };
 }
 
-/** What is wrong: a text, optionally with the time and the node, so that the report can mark the moment. */
+/** What is wrong: a string, optionally with the time and the node, so that the report can mark the moment. */
 export type Violation =
   string | { readonly text: string; readonly at?: number; readonly node?: string };
 

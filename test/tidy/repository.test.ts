@@ -60,6 +60,15 @@ describe('the repository', () => {
     expect(bare).to.deep.equal([]);
   });
 
+  it('names each unit test after a file of the program, with an optional aspect', () => {
+    const sources = new Set(filesBelow('pkg'));
+    const strays = filesBelow('test/unit').filter(
+      (path) =>
+        !sources.has(path.replace('test/unit/', 'pkg/').replace(/(?:\.[\w-]+)?\.test\.ts$/, '.ts')),
+    );
+    expect(strays).to.deep.equal([]);
+  });
+
   it('gives each exported name one meaning', () => {
     // The entry of each command, and two types that two entries of the package export.
     const allowed = new Set(['main', 'Node', 'Request']);

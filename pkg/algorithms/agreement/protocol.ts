@@ -4,38 +4,38 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Explorable } from '../../core/process.ts';
 import { ALGORITHMS } from './models/registry.ts';
 import { withArithmetic } from './arithmetic.ts';
-import { AsyncEngine, SyncEngine } from './rounds/value-process.ts';
+import { AsyncValueProcess, SyncValueProcess } from './rounds/value-process.ts';
 import {
   BINARY_SHAPE,
-  BinaryEngine,
+  BinaryProcess,
   parseBinaryMessage,
   type BinaryMessage,
 } from './rounds/binary.ts';
 import {
   DELPHI_SHAPE,
-  DelphiEngine,
+  DelphiProcess,
   parseDelphiMessage,
   type DelphiMessage,
 } from './rounds/delphi.ts';
 import {
   GRADECAST_SHAPE,
-  GradecastEngine,
+  GradecastProcess,
   parseGradecastMessage,
   type GradecastMessage,
 } from './rounds/gradecast.ts';
 import type { Memory } from './memory.ts';
 import type { OwnRule } from './own-rule.ts';
 import type { AgreementPlan, Model } from './plan.ts';
-import type { EngineOptions } from './rounds/round-process.ts';
+import type { RoundOptions } from './rounds/round-process.ts';
 import { parseValueMessage, VALUE_SHAPE, type ValueMessage } from './rounds/value-message.ts';
 import {
-  WitnessEngine,
+  WitnessProcess,
   parseWitnessMessage,
   WITNESS_SHAPE,
   type WitnessMessage,
 } from './rounds/witness.ts';
 
-/** The engine and the message parser of an algorithm. */
+/** The process and the message parser of an algorithm. */
 interface Protocol {
   /** Describes the expected messages in error messages. */
   readonly expects: string;
@@ -45,19 +45,19 @@ interface Protocol {
    *   since a liar may send NaN in a well-formed message.
    */
   parse(body: unknown): AgreementMessage | undefined;
-  create<V>(options: EngineOptions<V>): Explorable<AgreementMessage>;
+  create<V>(options: RoundOptions<V>): Explorable<AgreementMessage>;
 }
 
 const SYNCHRONOUS: Protocol = {
   expects: VALUE_SHAPE,
   parse: parseValueMessage,
-  create: (options) => new SyncEngine(options),
+  create: (options) => new SyncValueProcess(options),
 };
 
 const ASYNCHRONOUS: Protocol = {
   expects: VALUE_SHAPE,
   parse: parseValueMessage,
-  create: (options) => new AsyncEngine(options),
+  create: (options) => new AsyncValueProcess(options),
 };
 
 export const PROTOCOLS: Readonly<Record<Model, Protocol>> = {
@@ -72,22 +72,22 @@ export const PROTOCOLS: Readonly<Record<Model, Protocol>> = {
   'async-witness': {
     expects: WITNESS_SHAPE,
     parse: parseWitnessMessage,
-    create: (options) => new WitnessEngine(options),
+    create: (options) => new WitnessProcess(options),
   },
   'sync-gradecast': {
     expects: GRADECAST_SHAPE,
     parse: parseGradecastMessage,
-    create: (options) => new GradecastEngine(options),
+    create: (options) => new GradecastProcess(options),
   },
   'async-binary': {
     expects: BINARY_SHAPE,
     parse: parseBinaryMessage,
-    create: (options) => new BinaryEngine(options),
+    create: (options) => new BinaryProcess(options),
   },
   'async-delphi': {
     expects: DELPHI_SHAPE,
     parse: parseDelphiMessage,
-    create: (options) => new DelphiEngine(options),
+    create: (options) => new DelphiProcess(options),
   },
 };
 

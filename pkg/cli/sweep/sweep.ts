@@ -7,7 +7,7 @@ import { dirname, join, resolve } from 'node:path';
 import { RunFolder } from '../../lab/run-folder.ts';
 import { UNSHARDED, shardText, type Shard } from '../../lab/shard.ts';
 import { expandSweep, type SweepCells } from '../../lab/sweep/expand.ts';
-import { SweepJournal, type SweepRun } from '../../lab/sweep/runs-file.ts';
+import { RunsFile, type SweepRun } from '../../lab/sweep/runs-file.ts';
 import { FolderLock } from '../../lab/sweep/lock.ts';
 import { sweepCsv } from '../../lab/sweep/csv.ts';
 import { mergeSweep } from '../../lab/sweep/merge.ts';
@@ -101,11 +101,11 @@ async function sweepInFolder(
   const { config, json, quiet } = command;
   const out = json ? process.stderr : process.stdout;
   const path = join(folder.path, 'runs.jsonl');
-  const journal = SweepJournal.open(path, config, drawSeed, { shard, merged });
-  const { seed, damaged } = journal;
+  const runsFile = RunsFile.open(path, config, drawSeed, { shard, merged });
+  const { seed, damaged } = runsFile;
   const plan = { cells: expanded.cells, repeat, seed, shard };
-  // The journal may hold extra repetitions from an earlier session with a higher `repeat`.
-  const earlier = journal.earlier.filter((run) => run.repeat < repeat);
+  // The runsFile may hold extra repetitions from an earlier session with a higher `repeat`.
+  const earlier = runsFile.earlier.filter((run) => run.repeat < repeat);
   const runs: SweepRun[] = [...earlier];
   const line = createStatusLine(out, quiet);
   const interrupt = listenForInterrupt();
@@ -126,7 +126,7 @@ async function sweepInFolder(
       workers: command.jobs,
       signal: interrupt.signal,
       done: (run) => {
-        journal.add(run);
+        runsFile.add(run);
         runs.push(run);
         const seconds = (performance.now() - start) / 1000;
         line.show(

@@ -188,7 +188,7 @@ function withoutHead(
 /** Whether the first line is `n`, `n m` or `n n m` for a graph with n nodes and m edges. */
 function isSize({ line, cells }: TableRow, rest: readonly TableRow[]): boolean {
   if (cells.length > 3 || !cells.every(isWholeNumber) || rest.length === 0) return false;
-  const [n = 0, m = 0] = [Number(cells[0]), Number(cells.at(-1))];
+  const [n, m] = [Number(cells[0]), Number(cells.at(-1))];
   const fits = (cell: string): boolean => isWholeNumber(cell) && Number(cell) <= n;
   const entries = rest.reduce((sum, row) => sum + row.cells.length, 0);
   if (

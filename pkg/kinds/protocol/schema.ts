@@ -169,7 +169,7 @@ const liars = z
       .optional()
       .meta({
         title: `one of ${PROTOCOL_LIARS.join(', ')}, or {file: ./liar.mjs}`,
-        description: `How they lie. Default: \`equivocate\`; a search draws one for each seed, as none finds everything. \`{file: ...}\`: [a liar of your own](protocols.md#faults-and-liars). ${Object.entries(
+        description: `How they lie. Default: \`equivocate\`; a search draws one for each seed, as none finds everything. \`{file: ...}\`: a liar of your own ([more](bugs.md#lies)). ${Object.entries(
           LIAR_DOCS,
         )
           .map(([name, doc]) => `\`${name}\`: ${doc}`)
@@ -177,7 +177,7 @@ const liars = z
       }),
   })
   .optional()
-  .meta({ description: 'Byzantine nodes. They count against `protocol.f`.' });
+  .meta({ description: 'Byzantine nodes. They count against f.' });
 
 const faults = gossipFaultsSchema
   .unwrap()

@@ -7,7 +7,7 @@ import type { Transport } from '../../host/transport.ts';
 import type { TcpNode } from '../../runtime/tcp-node.ts';
 import type { NodeInfo } from '../../services/node-info.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import { JOURNAL_CHANNEL, MASTER_LOST_MS, type ToMaster } from '../control/messages.ts';
+import { RECORDS_CHANNEL, MASTER_LOST_MS, type ToMaster } from '../control/messages.ts';
 import { sendControl } from '../control/services.ts';
 
 export interface MasterLinkOptions {
@@ -55,7 +55,7 @@ export class MasterLink {
     // Records leave first, so that the trace is never behind what peers have received.
     mesh.writeFirstTo(MASTER);
     // The master sends nothing on this channel.
-    this.#records = mesh.transport(JOURNAL_CHANNEL, String);
+    this.#records = mesh.transport(RECORDS_CHANNEL, String);
     if (byHand) mesh.addPeer({ id: MASTER, ip: master.ip, port: master.port, dial: true });
   }
 

@@ -1,5 +1,5 @@
 /**
- * A node's journal and stable storage. Facts go to the master as they happen; those that must
+ * A node's records and stable storage. Facts go to the master as they happen; those that must
  * survive a restart are written to disk first.
  */
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
@@ -17,7 +17,7 @@ import type { Resume } from '../control/messages.ts';
 import { asRecord, asString } from '../../wire/schema.ts';
 import { RecordPatches } from '../../trace/patches.ts';
 
-interface JournalOptions {
+interface NodeRecorderOptions {
   readonly id: NodeId;
   readonly now: () => number;
   /** The file for stable storage; absent: nothing is kept. */
@@ -25,11 +25,11 @@ interface JournalOptions {
   readonly sendRecord: (record: TraceRecord) => void;
 }
 
-export class Journal {
+export class NodeRecorder {
   readonly #recorder: Recorder;
   readonly #storage: StableStorage | undefined;
 
-  constructor({ id, now, memoryFile, sendRecord }: JournalOptions) {
+  constructor({ id, now, memoryFile, sendRecord }: NodeRecorderOptions) {
     this.#storage = memoryFile === undefined ? undefined : new StableStorage(memoryFile);
     const patches = new RecordPatches();
     this.#recorder = new Recorder(id, now, (record) => sendRecord(patches.shorten(record)));

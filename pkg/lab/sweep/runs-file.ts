@@ -40,14 +40,14 @@ const headSchema = z.object({
   config: z.unknown(),
 });
 
-interface SweepJournalOptions {
+interface RunsFileOptions {
   /** The part of the sweep whose runs it holds. */
   readonly shard?: Shard;
   /** Runs that were done elsewhere. They replace those of the journal. */
   readonly merged?: readonly SweepRun[];
 }
 
-export class SweepJournal {
+export class RunsFile {
   /** The runs of an earlier session, each once. */
   readonly earlier: readonly SweepRun[];
   /** How many lines of the file could not be read: their runs are to be done again. */
@@ -72,8 +72,8 @@ export class SweepJournal {
     path: string,
     config: ExperimentConfig,
     drawSeed: () => number,
-    { shard = UNSHARDED, merged = [] }: SweepJournalOptions = {},
-  ): SweepJournal {
+    { shard = UNSHARDED, merged = [] }: RunsFileOptions = {},
+  ): RunsFile {
     const text = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
     const stored = text === undefined ? undefined : parseJournal(text, config);
     if (typeof stored === 'string') throw refusal(path, REMEDIES[stored]);
@@ -88,7 +88,7 @@ export class SweepJournal {
     const earlier = withoutDuplicates([...merged, ...(stored?.runs ?? [])]);
     const kept = `${head}\n${earlier.map(runLine).join('')}`;
     if (kept !== text) replaceFile(path, kept);
-    return new SweepJournal(path, seed, earlier, stored?.damaged ?? 0);
+    return new RunsFile(path, seed, earlier, stored?.damaged ?? 0);
   }
 
   add(run: SweepRun): void {

@@ -2,8 +2,8 @@
  * The exchange with one other member in one instance.
  *
  * A node stores nothing for a name that its program has not called, and drops such entries. So the sender keeps all
- * that its engine has sent. Its first entry has `want`, which asks for all that the peer has for it; further bodies
- * follow only once the peer has been heard. Bodies are numbered, so each reaches the engine once and in order.
+ * that its algorithm has sent. Its first entry has `want`, which asks for all that the peer has for it; further bodies
+ * follow only once the peer has been heard. Bodies are numbered, so each reaches the algorithm once and in order.
  * Asking again repairs losses.
  */
 import type { NodeId } from '../../core/ids.ts';
@@ -12,7 +12,7 @@ import type { Participant } from './peers.ts';
 
 export class MemberChannel {
   readonly member: Participant;
-  /** The id of the member in the engine: n1, n2 and so on. */
+  /** The id of the member in the algorithm: n1, n2 and so on. */
   readonly id: NodeId;
   decision: Coordinates | undefined;
   /** The member's terms, if they differ from this node's. */
@@ -52,7 +52,7 @@ export class MemberChannel {
     this.#mustTell = true;
   }
 
-  /** The member no longer needs this node's engine. */
+  /** The member no longer needs this node's algorithm. */
   dropBodies(): void {
     this.#bodies = [];
     this.#sent = 0;

@@ -1,4 +1,4 @@
-/** Runs the engines of the experiments for one member: one for each coordinate of its value. */
+/** Runs the algorithm of the experiments for one member: once for each coordinate of its value. */
 import { roundsToReach } from '../../algorithms/agreement/bounds/contraction.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import {
@@ -13,14 +13,14 @@ import { isArray } from '../../wire/values/plain.ts';
 import type { Coordinates } from './message.ts';
 import { needsRange, type AgreeSettings } from './settings.ts';
 
-interface EnginesOptions {
+interface RoundsOptions {
   readonly self: NodeId;
   readonly ids: readonly NodeId[];
   readonly settings: AgreeSettings;
   readonly input: Coordinates;
 }
 
-interface EnginesPort {
+interface RoundsPort {
   /** A body is `[coordinate, message]`. */
   readonly send: (to: NodeId, body: unknown) => void;
   readonly decide: (value: Coordinates) => void;
@@ -31,20 +31,20 @@ type Algorithm = Pick<AgreementPlan, 'model' | 'rule' | 'stop' | 'rounds'>;
 /** Enough for all values that the settings allow, as every round at least halves the spread. */
 const ROUNDS_MAX = 64;
 
-export class CoordinateEngines {
-  readonly #port: EnginesPort;
+export class CoordinateRounds {
+  readonly #port: RoundsPort;
   readonly #parse: (body: unknown) => AgreementMessage | undefined;
-  readonly #engines: readonly Process<AgreementMessage>[];
+  readonly #rounds: readonly Process<AgreementMessage>[];
   readonly #decisions: (number | undefined)[];
 
-  constructor({ self, ids, settings, input }: EnginesOptions, port: EnginesPort) {
-    // The engines aim at half of epsilon. The other half covers rounding.
+  constructor({ self, ids, settings, input }: RoundsOptions, port: RoundsPort) {
+    // The algorithm aims at half of epsilon. The other half covers rounding.
     const epsilon = settings.epsilon / 2;
     const algorithm = chooseAlgorithm(settings, epsilon);
     this.#port = port;
     this.#parse = (body) => PROTOCOLS[algorithm.model].parse(body);
     this.#decisions = input.map(() => undefined);
-    this.#engines = input.map((value) =>
+    this.#rounds = input.map((value) =>
       agreementProcess(self, {
         experiment: 'agreement',
         ids,
@@ -62,7 +62,7 @@ export class CoordinateEngines {
   }
 
   start(now: Millis): void {
-    for (const index of this.#engines.keys()) this.#step(index, { kind: 'start' }, now);
+    for (const index of this.#rounds.keys()) this.#step(index, { kind: 'start' }, now);
   }
 
   receive(from: NodeId, given: unknown, now: Millis): void {
@@ -71,9 +71,9 @@ export class CoordinateEngines {
     if (body !== undefined) this.#step(given[0], { kind: 'message', from, body }, now);
   }
 
-  /** Asynchronous engines set no timers. */
+  /** Asynchronous algorithms set no timers. */
   #step(index: number, event: Event<AgreementMessage>, now: Millis): void {
-    for (const effect of this.#engines[index]?.step(event, now) ?? []) {
+    for (const effect of this.#rounds[index]?.step(event, now) ?? []) {
       if (effect.kind === 'send') this.#port.send(effect.to, [index, effect.body]);
       if (effect.kind !== 'emit' || effect.fact.kind !== 'decide') continue;
       // Adding 0 turns -0 into 0, as JSON does for the other members.

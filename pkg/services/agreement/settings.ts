@@ -74,7 +74,7 @@ export function adoptionQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 2 * f + 1 : 1;
 }
 
-/** Once this many members have decided, all others can adopt, so nobody needs the engines any more. */
+/** Once this many members have decided, all others can adopt, so nobody needs the algorithm any more. */
 export function releaseQuorum({ f, tolerate }: AgreeSettings): number {
   return tolerate === 'lies' ? 3 * f + 1 : 1;
 }

@@ -14,6 +14,9 @@ nodes: { count: 16 }
 gossip: { mode: push, topology: { kind: small-world, degree: 4, rewire: 0.1 }, messages: { count: 1 } }
 sweep: { repeat: 2, gossip.topology.rewire: [0, 0.001, 0.01, 0.1, 1], nodes.count: [16, 32] }`;
 
+const placeOf = (svg: string, text: string): number =>
+  Number(new RegExp(`x="([\\d.]+)"[^>]*"middle">${text}<`).exec(svg)?.[1]);
+
 describe('report --to svg', () => {
   let folder = '';
   const command = (line: string) =>
@@ -25,8 +28,6 @@ describe('report --to svg', () => {
     expect(command(`report ${options} --to svg --out out.svg`).stderr).to.equal('');
     return readFileSync(join(folder, 'out.svg'), 'utf8');
   };
-  const placeOf = (svg: string, text: string): number =>
-    Number(new RegExp(`x="([\\d.]+)"[^>]*"middle">${text}<`).exec(svg)?.[1]);
 
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'figures-'));

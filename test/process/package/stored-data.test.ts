@@ -59,7 +59,7 @@ describe('data stored by the first release', () => {
     });
   });
 
-  it('takes up a sweep where it was', async () => {
+  it('continues a stored sweep with its missing runs', async () => {
     const folder = copied('sweep');
     const runs = join(folder, 'runs.jsonl');
     const lines = readFileSync(runs, 'utf8').trimEnd().split('\n');

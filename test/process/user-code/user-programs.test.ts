@@ -16,6 +16,8 @@ const files = { 'murmuration.py': read('examples/protocol/murmuration.py') };
 const python = (start: string, message = 'self.decide(message)') =>
   `#!\nimport math, statistics\nfrom murmuration import Node, run\nclass Mine(Node):\n    def start(self, saved=None): ${start}\n    def message(self, message, sender): ${message}\nrun(Mine)\n`;
 
+const lab = (cwd: string, ...args: string[]) => command('murmuration', args, undefined, cwd);
+
 describe('a Python program', () => {
   const runProtocol = protocolRunner();
   const simulate = (code: string) => runProtocol(code, { files, nodes: { count: 2 } });
@@ -62,8 +64,6 @@ describe('code of a user', () => {
     );
     return cwd;
   }
-
-  const lab = (cwd: string, ...args: string[]) => command('murmuration', args, undefined, cwd);
 
   for (const [where, name, code] of [
     ['after await', 'run', 'export default { async start() { await 0;\nfor (;;) {} } };'],

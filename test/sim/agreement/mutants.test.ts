@@ -4,7 +4,10 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { AsyncEngine, SyncEngine } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
+import {
+  AsyncValueProcess,
+  SyncValueProcess,
+} from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
 import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
 import { nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
@@ -67,7 +70,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: 'averaging one value less than was waited for',
     config: ASYNC,
-    run: mutated(engineOf(AsyncEngine), 'gather', without(1)),
+    run: mutated(engineOf(AsyncValueProcess), 'gather', without(1)),
     check: 'integrity',
     nodesMax: 2,
     tells: ['n1', 0, 1, 2],
@@ -75,7 +78,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: 'counting the own value twice',
     config: ASYNC,
-    run: mutated(engineOf(AsyncEngine), 'gather', (original) => {
+    run: mutated(engineOf(AsyncValueProcess), 'gather', (original) => {
       return function (this: Gathering, own) {
         const heard = original.call(this, own);
         return heard?.[0] === undefined ? heard : [heard[0], ...heard];
@@ -88,7 +91,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: 'putting 0 in place of what did not come',
     config: BYZANTINE,
-    run: mutated(engineOf(SyncEngine), 'gather', (original) => {
+    run: mutated(engineOf(SyncValueProcess), 'gather', (original) => {
       return function (this: Gathering, own) {
         return original.call(this, own)?.map(([from]): ReceivedValue<unknown> => [from, 0]);
       };

@@ -65,7 +65,7 @@ describe('too much of something in a protocol', () => {
     expect(result.timing.runMs).to.be.below(1000);
   });
 
-  it('tells nobody was asked from nobody answered', async () => {
+  it('distinguishes a run without requests from one without answers', async () => {
     const requests = [{ atMs: 10, node: 'n1', name: 'read', args: { key: 'a' } }];
     const code = 'export default { request() {} };';
     const said = saidBy(

@@ -87,17 +87,18 @@ describe('in a protocol', () => {
   });
 });
 
-describe('faults.random.all', () => {
-  const plans = (sets: readonly string[]) => {
-    const config = loadConfig({ file: 'examples/protocol/generation.yaml', overrides: { sets } });
-    return Array.from({ length: 60 }, (_, seed) => planRun(config, seed).schedule);
-  };
+const plans = (sets: readonly string[]) => {
+  const config = loadConfig({ file: 'examples/protocol/generation.yaml', overrides: { sets } });
+  return Array.from({ length: 60 }, (_, seed) => planRun(config, seed).schedule);
+};
 
+const pauses = (sets: readonly string[]) =>
+  new Set(
+    plans(sets).map((faults) => faults.filter(({ action }) => action.kind === 'pause').length),
+  );
+
+describe('faults.random.all', () => {
   it('leaves out each kind for some seeds, unless its count is named', () => {
-    const pauses = (sets: readonly string[]) =>
-      new Set(
-        plans(sets).map((faults) => faults.filter(({ action }) => action.kind === 'pause').length),
-      );
     expect([...pauses([])]).to.have.members([0, 5]);
     expect([...pauses(['faults.random.pauses=2'])]).to.deep.equal([2]);
   });

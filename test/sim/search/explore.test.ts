@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
-import { AsyncEngine } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
+import { AsyncValueProcess } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
 import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
 import type { AgreementMessage } from '../../../pkg/algorithms/agreement/protocol.ts';
 import type { AgreementPlan, RuleName } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -150,7 +150,7 @@ describe('approximate agreement in small scope', () => {
 });
 
 /** Waits for another number of values than n - f, its own included. */
-class Waiting extends AsyncEngine<number> {
+class Waiting extends AsyncValueProcess<number> {
   readonly #others: number;
 
   constructor(self: NodeId, plan: AgreementPlan, more: number) {
@@ -163,7 +163,7 @@ class Waiting extends AsyncEngine<number> {
     return [[this.self, own], ...this.inbox.take(this.#others)];
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     return this.inbox.pending(Infinity).map(([round, heard]) => [round, this.valuesToJson(heard)]);
   }
 }

@@ -1,7 +1,10 @@
 /** Nodes that do one thing wrong. Each must be caught by a check, end to end. */
 import { float } from '../../../pkg/algorithms/agreement/arithmetic.ts';
-import { AsyncEngine, SyncEngine } from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
-import type { EngineOptions } from '../../../pkg/algorithms/agreement/rounds/round-process.ts';
+import {
+  AsyncValueProcess,
+  SyncValueProcess,
+} from '../../../pkg/algorithms/agreement/rounds/value-process.ts';
+import type { RoundOptions } from '../../../pkg/algorithms/agreement/rounds/round-process.ts';
 import type { ReceivedValue } from '../../../pkg/algorithms/agreement/inbox.ts';
 import type { AgreementMessage } from '../../../pkg/algorithms/agreement/protocol.ts';
 import type { AgreementPlan, AgreementSetting } from '../../../pkg/algorithms/agreement/plan.ts';
@@ -10,13 +13,13 @@ import type { Json } from '../../../pkg/core/json.ts';
 import type { Effect, Event, Fact, Process } from '../../../pkg/core/process.ts';
 
 type Node = Process<AgreementMessage>;
-type Options = EngineOptions<number>;
+type Options = RoundOptions<number>;
 
 /** Makes the process of one node; put in the place of the honest one by `memoryRun`'s `wrap`. */
 export type Mutant = (self: NodeId, plan: AgreementPlan) => Node;
 
 /** Waits for what the plan says, but trims or selects as for another f. */
-class WrongFault extends AsyncEngine<number> {
+class WrongFault extends AsyncValueProcess<number> {
   protected override readonly plan: AgreementPlan;
   protected override readonly setting: AgreementSetting;
   readonly #others: number;
@@ -40,7 +43,7 @@ class WrongFault extends AsyncEngine<number> {
 }
 
 /** Builds its next value from another list of values. */
-class WrongList extends AsyncEngine<number> {
+class WrongList extends AsyncValueProcess<number> {
   readonly #change: (heard: readonly ReceivedValue<number>[]) => readonly ReceivedValue<number>[];
 
   constructor(
@@ -63,7 +66,7 @@ class WrongList extends AsyncEngine<number> {
 }
 
 /** Does not wait for the end of a synchronous round. */
-class Hasty extends SyncEngine<number> {
+class Hasty extends SyncValueProcess<number> {
   protected override gather(own: number): readonly ReceivedValue<number>[] | undefined {
     return this.inbox.size === 0 ? undefined : [[this.self, own], ...this.inbox.take(1)];
   }
@@ -111,7 +114,7 @@ const wrongList =
 const wrongFact =
   (kind: string, change: (fact: Fact) => readonly Fact[]): Mutant =>
   (self, plan) =>
-    new Rewriting(new AsyncEngine(optionsOf(self, plan)), (effect) =>
+    new Rewriting(new AsyncValueProcess(optionsOf(self, plan)), (effect) =>
       effect.kind === 'emit' && effect.fact.kind === kind
         ? change(effect.fact).map((fact) => ({ kind: 'emit', fact }))
         : [effect],
@@ -138,12 +141,12 @@ export const MUTANTS = {
   ]),
   neverDecides: wrongFact('decide', () => []),
   tellsEverythingTwice: (self, plan) =>
-    new Rewriting(new AsyncEngine(optionsOf(self, plan)), (effect) =>
+    new Rewriting(new AsyncValueProcess(optionsOf(self, plan)), (effect) =>
       effect.kind === 'send' ? [effect, effect] : [effect],
     ),
   tellsEveryoneSomethingElse: (self, plan) => {
     let told = 0;
-    return new Rewriting(new AsyncEngine(optionsOf(self, plan)), (effect) => {
+    return new Rewriting(new AsyncValueProcess(optionsOf(self, plan)), (effect) => {
       if (effect.kind !== 'send' || !('value' in effect.body)) return [effect];
       told += 1;
       const value = Number(effect.body.value) + told * 1e-3;

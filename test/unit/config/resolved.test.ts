@@ -126,7 +126,7 @@ describe('the roster', () => {
     }
   });
 
-  it('takes no address of one machine for several', () => {
+  it('refuses one specific address for several hosts', () => {
     expectIssues(() => withHosts('alpha, beta', '10.0.0.1'), [['2: nodes.ip', 'nodes.hosts']]);
     for (const [hosts, ip] of [
       ['alpha', '10.0.0.1'],

@@ -147,7 +147,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       await new Promise((resolve) => server.close(resolve));
     });
 
-    it('is not taken in by its own words', async () => {
+    it('refuses its own handshake when a proxy reflects it', async () => {
       const node = await open('n2', mode);
       const { server, ends } = await tap(() => node.mesh.address.port);
       const address = { ip: '127.0.0.1', port: portOf(server) };

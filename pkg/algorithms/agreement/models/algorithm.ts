@@ -2,7 +2,7 @@
  * The description of an algorithm: the faults that it tolerates, what a node waits for and trims, and what is
  * proven. The descriptions are in `synchronous.ts` and `asynchronous.ts`, and `registry.ts` lists them. The
  * configuration, the checkers, the documents and `--list algorithms` use these descriptions. `protocol.ts` runs
- * the algorithms; it is separate, so that code which only reads descriptions does not load the engines.
+ * the algorithms; it is separate, so that code which only reads descriptions does not load the processes.
  */
 import type { Model, RuleName, AgreementSetting, StopKind } from '../plan.ts';
 import type { Rational } from '../../../core/rational.ts';

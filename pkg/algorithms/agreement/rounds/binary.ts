@@ -4,7 +4,7 @@
  *
  * A node that is in a later round, or has decided, still takes part in the rounds of slower nodes.
  *
- * The engine reports two facts besides those of `RoundEngine`, so that what other nodes claim to have received
+ * The process reports two facts besides those of `RoundProcess`, so that what other nodes claim to have received
  * can be checked: `echo` when the node sends ECHO of a value that is not its own, and `echo2`. Bounded: for each
  * of `maxRounds` rounds, at most three messages of each node are stored.
  *
@@ -16,7 +16,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { tryParse, messages, type TypeOf } from '../../../wire/schema.ts';
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { RoundProcess, type RoundOptions } from './round-process.ts';
 import { valueOfRound } from './value-message.ts';
 import type { AgreementFact } from '../facts.ts';
 
@@ -27,13 +27,13 @@ export const parseBinaryMessage = tryParse(binaryMessage);
 
 export const BINARY_SHAPE = 'a message {kind: echo | echo2, round, value}';
 
-export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
+export class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
   readonly #ids: ReadonlySet<NodeId>;
   /** Rounds are never dropped, as slower nodes may still be in them. */
   readonly #rounds = new Map<number, EchoRound<V>>();
   readonly #counters = zeroCounters();
 
-  constructor(options: EngineOptions<V>) {
+  constructor(options: RoundOptions<V>) {
     super(options);
     this.#ids = new Set(options.plan.ids);
   }
@@ -66,7 +66,7 @@ export class BinaryEngine<V> extends RoundEngine<V, BinaryMessage> {
     return { ...this.#counters };
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     return [...this.#rounds].map(([round, echoes]): Json => [round, echoes.fingerprint()]);
   }
 

@@ -3,8 +3,8 @@
  * return, validity is relaxed by the spread of the inputs. `DelphiGrid` converts values to weights of
  * checkpoints and back, and `BundleRound` agrees on the weights.
  *
- * The value of a round is the output computed from its weights. The engine reports one fact besides those of
- * `RoundEngine`: `weights`, the weights at the start of each round. The list `heard` of the fact `round`
+ * The value of a round is the output computed from its weights. The process reports one fact besides those of
+ * `RoundProcess`: `weights`, the weights at the start of each round. The list `heard` of the fact `round`
  * contains only the node's own output.
  */
 import type { NodeId } from '../../../core/ids.ts';
@@ -22,7 +22,7 @@ import {
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { nearestValue, rational } from '../arithmetic.ts';
 import { toText, type Rational, ZERO } from '../../../core/rational.ts';
-import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { RoundProcess, type RoundOptions } from './round-process.ts';
 import {
   DelphiGrid,
   meanWeight,
@@ -55,14 +55,14 @@ export const parseDelphiMessage = tryParse(delphiMessage);
 export const DELPHI_SHAPE =
   'a message {kind: echo | echo2, round, values: [[checkpoint, weight], ...], restBut?: [checkpoint, ...]}';
 
-export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
+export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
   readonly #grid: DelphiGrid;
   readonly #ids: ReadonlySet<NodeId>;
   readonly #rounds = new Map<number, BundleRound>();
   readonly #counters = zeroCounters();
   #weights: Weights = new Map();
 
-  constructor(options: EngineOptions<V>) {
+  constructor(options: RoundOptions<V>) {
     super(options);
     this.#grid = new DelphiGrid(options.plan.delphi ?? { rho0: 1, delta: 1 });
     this.#ids = new Set(options.plan.ids);
@@ -118,7 +118,7 @@ export class DelphiEngine<V> extends RoundEngine<V, DelphiMessage> {
     return { ...this.#counters };
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     return [...this.#rounds].map(([round, state]): Json => [round, state.fingerprint()]);
   }
 

@@ -26,7 +26,7 @@ import {
   asNodeId,
 } from '../../../wire/schema.ts';
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { RoundProcess, type RoundOptions } from './round-process.ts';
 import { aValue, valueOfRound } from './value-message.ts';
 import type { AgreementFact } from '../facts.ts';
 
@@ -52,7 +52,7 @@ const LAST_PHASE = PHASES.length - 1;
 
 const DEADLINE_TIMER = 'deadline';
 
-export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
+export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
   readonly #ids: ReadonlySet<NodeId>;
   readonly #key: (value: V) => string;
   /** The messages of the current and later phases, by step (3 round + phase) and sender. */
@@ -66,7 +66,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
   #startedAt: Millis | undefined;
   #deadlinePassed = false;
 
-  constructor(options: EngineOptions<V>) {
+  constructor(options: RoundOptions<V>) {
     super(options);
     const { toJson } = options.arithmetic;
     this.#ids = new Set(options.plan.ids);
@@ -142,7 +142,7 @@ export class GradecastEngine<V> extends RoundEngine<V, GradecastMessage> {
     return { ...this.#counters, caught: [...this.#caught] };
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     return {
       said: [...this.#messagesByStep].map(([step, bySender]): Json => [
         step,

@@ -15,7 +15,7 @@ import type { ValueJson } from '../arithmetic.ts';
 /** The longest fraction accepted, in characters. Honest fractions grow by a few digits per round. */
 const VALUE_TEXT_MAX = 20_000;
 
-/** A double, or a fraction as text. A liar may send NaN, so the engine checks whether the value is usable. */
+/** A double, or a fraction as text. A liar may send NaN, so the process checks whether the value is usable. */
 export const aValue = that(
   (value): value is ValueJson =>
     typeof value === 'number' || (typeof value === 'string' && value.length <= VALUE_TEXT_MAX),

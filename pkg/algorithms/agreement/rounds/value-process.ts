@@ -1,6 +1,6 @@
 /**
  * The algorithms in which each node simply sends its value to all: those of Dolev, Lynch, Pinter, Stark, Weihl
- * 1986 and their relatives. `ValueEngine` exchanges the values; `SyncEngine` and `AsyncEngine` decide when a
+ * 1986 and their relatives. `ValueProcess` exchanges the values; `SyncValueProcess` and `AsyncValueProcess` decide when a
  * round is complete.
  *
  * A node that halts by its own estimate announces that once. Its value is frozen from then on, and receivers use
@@ -10,7 +10,7 @@
 import { type Millis, type NodeId, compareNodeIds, millis } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { Inbox, type ReceivedValue } from '../inbox.ts';
-import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { RoundProcess, type RoundOptions } from './round-process.ts';
 import type { ValueMessage } from './value-message.ts';
 import { quorumOf } from '../rules.ts';
 import { ALGORITHMS } from '../models/registry.ts';
@@ -25,14 +25,14 @@ function setOf(ids: readonly NodeId[]): ReadonlySet<NodeId> {
   return set;
 }
 
-export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
+export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
   protected readonly inbox: Inbox<V>;
   /** May contain this node. */
   readonly #senderSet: ReadonlySet<NodeId>;
   /** Frozen values of nodes that have decided, with the round from which they are valid. */
   readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();
 
-  constructor(options: EngineOptions<V>) {
+  constructor(options: RoundOptions<V>) {
     super(options);
     this.inbox = new Inbox<V>(options.plan.maxRounds);
     this.#senderSet = setOf(this.plan.speaksTo === undefined ? this.plan.ids : this.senders);
@@ -84,7 +84,7 @@ export abstract class ValueEngine<V> extends RoundEngine<V, ValueMessage> {
     return { ...this.inbox.counters };
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     const { toJson } = this.arithmetic;
     return {
       halted: this.hasDecided
@@ -127,7 +127,7 @@ const RESEND_TIMER = 'resend';
  * used only if the network may lose messages (`plan.resendMs`): a node that makes no progress then requests the
  * missing values again, which turns a fair-lossy link into a reliable one.
  */
-export class AsyncEngine<V> extends ValueEngine<V> {
+export class AsyncValueProcess<V> extends ValueProcess<V> {
   protected override gather(own: V): readonly ReceivedValue<V>[] | undefined {
     const others = quorumOf(this.setting) - 1;
     if (this.inbox.size < others) return undefined;
@@ -185,7 +185,7 @@ const DEADLINE_TIMER = 'deadline';
  *
  * On an incomplete graph a node sends only to its out-neighbours, and waits only for its in-neighbours.
  */
-export class SyncEngine<V> extends ValueEngine<V> {
+export class SyncValueProcess<V> extends ValueProcess<V> {
   readonly #silent = new Set<NodeId>();
   #startedAt: Millis | undefined;
   #deadlinePassed = false;

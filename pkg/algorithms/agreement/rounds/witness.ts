@@ -16,7 +16,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { ReliableBroadcast, type BroadcastProgress } from './reliable-broadcast.ts';
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundEngine, type EngineOptions } from './round-process.ts';
+import { RoundProcess, type RoundOptions } from './round-process.ts';
 import { quorumOf } from '../rules.ts';
 import {
   tryParse,
@@ -28,7 +28,7 @@ import {
 } from '../../../wire/schema.ts';
 import { valueOfRound } from './value-message.ts';
 
-export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
+export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
   readonly #broadcast: ReliableBroadcast<V>;
   readonly #ids: ReadonlySet<NodeId>;
   /** The delivered values of this round and later ones, by round. */
@@ -37,7 +37,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
   readonly #reports = new Map<number, Map<NodeId, readonly NodeId[]>>();
   readonly #counters = zeroCounters();
 
-  constructor(options: EngineOptions<V>) {
+  constructor(options: RoundOptions<V>) {
     super(options);
     const { ids, f } = options.plan;
     const { toJson } = options.arithmetic;
@@ -87,7 +87,7 @@ export class WitnessEngine<V> extends RoundEngine<V, WitnessMessage> {
     return { ...this.#counters };
   }
 
-  protected override engineFingerprint(): Json {
+  protected override ownFingerprint(): Json {
     const { toJson } = this.arithmetic;
     return {
       broadcast: this.#broadcast.fingerprint(),

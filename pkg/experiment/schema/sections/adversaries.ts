@@ -21,7 +21,7 @@ export const liarNodes = z
   });
 
 const LIARS_DOC =
-  'Byzantine nodes, where the model or rule tolerates lies or omissions. They count against f.';
+  'Byzantine nodes. They count against f. The model or rule must tolerate lies or omissions.';
 
 /** Liars of clocks. */
 export const twoFacedSchema = z
@@ -29,9 +29,8 @@ export const twoFacedSchema = z
   .optional()
   .meta({
     description:
-      'Nodes that show different times to different nodes: a late time to those that are ' +
-      'ahead and an early one to the others, so that neither group corrects its clocks. They ' +
-      'count against f.',
+      'Byzantine nodes. They count against f. They show a late time to the nodes that are ' +
+      'ahead and an early one to the others, so that neither group corrects its clocks.',
   });
 
 /** Liars of vectors. */

@@ -30,8 +30,8 @@ export const gossipTraceSchema = z
       .default('facts')
       .meta({
         description:
-          `${KEPT}; \`sums\`: how far each round came, without single nodes. That is much faster, and ` +
-          '[all that there is](gossip.md#a-million-nodes) of more than 1,000 nodes.',
+          `${KEPT}. Or \`sums\`: only totals for each round, which is much faster, and the only choice for ` +
+          '[more than 1,000 nodes](gossip.md#a-million-nodes).',
       }),
   })
   .prefault({})

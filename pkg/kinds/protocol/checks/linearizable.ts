@@ -180,9 +180,10 @@ function violationText(core: readonly InvokedRequest[]): string {
   const last = lastAnswered(core);
   if (last === undefined) return 'No order of the requests explains their answers.';
   const describe = (request: InvokedRequest): string => {
-    const end =
-      request.answer === undefined ? 'on, without an answer' : `to ${duration(request.answer.at)}`;
-    return `${operationText(request)} at ${request.node} (from ${duration(request.from)} ${end})`;
+    const [from, until] = [duration(request.from), request.answer && duration(request.answer.at)];
+    const end = until === undefined ? 'on, without an answer' : `to ${until}`;
+    const when = from === until ? `after ${from}` : `from ${from} ${end}`;
+    return `${operationText(request)} at ${request.node} (${when})`;
   };
   const others = core.filter((request) => request !== last);
   const more =

@@ -94,7 +94,7 @@ describe('hear', () => {
   });
 });
 
-describe('hearOfSelf', () => {
+describe('applyClaimAboutSelf', () => {
   it('rises above every claim that it has not made itself', () => {
     for (const own of CLAIMS.filter(({ state }) => state === 'alive')) {
       for (const heard of CLAIMS) {

@@ -20,7 +20,7 @@ const record = fc.tuple(
   fc.integer({ min: 0, max: 3 }),
 );
 
-describe('Members', () => {
+describe('MemberTable', () => {
   it('has a checksum of those who live and their incarnations, and of nothing else', () => {
     fc.assert(
       fc.property(fc.array(record, { maxLength: 30 }), (records) => {

@@ -16,7 +16,7 @@ function lapOf(
   return { lap: new ProbeOrder(idOf(0), others, Random.fromSeed(seed)), others };
 }
 
-describe('Lap', () => {
+describe('ProbeOrder', () => {
   it('has everybody once in each round, in another order', () => {
     const { lap } = lapOf(1);
     const rounds = [0, 1, 2].map(() => IDS.map(() => lap.next()));

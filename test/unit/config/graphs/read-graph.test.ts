@@ -62,7 +62,7 @@ describe('edges in a file', () => {
     ['as neighbours after a colon', 'a: b\nb: a, c\nc: b, d\nd: c\n'],
     ['of Matrix Market, with its size in a comment', '%%MatrixMarket matrix coordinate pattern symmetric\n%4 4 3\n1 2\n2 3\n3 4\n'],
     ['as pairs in JSON', '[[0, 1], [1, 2], [2, 3]]'],
-    ['as node-link data', JSON.stringify({ nodes: [...'abcd'].map((name) => ({ name })), links: [0, 1, 2].map((i) => ({ source: i, target: i + 1 })) })],
+    ['as node-link data', JSON.stringify({ nodes: 'abcd'.split('').map((name) => ({ name })), links: [0, 1, 2].map((i) => ({ source: i, target: i + 1 })) })],
     ['in GML', `Creator "x"\ngraph\n[ ${[1, 2, 3, 4].map((i) => `node [ id ${i} label "v [${i}]" graphics [ id 9 ] ]`).join(' ')} ${[1, 2, 3].map((i) => `edge [ source ${i} target ${i + 1} ]`).join('\n')} ]`],
     ['in GraphML', '<?xml version="1.0"?><graphml><graph edgedefault="undirected"><edge source="a" target="b"/><edge source="b" target="c"/><edge source="c" target="d"/></graph></graphml>'],
     ['in DOT', '// a path\ngraph G {\n node [shape=box]; a -- b -- "c c"; subgraph s { "c c" -- {d} } }'],

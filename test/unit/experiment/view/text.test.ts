@@ -35,7 +35,7 @@ describe('formatSignificant', () => {
 });
 
 describe('count', () => {
-  it('knows one from many', () => {
+  it('uses the singular only for 1', () => {
     expect([0, 1, 2].map((n) => count(n, 'send'))).to.deep.equal(['0 sends', '1 send', '2 sends']);
   });
 });

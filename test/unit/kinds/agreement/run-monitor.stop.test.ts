@@ -89,7 +89,7 @@ describe('Oracle', () => {
     expect(before.stopRound).to.equal(0);
   });
 
-  it('stops for nobody when all are dead', () => {
+  it('names no round to stop in when all nodes are dead', () => {
     const oracle = told({}, [0, APART]);
     for (const id of PLAN.ids) oracle.gone(id);
     expect(oracle.stopRound).to.equal(undefined);

@@ -37,7 +37,7 @@ async function heardBy(self: NodeId | undefined): Promise<NodeId[]> {
   return transport.sent.map(({ to }) => to);
 }
 
-describe('hostExperiment', () => {
+describe('createExperimentHost', () => {
   it('draws the faults of the schedule for each link by itself', async () => {
     const [first, second] = [await heardBy(N1), await heardBy(N2)];
     // 39 links each: a standard deviation is 3.1 links.

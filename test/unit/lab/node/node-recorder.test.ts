@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Fact } from '../../../../pkg/core/process.ts';
-import { Journal } from '../../../../pkg/lab/node/node-recorder.ts';
+import { NodeRecorder } from '../../../../pkg/lab/node/node-recorder.ts';
 
 const ROUND: Fact = { kind: 'round', round: 0, value: 0.5, heard: [] };
 
-describe('Journal', () => {
+describe('NodeRecorder', () => {
   let folder: string;
 
   beforeEach(() => {
@@ -21,7 +21,7 @@ describe('Journal', () => {
   it('keeps what must not be forgotten before anybody is told of it, and tells it at once', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const handedIn: (readonly [seq: number, kept: string])[] = [];
-    const journal = new Journal({
+    const journal = new NodeRecorder({
       id: nodeId('n1'),
       now: () => 0,
       memoryFile,
@@ -34,10 +34,10 @@ describe('Journal', () => {
   it('goes on after a process that was killed, and tells again what of it had not arrived', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const options = { id: nodeId('n1'), now: () => 0, memoryFile };
-    const first = new Journal({ ...options, sendRecord: () => undefined });
+    const first = new NodeRecorder({ ...options, sendRecord: () => undefined });
     for (const round of [0, 1]) first.record({ ...ROUND, round });
     const told: unknown[] = [];
-    const second = new Journal({
+    const second = new NodeRecorder({
       ...options,
       sendRecord: ({ seq, round }) => told.push([seq, round ?? null]),
     });
@@ -48,12 +48,12 @@ describe('Journal', () => {
   it('goes on after several processes, of which one was killed while it wrote', () => {
     const memoryFile = join(folder, 'memory.jsonl');
     const options = { id: nodeId('n1'), now: () => 0, memoryFile, sendRecord: () => undefined };
-    new Journal(options).record(ROUND);
+    new NodeRecorder(options).record(ROUND);
     appendFileSync(memoryFile, '{"kind":"rou');
-    const second = new Journal(options);
+    const second = new NodeRecorder(options);
     expect(second.recover({ records: 1, memorable: 1 }).values).to.deep.equal([0.5]);
     second.record({ ...ROUND, round: 1, value: 0.25 });
-    const third = new Journal(options).recover({ records: 2, memorable: 2 });
+    const third = new NodeRecorder(options).recover({ records: 2, memorable: 2 });
     expect(third.values).to.deep.equal([0.5, 0.25]);
   });
 });

@@ -136,7 +136,7 @@ describe('lww-kv', () => {
 });
 
 describe('lin-tso', () => {
-  it('counts, whoever asks', () => {
+  it('gives rising timestamps across clients', () => {
     const oracle = service('lin-tso');
     const asked = ['n0', 'n1', 'n0'].map((src) => oracle.handle(src, { type: 'ts' }));
     expect(asked).to.deep.equal([0, 1, 2].map((ts) => ({ type: 'ts_ok', ts })));

@@ -76,7 +76,7 @@ describe('the canonical text', () => {
     expect(new Set(values.map(canonicalText)).size).to.equal(values.length);
   });
 
-  it('goes in circles no more than once', () => {
+  it('writes a circular reference as a step up', () => {
     expect(canonicalText(tied())).to.equal(canonicalText(tied()));
     expect(canonicalText(tied())).to.equal(
       '{"list":[{"$":"up","v":2}],"name":"a","self":{"$":"up","v":1}}',

@@ -129,7 +129,7 @@ describe('values from hostile hands', () => {
     expect(process.memoryUsage().heapUsed - before).to.be.below(20_000_000);
   });
 
-  it('hold up nobody with long numbers', () => {
+  it('are read quickly even if a number has millions of digits', () => {
     const digits = 'f'.repeat(4_000_000);
     expect(unpack(marker('bigint', digits))).to.equal(BigInt(`0x${digits}`));
   });

@@ -135,7 +135,7 @@ describe('worstCaseSpread', () => {
   });
 });
 
-describe('roundsGoal', () => {
+describe('targetSpread', () => {
   it('lies just below epsilon in doubles, so that an exact fit takes one round more', () => {
     const given = setting('sync-byzantine', 'mean', 12, 1);
     const epsilon = fraction(1n, 10n);

@@ -21,7 +21,7 @@ const setting = (model: AgreementSetting['model'], n: number, f: number): Agreem
 const ratios = (given: AgreementSetting): string[] =>
   [0, 1, 2, 3].map((rounds) => toText(lowerBoundRatio(given, rounds)));
 
-describe('leastRatio', () => {
+describe('lowerBoundRatio', () => {
   it('is that of crashes and omissions: 1 / (3 m (2 m + 3)^(R - 1)), m = ceil(n / floor(f/R))', () => {
     expect(ratios(setting('async-crash', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);
     expect(ratios(setting('sync-omission', 7, 2))).to.deep.equal(['1', '1/12', '1/357', '0']);

@@ -63,7 +63,7 @@ function agreed(all: readonly Weights[], random: Random, slack: Rational): reado
   return results;
 }
 
-describe('Grid', () => {
+describe('DelphiGrid', () => {
   const grid = new DelphiGrid({ rho0: 1, delta: 256 });
 
   it('supports two checkpoints of each level, around the input, also below 0', () => {

@@ -138,7 +138,7 @@ describe('a reliable broadcast among n > 3t nodes', () => {
     expect(broken).to.include(true);
   });
 
-  it('takes no word in the name of another origin', () => {
+  it('ignores an init that names another node as its origin', () => {
     const node = new ReliableBroadcast<number>({ self: idOf(0), n: 4, t: 1, key: String });
     const forged: Step = { kind: 'init', origin: idOf(1), round: 0, value: 5 };
     expect(node.receive(idOf(2), forged)).to.deep.equal({ send: [], delivered: undefined });

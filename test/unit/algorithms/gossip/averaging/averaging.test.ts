@@ -26,7 +26,7 @@ function averaging(mode: AveragingMode, self = 'n1', value = 8) {
   return { process, node: new Stepper<AveragingMessage>(process) };
 }
 
-describe('Averaging', () => {
+describe('GossipAveraging', () => {
   it('sends half of what it has, with push-sum', () => {
     const { node, process } = averaging('push-sum');
     node.start();

@@ -94,7 +94,7 @@ describe('Mongering by push', () => {
     expect(timersIn(effects), 'no round is left out').to.deep.equal([97]);
   });
 
-  it('asks nobody', () => {
+  it('sets no timer before it knows a rumor', () => {
     expect(timersIn(mongering().start())).to.deep.equal([]);
   });
 });

@@ -30,7 +30,7 @@ const rumor = (id: string, hops = 1, payload = 'news'): SpecMessage => ({
   payload,
 });
 
-describe('Spec', () => {
+describe('SpecGossip', () => {
   it('tells a rumor of its own to as many others as wanted, and says whom', () => {
     const { node, process } = spec();
     const effects = node.command('publish', { payload: [1, 2] });
@@ -66,7 +66,7 @@ describe('Spec', () => {
     ]);
   });
 
-  it('takes its own rumor for no news', () => {
+  it('does not deliver its own rumor when it comes back', () => {
     const { node } = spec();
     node.command('publish', { payload: 'mine' });
     const effects = node.hear('n3', rumor('n1.7:1', 2, 'mine'));
@@ -90,7 +90,7 @@ describe('Spec', () => {
     ]);
   });
 
-  it('tells those who take part now', () => {
+  it('sends rumors only to its current peers', () => {
     const { node } = spec(5);
     node.command('peers', { ids: ['n1', 'n5', 'n8'] });
     const told = sendsIn(node.command('publish', { payload: 0 })).map(([to]) => to);
@@ -116,7 +116,7 @@ describe('parseSpecMessage', () => {
     }
   });
 
-  it('takes nothing else', () => {
+  it('refuses malformed messages', () => {
     let deep: unknown = 0;
     for (let level = 0; level < 10_000; level++) deep = [deep];
     for (const message of [

@@ -13,7 +13,7 @@ const due = (receipts: AckTracker, now: number) =>
     .takeDueRequests(now)
     .map(({ to, names }) => [to, ...names.map(({ counter }) => counter)].join(' '));
 
-describe('Receipts', () => {
+describe('AckTracker', () => {
   it('are complete when everybody has given one, and each counts once', () => {
     const receipts = new AckTracker(settings);
     receipts.expect(name(1), [A, B], 0);

@@ -7,7 +7,7 @@ const [A, B, C] = [nodeId('a'), nodeId('b'), nodeId('c')];
 const FRESH = { fresh: true, now: 0 };
 const VAIN = { fresh: false, now: 0 };
 
-describe('Tree', () => {
+describe('BroadcastTree', () => {
   it('takes on children, each once, while there is room', () => {
     const tree = new BroadcastTree([A]);
     for (const child of [A, B, C]) tree.addChild(child, 2);

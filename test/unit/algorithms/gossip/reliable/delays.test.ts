@@ -47,7 +47,7 @@ describe('DelayEstimate', () => {
   });
 });
 
-describe('Median', () => {
+describe('RunningMedian', () => {
   it('finds its way to the median, within a step or two', () => {
     const random = Random.fromSeed(1);
     const median = new RunningMedian({ min: 10, max: 10_000 });

@@ -18,7 +18,7 @@ const due = (missing: MissingRumors, now: number) =>
     ({ to, names, adopt }) => `${to} ${names.length} ${adopt}`,
   );
 
-describe('Missing', () => {
+describe('MissingRumors', () => {
   it('asks the first announcer after a while, then the next, in turn', () => {
     const missing = new MissingRumors(settings);
     for (const by of [A, B, A])

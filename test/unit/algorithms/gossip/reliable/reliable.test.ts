@@ -14,7 +14,7 @@ import {
 } from '../../../../support/gossip/reliable-bench.ts';
 import { RELIABLE_DEFAULTS } from '../../../../../pkg/algorithms/gossip/reliable/settings.ts';
 
-describe('Reliable', () => {
+describe('ReliableGossip', () => {
   it('delivers a rumor once and passes it on to those who cannot have it', () => {
     const bench = new ReliableBench();
     const effects = bench.hear(B, rumor(1));

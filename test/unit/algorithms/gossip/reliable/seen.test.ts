@@ -54,10 +54,10 @@ describe('CounterSet', () => {
   });
 });
 
-describe('Seen', () => {
+describe('SeenIds', () => {
   const settings = { originsMax: 3, runsMax: 100, horizonMs: 1000 };
 
-  it('takes an id for new once', () => {
+  it('reports an id as new only the first time', () => {
     const seen = new SeenIds(settings);
     expect(seen.add(name(2), 0)).to.equal(true);
     expect(seen.add(name(2), 0)).to.equal(false);

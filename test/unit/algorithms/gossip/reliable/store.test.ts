@@ -26,7 +26,7 @@ const settings = { storeMax: 4, storeBytesMax: 100, horizonMs: 1000 };
 const held = (store: RumorStore) => Array.from(namesIn(store.ids.spans), ({ counter }) => counter);
 const sorted = (store: RumorStore) => held(store).toSorted((a, b) => a - b);
 
-describe('Store', () => {
+describe('RumorStore', () => {
   it('keeps the latest, bounded by number', () => {
     const store = new RumorStore(settings);
     for (let i = 1; i <= 6; i++) store.add(rumor(i));

@@ -11,7 +11,7 @@ import {
 
 const CRASHES = asyncCrash.plan.crashes;
 
-describe('crashBudget', () => {
+describe('the check crash-budget', () => {
   itJudges('crash-budget', 'pass', [
     {
       name: 'as many crash as may',

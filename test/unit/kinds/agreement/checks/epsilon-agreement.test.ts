@@ -16,7 +16,7 @@ import {
 
 const DECISIONS = ['n1', 'n3', 'n4', 'n6', 'n7'];
 
-describe('epsilonAgreement', () => {
+describe('the check epsilon-agreement', () => {
   itJudges('epsilon-agreement', 'pass', [
     {
       name: 'decisions are close',

@@ -28,7 +28,7 @@ const BYZANTINE = [
   'faults.liars={nodes: 1}',
 ];
 
-describe('Progress', () => {
+describe('AgreementProgress', () => {
   it('counts who has come, and knows the phase', () => {
     expect(progress([])).to.deep.include({ total: 3, joined: 0, connected: 0, phase: 'starting' });
     const some = progress([joined('n2', 1, 3), joined('n1', 2, 3), connected('n1', 1, 3)]);
@@ -71,7 +71,7 @@ describe('Progress', () => {
     expect(known.round(1)).to.deep.equal({ round: 1, spread: 0, reached: 1, complete: true });
   });
 
-  it('tells who fell and how, once each', () => {
+  it('lists each crash and death once, with its cause', () => {
     const known = progress([
       ...record('n1', 'crash', { afterSends: 4 }),
       ...record('master', 'gone', { id: 'n1', planned: true, cause: 'SIGKILL' }),
