@@ -14,14 +14,14 @@ export async function challengeDocuments(page: string): Promise<ReadonlyMap<stri
     const challenge = await loadChallenge(folder);
     const { title, idea, minutes, task } = challenge;
     const { reason, svg } = await firstFailure(challenge);
-    const image = `.github/images/challenge-${name}.svg`;
+    const image = `docs/images/challenge-${name}.svg`;
     files.set(image, svg);
     sections.push(
       `## \`${name}\`: ${title}`,
       idea,
       `**Your task** (about ${minutes} minutes): ${task}`,
       `Where you begin: ${reason}`,
-      `![The messages of that run](../${image})`,
+      `![The messages of that run](${image.replace('docs/', '')})`,
     );
   }
   const text = page.replace(GENERATED, (_, begin: string, end: string) => `${begin}\n${sections.join('\n\n')}\n\n${end}`);

@@ -216,9 +216,15 @@ function untilLink(text: string): string {
 /** A section's keys have rows of their own, so they need not be listed, nor what another page lists. */
 function accepts(nodes: readonly SchemaNode[]): string {
   if (nodes.some(({ type }) => type === 'object')) return 'a section';
-  const text = acceptedByAny(nodes);
+  // Where kinds differ only in a limit or in one more name, the description says which has the wider choice.
+  const alternatives = [...new Set(nodes.map((node) => acceptedByAny([node])))];
+  const areAlike = /^(?:a whole number from 1 |one of off)/;
+  const text = alternatives.every((each) => areAlike.test(each))
+    ? (alternatives.toSorted((a, b) => b.length - a.length)[0] ?? '')
+    : acceptedByAny(nodes);
   const isListed = nodes.some(({ description = '' }) => description !== untilLink(description));
   if (isListed && text.length > 3 * LONG) return 'a name';
+ if (text.startsWith('one of complete, line')) return 'a name, a mapping such as {kind: tree, k: 3}, a list of edges, or a file';
   return text.replace(new RegExp(`^a number (.*) to ${TIME_MS_MAX}$`), 'a time $1');
 }
 

@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { adversariesMarkdown } from './adversaries/docs.ts';
 import { allRows } from './adversaries/matrix.ts';
+import { apiMarkdown } from './api.ts';
 import { configMarkdown } from './config.ts';
 import { editorSchema } from './schema.ts';
 import { theoryImages } from './theory/images.ts';
@@ -16,6 +17,7 @@ const THEORY = new URL('theory.md', DOCS);
 mkdirSync(IMAGES, { recursive: true });
 writeFileSync(new URL('config.md', DOCS), configMarkdown());
 writeFileSync(new URL('adversaries.md', DOCS), adversariesMarkdown(await allRows()));
+writeFileSync(new URL('api.md', DOCS), apiMarkdown());
 // Only editors read it.
 writeFileSync(new URL('config.schema.json', DOCS), `${JSON.stringify(editorSchema())}\n`);
 writeFileSync(THEORY, theoryMarkdown(readFileSync(THEORY, 'utf8')));

@@ -1,4 +1,4 @@
-// The promises of this challenge. Each returns what is wrong with a run.
+// The checks of this challenge. Each returns what is wrong with a run.
 export default {
   // The smallest failing run must still be a fair one.
   needs: ({ n, f }) => n > 2 && n > 5 * f,

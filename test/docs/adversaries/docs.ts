@@ -51,14 +51,25 @@ export function adversariesMarkdown(rows: readonly Row[]): string {
     `## The list\n\n${list()}`,
     NOTES,
     MATRIX,
-    `### Where nodes may lie\n\n${table(of('lies'))}`,
-    `### Where nodes crash\n\nIn \`sync-crash\` the factor is that of the worst first round. \`crash-ladder\` crashes all nodes at once with \`mean\`, and one per round with the other rules.\n\n${table(of('crashes'))}`,
+    `### Where nodes may lie\n\n${tables(of('lies'))}`,
+    `### Where nodes crash\n\nIn \`sync-crash\` the factor is that of the worst first round. \`crash-ladder\` crashes all nodes at once with \`mean\`, and one per round with the other rules.\n\n${tables(of('crashes'))}`,
   ].join('\n');
 }
 
 function list(): string {
   const rows = ADVERSARIES.map(([name, { kind, doc }]) => `| \`${name}\` | ${kind} | ${doc} |\n`);
   return `| name | kind | what it does |\n|---|---|---|\n${rows.join('')}`;
+}
+
+/** A wider table cannot be read. */
+const COLUMNS_MAX = 7;
+
+function tables(rows: readonly Row[]): string {
+  const width = rows[0]?.cells.length ?? 0;
+  const size = Math.ceil(width / Math.ceil(width / COLUMNS_MAX));
+  return Array.from({ length: Math.ceil(width / size) }, (_, part) =>
+    table(rows.map((row) => ({ ...row, cells: row.cells.slice(part * size, (part + 1) * size) }))),
+  ).join('\n');
 }
 
 function table(rows: readonly Row[]): string {
