@@ -59,7 +59,7 @@ export interface AgreementSetting {
   readonly claimed?: Rational | undefined;
 }
 
-/** The most faulty nodes by kind (`algorithms/synchronous.ts`). */
+/** The most faulty nodes by kind (`models/synchronous.ts`). */
 export interface FaultMix {
   readonly asymmetric: number;
   readonly symmetric: number;

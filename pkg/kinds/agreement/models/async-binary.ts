@@ -4,7 +4,7 @@ import { listedInputs } from '../numbers.ts';
 import { inputsOf } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const asyncBinary: ModelSupport = {
+export const asyncBinarySupport: ModelSupport = {
   ...PLAIN,
   isBinary: true,
   judgeGathered: judgeEchoes,

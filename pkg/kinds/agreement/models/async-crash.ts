@@ -2,7 +2,7 @@
 import { lowerBoundRounds } from '../../../algorithms/agreement/bounds/lower-bound.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const asyncCrash: ModelSupport = {
+export const asyncCrashSupport: ModelSupport = {
   ...PLAIN,
   contraction: {
     ...PLAIN.contraction,

@@ -13,7 +13,7 @@ import { goalSpread, isRefusedAnyway } from '../numbers.ts';
 import { inputBounds, type AgreementExperiment } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const asyncDelphi: ModelSupport = {
+export const asyncDelphiSupport: ModelSupport = {
   judgeGathered: judgeWeights,
   contraction: {
     ...PLAIN.contraction,

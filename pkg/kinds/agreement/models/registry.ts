@@ -1,25 +1,25 @@
 /** The support of each model of agreement. Models that need nothing of their own have no file. */
 import type { Model } from '../../../algorithms/agreement/plan.ts';
-import { asyncBinary } from './async-binary.ts';
-import { asyncCrash } from './async-crash.ts';
-import { asyncDelphi } from './async-delphi.ts';
+import { asyncBinarySupport } from './async-binary.ts';
+import { asyncCrashSupport } from './async-crash.ts';
+import { asyncDelphiSupport } from './async-delphi.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
-import { syncCrash } from './sync-crash.ts';
-import { syncFca } from './sync-fca.ts';
-import { syncGraph } from './sync-graph.ts';
-import { syncMixed } from './sync-mixed.ts';
+import { syncCrashSupport } from './sync-crash.ts';
+import { syncFcaSupport } from './sync-fca.ts';
+import { syncGraphSupport } from './sync-graph.ts';
+import { syncMixedSupport } from './sync-mixed.ts';
 
 export const MODEL_SUPPORT: Readonly<Record<Model, ModelSupport>> = {
-  'sync-crash': syncCrash,
-  'async-crash': asyncCrash,
+  'sync-crash': syncCrashSupport,
+  'async-crash': asyncCrashSupport,
   'sync-byzantine': PLAIN,
   'async-byzantine': PLAIN,
   'sync-omission': PLAIN,
-  'sync-mixed': syncMixed,
+  'sync-mixed': syncMixedSupport,
   'async-witness': PLAIN,
   'sync-gradecast': PLAIN,
-  'sync-fca': syncFca,
-  'async-binary': asyncBinary,
-  'async-delphi': asyncDelphi,
-  'sync-graph': syncGraph,
+  'sync-fca': syncFcaSupport,
+  'async-binary': asyncBinarySupport,
+  'async-delphi': asyncDelphiSupport,
+  'sync-graph': syncGraphSupport,
 };

@@ -7,7 +7,7 @@ import { checkResilience } from '../../../algorithms/agreement/bounds/resilience
 import { settingOfPlan } from '../../../algorithms/agreement/plan.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const syncCrash: ModelSupport = {
+export const syncCrashSupport: ModelSupport = {
   ...PLAIN,
   contraction: {
     ...PLAIN.contraction,

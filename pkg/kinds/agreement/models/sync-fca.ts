@@ -11,7 +11,7 @@ import type { AgreementHistory } from '../checks/history.ts';
 import type { RoundRow } from '../checks/rounds-table.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const syncFca: ModelSupport = {
+export const syncFcaSupport: ModelSupport = {
   ...PLAIN,
   isExact: true,
   contraction: {

@@ -22,7 +22,7 @@ import { goalSpread, inputSpread, misplacedTexts } from '../numbers.ts';
 import { settingOf, type AgreementExperiment } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const syncGraph: ModelSupport = {
+export const syncGraphSupport: ModelSupport = {
   ...PLAIN,
   contraction: {
     // Trimming keeps values among those of the honest nodes, whatever the graph.

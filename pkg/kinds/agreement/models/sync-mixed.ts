@@ -6,7 +6,7 @@ import { scheduledCrashes } from '../../../experiment/schema/schedule-entry.ts';
 import { settingOf } from '../schema.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
-export const syncMixed: ModelSupport = {
+export const syncMixedSupport: ModelSupport = {
   ...PLAIN,
   field: 'mixed',
   drawField(f, random) {

@@ -3,7 +3,7 @@
  *
  * With `reliable`, every node that is not cut off must hear the rumor, whatever else happens; if the origin fails, all
  * nodes or none. The other modes guarantee less. In an undisturbed run of `spec`, the share of nodes reached and the
- * share of rumors that reach all nodes must match the exact theory of `gossip/theory`, up to chance.
+ * share of rumors that reach all nodes must match the exact theory of `algorithms/gossip/theory`, up to chance.
  *
  * Rumors spread independently, so the tail bounds use the exact distribution for one rumor, which is usually skewed.
  */
