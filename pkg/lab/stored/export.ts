@@ -70,6 +70,8 @@ export function exportFigures(
   const isFile =
     /\.svg$/i.test(out) && statSync(out, { throwIfNoEntry: false })?.isDirectory() !== true;
   return withExportErrors(out, () => {
+    if (/\.(?:pdf|png|eps|jpe?g)$/i.test(out))
+      throw new Error('figures are SVG; name a .svg file, and convert it with rsvg-convert');
     const charts = figures.filter(({ kind }) => kind !== 'table').length;
     if (isFile && charts !== 1)
       throw new Error(

@@ -58,13 +58,15 @@ export function svgFile(drawing: Drawing, title: string, style: FileStyle = {}):
     style.mmPerPx,
   );
   const titleCharsMax = Math.floor(drawing.width / textWidth('n', TITLE_PX));
+  // Half a finding would mislead, so a long title keeps only its subject.
+  const heading = title.length <= titleCharsMax ? title : (title.split(': ')[0] ?? title);
   const lines = [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${FONT_ATTRIBUTES}>`,
     `<title>${escape(title)}</title>`,
     style.background === false ? '' : `<rect width="100%" height="100%" fill="${paint('paper')}"/>`,
     style.title === false
       ? ''
-      : `<text x="${padding}" y="${padding + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(title, titleCharsMax))}</text>`,
+      : `<text x="${padding}" y="${padding + 12}" font-size="${TITLE_PX}" font-weight="600" fill="${paint('ink')}">${escape(ellipsize(heading, titleCharsMax))}</text>`,
     `<g transform="translate(${padding} ${frame.height - padding})">`,
     drawing.body,
     '</g>\n</svg>\n',

@@ -40,7 +40,10 @@ export interface FileOptions extends FileStyle {
 
 const DRAWING_WIDTH_PX = 900;
 
-/** A standalone SVG file. */
+/**
+ * A standalone SVG file.
+ * @throws {RangeError} if the figure does not fit into the height.
+ */
 export function figureFile(figure: ChartFigure, options: FileOptions = {}): string {
   const frame = framePx(options);
   const width = options.width === undefined ? DRAWING_WIDTH_PX : options.width - frame.width;
@@ -48,5 +51,9 @@ export function figureFile(figure: ChartFigure, options: FileOptions = {}): stri
   if (options.height === undefined || figure.kind !== 'lines')
     return svgFile(natural, figure.title, options);
   const stretchPx = options.height - frame.height - natural.height;
-  return svgFile(linesDrawing(figure, width, { stretchPx }), figure.title, options);
+  const stretched = linesDrawing(figure, width, { stretchPx });
+  const needed = stretched.height + frame.height;
+  if (needed <= options.height + 1) return svgFile(stretched, figure.title, options);
+  const least = `${Math.ceil(needed * (options.mmPerPx ?? 1))}${options.mmPerPx === undefined ? 'px' : 'mm'}`;
+  throw new RangeError(`at this width, the figure needs a height of at least ${least}`);
 }

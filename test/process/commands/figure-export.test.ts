@@ -55,6 +55,12 @@ describe('report --to svg', () => {
     expect(svg).to.include('rewire = 0.01');
   });
 
+  it('refuses a file that is no SVG, and a height in which the figure does not fit', () => {
+    expect(command('report sweep --to svg --y sent --out x.pdf').stderr).to.include('rsvg-convert');
+    const cramped = command('report sweep --to svg --y sent --x n --width 45mm --height 40mm');
+    expect(cramped.stderr).to.match(/at least \d+mm/);
+  });
+
   it('draws the graph of a run', () => {
     command('run --config e.yaml --set sweep=null --out run');
     const svg = svgOf('run --figure 3');

@@ -86,9 +86,7 @@ function describe(history: AgreementHistory, rounds: number): string {
   const usual = planMessagesPerRound(plan);
   const average = Math.round(own / rounds);
   const text = `${count(average, 'message')} per round`;
-  return average === usual
-    ? `${text}, as expected.`
-    : `${text}; without faults, it would be ${usual}.`;
+  return average === usual ? `${text}, as expected.` : `${text}; a complete round has ${usual}.`;
 }
 
 function formulaText(history: AgreementHistory, rounds: number): string {
