@@ -13,7 +13,7 @@ import { count } from '../../pkg/core/wording.ts';
 import { ConfigError } from '../../pkg/core/errors.ts';
 import { reportAgreement } from '../../pkg/kinds/agreement/result.ts';
 import type { AgreementConfig } from '../../pkg/kinds/agreement/schema.ts';
-import { experimentOf, simulate } from '../support/runs/simulate.ts';
+import { experimentOf, simulate } from '../support/experiments/simulate.ts';
 import { runLab, type LabRun } from './lab.ts';
 import { median, type Benchmark, type Row } from './measure.ts';
 import { planRun } from '../../pkg/lab/planner.ts';

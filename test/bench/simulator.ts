@@ -13,9 +13,9 @@ import { Random, hashedFloat } from '../../pkg/core/random.ts';
 import { Host } from '../../pkg/host/host.ts';
 import { simEngine } from '../../pkg/lab/sim/simulate.ts';
 import { SimNetwork } from '../../pkg/sim/sim-network.ts';
-import { gossipConfig } from '../support/runs/config.ts';
+import { gossipConfig } from '../support/experiments/config.ts';
 import { TOP } from '../support/repository.ts';
-import { experimentOf, simulate } from '../support/runs/simulate.ts';
+import { experimentOf, simulate } from '../support/experiments/simulate.ts';
 import { planRun } from '../../pkg/lab/planner.ts';
 
 export interface BenchRow {

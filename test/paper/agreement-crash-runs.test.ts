@@ -10,7 +10,7 @@ import { AVERAGES, type AgreementSetting } from '../../pkg/algorithms/agreement/
 import { ONE, ZERO, compare, max, sub, toText, type Rational } from '../../pkg/core/rational.ts';
 import { worstCaseSpread } from '../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { nextValue } from '../../pkg/algorithms/agreement/rules.ts';
-import { setting } from '../support/runs/settings.ts';
+import { setting } from '../support/experiments/settings.ts';
 
 describe('whole runs of sync-crash', () => {
   const sizes: readonly (readonly [n: number, f: number])[] = [

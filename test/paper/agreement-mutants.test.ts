@@ -11,7 +11,7 @@ import { compare } from '../../pkg/core/rational.ts';
 import { selectStepOf, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
 import { builtInNextValue, worstRound } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
-import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/runs/settings.ts';
+import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/experiments/settings.ts';
 
 /** How a rule goes wrong: from the setting and what a correct node would average. */
 type Mutant = (given: AgreementSetting) => NextValue;

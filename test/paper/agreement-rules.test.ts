@@ -30,7 +30,7 @@ import {
   label,
   setting,
   settingsUpTo,
-} from '../support/runs/settings.ts';
+} from '../support/experiments/settings.ts';
 
 const N_MAX = 16;
 

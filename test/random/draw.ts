@@ -5,7 +5,7 @@
 import { Random, pick } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
 import { swarm } from '../../pkg/lab/search/job.ts';
-import { experimentOf } from '../support/runs/simulate.ts';
+import { experimentOf } from '../support/experiments/simulate.ts';
 import type { ExperimentConfig } from '../../pkg/experiment/experiment.ts';
 
 export const KINDS = [

@@ -6,7 +6,7 @@ import { Random } from '../../pkg/core/random.ts';
 import { validate } from '../../pkg/config/validate.ts';
 import { configOf } from '../../pkg/config/load.ts';
 import { freePorts } from '../support/network/ports.ts';
-import { simulateResult } from '../support/runs/simulate-result.ts';
+import { simulateResult } from '../support/experiments/simulate-result.ts';
 import { runDrawn, type Fault } from './run-drawn.ts';
 import { Draw, drawSmallExperiment, type Fields, type SmallKind } from './small-experiments.ts';
 

@@ -12,7 +12,7 @@ import { planRun } from '../../pkg/lab/planner.ts';
 import { reportOf } from '../../pkg/lab/result.ts';
 import type { TraceRecord } from '../../pkg/trace/record.ts';
 import { Timeline } from '../../pkg/trace/timeline.ts';
-import { simulateResult } from '../support/runs/simulate-result.ts';
+import { simulateResult } from '../support/experiments/simulate-result.ts';
 import { compareSentences } from './sentences.ts';
 import { Draw, type Entry, type Fields } from './small-experiments.ts';
 

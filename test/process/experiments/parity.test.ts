@@ -7,7 +7,7 @@ import { MASTER } from '../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { tries } from '../../support/effort.ts';
 import { readTrace } from '../../support/processes/lab-process.ts';
-import { factsByNode, replay } from '../../support/runs/replay.ts';
+import { factsByNode, replay } from '../../support/experiments/replay.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

@@ -5,7 +5,7 @@ import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { drawExperiment, KINDS, kindsOn } from '../../random/draw.ts';
 import { runDrawn } from '../../random/run-drawn.ts';
-import { expectSameAgain, keptRun } from '../../support/runs/kept-runs.ts';
+import { expectSameAgain, keptRun } from '../../support/experiments/kept-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 describe('drawn experiments', () => {

@@ -8,7 +8,7 @@ import {
   deadIn,
   experimentsWith,
   twice,
-} from '../../support/runs/repeated-faults.ts';
+} from '../../support/experiments/repeated-faults.ts';
 import { tries } from '../../support/effort.ts';
 import { fiveNodes, readTrace } from '../../support/processes/lab-process.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';

@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { settingMismatch, settingsForMaster } from '../../../pkg/lab/control/settings.ts';
 import { command } from '../../support/processes/command.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 import { TOP, read } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

@@ -7,8 +7,8 @@ import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { long, tries } from '../../support/effort.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
-import { hunt } from '../../support/runs/search.ts';
-import { agreementConfig } from '../../support/runs/config.ts';
+import { hunt } from '../../support/experiments/search.ts';
+import { agreementConfig } from '../../support/experiments/config.ts';
 
 interface Control {
   readonly file: string;

@@ -10,7 +10,7 @@ import { validate } from '../../../pkg/config/validate.ts';
 import { guaranteedRounds } from '../../../pkg/kinds/agreement/rounds.ts';
 import { tries } from '../../support/effort.ts';
 import { extremeNumbers } from '../../support/agreement/extreme-numbers.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { Experiment } from '../../../pkg/experiment/experiment.ts';
 
 const RUNS = tries(10, 25);

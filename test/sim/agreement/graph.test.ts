@@ -6,10 +6,10 @@ import { outsideModel } from '../../../pkg/kinds/agreement/rules/registry.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { reportAgreement } from '../../../pkg/kinds/agreement/result.ts';
 import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
-import { agreementConfig } from '../../support/runs/config.ts';
+import { agreementConfig } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
-import { experimentOf, simulate, type Simulated } from '../../support/runs/simulate.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
+import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
 
 const NEIGHBOUR_RULES: readonly NeighbourRuleName[] = ['w-msr', 'iabc'];
 

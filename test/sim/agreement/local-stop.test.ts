@@ -11,8 +11,8 @@ import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts
 import { roundsTable } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { usableLiars } from '../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { detailsOf, expectTold, tells } from '../../support/facts.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
-import { experimentOf, simulate, type Simulated } from '../../support/runs/simulate.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
+import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
 
 const SEEDS = 5;
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { reportAgreement } from '../../../pkg/kinds/agreement/result.ts';
-import { experimentOf, simulate } from '../../support/runs/simulate.ts';
+import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 
 interface Case {
   readonly model: Model;

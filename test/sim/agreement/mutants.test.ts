@@ -14,7 +14,7 @@ import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import { runnerOn, type Runner } from '../../../pkg/lab/search/trial.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
-import { experiment, hunt, mutated } from '../../support/runs/search.ts';
+import { experiment, hunt, mutated } from '../../support/experiments/search.ts';
 
 /** The part of an engine that says when a round is complete; not public, but where mutants bite. */
 interface Gathering {

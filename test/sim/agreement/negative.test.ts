@@ -12,9 +12,9 @@ import { ALGORITHMS } from '../../../pkg/algorithms/agreement/models/registry.ts
 import type { Model } from '../../../pkg/algorithms/agreement/plan.ts';
 import { outsideModelOf } from '../../../pkg/kinds/kind-lookup.ts';
 import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
-import { mutated } from '../../support/runs/search.ts';
-import { experimentOf, simulate } from '../../support/runs/simulate.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
+import { mutated } from '../../support/experiments/search.ts';
+import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 
 interface Limit {
   /** The condition that is violated, and by whom. */

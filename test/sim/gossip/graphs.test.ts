@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { reportGossip } from '../../../pkg/kinds/gossip/result.ts';
-import { complaints, gossipConfig } from '../../support/runs/config.ts';
+import { complaints, gossipConfig } from '../../support/experiments/config.ts';
 import { tries } from '../../support/effort.ts';
 import { expectTold } from '../../support/facts.ts';
 import { simulateGossip } from '../../support/gossip/simulate-gossip.ts';

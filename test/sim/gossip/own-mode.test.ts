@@ -10,12 +10,12 @@ import { shrunkFile } from '../../../pkg/lab/search/shrunk-file.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { gossipConfig } from '../../support/runs/config.ts';
+import { gossipConfig } from '../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';
-import { hunt } from '../../support/runs/search.ts';
+import { hunt } from '../../support/experiments/search.ts';
 import { losePatienceSoon } from '../../support/sim-patience.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 const FOLDER = join(TOP, 'test/fixtures/gossip-mode');

@@ -10,7 +10,7 @@ import type { Finding } from '../../../pkg/checkers/check.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { tries } from '../../support/effort.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { Result } from '../../../pkg/experiment/experiment.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];

@@ -6,10 +6,10 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Verdict } from '../../../pkg/checkers/check.ts';
 import type { GossipResult } from '../../../pkg/kinds/gossip/result.ts';
-import { gossipConfig } from '../../support/runs/config.ts';
+import { gossipConfig } from '../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { simulateBroadcast } from '../../support/gossip/simulate-broadcast.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 
 async function judged(fields: object, seed: number): Promise<GossipResult> {
   const text = JSON.stringify({ experiment: 'gossip', engine: 'sim', ...fields });

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 
 const MISTAKES: Readonly<
   Record<string, { readonly code: string; readonly tells: readonly Fact[] }>

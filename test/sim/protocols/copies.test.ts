@@ -1,7 +1,7 @@
 /** What a protocol is given, and what it gives away, is a copy: nobody changes it from elsewhere. */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { protocolRunner } from '../../support/runs/own-protocol.ts';
+import { protocolRunner } from '../../support/experiments/own-protocol.ts';
 
 const RESTART = { fault: 'restart', nodes: ['n2'], forMs: 20 };
 

@@ -7,8 +7,8 @@ import { errorText } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { explore, run, search } from '../../../pkg/lab/index.ts';
 import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
-import { hunt } from '../../support/runs/search.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
+import { hunt } from '../../support/experiments/search.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** n1 gives an order, and the others obey whatever they hear first. */

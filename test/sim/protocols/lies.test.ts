@@ -5,7 +5,7 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 import { TOP } from '../../support/repository.ts';
 
 /** n1 gives an order, and the others obey whatever they hear. */

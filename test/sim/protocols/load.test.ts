@@ -8,9 +8,9 @@ import type { Finding } from '../../../pkg/checkers/check.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
 import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
 import { TOP } from '../../support/repository.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 

@@ -9,7 +9,7 @@ import { userCodeTimeouts } from '../../../pkg/user-code/timeouts.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';
 import { losePatienceSoon } from '../../support/sim-patience.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { didYouMean } from '../../support/texts.ts';
 

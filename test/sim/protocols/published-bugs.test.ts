@@ -7,7 +7,7 @@ import { drawsOf, planRun } from '../../../pkg/lab/planner.ts';
 import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 
 const run = simRunner(false);
 

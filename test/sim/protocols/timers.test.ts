@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { expectTold } from '../../support/facts.ts';
-import { protocolRunner, saidBy } from '../../support/runs/own-protocol.ts';
+import { protocolRunner, saidBy } from '../../support/experiments/own-protocol.ts';
 
 const NAMES = ['request#0', 'request##0', 'request#x'];
 

@@ -10,7 +10,7 @@ import { minimize } from '../../../pkg/lab/search/minimize.ts';
 import { searchSeedRange } from '../../../pkg/lab/search/search.ts';
 import { leanOf, simRunner, type Trial } from '../../../pkg/lab/search/trial.ts';
 import { readTrace } from '../../../pkg/trace/read.ts';
-import { protocolRunner } from '../../support/runs/own-protocol.ts';
+import { protocolRunner } from '../../support/experiments/own-protocol.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const example = (name: string, ...sets: string[]) =>

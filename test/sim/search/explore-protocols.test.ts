@@ -8,7 +8,7 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import { kindOf } from '../../../pkg/kinds/kind-lookup.ts';
 import type { Exploration } from '../../../pkg/sim/explore/explorer.ts';
 import { expectTold } from '../../support/facts.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 /** The primary tells its value, and who hears of its death first takes its own. */

@@ -16,7 +16,7 @@ import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import { tableRows } from '../../support/documents.ts';
 import { read } from '../../support/repository.ts';
-import { hunt } from '../../support/runs/search.ts';
+import { hunt } from '../../support/experiments/search.ts';
 import type { ExperimentConfig, KindName, Result } from '../../../pkg/experiment/experiment.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 

@@ -9,7 +9,7 @@ import { planRun } from '../../../pkg/lab/planner.ts';
 import { compareSentences } from '../../random/sentences.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { play } from '../../../pkg/lab/play/play.ts';
 
 const load = (name: string, ...sets: string[]) =>

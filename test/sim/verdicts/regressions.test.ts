@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { simRunner } from '../../../pkg/lab/search/trial.ts';
-import { agreementConfig } from '../../support/runs/config.ts';
+import { agreementConfig } from '../../support/experiments/config.ts';
 
 describe('failures found by the search stay mended', () => {
   for (const name of readdirSync('test/regressions')) {

@@ -7,10 +7,10 @@ import {
   experimentsWith,
   faultOf,
   twice,
-} from '../../support/runs/repeated-faults.ts';
+} from '../../support/experiments/repeated-faults.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { simulateResult } from '../../support/runs/simulate-result.ts';
-import { experimentOf, simulate, type Simulated } from '../../support/runs/simulate.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
+import { experimentOf, simulate, type Simulated } from '../../support/experiments/simulate.ts';
 
 type Fault = (typeof COMMON_FAULTS)[number];
 

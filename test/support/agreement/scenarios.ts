@@ -10,7 +10,7 @@ import type { LinkRule } from '../../../pkg/faults/link-rules.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { detailsOf, expectTold, type Fact } from '../facts.ts';
 import { wiring } from '../graphs.ts';
-import { memoryRun, type Link, type MemoryRunOptions } from '../runs/memory-run.ts';
+import { memoryRun, type Link, type MemoryRunOptions } from '../experiments/memory-run.ts';
 import { planOf } from './plans.ts';
 
 export interface Scenario {

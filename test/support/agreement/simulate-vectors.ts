@@ -1,6 +1,6 @@
 /** Experiments of vectors in the simulator. */
 import type { VectorsResult } from '../../../pkg/kinds/vectors/result.ts';
-import { simulateResult } from '../runs/simulate-result.ts';
+import { simulateResult } from '../experiments/simulate-result.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 
 export async function simulateVectors(

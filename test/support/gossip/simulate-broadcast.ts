@@ -3,7 +3,7 @@ import { loadConfig } from '../../../pkg/config/load.ts';
 import type { BroadcastConfig } from '../../../pkg/kinds/broadcast/schema.ts';
 import type { BroadcastResult } from '../../../pkg/kinds/broadcast/result.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { simulateResult } from '../runs/simulate-result.ts';
+import { simulateResult } from '../experiments/simulate-result.ts';
 
 /** @param fields The experiment as an object; JSON is YAML. */
 export function broadcastConfig(fields: object): BroadcastConfig {

@@ -2,7 +2,7 @@
 import type { GossipPlan } from '../../../pkg/algorithms/gossip/plan.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { gossipConfig } from '../runs/config.ts';
+import { gossipConfig } from '../experiments/config.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 export interface SimulatedGossip {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { pageOf } from '../../../pkg/lab/page.ts';
 import type { Figure, LinesFigure, MessagesFigure, Page } from '../../../pkg/report/page.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { simulateResult } from '../runs/simulate-result.ts';
+import { simulateResult } from '../experiments/simulate-result.ts';
 import type {
   ExperimentConfig,
   ExperimentPlan,

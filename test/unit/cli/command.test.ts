@@ -11,7 +11,7 @@ import { main as sim } from '../../../pkg/cli/sim.ts';
 import { ConfigError, InvariantError, LabError } from '../../../pkg/core/errors.ts';
 import { run as runInLab } from '../../../pkg/lab/index.ts';
 import { captured, type Captured } from '../../support/processes/capture.ts';
-import { SMALL } from '../../support/runs/config.ts';
+import { SMALL } from '../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';

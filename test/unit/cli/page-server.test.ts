@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { afterEach, describe, it } from 'mocha';
 import { allowedHosts, servePages } from '../../../pkg/cli/page-server.ts';
 import { occupyPort } from '../../support/network/ports.ts';
-import { expectRefusal } from '../../support/runs/refusal.ts';
+import { expectRefusal } from '../../support/experiments/refusal.ts';
 
 /** The Host header that a browser sends. */
 const host = (port: number): string => new URL(`http://localhost:${port}`).host;

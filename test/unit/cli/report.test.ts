@@ -6,7 +6,7 @@ import { main } from '../../../pkg/cli/report.ts';
 import { captured, type Captured } from '../../support/processes/capture.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import { TOP } from '../../support/repository.ts';
-import { configOf, store } from '../../support/runs/stored-runs.ts';
+import { configOf, store } from '../../support/experiments/stored-runs.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 

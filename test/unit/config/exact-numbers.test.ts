@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { agreementConfig, expectRefused } from '../../support/runs/config.ts';
+import { agreementConfig, expectRefused } from '../../support/experiments/config.ts';
 import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
 import { inputsOf } from '../../../pkg/kinds/agreement/schema.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';

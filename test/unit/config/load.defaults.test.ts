@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
-import { expectIssues, expectRefused, type Issue } from '../../support/runs/config.ts';
+import { expectIssues, expectRefused, type Issue } from '../../support/experiments/config.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { didYouMean } from '../../support/texts.ts';
 

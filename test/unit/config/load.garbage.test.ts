@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { ConfigError } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
 import type { Overrides } from '../../../pkg/config/overrides.ts';
-import { SMALL } from '../../support/runs/config.ts';
+import { SMALL } from '../../support/experiments/config.ts';
 
 /** Loads; whatever is wrong must come as a `ConfigError` of readable lines. */
 function attempt(text: string, overrides: Overrides = {}): void {

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { ConfigError } from '../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { complaints, expectIssues, SMALL } from '../../support/runs/config.ts';
+import { complaints, expectIssues, SMALL } from '../../support/experiments/config.ts';
 import type { Fact } from '../../support/facts.ts';
 import { didYouMean } from '../../support/texts.ts';
 

@@ -8,7 +8,7 @@ import {
   expectRefused,
   SMALL,
   type Issue,
-} from '../../support/runs/config.ts';
+} from '../../support/experiments/config.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 const load = (overrides: Overrides, text = SMALL): AgreementConfig =>

@@ -5,7 +5,7 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 import { resolveDraws, toYaml } from '../../../pkg/config/resolved.ts';
 import { liarIds, nodePlaces } from '../../../pkg/experiment/schema/nodes.ts';
 import { type AgreementConfig, inputsOf } from '../../../pkg/kinds/agreement/schema.ts';
-import { agreementConfig, expectIssues, SMALL } from '../../support/runs/config.ts';
+import { agreementConfig, expectIssues, SMALL } from '../../support/experiments/config.ts';
 
 const load = (text: string, file = 'x.yaml'): AgreementConfig => agreementConfig({ file, text });
 

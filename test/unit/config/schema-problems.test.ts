@@ -1,5 +1,5 @@
 import { describe, it } from 'mocha';
-import { expectRefused, SMALL, type Issue } from '../../support/runs/config.ts';
+import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 const NODES = ['count', 'inputs', 'id', 'ip', 'port', 'input'];

@@ -9,7 +9,7 @@ import {
   expectRefused,
   SMALL,
   type Issue,
-} from '../../support/runs/config.ts';
+} from '../../support/experiments/config.ts';
 import { didYouMean } from '../../support/texts.ts';
 
 /** What runs it anyway. */

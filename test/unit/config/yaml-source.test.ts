@@ -1,5 +1,5 @@
 import { describe, it } from 'mocha';
-import { expectRefused, SMALL, type Issue } from '../../support/runs/config.ts';
+import { expectRefused, SMALL, type Issue } from '../../support/experiments/config.ts';
 
 const TEXTS: readonly { name: string; text: string; want: readonly Issue[] }[] = [
   {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../pkg/config/load.ts';
-import { expectIssues, expectRefused, type Issue } from '../../support/runs/config.ts';
+import { expectIssues, expectRefused, type Issue } from '../../support/experiments/config.ts';
 import type { Fact } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 import { didYouMean } from '../../support/texts.ts';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
-import { agreementConfig, SMALL } from '../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 

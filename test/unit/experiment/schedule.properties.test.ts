@@ -7,7 +7,7 @@ import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { resolveDraws, toYaml } from '../../../pkg/config/resolved.ts';
 import { validate } from '../../../pkg/config/validate.ts';
 import { permanentlyFaultyNodes } from '../../../pkg/experiment/schedule.ts';
-import { agreementConfig } from '../../support/runs/config.ts';
+import { agreementConfig } from '../../support/experiments/config.ts';
 import { drawsOf, planRun } from '../../../pkg/lab/planner.ts';
 
 const someIds = fc.uniqueArray(

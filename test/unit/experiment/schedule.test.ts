@@ -4,7 +4,7 @@ import type { NodeId } from '../../../pkg/core/ids.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import { resolveSchedule } from '../../../pkg/experiment/schedule.ts';
-import { agreementConfig } from '../../support/runs/config.ts';
+import { agreementConfig } from '../../support/experiments/config.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 interface Given {

@@ -2,7 +2,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configMarkdown } from '../../docs/config.ts';
-import { expectRefused, SMALL, SMALL_GOSSIP, type Issue } from '../../support/runs/config.ts';
+import {
+  expectRefused,
+  SMALL,
+  SMALL_GOSSIP,
+  type Issue,
+} from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { didYouMean } from '../../support/texts.ts';
 

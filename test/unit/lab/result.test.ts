@@ -6,9 +6,9 @@ import type { JsonObject } from '../../../pkg/core/json.ts';
 import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
 import { buildResult } from '../../../pkg/lab/result.ts';
-import { agreementConfig, SMALL } from '../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 function planned(...sets: string[]): RunPlan<AgreementPlan> {

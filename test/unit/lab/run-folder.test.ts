@@ -11,7 +11,7 @@ import { expect } from 'chai';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import { RunFolder } from '../../../pkg/lab/run-folder.ts';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const NOON = new Date(2026, 10, 20, 14, 25, 1);

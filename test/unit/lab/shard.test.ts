@@ -5,7 +5,7 @@ import { seedsOf } from '../../../pkg/lab/search/merge.ts';
 import { parseShard, type Shard } from '../../../pkg/lab/shard.ts';
 import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
 import { plannedRuns, type PlannedRun } from '../../../pkg/lab/sweep/plan.ts';
-import { experiment } from '../../support/runs/search.ts';
+import { experiment } from '../../support/experiments/search.ts';
 
 const { cells: CELLS } = expandSweep(
   experiment(`

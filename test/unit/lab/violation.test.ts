@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { violationIn } from '../../../pkg/lab/violation.ts';
-import { agreementConfig, SMALL } from '../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
 
 const { plan } = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 7).setup;

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { TraceFile } from '../../../pkg/trace/file.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** As the master hears it: in order for each node and at each time, in any order between others. */

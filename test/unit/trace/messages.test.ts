@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { MessageReader } from '../../../pkg/trace/messages.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 
 const [A, B] = [
   { kind: 'value', value: 1 },

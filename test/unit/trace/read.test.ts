@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { LabError } from '../../../pkg/core/errors.ts';
 import { readTrace } from '../../../pkg/trace/read.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const textOf = ({ records }: Trace): string =>

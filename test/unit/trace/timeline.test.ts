@@ -4,7 +4,7 @@ import { nodeId } from '../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../pkg/core/json.ts';
 import { END_OF_RUN, postponedDeadline, WHOLE_RUN, type Span } from '../../../pkg/trace/spans.ts';
 import { recordsUntilEnd, Timeline } from '../../../pkg/trace/timeline.ts';
-import { Trace } from '../../support/runs/records.ts';
+import { Trace } from '../../support/experiments/records.ts';
 
 const [n1, n2, n3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 const IDS = [n1, n2, n3];

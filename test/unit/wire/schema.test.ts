@@ -15,7 +15,7 @@ import {
   that,
   type TypeOf,
 } from '../../../pkg/wire/schema.ts';
-import { expectRefused } from '../../support/runs/refusal.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
 
 const message = messages({
   put: {

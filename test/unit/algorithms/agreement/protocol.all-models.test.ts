@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { it } from 'mocha';
 import { ALGORITHMS } from '../../../../pkg/algorithms/agreement/models/registry.ts';
 import { AVERAGES, type Model } from '../../../../pkg/algorithms/agreement/plan.ts';
-import { PLAIN_MODELS } from '../../../support/runs/settings.ts';
+import { PLAIN_MODELS } from '../../../support/experiments/settings.ts';
 import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { maxTolerableFaults } from '../../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { judgeAgreement } from '../../../../pkg/kinds/agreement/checks/registry.ts';
@@ -10,7 +10,7 @@ import { Random } from '../../../../pkg/core/random.ts';
 import type { LiarName } from '../../../../pkg/faults/adversaries/names.ts';
 import { drawCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
-import { memoryRun } from '../../../support/runs/memory-run.ts';
+import { memoryRun } from '../../../support/experiments/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
 
 const SEEDS_PER_CELL = 6;

@@ -13,7 +13,7 @@ import { Random } from '../../../../pkg/core/random.ts';
 import { drawCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { memoryRun, passingRun } from '../../../support/runs/memory-run.ts';
+import { memoryRun, passingRun } from '../../../support/experiments/memory-run.ts';
 import { idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
 
 const traffic = (plan: AgreementPlan, records: readonly TraceRecord[]) =>

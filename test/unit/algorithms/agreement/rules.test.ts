@@ -5,7 +5,7 @@ import { float, rational } from '../../../../pkg/algorithms/agreement/arithmetic
 import { reduce, selectedCount } from '../../../../pkg/algorithms/agreement/multiset.ts';
 import { AVERAGES } from '../../../../pkg/algorithms/agreement/plan.ts';
 import { InvariantError } from '../../../../pkg/core/errors.ts';
-import { PLAIN_MODELS } from '../../../support/runs/settings.ts';
+import { PLAIN_MODELS } from '../../../support/experiments/settings.ts';
 import type {
   AverageName,
   Model,

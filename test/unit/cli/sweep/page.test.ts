@@ -5,7 +5,7 @@ import type { CellReport } from '../../../../pkg/lab/sweep/report.ts';
 import { summarize } from '../../../../pkg/lab/sweep/stats.ts';
 import type { LinesFigure } from '../../../../pkg/report/page.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
-import { configOf } from '../../../support/runs/stored-runs.ts';
+import { configOf } from '../../../support/experiments/stored-runs.ts';
 
 const SIZES = [64, 216, 1000, 4096];
 

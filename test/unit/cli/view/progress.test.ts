@@ -4,9 +4,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { createProgressView } from '../../../../pkg/cli/view/progress.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
-import { SMALL, SMALL_GOSSIP } from '../../../support/runs/config.ts';
+import { SMALL, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { ending, round, startUp } from '../../../support/runs/run-events.ts';
+import { ending, round, startUp } from '../../../support/experiments/run-events.ts';
 import { PROGRESS } from '../../../support/texts.ts';
 
 const EVENTS = [...startUp(3), ...round(0, { n1: 1, n2: 2, n3: 3 }), ending('interrupted')];

@@ -8,7 +8,7 @@ import type {
   AgreementResult as Result,
   NodeResult,
 } from '../../../../pkg/kinds/agreement/result.ts';
-import { SMALL } from '../../../support/runs/config.ts';
+import { SMALL } from '../../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 import { VERDICT_LINES } from '../../../support/texts.ts';
 

@@ -8,7 +8,7 @@ import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/config/load.ts';
-import { expectIssues, type Issue } from '../../../support/runs/config.ts';
+import { expectIssues, type Issue } from '../../../support/experiments/config.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 

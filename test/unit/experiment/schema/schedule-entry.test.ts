@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ACTION_KINDS } from '../../../../pkg/faults/schedule.ts';
 import { discriminatorValues, schemasAt } from '../../../../pkg/config/schema.ts';
-import { expectRefused, scheduleText, type Issue } from '../../../support/runs/config.ts';
+import { expectRefused, scheduleText, type Issue } from '../../../support/experiments/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
 const NODES = ['one', 'minority', 'f', 'all', 1];

@@ -12,7 +12,7 @@ import {
   complaints,
   expectRefused,
   type Issue,
-} from '../../../support/runs/config.ts';
+} from '../../../support/experiments/config.ts';
 import { didYouMean } from '../../../support/texts.ts';
 
 const text = (topology: string, { count = 7, f = 1, more = '' } = {}): string =>

@@ -3,10 +3,10 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { faultText } from '../../../../pkg/experiment/view/fault-text.ts';
-import { COMMON_FAULTS } from '../../../support/runs/repeated-faults.ts';
+import { COMMON_FAULTS } from '../../../support/experiments/repeated-faults.ts';
 import { expectTold, tells } from '../../../support/facts.ts';
 import { Timeline } from '../../../../pkg/trace/timeline.ts';
-import { actionOf } from '../../../support/runs/records.ts';
+import { actionOf } from '../../../support/experiments/records.ts';
 
 const text = (fields: Readonly<Record<string, Json>>, at = 2000): string | undefined =>
   faultText(

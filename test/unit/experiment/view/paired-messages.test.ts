@@ -5,7 +5,7 @@ import {
   pairMessages,
   type PairedMessage,
 } from '../../../../pkg/experiment/view/paired-messages.ts';
-import { Trace } from '../../../support/runs/records.ts';
+import { Trace } from '../../../support/experiments/records.ts';
 
 const body = (value: number): { readonly kind: string; readonly value: number } => ({
   kind: 'value',

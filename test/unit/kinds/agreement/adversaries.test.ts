@@ -9,7 +9,7 @@ import { loadConfig } from '../../../../pkg/config/load.ts';
 import { toYaml } from '../../../../pkg/config/resolved.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { idsOf } from '../../../support/agreement/plans.ts';
-import { experimentOf, simulate } from '../../../support/runs/simulate.ts';
+import { experimentOf, simulate } from '../../../support/experiments/simulate.ts';
 import { planRun, drawsOf } from '../../../../pkg/lab/planner.ts';
 
 const six = { count: 6, inputs: [3, 0, 1, 2, 9, 5] };

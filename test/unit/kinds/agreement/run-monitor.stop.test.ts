@@ -4,8 +4,8 @@ import type { AgreementPlan } from '../../../../pkg/algorithms/agreement/plan.ts
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { Oracle } from '../../../../pkg/kinds/agreement/run-monitor.ts';
-import { agreementConfig, SMALL } from '../../../support/runs/config.ts';
-import { Trace } from '../../../support/runs/records.ts';
+import { agreementConfig, SMALL } from '../../../support/experiments/config.ts';
+import { Trace } from '../../../support/experiments/records.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const PLAN: AgreementPlan = planRun(agreementConfig({ file: 'x.yaml', text: SMALL }), 1).setup.plan;

@@ -4,7 +4,7 @@ import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import { AgreementMonitor } from '../../../../pkg/kinds/agreement/run-monitor.ts';
 import type { MonitorCommand } from '../../../../pkg/experiment/run-monitor.ts';
 import type { TraceRecord } from '../../../../pkg/trace/record.ts';
-import { agreementConfig } from '../../../support/runs/config.ts';
+import { agreementConfig } from '../../../support/experiments/config.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const [n1, n2] = [nodeId('n1'), nodeId('n2')];

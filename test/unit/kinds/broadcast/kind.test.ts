@@ -10,7 +10,7 @@ import { BroadcastMonitor } from '../../../../pkg/kinds/broadcast/run-monitor.ts
 import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
-import { expectLines } from '../../../support/runs/run-events.ts';
+import { expectLines } from '../../../support/experiments/run-events.ts';
 import { broadcastConfig, simulateBroadcast } from '../../../support/gossip/simulate-broadcast.ts';
 import { didYouMean, PROGRESS } from '../../../support/texts.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';

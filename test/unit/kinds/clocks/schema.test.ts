@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { complaints, expectRefused, type Issue } from '../../../support/runs/config.ts';
+import { complaints, expectRefused, type Issue } from '../../../support/experiments/config.ts';
 
 const text = (clocks: string, more = 'engine: sim'): string =>
   `experiment: clocks\nnodes: {count: 4}\nclocks: {${clocks}}\n${more}\n`;

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { GossipPlan } from '../../../../pkg/algorithms/gossip/plan.ts';
 import type { RunPlan } from '../../../../pkg/experiment/plan.ts';
-import { gossipConfig, SMALL_GOSSIP } from '../../../support/runs/config.ts';
+import { gossipConfig, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 /** The run of the smallest experiment of gossip with some fields changed. */

@@ -3,9 +3,9 @@ import { describe, it } from 'mocha';
 import type { JsonObject } from '../../../../pkg/core/json.ts';
 import type { GossipResult } from '../../../../pkg/kinds/gossip/result.ts';
 import { buildResult } from '../../../../pkg/lab/result.ts';
-import { gossipConfig, SMALL_GOSSIP } from '../../../support/runs/config.ts';
+import { gossipConfig, SMALL_GOSSIP } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { Trace } from '../../../support/runs/records.ts';
+import { Trace } from '../../../support/experiments/records.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 /** The result of an experiment with this trace, as a script reads it. */

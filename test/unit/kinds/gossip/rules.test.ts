@@ -7,7 +7,7 @@ import {
   expectRefused,
   gossipConfig,
   type Issue,
-} from '../../../support/runs/config.ts';
+} from '../../../support/experiments/config.ts';
 
 /** Four nodes; `nodes` stands on line 2, what is given on line 3. */
 const gossip = (more: string, nodes = '{count: 4}'): string =>

@@ -4,7 +4,7 @@ import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { monitorOf } from '../../../../pkg/kinds/kind-lookup.ts';
 import { GossipMonitor } from '../../../../pkg/kinds/gossip/run-monitor.ts';
-import { gossipConfig } from '../../../support/runs/config.ts';
+import { gossipConfig } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { complaints, expectRefused, type Issue } from '../../../support/runs/config.ts';
+import { complaints, expectRefused, type Issue } from '../../../support/experiments/config.ts';
 
 const text = (vectors: string, more = '', count = 3): string =>
   `experiment: vectors\nnodes: {count: ${count}}\nvectors: {${vectors}}\n${more}`;

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { parseRecord } from '../../../../pkg/lab/control/messages.ts';
-import { Trace } from '../../../support/runs/records.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { Trace } from '../../../support/experiments/records.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 
 const RECORDS = new Trace()
   .add('n1', 'round', { round: 0, value: -0.5, heard: [['n2', 0.1]] }, 1.25)

@@ -5,10 +5,10 @@ import { nodeId } from '../../../../pkg/core/ids.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { parseControl, type ControlMessage } from '../../../../pkg/lab/control/messages.ts';
 import { parseLimits } from '../../../../pkg/runtime/cluster.ts';
-import { SMALL } from '../../../support/runs/config.ts';
+import { SMALL } from '../../../support/experiments/config.ts';
 import { tries } from '../../../support/effort.ts';
 import type { Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 import * as fc from 'fast-check';
 

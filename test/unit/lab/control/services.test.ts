@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { experimentService } from '../../../../pkg/lab/control/services.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 
 describe('control as a service', () => {
   const GO = JSON.stringify({ epochMs: 1 });

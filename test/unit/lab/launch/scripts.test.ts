@@ -7,9 +7,9 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { printScripts } from '../../../../pkg/lab/launch/scripts.ts';
-import { SMALL } from '../../../support/runs/config.ts';
+import { SMALL } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { expectRefusal } from '../../../support/runs/refusal.ts';
+import { expectRefusal } from '../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
 

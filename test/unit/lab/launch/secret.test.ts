@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { readSecret, writeSecret } from '../../../../pkg/lab/launch/secret.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 
 const modeOf = (file: string): number => statSync(file).mode % 0o1000;

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { nodeId } from '../../../../pkg/core/ids.ts';
 import type { NodePlace } from '../../../../pkg/experiment/schema/nodes.ts';
 import { RunHosts, wildcardAddress } from '../../../../pkg/lab/master/run-hosts.ts';
-import { SMALL, agreementConfig } from '../../../support/runs/config.ts';
+import { SMALL, agreementConfig } from '../../../support/experiments/config.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const place = (fields: Partial<NodePlace>): NodePlace => ({

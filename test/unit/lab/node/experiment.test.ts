@@ -6,7 +6,7 @@ import type { NodeId } from '../../../../pkg/core/ids.ts';
 import { LinkSwitch } from '../../../../pkg/faults/link-switch.ts';
 import { createExperimentHost } from '../../../../pkg/lab/node/experiment.ts';
 import { FakeClock, FakeTransport } from '../../../support/fakes.ts';
-import { experimentOf } from '../../../support/runs/simulate.ts';
+import { experimentOf } from '../../../support/experiments/simulate.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
 
 const { setup } = planRun(

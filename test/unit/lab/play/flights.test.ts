@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Flight } from '../../../../pkg/lab/play/flights.ts';
 import { play, type PlayedRun, type PlayOptions } from '../../../../pkg/lab/play/play.ts';
-import { experimentOf } from '../../../support/runs/simulate.ts';
+import { experimentOf } from '../../../support/experiments/simulate.ts';
 
 const EXPERIMENT = experimentOf({
   nodes: { count: 4, inputs: [1, 2, 3, 4] },

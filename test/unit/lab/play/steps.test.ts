@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { play } from '../../../../pkg/lab/play/play.ts';
 import { expectTold } from '../../../support/facts.ts';
-import { experimentOf } from '../../../support/runs/simulate.ts';
+import { experimentOf } from '../../../support/experiments/simulate.ts';
 
 const EXPERIMENT = experimentOf({
   nodes: { count: 5, inputs: [1, 2, 3, 4, 5] },

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { StoredRun } from '../../../../pkg/lab/stored/stored-run.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 import { TOP } from '../../../support/repository.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 

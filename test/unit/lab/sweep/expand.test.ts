@@ -6,8 +6,8 @@ import { ConfigError, type ConfigIssue } from '../../../../pkg/core/errors.ts';
 import { loadConfig } from '../../../../pkg/config/load.ts';
 import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
-import { experiment } from '../../../support/runs/search.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
+import { experiment } from '../../../support/experiments/search.ts';
 import { temporaryFolders } from '../../../support/temporary.ts';
 import { didYouMean } from '../../../support/texts.ts';
 

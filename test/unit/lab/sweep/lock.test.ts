@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { after, before, describe, it } from 'mocha';
 import { FolderLock } from '../../../../pkg/lab/sweep/lock.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 
 describe('FolderLock', () => {
   let folder = '';

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StoreFolder } from '../../../../pkg/maelstrom/workbench/store.ts';
 import type { Fact } from '../../../support/facts.ts';
-import { expectRefused } from '../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../support/experiments/refusal.ts';
 
 const NOW = new Date(2026, 10, 20, 14, 25, 1, 123);
 const NAME = '20261120T142501.123';

@@ -3,7 +3,7 @@ import { describe, it } from 'mocha';
 import { provenFactor } from '../../../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { crashRoundFactor } from '../../../../../pkg/algorithms/agreement/models/factors.ts';
 import { AVERAGES } from '../../../../../pkg/algorithms/agreement/plan.ts';
-import { PLAIN_MODELS } from '../../../../support/runs/settings.ts';
+import { PLAIN_MODELS } from '../../../../support/experiments/settings.ts';
 import type { Model, RuleName } from '../../../../../pkg/algorithms/agreement/plan.ts';
 import { ONE, compare, toText } from '../../../../../pkg/core/rational.ts';
 

@@ -7,7 +7,7 @@ import {
   checkResilience,
 } from '../../../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { quorumOf, trimOf } from '../../../../../pkg/algorithms/agreement/rules.ts';
-import { PLAIN_MODELS } from '../../../../support/runs/settings.ts';
+import { PLAIN_MODELS } from '../../../../support/experiments/settings.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
 
 const check = (model: Model, n: number, f: number, stop: StopKind = 'rounds') =>

@@ -8,7 +8,7 @@ import {
   scheduleText,
   type Issue,
   type ScheduleText,
-} from '../../../../support/runs/config.ts';
+} from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 
 /** What runs it anyway. */

@@ -8,7 +8,7 @@ import { roundsTable } from '../../../../../pkg/kinds/agreement/checks/rounds-ta
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
-import { memoryRun, passingRun } from '../../../../support/runs/memory-run.ts';
+import { memoryRun, passingRun } from '../../../../support/experiments/memory-run.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 
 describe('a trace', () => {

@@ -4,7 +4,7 @@ import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { declareDead, edit, remove } from '../../../../support/agreement/doctor.ts';
 import { expectTold } from '../../../../support/facts.ts';
-import { memoryRun } from '../../../../support/runs/memory-run.ts';
+import { memoryRun } from '../../../../support/experiments/memory-run.ts';
 import { MUTANTS } from '../../../../support/agreement/mutants.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 import {

@@ -5,7 +5,7 @@ import { judgeAgreement } from '../../../../../pkg/kinds/agreement/checks/regist
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { expectTold } from '../../../../support/facts.ts';
-import { memoryRun, type MemoryRunOptions } from '../../../../support/runs/memory-run.ts';
+import { memoryRun, type MemoryRunOptions } from '../../../../support/experiments/memory-run.ts';
 import { MUTANTS, type Mutant } from '../../../../support/agreement/mutants.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { complaints, expectRefused, type Issue } from '../../../../support/runs/config.ts';
+import { complaints, expectRefused, type Issue } from '../../../../support/experiments/config.ts';
 
 /** Seven nodes; the section `faults` begins in line 4. */
 function text(agreement: string, faults: string): string {

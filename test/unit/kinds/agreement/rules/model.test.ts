@@ -1,6 +1,6 @@
 /** Rules of algorithms that ask for inputs, sections or arithmetic of their own. */
 import { describe, it } from 'mocha';
-import { expectRefused, SMALL, type Issue } from '../../../../support/runs/config.ts';
+import { expectRefused, SMALL, type Issue } from '../../../../support/experiments/config.ts';
 
 /** An experiment of n nodes with inputs from 0 to 1; `agreement` stands on line 5. */
 function experiment(n: number, agreement: string, more = ''): string {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { outsideModel } from '../../../../../pkg/kinds/agreement/rules/registry.ts';
-import { agreementConfig, SMALL } from '../../../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 
 const label = (text: string): string | undefined =>

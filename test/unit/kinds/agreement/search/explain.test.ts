@@ -8,7 +8,7 @@ import { MASTER, nodeId } from '../../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import { explainFinding } from '../../../../../pkg/kinds/agreement/search/explain.ts';
 import { expectTold } from '../../../../support/facts.ts';
-import { experiment } from '../../../../support/runs/search.ts';
+import { experiment } from '../../../../support/experiments/search.ts';
 import { planRun } from '../../../../../pkg/lab/planner.ts';
 
 type Told = readonly [node: string, fact: JsonObject & { readonly kind: string }];

@@ -13,8 +13,8 @@ import {
   record,
   round,
   startUp,
-} from '../../../../support/runs/run-events.ts';
-import { agreementConfig } from '../../../../support/runs/config.ts';
+} from '../../../../support/experiments/run-events.ts';
+import { agreementConfig } from '../../../../support/experiments/config.ts';
 
 const FIVE = agreementConfig({
   file: 'five.yaml',

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { AgreementProgress } from '../../../../../pkg/kinds/agreement/view/progress.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
-import { agreementConfig, SMALL } from '../../../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../../../support/experiments/config.ts';
 import {
   connected,
   ending,
@@ -11,7 +11,7 @@ import {
   record,
   round,
   startUp,
-} from '../../../../support/runs/run-events.ts';
+} from '../../../../support/experiments/run-events.ts';
 
 /** What is known of the smallest experiment, some fields changed, after these events. */
 function progress(events: readonly RunEvent[], ...sets: string[]): AgreementProgress {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { PlainLines } from '../../../../../pkg/kinds/agreement/view/view.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
-import { agreementConfig, SMALL } from '../../../../support/runs/config.ts';
+import { agreementConfig, SMALL } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import {
   ending,
@@ -10,7 +10,7 @@ import {
   record,
   round,
   startUp,
-} from '../../../../support/runs/run-events.ts';
+} from '../../../../support/experiments/run-events.ts';
 import { PROGRESS } from '../../../../support/texts.ts';
 
 function lines(events: readonly RunEvent[], ...sets: string[]): string[] {

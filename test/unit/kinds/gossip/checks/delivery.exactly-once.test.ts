@@ -3,7 +3,7 @@ import { before, describe, it } from 'mocha';
 import { checkExactlyOnce } from '../../../../../pkg/kinds/gossip/checks/delivery.ts';
 import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
 import { spreadsOf } from '../../../../../pkg/kinds/gossip/checks/rumor-spread.ts';
-import { SMALL_GOSSIP } from '../../../../support/runs/config.ts';
+import { SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { edit, find, insert, interrupt } from '../../../../support/agreement/doctor.ts';
 import { detailsOf, expectTold } from '../../../../support/facts.ts';
 import {

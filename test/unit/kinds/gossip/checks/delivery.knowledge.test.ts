@@ -3,7 +3,7 @@ import { before, describe, it } from 'mocha';
 import { GossipHistory } from '../../../../../pkg/kinds/gossip/checks/history.ts';
 import { checkKnowledge } from '../../../../../pkg/kinds/gossip/checks/delivery.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
-import { SMALL_GOSSIP } from '../../../../support/runs/config.ts';
+import { SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { edit, interrupt, remove } from '../../../../support/agreement/doctor.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import {

@@ -5,7 +5,7 @@ import { millis } from '../../../../../pkg/core/ids.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { edit, insert, interrupt, remove, renumber } from '../../../../support/agreement/doctor.ts';
 import { itJudgesGossip, membership } from '../../../../support/gossip/scenarios.ts';
-import { actionOf } from '../../../../support/runs/records.ts';
+import { actionOf } from '../../../../support/experiments/records.ts';
 
 type Trace = readonly TraceRecord[];
 

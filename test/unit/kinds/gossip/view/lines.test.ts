@@ -3,9 +3,14 @@ import { describe, it } from 'mocha';
 import { gossipHeadline } from '../../../../../pkg/kinds/gossip/view/headline.ts';
 import { GossipLines } from '../../../../../pkg/kinds/gossip/view/lines.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
-import { gossipConfig } from '../../../../support/runs/config.ts';
+import { gossipConfig } from '../../../../support/experiments/config.ts';
 import { expectTold, type Fact } from '../../../../support/facts.ts';
-import { ending, expectLines, record, startUp } from '../../../../support/runs/run-events.ts';
+import {
+  ending,
+  expectLines,
+  record,
+  startUp,
+} from '../../../../support/experiments/run-events.ts';
 import { PROGRESS } from '../../../../support/texts.ts';
 
 const config = (sections: string) =>

@@ -3,10 +3,15 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { GossipPicture } from '../../../../../pkg/kinds/gossip/view/picture.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
-import { gossipConfig } from '../../../../support/runs/config.ts';
+import { gossipConfig } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
-import { ending, expectLines, record, startUp } from '../../../../support/runs/run-events.ts';
-import { averageOf } from '../../../../support/runs/records.ts';
+import {
+  ending,
+  expectLines,
+  record,
+  startUp,
+} from '../../../../support/experiments/run-events.ts';
+import { averageOf } from '../../../../support/experiments/records.ts';
 import * as fc from 'fast-check';
 
 /** The lines of a picture after these events, without colours. */

@@ -3,9 +3,14 @@ import { describe, it } from 'mocha';
 import { GossipProgress } from '../../../../../pkg/kinds/gossip/view/progress.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { RunEvent } from '../../../../../pkg/experiment/run-event.ts';
-import { gossipConfig, SMALL_GOSSIP } from '../../../../support/runs/config.ts';
-import { ending, expectLines, record, startUp } from '../../../../support/runs/run-events.ts';
-import { actionOf, averageOf } from '../../../../support/runs/records.ts';
+import { gossipConfig, SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
+import {
+  ending,
+  expectLines,
+  record,
+  startUp,
+} from '../../../../support/experiments/run-events.ts';
+import { actionOf, averageOf } from '../../../../support/experiments/records.ts';
 
 /** The progress of a run with four nodes after these events. */
 function known(...events: readonly RunEvent[]): GossipProgress {

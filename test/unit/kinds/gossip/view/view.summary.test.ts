@@ -9,9 +9,9 @@ import type {
 } from '../../../../../pkg/kinds/gossip/checks/measures.ts';
 import { runSummary } from '../../../../../pkg/cli/view/summary.ts';
 import type { GossipResult } from '../../../../../pkg/kinds/gossip/result.ts';
-import { gossipConfig, SMALL_GOSSIP } from '../../../../support/runs/config.ts';
+import { gossipConfig, SMALL_GOSSIP } from '../../../../support/experiments/config.ts';
 import { expectTold } from '../../../../support/facts.ts';
-import { expectLines } from '../../../../support/runs/run-events.ts';
+import { expectLines } from '../../../../support/experiments/run-events.ts';
 import { VERDICT_LINES } from '../../../../support/texts.ts';
 
 const RESULT: GossipResult = {

@@ -4,7 +4,7 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { findExecutable } from '../../../../../pkg/maelstrom/workbench/processes/executable.ts';
 import { outputSplitter } from '../../../../../pkg/maelstrom/workbench/processes/node-process.ts';
-import { expectRefused } from '../../../../support/runs/refusal.ts';
+import { expectRefused } from '../../../../support/experiments/refusal.ts';
 import { temporaryFolders } from '../../../../support/temporary.ts';
 
 const folder = temporaryFolders();

@@ -4,7 +4,7 @@ import { call, expectEvidence, linesFor, storyOf } from '../../../../support/mae
 import { expectTold, tells } from '../../../../support/facts.ts';
 import { historyOf, type Step } from '../../../../support/maelstrom/histories.ts';
 import { message, type Sent } from '../../../../support/maelstrom/journals.ts';
-import { expectLines } from '../../../../support/runs/run-events.ts';
+import { expectLines } from '../../../../support/experiments/run-events.ts';
 import { concurrent, listOps } from '../../../../support/maelstrom/transactions.ts';
 
 const SOUND = historyOf([

@@ -1,0 +1,165 @@
+/**
+ * Every experiment that this repository holds, and drawn ones of every kind. Each is simulated once, and again from
+ * what the first run has left; all that must be so of any run is asked of these two.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { KIND_NAMES } from '../../../pkg/kinds/kind-lookup.ts';
+import { pageOf } from '../../../pkg/lab/page.ts';
+import type { Page } from '../../../pkg/report/page.ts';
+import { drawnExperiment } from '../../support/experiments/drawn-experiments.ts';
+import { tries } from '../../support/effort.ts';
+import { expectSameAgain, keptRun, type KeptRun } from '../../support/experiments/kept-runs.ts';
+import { TOP } from '../../support/repository.ts';
+import { expectSound, figureOf } from '../../support/pages/run-pages.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import type { ExperimentConfig, KindName } from '../../../pkg/experiment/experiment.ts';
+
+/** Programs in Python take long. */
+const SLOW = /maximum|two-phase-commit/;
+
+const filesIn = (folder: string): readonly string[] =>
+  readdirSync(join(TOP, folder))
+    .filter((name) => /^\w.*\.yaml$/.test(name) && !SLOW.test(name))
+    .map((name) => join(folder, name));
+
+/** They must pass; the others need not. */
+const PASSING = ['config.yaml', ...filesIn('examples')];
+const OTHERS = ['examples/controls', 'examples/protocol', 'test/regressions'].flatMap(filesIn);
+
+const SEED = 7;
+const DRAWN = tries(3, 60);
+
+/** Recorded with `trace.level: full` only. */
+const MESSAGES = new Set(['send', 'drop', 'receive']);
+
+/** Many nodes say no more than some, nor twenty seconds more than two; and fewer rounds and rumors nearly as much. */
+const SMALLER: Readonly<Record<string, readonly string[]>> = {
+  'examples/thousand.yaml': [`nodes.count=${tries(16, 60)}`, 'gossip.messages.from=[n1, n5]'],
+  'examples/million.yaml': [`nodes.count=${tries(2000, 10_000)}`],
+  'examples/million-average.yaml': [`nodes.count=${tries(2000, 10_000)}`],
+  'examples/gossip-simulator.yaml': ['nodes.count=16'],
+  'examples/gossip-simulator-sum.yaml': ['nodes.count=9'],
+  'examples/broadcast.yaml': [`broadcast.loadMs=${tries(300, 2000)}`],
+  ...tries(
+    {
+      'examples/delphi.yaml': [
+        'nodes={count: 5, inputs: [30250.2, 30269.3, 30273.7, 30273.8, 30289.99]}',
+        'agreement.f=1',
+        'faults.liars.nodes=[n2]',
+      ],
+      'examples/gossip.yaml': ['gossip.messages.count=20'],
+      'examples/gossip-spec.yaml': ['gossip.messages.count=20'],
+      'examples/partition.yaml': ['gossip.messages={count: 12, perSecond: 2}'],
+      'examples/vectors-liars.yaml': ['vectors.epsilon=1'],
+      'examples/vectors.yaml': ['vectors.epsilon=1'],
+      'examples/controls/chord.yaml': ['agreement.maxRounds=10'],
+      'examples/controls/median.yaml': ['agreement.maxRounds=10'],
+      'examples/controls/two-cliques.yaml': ['agreement.maxRounds=10'],
+    },
+    {},
+  ),
+};
+
+function load(file: string, level: 'full' | 'facts' = 'full'): ExperimentConfig {
+  const sets = [`trace.level=${level}`, ...(SMALLER[file] ?? [])];
+  return loadConfig({ file: join(TOP, file), overrides: { engine: 'sim', sets } });
+}
+
+/** What the figures of the kind itself say: not that of the messages. */
+const titlesOf = ({ figures }: Page): readonly string[] =>
+  figures.filter(({ kind }) => kind !== 'messages').map(({ title }) => title);
+
+/** What a page shows agrees with the result, with and without records of messages. */
+function expectPage({ result, plan, records, page: draw }: KeptRun): void {
+  const page = draw();
+  expectSound(page);
+  expect(page.summary).to.equal(result.summary);
+  expect(page.checks.map(({ name }) => name)).to.deep.equal(result.checks.map(({ name }) => name));
+  const facts = pageOf(
+    { ...result, config: { ...result.config, trace: { level: 'facts' } } },
+    plan,
+    records.filter(({ kind }) => !MESSAGES.has(kind)),
+  );
+  expectSound(facts);
+  expect(facts.summary).to.equal(page.summary);
+  expect(titlesOf(facts)).to.deep.equal(titlesOf(page));
+}
+
+/** A page shows each message that was sent. */
+function expectMessages({ result, page }: KeptRun): void {
+  const { messages } = figureOf(page(), 'messages');
+  const { sent } = result.traffic;
+  // Of nodes that died the accounts are lost.
+  const isWhole = !result.faults.some(({ kind }) => /crash|restart|killed/.test(kind));
+  if (isWhole) expect(messages.from.length).to.equal(sent);
+  else expect(messages.from.length).to.be.at.least(sent);
+}
+
+/** The records but those of messages, without their numbers. */
+function linesOf({ records }: KeptRun): readonly string[] {
+  return records
+    .filter(({ kind }) => !MESSAGES.has(kind))
+    .map((record) => JSON.stringify({ ...record, seq: undefined }));
+}
+
+describe('a simulated run', () => {
+  const folder = temporaryFolders();
+
+  for (const file of [...PASSING, ...OTHERS]) {
+    it(`of ${file} is the same again to the byte, and its page shows it`, async () => {
+      const first = await keptRun(load(file), SEED, join(folder(), 'run'));
+      expect(first.result).to.include({ engine: 'sim', seed: SEED });
+      if (PASSING.includes(file)) expect(first.result.verdict).to.equal('pass');
+      await expectSameAgain(first);
+      // So many nodes are counted, and have no messages to show.
+      if (file.includes('million')) return;
+      expectPage(first);
+      expectMessages(first);
+    });
+  }
+
+  for (const kind of KIND_NAMES) {
+    it(`of ${kind} is the same again, and can be shown at any time: ${DRAWN} drawn experiments`, async () => {
+      for (let seed = 0; seed < DRAWN; seed++) {
+        const config = drawnExperiment(kind, seed);
+        try {
+          const first = await keptRun(config, seed, join(folder(), 'run'));
+          await expectSameAgain(first);
+          expectPage(first);
+          const { result, plan, records } = first;
+          for (const share of [0, 0.1, 0.5]) {
+            expectSound(pageOf(result, plan, records.slice(0, records.length * share)));
+          }
+        } catch (error) {
+          throw new Error(`seed ${seed}: ${JSON.stringify(config)}`, { cause: error });
+        }
+      }
+    });
+  }
+
+  /** A small one of each kind. */
+  const ONE: Readonly<Record<KindName, string>> = {
+    agreement: 'config.yaml',
+    gossip: 'examples/partition.yaml',
+    broadcast: 'examples/broadcast.yaml',
+    vectors: 'examples/vectors.yaml',
+    clocks: 'examples/clocks.yaml',
+    protocol: 'examples/protocol/averaging.yaml',
+  };
+
+  for (const [kind, file] of Object.entries(ONE)) {
+    it(`of ${kind} is another for another seed, and the same without records of messages`, async () => {
+      const first = await keptRun(load(file), SEED, join(folder(), 'first'));
+      const other = await keptRun(load(file), SEED + 1, join(folder(), 'other'));
+      const facts = await keptRun(load(file, 'facts'), SEED, join(folder(), 'facts'));
+      // The first record tells the seed, and how much is recorded.
+      const [lines, others, without] = [first, other, facts].map((ran) => linesOf(ran).slice(1));
+      expect(without).to.deep.equal(lines);
+      expect(others?.join() === lines?.join()).to.equal(false);
+    });
+  }
+});

@@ -1,0 +1,49 @@
+/** The config.yaml of a run folder says all that the run was made of: it gives the same run again. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { expectSameAgain, keptRun } from '../../support/experiments/kept-runs.ts';
+import { TOP } from '../../support/repository.ts';
+import { experimentOf } from '../../support/experiments/simulate.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+import type { ExperimentConfig } from '../../../pkg/experiment/experiment.ts';
+
+describe('a run that is repeated from its folder', () => {
+  const folder = temporaryFolders();
+
+  /** @returns the folder of the first run. */
+  async function expectSame(config: ExperimentConfig, seed: number): Promise<string> {
+    const run = await keptRun(config, seed, join(folder(), 'run'));
+    await expectSameAgain(run);
+    return run.folder;
+  }
+
+  it('needs no file of the user, whose code stands in the folder', async () => {
+    const file = join(TOP, 'test/fixtures/gossip-mode/spec.mjs');
+    const text = JSON.stringify({
+      experiment: 'gossip',
+      nodes: { count: 5 },
+      gossip: { mode: { file }, fanOut: 2 },
+    });
+    const left = await expectSame(loadConfig({ file: 'x.yaml', text }), 3);
+    expect(readFileSync(join(left, 'config.yaml'), 'utf8')).to.include('file: ./mode.js');
+  });
+
+  it('is the same where no kind of crash is allowed', async () => {
+    const agreement = { model: 'sync-mixed', rule: 'midpoint', f: 1 };
+    await expectSame(experimentOf({ nodes: { count: 4, inputs: [0, 1, 2, 3] }, agreement }), 1);
+  });
+
+  it('carries the same label, when fewer nodes were drawn than could be', async () => {
+    const partition = { fault: 'partition', nodes: 'one', atMs: 0 };
+    const config = experimentOf({
+      nodes: { count: 5, inputs: [0, 1, 2, 3, 4] },
+      agreement: { f: 1, outsideModel: 'label' },
+      faults: { schedule: [partition, { ...partition, nodes: 1 }] },
+      master: { runMs: 2000 },
+    });
+    for (let seed = 0; seed < 10; seed++) await expectSame(config, seed);
+  });
+});

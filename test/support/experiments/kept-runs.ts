@@ -1,0 +1,57 @@
+/** Simulated runs with all that can be seen of them, and the same again from what they have left. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { RunFolder } from '../../../pkg/lab/run-folder.ts';
+import { runExperiment, type RunReport } from '../../../pkg/lab/run.ts';
+import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
+import type { TraceRecord } from '../../../pkg/trace/record.ts';
+import type { ExperimentConfig, ExperimentPlan } from '../../../pkg/experiment/experiment.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+
+const LEFT = ['trace.jsonl', 'config.yaml', 'result.json'];
+
+export interface KeptRun extends RunReport {
+  readonly plan: ExperimentPlan;
+  readonly records: readonly TraceRecord[];
+  readonly folder: string;
+}
+
+/** @param folder Where it is to be kept; there must be nothing yet. */
+export async function keptRun(
+  config: ExperimentConfig,
+  seed: number,
+  folder: string,
+  { fast = false } = {},
+): Promise<KeptRun> {
+  const records: TraceRecord[] = [];
+  const report = await runExperiment({
+    config,
+    seed,
+    folder: RunFolder.create(folder, 'run'),
+    engine: simEngine({ fast }),
+    observe: (event) => {
+      if (event.kind === 'record') records.push(event.record);
+    },
+    signal: new AbortController().signal,
+    log: () => {},
+  });
+  return { ...report, plan: planRun(config, seed).setup.plan, records, folder };
+}
+
+/** The config.yaml of a run folder says all that the run was made of: it gives the same run again, to the byte. */
+export async function expectSameAgain({ folder, result }: KeptRun): Promise<void> {
+  const resolved = loadConfig({ file: join(folder, 'config.yaml') });
+  expect(resolved.seed).to.equal(result.seed);
+  const again = await keptRun(resolved, result.seed, `${folder}-again`);
+  for (const name of LEFT) {
+    const [text, other] = [folder, again.folder].map((of) => readFileSync(join(of, name), 'utf8'));
+    if (text === other) continue;
+    // The first line that differs: equality of megabytes would print them.
+    const [lines = [], others = []] = [text, other].map((whole) => whole?.split('\n'));
+    const at = lines.findIndex((line, place) => line !== others[place]);
+    expect(others[at], `line ${at + 1} of ${name}`).to.equal(lines[at]);
+    expect(others.length, name).to.equal(lines.length);
+  }
+}

@@ -1,0 +1,66 @@
+/** Faults of the schedule that hit a node twice, in every kind of experiment that has a schedule. */
+import { type ScheduledAction, ACTION_KINDS } from '../../../pkg/faults/schedule.ts';
+import type { TraceRecord } from '../../../pkg/trace/record.ts';
+
+/** What an entry needs besides, by its kind. */
+const SETTINGS: Readonly<Record<string, object>> = {
+  cut: { edges: 0.5 },
+  loss: { share: 0.5 },
+  duplicate: { share: 0.5 },
+  reorder: { share: 0.5 },
+  delay: { ms: 30 },
+};
+
+/** An entry of the schedule; it is healed unless it is a crash. */
+export function faultOf(
+  fault: ScheduledAction['kind'],
+  when: { readonly node?: string; readonly atMs: number; readonly forMs: number },
+): object {
+  const { node = 'n1', atMs, forMs } = when;
+  const lasting = fault === 'crash' ? {} : { forMs };
+  return { fault, nodes: [node], atMs, ...lasting, ...SETTINGS[fault] };
+}
+
+/** The same fault twice, with time between them to recover. */
+export function twice(fault: ScheduledAction['kind'], node = 'n1'): object[] {
+  return [100, 700].map((atMs) => faultOf(fault, { node, atMs, forMs: 200 }));
+}
+
+/** Experiments that last longer than both faults, and as long as it takes to make up for them. */
+export function experimentsWith(count: number): Readonly<Record<string, object>> {
+  const nodes = { count, inputs: Array.from({ length: count }, (_, index) => index) };
+  return {
+    agreement: {
+      experiment: 'agreement',
+      nodes,
+      agreement: { model: 'async-crash', f: 2, epsilon: 1e-9, stop: 'rounds' },
+      network: { delayMs: 100 },
+    },
+    rumors: {
+      experiment: 'gossip',
+      nodes,
+      gossip: { messages: { count: 20, perSecond: 20 } },
+      membership: {},
+      forMs: 5000,
+    },
+    averaging: { experiment: 'gossip', nodes, averaging: {} },
+    broadcast: {
+      experiment: 'broadcast',
+      nodes,
+      broadcast: { rate: 20, loadMs: 1500, recoveryMs: 8000 },
+    },
+  };
+}
+
+/** Who is dead in the end. */
+export function deadIn(records: readonly TraceRecord[]): unknown[] {
+  const dead = new Set<unknown>();
+  for (const { kind, id } of records) {
+    if (kind === 'gone') dead.add(id);
+    if (kind === 'back') dead.delete(id);
+  }
+  return [...dead];
+}
+
+/** The faults that experiments of every kind have. Only protocols read the time of day. */
+export const COMMON_FAULTS = ACTION_KINDS.filter((kind) => kind !== 'clock');

@@ -1,0 +1,61 @@
+/** What a run tells its watchers, written by hand, and the lines that come of it. */
+import { expect } from 'chai';
+import { nodeId } from '../../../pkg/core/ids.ts';
+import type { Json, JsonObject } from '../../../pkg/core/json.ts';
+import type { RunEvent } from '../../../pkg/experiment/run-event.ts';
+import { expectTold, type Fact } from '../facts.ts';
+import { Trace } from './records.ts';
+
+export const joined = (id: string, count: number, of: number): RunEvent => ({
+  kind: 'joined',
+  id: nodeId(id),
+  count,
+  of,
+});
+
+export const connected = (id: string, count: number, of: number): RunEvent => ({
+  kind: 'connected',
+  id: nodeId(id),
+  count,
+  of,
+});
+
+/** From the first launch to the beginning of the experiment. */
+export function startUp(of: number): RunEvent[] {
+  const numbers = Array.from({ length: of }, (_, index) => index + 1);
+  return [
+    { kind: 'listening', ip: '127.0.0.1', port: 7000, of },
+    ...numbers.map((i) => joined(`n${i}`, i, of)),
+    ...numbers.map((i) => connected(`n${i}`, i, of)),
+    { kind: 'running' },
+  ];
+}
+
+/** One record of a node or of the master. */
+export function record(node: string, kind: string, fields: JsonObject = {}): RunEvent[] {
+  return new Trace()
+    .add(node, kind, fields)
+    .records.map((each) => ({ kind: 'record', record: each }));
+}
+
+/** One round in which the given nodes hold these values. */
+export function round(number: number, values: Readonly<Record<string, Json>>): RunEvent[] {
+  return new Trace()
+    .round(number, values)
+    .records.map((each) => ({ kind: 'record', record: each }));
+}
+
+export const ending = (cause: string): RunEvent => ({ kind: 'ending', cause });
+
+/** Demands one line for each of these, in this order: the facts that it tells, or a text that must stay. */
+export function expectLines(
+  lines: readonly string[],
+  ...wanted: readonly (RegExp | readonly Fact[])[]
+): void {
+  expect(lines, lines.join('\n')).to.have.length(wanted.length);
+  for (const [place, line] of lines.entries()) {
+    const want = wanted[place] ?? [];
+    if (want instanceof RegExp) expect(line).to.match(want);
+    else expectTold(line, ...want);
+  }
+}

@@ -1,0 +1,22 @@
+/** Experiments of any kind in the simulator: from a configuration to the result that a user gets. */
+import { buildResult } from '../../../pkg/lab/result.ts';
+import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
+import type { TraceRecord } from '../../../pkg/trace/record.ts';
+import type { ExperimentConfig, Result } from '../../../pkg/experiment/experiment.ts';
+import { planRun } from '../../../pkg/lab/planner.ts';
+
+export async function simulateResult(
+  config: ExperimentConfig,
+  seed: number,
+): Promise<{ readonly result: Result; readonly records: readonly TraceRecord[] }> {
+  const plan = planRun(config, seed);
+  const records: TraceRecord[] = [];
+  const ending = await simEngine({ fast: false })(plan, {
+    observe: (event) => {
+      if (event.kind === 'record') records.push(event.record);
+    },
+    signal: new AbortController().signal,
+    log: () => {},
+  });
+  return { result: buildResult({ plan, resolved: config, records, ending }), records };
+}
