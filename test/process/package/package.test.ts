@@ -59,6 +59,8 @@ describe('the package', () => {
 
   it('holds what runs and what is read, and no tests', () => {
     expect(readdirSync(installed).toSorted()).to.deep.equal([
+      'CHANGELOG.md',
+      'CONTRIBUTING.md',
       'LICENSE',
       'README.md',
       'cmd',

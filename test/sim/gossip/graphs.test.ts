@@ -146,7 +146,7 @@ for (const level of ['facts', 'sums']) {
     });
 
     it('goes on over edges that lead one way, whatever the order of the nodes', async () => {
-      for (const edges of ['"n3 > n2", "n2 > n1"', '"n1 > n2", "n3 > n2"']) {
+      for (const edges of ['"n3 > n2", "n2 > n1"', '"n1 > n2", "n2 > n3"']) {
         const report = await run(nodes(3), pushSum(`topology: [${edges}]`));
         expect(report.verdict, said(report)).not.to.equal('fail');
         expect(report.measures.averaging?.graph?.parts).to.equal(1);
