@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Fact } from '../../core/process.ts';
 import { count } from '../../core/wording.ts';
+import { truncate } from '../../experiment/view/text.ts';
 import { printable } from './printable.ts';
 
 const VALUE_CHARACTERS_MAX = 48;
@@ -34,7 +35,5 @@ export function nodeLine(id: NodeId, fact: Fact): string | undefined {
 
 function valueText(value: Json | undefined): string {
   const text = printable(typeof value === 'string' ? value : JSON.stringify(value ?? null));
-  return text.length <= VALUE_CHARACTERS_MAX
-    ? text
-    : `${text.slice(0, VALUE_CHARACTERS_MAX - 3)}...`;
+  return truncate(text, VALUE_CHARACTERS_MAX);
 }
