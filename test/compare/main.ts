@@ -1,66 +1,118 @@
 /**
- * `npm run compare -- COMMIT`: runs every example in the simulator with the code as it is and with that of
- * another commit, and tells which traces, results and tables differ by as much as a byte. Restructuring is to
- * change none.
+ * `npm run compare -- [COMMIT] [FILTER...] [--ignore-wording]` runs the commands in `commands.ts` with the working tree
+ * and with another commit. It lists every difference in their exit codes, terminal output, files, and report data.
+ *
+ * A refactoring should show no differences. A rewrite of messages should show none with `--ignore-wording`.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { TOP, filesBelow } from '../support/repository.ts';
+import { join, relative } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { parseArgs } from 'node:util';
+import { readReport } from '../../pkg/lab/report-file.ts';
+import { TOP } from '../support/repository.ts';
+import { COMMANDS, type Command } from './commands.ts';
+import { differences, parseOutput, TERMINAL } from './outputs.ts';
+import { EXIT } from '../../pkg/cli/exit-codes.ts';
 
-const [, , commit = 'HEAD', ...only] = process.argv;
-const work = mkdtempSync(join(tmpdir(), 'murmuration-compare-'));
+const DIFFERENCES_SHOWN = 8;
+
+const { values, positionals } = parseArgs({
+  options: { 'ignore-wording': { type: 'boolean', default: false } },
+  allowPositionals: true,
+});
+const [commit = 'HEAD', ...filters] = positionals;
+const work = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-compare-')));
 const base = join(work, 'base');
 const git = (...args: string[]): void => void execFileSync('git', args, { cwd: TOP });
 
+git('worktree', 'add', '--quiet', '--detach', base, commit);
 try {
-  git('worktree', 'add', '--quiet', '--detach', base, commit);
   symlinkSync(join(TOP, 'node_modules'), join(base, 'node_modules'));
-  const built = spawnSync(process.execPath, ['cmd/build.js'], { cwd: base, stdio: 'inherit' });
-  if (built.status !== 0) throw new Error(`${commit} cannot be built`);
+  execFileSync(process.execPath, ['cmd/build.js'], { cwd: base, stdio: 'inherit' });
 
-  const examples = filesBelow('examples').filter(
-    (path) => path.endsWith('.yaml') && only.every((part) => path.includes(part)),
+  const waiting = COMMANDS.filter((command) =>
+    filters.every((filter) => command.join(' ').includes(filter)),
   );
-  const waiting = ['config.yaml', ...examples].filter((path) => existsSync(join(base, path)));
   const total = waiting.length;
   let differing = 0;
   const worker = async (): Promise<void> => {
-    for (let path = waiting.shift(); path !== undefined; path = waiting.shift()) {
-      const [old, now] = [await outputs(base, path), await outputs(TOP, path)];
-      const names = new Set([...old.keys(), ...now.keys()]);
-      const changed = [...names].filter((name) => old.get(name) !== now.get(name));
-      if (changed.length > 0) differing += 1;
+    for (let command = waiting.shift(); command !== undefined; command = waiting.shift()) {
+      const [before, after] = [await outputsOf(base, command), await outputsOf(TOP, command)];
+      const found = differences(before, after, '');
+      if (found.length > 0) differing += 1;
       console.log(
-        `${changed.length === 0 ? 'same     ' : 'DIFFERENT'} ${path} ${changed.join(' ')}`,
+        `${found.length === 0 ? 'same     ' : 'DIFFERENT'} exit ${after.exitCode}: ${command.join(' ')}`,
       );
+      for (const line of found.slice(0, DIFFERENCES_SHOWN)) console.log(`    ${line.slice(1)}`);
+      if (found.length > DIFFERENCES_SHOWN)
+        console.log(`    and ${found.length - DIFFERENCES_SHOWN} more`);
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, worker));
-  console.log(`${differing} of ${total} differ from ${commit}`);
+  console.log(`${differing} of ${total} commands differ from ${commit}`);
   process.exitCode = differing === 0 && total > 0 ? 0 : 1;
 } finally {
   git('worktree', 'remove', '--force', base);
   rmSync(work, { recursive: true, force: true });
 }
 
-/** What a run leaves behind, file by file, and how it ended. */
-async function outputs(top: string, example: string): Promise<Map<string, string>> {
-  const out = mkdtempSync(join(work, 'out-'));
-  const args = ['--config', join(TOP, example), '--engine', 'sim', '--seed', '1', '--out', out];
-  const run = spawn(process.execPath, [join(top, 'cmd', 'run.js'), ...args, '--quiet'], {
-    stdio: ['ignore', 'ignore', 'inherit'],
+/** Runs a command with the code in `checkout`. Both versions read the working tree's examples. */
+async function outputsOf(
+  checkout: string,
+  [script = '', ...args]: Command,
+): Promise<{ exitCode: number }> {
+  const parent = mkdtempSync(join(work, 'run-'));
+  const out = join(parent, 'out');
+  const child = spawn(process.execPath, [join(checkout, 'cmd', script), ...args, '--out', out], {
+    cwd: TOP,
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const [code] = await once(run, 'exit');
-  const files = readdirSync(out).filter((name) => /\.(?:jsonl?|yaml|csv)$/.test(name));
-  // Runs of a sweep stand in the order in which they have ended.
-  const text = (name: string): string => {
-    const lines = readFileSync(join(out, name), 'latin1').split('\n');
-    return (name === 'runs.jsonl' ? lines.toSorted() : lines).join('\n');
+  const [stdout, stderr, [exitCode]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'exit'),
+  ]);
+  // Two identical usage errors would otherwise count as a match.
+  if (exitCode === EXIT.usage) throw new Error(`${script} ${args.join(' ')}\n${stderr}`);
+  const withoutPaths = (content: string): string =>
+    content
+      .replaceAll(relative(TOP, out), 'OUT')
+      .replaceAll(out, 'OUT')
+      .replaceAll(`${relative(TOP, base)}/`, '')
+      .replaceAll(`${base}/`, '');
+  const parse = (name: string, content: string): [string, unknown] => [
+    name,
+    parseOutput(name, withoutPaths(content), values['ignore-wording']),
+  ];
+  const files = (existsSync(out) ? readdirSync(out) : [])
+    .filter((name) => statSync(join(out, name)).isFile() && name !== 'jepsen.log')
+    .map((name) =>
+      name === 'report.html'
+        ? parse(name, withoutWallTime(JSON.stringify(readReport(join(out, name)))))
+        : parse(name, readFileSync(join(out, name), 'utf8')),
+    );
+  rmSync(parent, { recursive: true });
+  return {
+    exitCode,
+    ...Object.fromEntries([parse(TERMINAL, withoutWallTime(stdout + stderr)), ...files]),
   };
-  const found = new Map(files.map((name) => [name, text(name)]));
-  rmSync(out, { recursive: true });
-  return found.set('exit code', String(code));
+}
+
+/** Searches and sweeps say how many seconds they took, and print their progress at intervals. */
+function withoutWallTime(output: string): string {
+  return output
+    .replaceAll(/^[\d,]+ of [\d,]+ runs\b.*\n/gm, '')
+    .replaceAll(/(?<=; |took |in )\d+(?:\.\d+)? s\b/g, 'SECONDS');
 }
