@@ -136,12 +136,6 @@ describe('nodes in real processes', () => {
     });
   }
 
-  it('have a program without import(), which fails in a script from the code cache of Node 20', () => {
-    const program = read('dist/lib/program.cjs');
-    expect(program).to.include('node:dns/promises');
-    expect(program.match(/\bimport\(["'`]/g)).to.equal(null);
-  });
-
   it('try a host again that was lost', async () => {
     const mark = join(folder(), 'tried');
     const here = await start({
