@@ -16,7 +16,7 @@ import { Random } from '../core/random.ts';
 import { drawOf } from './draw.ts';
 import { languageOf } from './submission.ts';
 import { planRun } from '../lab/planner.ts';
-import { FOR_MS_ADVICE } from '../experiment/failed-run.ts';
+import { SEEN_ANSWER } from '../core/stored-phrases.ts';
 
 export interface Attempt {
   readonly challenge: Challenge;
@@ -118,7 +118,7 @@ async function judgeWorld(
   }
   // A missing answer is fine: a client may submit a request that needs none.
   const missing = Object.keys(rows[0]?.seen ?? {}).find(
-    (name) => name !== 'an answer' && !rows.some(({ seen }) => seen?.[name]),
+    (name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]),
   );
   return missing === undefined
     ? { world, verdict: 'pass' }
@@ -160,11 +160,14 @@ async function confirmFailure(
 }
 
 /** The detail of a finding, with the program's command line shortened to its name, and without advice on the experiment. */
-export function reasonOf({ detail }: Pick<Finding, 'detail'>, program: string): string {
-  const name = basename(program);
+export function reasonOf(
+  { detail, advice = '' }: Pick<Finding, 'detail' | 'advice'>,
+  program: string,
+): string {
   const reason = detail
-    .replaceAll(commandOf(program).join(' '), name)
-    .replace(` ${FOR_MS_ADVICE}`, '');
+    .slice(0, detail.length - advice.length)
+    .trimEnd()
+    .replaceAll(commandOf(program).join(' '), basename(program));
   return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 

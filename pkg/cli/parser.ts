@@ -38,7 +38,11 @@ export function createParser(argv: readonly string[], script: string, positional
         rejectEmptyValues(argv);
         rejectInvalidBooleans(argv, args);
         const surplus = args._.slice(positionalsMax);
-        if (surplus.length > 0) throw new UsageError(`Unknown argument: ${surplus.join(' ')}`);
+        if (surplus.length > 0)
+          throw new UnknownArgumentError(
+            String(surplus[0]),
+            `Unknown argument: ${surplus.join(' ')}`,
+          );
         if (missing !== undefined && !isInformational(args)) throw new UsageError(missing);
         return true;
       })
@@ -51,25 +55,39 @@ export function createParser(argv: readonly string[], script: string, positional
         // Thrown by one of the checks above.
         if (error instanceof UsageError) throw error;
         const text = error instanceof Error ? error.message : message;
-        if (!text.startsWith(MISSING_PREFIX)) throw new UsageError(withSuggestion(text, instance));
+        if (!text.startsWith(MISSING_PREFIX)) throw usageErrorOf(text, instance);
         missing = text;
       })
   );
 }
 
-/** Adds a suggestion to a message of yargs. */
-function withSuggestion(message: string, instance: Argv): string {
+/** An option or a word that the command doesn't accept. */
+export class UnknownArgumentError extends UsageError {
+  readonly argument: string;
+
+  constructor(argument: string, message: string) {
+    super(message);
+    this.argument = argument;
+  }
+}
+
+/** Adds a suggestion to a message from yargs, which reports its errors only as text. */
+function usageErrorOf(message: string, instance: Argv): UsageError {
   const { key, choices } = optionsOf(instance);
   const [, unknown] = /^Unknown arguments?: ([^,]+)/.exec(message) ?? [];
   if (unknown !== undefined) {
     const [, option, rest] = /^([\w-]+)\.(.+)$/.exec(unknown) ?? [];
-    if (option !== undefined && option in key)
-      return `${message}; did you mean --${option} ${rest}=...?`;
-    return `${message}${suggest(unknown, Object.keys(key), '--')}`;
+    const suggestion =
+      option !== undefined && option in key
+        ? `; did you mean --${option} ${rest}=...?`
+        : suggest(unknown, Object.keys(key), '--');
+    return new UnknownArgumentError(unknown, `${message}${suggestion}`);
   }
   const [, bare = ''] = /^Not enough arguments following: ([\w-]+)/.exec(message) ?? [];
   const names = choices[bare];
-  return names === undefined ? message : `--${bare} needs one of ${names.join(', ')}`;
+  return new UsageError(
+    names === undefined ? message : `--${bare} needs one of ${names.join(', ')}`,
+  );
 }
 
 interface KnownOptions {

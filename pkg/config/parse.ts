@@ -65,12 +65,9 @@ export function parseExperiment(
   // So are unknown nodes, if the graph that names them is missing.
   const lacksGraph = unread.some(({ path }) => path.at(-1) === 'topology');
   const others = problems.filter(
-    ({ path, message }) =>
+    ({ path, code }) =>
       !sections.some((section) => isUnder(path, section)) &&
-      !(
-        lacksGraph &&
-        (path[0] === 'faults' || path[0] === 'sweep' || message.includes('no such node'))
-      ),
+      !(lacksGraph && (path[0] === 'faults' || path[0] === 'sweep' || code === 'unknown-node')),
   );
   const located = [...unread, ...others].map((problem) => locate(problem, source, applied));
   throw new ConfigError(label, [...located.toSorted((a, b) => rank(a) - rank(b)), ...issues]);

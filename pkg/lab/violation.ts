@@ -12,7 +12,7 @@ interface FirstViolation {
   /** The first record after which the check fails. */
   readonly step: TraceRecord;
   /** The check's finding at that record. */
-  readonly detail: string;
+  readonly finding: Finding;
 }
 
 /**
@@ -51,7 +51,7 @@ export function violationIn<K extends KindName>(
   }
   const step = facts[failing - 1];
   if (step === undefined || step.kind === 'end') return undefined;
-  return { step, detail: failure.detail };
+  return { step, finding: failure };
 }
 
 /** The last record up to the moment that the check reports, from the node that it names, if any. */
@@ -63,8 +63,8 @@ function violationAtMoment(
   const step = facts.findLast(
     (fact) => fact.at <= at && fact.kind !== 'counts' && (node === undefined || fact.node === node),
   );
-  if (step !== undefined) return { step, detail: failure.detail };
+  if (step !== undefined) return { step, finding: failure };
   // The node has recorded nothing but its final counts.
   const last = facts.findLast((fact) => fact.node === node);
-  return last && { step: { ...last, at }, detail: failure.detail };
+  return last && { step: { ...last, at }, finding: failure };
 }

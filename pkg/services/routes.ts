@@ -2,6 +2,7 @@
 import { LabError } from '../core/errors.ts';
 import { isCallable, type Callable } from '../wire/values/callable.ts';
 import type { CallTarget } from './message.ts';
+import { quotedService } from '../core/stored-phrases.ts';
 
 /** An object whose functions are methods. */
 export type Service = object;
@@ -83,7 +84,10 @@ export class Routes {
 export function requireMethod(service: Service, name: string, method: string): Callable {
   const found = findMethod(service, method);
   if (found !== undefined) return found;
-  throw new LabError('ERR_NO_METHOD', `the service "${name}" has no method "${method}"`);
+  throw new LabError(
+    'ERR_NO_METHOD',
+    `the service ${quotedService(name)} has no method "${method}"`,
+  );
 }
 
 function findMethod(service: Service, method: string): Callable | undefined {

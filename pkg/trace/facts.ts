@@ -84,6 +84,8 @@ export const MASTER_FACTS = declareFacts({
     cause: optional(anyText),
     /** The run ended because this time had passed. */
     plannedMs: optional(asNumber),
+    /** The run was stopped because a wait, such as `master.runMs`, timed out. Older traces say so only in `cause`. */
+    timedOut: optional(asBoolean),
     /** When the experiment was over. Older traces lack it. */
     runMs: optional(asNumber),
     /** The entries of the schedule that began, but touched no message and held back no event. */

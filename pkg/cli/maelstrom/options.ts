@@ -7,7 +7,7 @@ import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { LATENCY_DISTRIBUTIONS } from '../../maelstrom/workbench/network/latency.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
-import { createParser } from '../parser.ts';
+import { createParser, UnknownArgumentError } from '../parser.ts';
 import { UsageError } from '../command.ts';
 import { suggest } from '../../config/suggest.ts';
 
@@ -101,9 +101,6 @@ export const IGNORED_OPTIONS = {
   'ssh-private-key': 'nodes always run on this machine',
 } as const;
 
-/** Matches the error of yargs for an unknown option, which lists both spellings: `node-cuont, nodeCuont`. */
-const UNKNOWN_OPTION = /^Unknown arguments?: ([^\s,;]+)/;
-
 /**
  * Parses the options of a command, and suggests the nearest one for an unknown option. If an option is
  * repeated, the last value counts, as in Maelstrom.
@@ -123,7 +120,7 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
     rejectInvalidNumbers(argv, args, Object.keys(spec));
     return args;
   } catch (error) {
-    const [, unknown] = UNKNOWN_OPTION.exec(error instanceof UsageError ? error.message : '') ?? [];
+    const unknown = error instanceof UnknownArgumentError ? error.argument : undefined;
     const isOption = argv.some((word) => word.startsWith('-') && word.includes(unknown ?? ''));
     if (unknown === undefined || !isOption) throw error;
     throw new UsageError(

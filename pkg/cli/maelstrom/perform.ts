@@ -1,6 +1,6 @@
 /** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
 import type { BigJsonObject } from '../../maelstrom/json.ts';
-import { blame } from '../../maelstrom/workbench/report/blame.ts';
+import { blame, explanationLines } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest } from '../../maelstrom/workbench/run.ts';
 import { lowRateWarning } from '../../maelstrom/workbench/report/rate-warning.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
@@ -85,7 +85,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
       results,
       folder: folder.path,
       report,
-      problems,
+      problems: explanationLines(problems),
       rateWarning: lowRateWarning(history, settings),
     };
   } finally {

@@ -6,6 +6,7 @@ import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 import { printable, printableData } from './printable.ts';
+import { runHeading } from '../../experiment/view/text.ts';
 
 interface ProgressView {
   observe(event: RunEvent): void;
@@ -48,7 +49,7 @@ function hasUserText(event: RunEvent): boolean {
 
 function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {
   const lines = linesOf(config, seed);
-  out.write(lines.head());
+  out.write(`${runHeading(config.name, lines.description)}\n`);
   return {
     observe: (event) => {
       for (const line of lines.observe(event)) out.write(`${line}\n`);

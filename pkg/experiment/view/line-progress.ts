@@ -3,32 +3,31 @@ import type { RunEvent } from '../run-event.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { faultText } from './fault-text.ts';
 import { phaseLines } from './run-progress.ts';
-import { truncate } from './text.ts';
+import { truncate, runHeading } from './text.ts';
 import { Timeline } from '../../trace/timeline.ts';
 
 const DEFAULT_COLUMNS = 80;
 
 interface LineProgressOptions {
-  /** One line that says what is run. */
-  readonly head: string;
+  /** The experiment's name. */
+  readonly name: string;
+  readonly description: string;
   /** The progress line for a record, if any. */
   readonly describe: (record: TraceRecord) => string | undefined;
 }
 
 /** Serves as both the `RunLines` and the `RunPicture` of a kind. */
 export class LineProgressView {
+  readonly description: string;
   readonly #head: string;
   readonly #describe: LineProgressOptions['describe'];
   readonly #timeline = new Timeline();
   #latest = 'starting';
 
-  constructor({ head, describe }: LineProgressOptions) {
-    this.#head = head;
+  constructor({ name, description, describe }: LineProgressOptions) {
+    this.description = description;
+    this.#head = runHeading(name, description);
     this.#describe = describe;
-  }
-
-  head(): string {
-    return `${this.#head}\n`;
   }
 
   /** @returns the lines to print for the event. */

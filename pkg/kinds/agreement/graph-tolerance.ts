@@ -15,9 +15,12 @@ import { findCut, agreementGraphOf } from './graph.ts';
 import type { AgreementExperiment } from './schema.ts';
 import { isRobustCirculant } from '../../algorithms/topology/conditions-any-size.ts';
 import { count, joinWords } from '../../core/wording.ts';
+import type { Complaint } from '../../experiment/schema/rules/rule.ts';
+
+type Weakness = string | Complaint;
 
 /** Why the graph is not known to tolerate its liars; undefined if it tolerates them. */
-export function graphWeakness(experiment: AgreementExperiment): string | undefined {
+export function graphWeakness(experiment: AgreementExperiment): Weakness | undefined {
   const graph = agreementGraphOf(experiment);
   if (graph === undefined) return undefined;
   const { f, fPer } = experiment.agreement;
@@ -37,7 +40,7 @@ export function needsNoThirds(experiment: AgreementExperiment): boolean {
 }
 
 /** With f faulty nodes in all. */
-function totalWeakness(experiment: AgreementExperiment, graph: Graph): string | undefined {
+function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness | undefined {
   const { f } = experiment.agreement;
   const ids = nodeIds(experiment);
   const cut = findCut(graph, f);
@@ -54,7 +57,7 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): string | 
       : []),
     ...(f > 0 && weaknessAgainstEqualLies(graph, ids, f) === undefined ? [equalLiesHint(f)] : []),
   ];
-  return [message, ...hints].join('; ');
+  return { text: message, fix: hints.length === 0 ? undefined : hints.join('; ') };
 }
 
 /** What tolerates f liars that tell all nodes the same. */
@@ -70,7 +73,7 @@ function weaknessAgainstEqualLies(
   graph: Graph,
   ids: readonly NodeId[],
   f: number,
-): string | undefined {
+): Weakness | undefined {
   const { length: n } = ids;
   if (n <= 2 * f)
     return `even if liars tell all nodes the same, f = ${f} needs more than ${2 * f} nodes`;
@@ -81,14 +84,17 @@ function weaknessAgainstEqualLies(
 }
 
 /** With f liars among the senders of each honest node, the honest nodes must be (f + 1)-robust (LeBlanc et al. 2013). */
-function localWeakness(experiment: AgreementExperiment, graph: Graph): string | undefined {
+function localWeakness(experiment: AgreementExperiment, graph: Graph): Weakness | undefined {
   const { f, rule } = experiment.agreement;
   const ids = nodeIds(experiment);
   const liars = liarIds(experiment).map((id) => ids.indexOf(id));
   const senders = inNeighbours(graph);
   const few = senders.findIndex(({ length }, node) => length <= 2 * f && !liars.includes(node));
   if (rule === 'iabc' && f > 0 && few >= 0)
-    return `iabc drops 2f values, but ${ids[few]} hears only ${senders[few]?.length}; use w-msr, or more edges`;
+    return {
+      text: `iabc drops 2f values, but ${ids[few]} hears only ${senders[few]?.length}`,
+      fix: 'use w-msr, or more edges',
+    };
   if (isRobustCirculant(graph, f)) return undefined;
   if (ids.length > DECIDABLE_NODES_MAX) return undecidedText(ids.length, f, 'neighbourhood');
   const cut = cutBy(liars, graph, f + 1);
@@ -111,14 +117,15 @@ export function crowdedNeighbourhood(experiment: AgreementExperiment): string | 
   return undefined;
 }
 
-function undecidedText(n: number, f: number, per = 'graph'): string {
+function undecidedText(n: number, f: number, per = 'graph'): Complaint {
   const size = 2 * f + 1;
   const core = `${size} nodes that speak to all and hear all, as {kind: core, size: ${size}} has them, or `;
-  return (
-    `whether a graph like this tolerates f = ${f} is decided for at most ${DECIDABLE_NODES_MAX} nodes, and there are ${n}; ` +
-    `larger ones need ${per === 'graph' ? core : ''}edges from each node to the next ${4 * f + 1}, as {kind: chord} ` +
-    `has them with the offsets 1 to ${4 * f + 1}`
-  );
+  return {
+    text: `whether a graph like this tolerates f = ${f} is decided for at most ${DECIDABLE_NODES_MAX} nodes, and there are ${n}`,
+    fix:
+      `larger ones need ${per === 'graph' ? core : ''}edges from each node to the next ${4 * f + 1}, as {kind: chord} ` +
+      `has them with the offsets 1 to ${4 * f + 1}`,
+  };
 }
 
 /** Whether all possibly faulty nodes are liars that send every node the same value, and the rule can benefit from that. */

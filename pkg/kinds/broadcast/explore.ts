@@ -15,6 +15,7 @@ import { envelope, type Envelope } from '../../maelstrom/node/envelope.ts';
 import { exploreStates, type ReachedState } from '../../sim/explore/explorer.ts';
 import type { ExploreTask, KindExploration } from '../../experiment/explore.ts';
 import { crashCoverage } from '../../experiment/coverage.ts';
+import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 
 const READER = nodeId('c1');
 
@@ -44,7 +45,7 @@ export function* exploreBroadcast({
       canonical: (fact) => fact,
       lasting: () => null,
       check: findViolation,
-      describe: ({ from, to, body }) => `${to} gets ${JSON.stringify(body.body)} from ${from}`,
+      describe: ({ from, to, body }) => STORED_EVENTS.delivery(to, JSON.stringify(body.body), from),
     },
     limits,
   );

@@ -25,7 +25,6 @@ import {
   unreadNodes,
 } from './measures.ts';
 import type { KindView } from '../../experiment/kind.ts';
-import { NO_SURVIVOR } from './checks.ts';
 
 /** The approximate number of progress lines about answers. */
 const PROGRESS_LINES = 10;
@@ -47,7 +46,8 @@ export function broadcastProgress(config: BroadcastConfig, seed: number): LinePr
   const step = Math.max(1, Math.ceil((rate * loadMs) / 1000 / PROGRESS_LINES));
   let answers = 0;
   return new LineProgressView({
-    head: `${config.name}: ${nodes} broadcast values for clients that send ${count(rate, 'request')} per second (${variant}, seed ${seed})`,
+    name: config.name,
+    description: `${nodes} broadcast values for clients that send ${count(rate, 'request')} per second (${variant}, seed ${seed})`,
     describe: ({ kind }) => {
       if (kind !== 'operation') return undefined;
       answers += 1;
@@ -65,7 +65,7 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
     return `All ${values} reached every surviving node; reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
-  if (checks.some(({ detail }) => detail.includes(NO_SURVIVOR))) return NO_SURVIVOR;
+  if (checks.some(({ code }) => code === 'no-survivors')) return 'No node survived';
   if (broadcasts === 0) return 'No client broadcast a value';
   if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
   if (lost + neverRead === broadcasts) return 'No value reached every surviving node';

@@ -42,10 +42,10 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       const { f } = experiment.clocks;
       if (n > 3 * f) return;
       const most = Math.ceil(n / 3) - 1;
-      refuse(
-        'clocks.f',
-        `${n} clocks tolerate at most ${count(most, 'fault')} (n > 3f); set f: ${most}, or use ${3 * f + 1} clocks`,
-      );
+      refuse('clocks.f', {
+        text: `${n} clocks tolerate at most ${count(most, 'fault')} (n > 3f)`,
+        fix: `set f: ${most}, or use ${3 * f + 1} clocks`,
+      });
     },
   },
   {

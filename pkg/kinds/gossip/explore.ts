@@ -19,6 +19,7 @@ import { crashCoverage, faultsAskedBy } from '../../experiment/coverage.ts';
 import { checkExactlyOnce } from './checks/delivery.ts';
 import { GossipHistory } from './checks/history.ts';
 import { spreadsOf } from './checks/rumor-spread.ts';
+import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 
 /**
  * Lets as many nodes crash as the experiment does, at any moment.
@@ -54,7 +55,7 @@ export function* exploreGossip({
       lasting: ({ kind, id }) => ({ kind, id: id ?? null }),
       check: (reached) => findViolation(plan, reached, sendsToAll),
       describe: ({ from, to, body: { kind, body } }) =>
-        `${to} gets ${kind} ${'id' in body ? body.id : ''} from ${from}`,
+        STORED_EVENTS.delivery(to, `${kind} ${'id' in body ? body.id : ''}`, from),
     },
     limits,
   );

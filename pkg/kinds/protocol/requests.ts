@@ -7,6 +7,7 @@ import type { Json } from '../../core/json.ts';
 import { pick, type Random } from '../../core/random.ts';
 import { objectOf } from '../../checkers/record-fields.ts';
 import { stepValueText } from '../../experiment/view/round-events.ts';
+import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 
 type Section = Pick<ProtocolConfig['protocol'], 'requests' | 'load'>;
 type Load = NonNullable<Section['load']>;
@@ -70,11 +71,15 @@ function drawArgs(name: string, key: string, value: number, random: Random): Jso
   return { key, value };
 }
 
-/** `write k1 = 4`, `read k1`, `cas k1 from 3 to 4`; any other request by its name and its arguments. */
+/**
+ * Formats a request as `write k1 = 4`, `read k1`, `cas k1 from 3 to 4`, or else as its name and arguments. Stored
+ * counterexamples contain this notation, so it must not change.
+ */
 export function requestText({ name, args }: Pick<PlannedRequest, 'name' | 'args'>): string {
   const { key, value, from, to } = objectOf(args) ?? {};
   if (key === undefined) return args === null ? name : `${name} ${stepValueText(args)}`;
   const what = value === undefined ? '' : ` = ${stepValueText(value)}`;
-  const change = to === undefined ? what : ` from ${stepValueText(from)} to ${stepValueText(to)}`;
+  const change =
+    to === undefined ? what : ` ${STORED_EVENTS.swap(stepValueText(from), stepValueText(to))}`;
   return `${name} ${typeof key === 'string' ? key : stepValueText(key)}${change}`;
 }

@@ -52,10 +52,10 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       if (n > k * f) return;
       const most = Math.ceil(n / k) - 1;
       const faults = tolerates === 'lies' ? count(most, 'liar') : count(most, 'crash', 'crashes');
-      refuse(
-        'vectors.f',
-        `${n} nodes tolerate at most ${faults} with ${rule} (n > ${k}f); set f: ${most}, or use ${k * f + 1} nodes`,
-      );
+      refuse('vectors.f', {
+        text: `${n} nodes tolerate at most ${faults} with ${rule} (n > ${k}f)`,
+        fix: `set f: ${most}, or use ${k * f + 1} nodes`,
+      });
     },
   },
   {
@@ -83,10 +83,10 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
     ofModel: true,
     check({ vectors: { rule }, faults }, refuse) {
       if (faults.liars === undefined || VECTOR_RULES[rule].tolerates === 'lies') return;
-      refuse.withoutValue(
-        'faults.liars',
-        `${rule} tolerates crashes only; use safe-area or trimmed-midpoint`,
-      );
+      refuse.withoutValue('faults.liars', {
+        text: `${rule} tolerates crashes only`,
+        fix: `use safe-area or trimmed-midpoint`,
+      });
     },
   },
   {
@@ -94,10 +94,10 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
     ofModel: true,
     check({ vectors: { rule, validity } }, refuse) {
       if (validity === 'box' || VECTOR_RULES[rule].validity === 'hull') return;
-      refuse(
-        'vectors.validity',
-        `${rule} does not keep points in the hull; use box, or rule: ${HULL_RULES[VECTOR_RULES[rule].tolerates]}`,
-      );
+      refuse('vectors.validity', {
+        text: `${rule} does not keep points in the hull`,
+        fix: `use box, or rule: ${HULL_RULES[VECTOR_RULES[rule].tolerates]}`,
+      });
     },
   },
   {

@@ -57,7 +57,8 @@ function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView 
   const nodes = count(nodeCount(config), 'node');
   const liars: readonly string[] = liarIds(config);
   return new LineProgressView({
-    head: `${config.name}: ${nodes} must agree on a point, and ${f === 0 ? 'none' : f} may fail (${rule}, seed ${seed})`,
+    name: config.name,
+    description: `${nodes} must agree on a point, and ${f === 0 ? 'none' : f} may fail (${rule}, seed ${seed})`,
     describe: ({ kind, node, round }) =>
       kind === 'decide' && !liars.includes(node)
         ? `${node} decided in round ${Number(round)}`

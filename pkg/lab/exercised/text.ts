@@ -40,44 +40,57 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
-/** One line for each kind of fault and each condition of `sometimes`, and the checks that were made. */
-export function totalsLines(totals: Totals): readonly string[] {
+/** One statement about what a search or a sweep tested. The terminal prints it as a line, and a report as a table row. */
+export type TestedRow = readonly [label: string, text: string];
+
+export function testedLine([label, text]: TestedRow): string {
+  return label === '' ? text : `${label}: ${text}`;
+}
+
+/** One row for each kind of fault and each `sometimes` condition, and for the checks that ran. */
+export function totalsRows(totals: Totals): readonly TestedRow[] {
   const { exercised, seen, unreported } = totals;
   const runs = runCount(totals) - unreported;
   const share = (number: number, of = runs): string =>
     `in ${formatInteger(number)} of ${count(of, 'run')}`;
-  const faults = FAULT_KINDS.flatMap((kind) => {
+  const faults = FAULT_KINDS.flatMap((kind): TestedRow[] => {
     const { began = 0, effective } = exercised.faults[kind] ?? {};
     if (effective === undefined) return [];
     const isIdleTold = began > effective && FAULT_KIND_INFO[kind].one !== undefined;
     const lack = kind === 'restart' ? 'no node came back' : 'without effect';
     const idle = isIdleTold ? `; ${lack} in ${formatInteger(began - effective)} more` : '';
-    return [`${FAULT_KIND_INFO[kind].many}: ${share(effective)}${idle}`];
+    return [[FAULT_KIND_INFO[kind].many, `${share(effective)}${idle}`]];
   });
   const checksByRuns = new Map<number, readonly string[]>();
   for (const [name, made] of Object.entries(exercised.checks))
     checksByRuns.set(made, [...(checksByRuns.get(made) ?? []), name]);
   const checks = [...checksByRuns]
     .toSorted(([a], [b]) => b - a)
-    .map(
-      ([made, names]) =>
-        `checked ${made === runs ? 'in every run' : made === 0 ? 'in no run' : share(made)}: ${names.join(', ')}`,
-    );
-  return [
+    .map(([made, names]): TestedRow => [
+      `checked ${made === runs ? 'in every run' : made === 0 ? 'in no run' : share(made)}`,
+      names.join(', '),
+    ]);
+  const rows = [
     ...faults,
-    ...Object.entries(seen).map(([name, times]) => `${name}: ${share(times, runCount(totals))}`),
+    ...Object.entries(seen).map(([name, times]): TestedRow => [
+      name,
+      share(times, runCount(totals)),
+    ]),
     ...checks,
-    ...(totals.vacuous === 0
-      ? []
-      : [
-          'tested too little: runs in which no scheduled fault began, a liar told no lie, or the check of --check did not apply',
-        ]),
-    ...(unreported === 0
-      ? []
-      : [
-          `An earlier version made ${count(unreported, 'run')}, and did not record what they tested, or with which code.`,
-        ]),
   ];
+  if (totals.vacuous > 0) {
+    rows.push([
+      'tested too little',
+      'runs in which no scheduled fault began, a liar told no lie, or the check of --check did not apply',
+    ]);
+  }
+  if (unreported > 0) {
+    rows.push([
+      '',
+      `An earlier version made ${count(unreported, 'run')}, and did not record what they tested, or with which code.`,
+    ]);
+  }
+  return rows;
 }
 
 /** `No run had partitions. They began, but ...` */
@@ -119,20 +132,16 @@ export function passedSentence(
     (totals.exercised.checks[check] ?? totals.unreported) === 0
   )
     return `The check ${check} was made in none of ${count(runs, 'run')}.`;
-  if (gap !== undefined) return `${none}, but ${gap.what.replace(/^no run /, 'none ')}.`;
+  if (gap !== undefined) return `${none}, but ${gap.what}.`;
   if (vacuous === 0) return `${all}.`;
   return tally.pass === 0
     ? `${none}, but all tested too little.`
     : `${some}; ${vacuous === 1 ? 'the other one' : `the other ${formatInteger(vacuous)}`} tested too little.`;
 }
 
-/** The lines of `totalsLines` and the like as a table, for a page. */
-export function testedFigures(lines: readonly string[]): readonly TableFigure[] {
-  if (lines.length === 0) return [];
-  const rows = lines.map((line) => {
-    const at = line.indexOf(': ');
-    return at < 0 ? ['', line] : [line.slice(0, at), line.slice(at + 2)];
-  });
+/** Shows the rows as a table in a report. */
+export function testedFigures(rows: readonly TestedRow[]): readonly TableFigure[] {
+  if (rows.length === 0) return [];
   const caption = 'A fault counts in a run if it began there and had an effect.';
   return [
     { kind: 'table', title: 'What the runs tested', caption, columns: ['what', 'how far'], rows },

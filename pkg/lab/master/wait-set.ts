@@ -5,10 +5,16 @@
 import { millis } from '../../core/ids.ts';
 import { duration } from '../../core/rounding.ts';
 import type { Clock } from '../../host/transport.ts';
-import { TIMED_OUT } from '../../trace/timeline.ts';
 
 /** Thrown from a wait of the master that has timed out or was aborted. It ends the run. */
 export class RunEnded extends Error {}
+
+export class RunTimedOut extends RunEnded {
+  /** @param awaited What the master was waiting for, as the end of a sentence. */
+  constructor(waitedMs: number, awaited: string) {
+    super(`it had waited ${duration(waitedMs)} for ${awaited}`);
+  }
+}
 
 interface Waiter {
   readonly reached: () => boolean;
@@ -58,7 +64,7 @@ export class WaitSet {
     const aborted = (): boolean => this.#abortCause !== undefined;
     const done = await this.within(ms, () => aborted() || reached());
     this.throwIfAborted();
-    if (!done) throw new RunEnded(`${TIMED_OUT} ${duration(ms)} for ${await awaited()}`);
+    if (!done) throw new RunTimedOut(ms, await awaited());
   }
 
   /** Aborts the run, which ends every pending `until`. The first cause counts. */

@@ -1,7 +1,6 @@
 /** Reads a stored run from its folder. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding } from '../../checkers/check.ts';
 import { LabError, errorText } from '../../core/errors.ts';
 import { digestOf } from '../../experiment/user-code/bundle.ts';
 import { valueAt } from '../../experiment/schema/problem.ts';
@@ -14,6 +13,7 @@ import type { TraceLevel, TraceRecord } from '../../trace/record.ts';
 import { findStoredFolder } from './stored-folder.ts';
 import type { ExperimentPlan, KindName, Result } from '../../experiment/experiment.ts';
 import { recordsUntilEnd } from '../../trace/timeline.ts';
+import { withoutModelLabel } from '../../core/stored-phrases.ts';
 
 const EXPECTED = 'expected the folder of a run, such as runs/latest, or a file in it';
 
@@ -117,13 +117,12 @@ function readResult(file: string): Result {
   } catch (error) {
     throw noRun(`${file} cannot be read: ${errorText(error)}`);
   }
-  if (isResult(data)) return { ...data, checks: data.checks.map(withoutModelLabel) };
-  throw noRun(`${file} is not the result of a run`);
-}
-
-/** Removes the label "outside its model", which earlier versions appended to each finding. */
-function withoutModelLabel(finding: Finding): Finding {
-  return { ...finding, detail: finding.detail.replace(/ \[outside its model .*\]$/, '') };
+  if (!isResult(data)) throw noRun(`${file} is not the result of a run`);
+  const checks = data.checks.map((check) => ({
+    ...check,
+    detail: withoutModelLabel(check.detail),
+  }));
+  return { ...data, checks };
 }
 
 function isResult(data: unknown): data is Result {

@@ -47,7 +47,8 @@ function judgeOutcome(outcome: SessionOutcome | undefined): {
   readonly error: Readonly<Record<string, BigJson>>;
 } {
   if (outcome?.kind === 'completed') return { validity: true, error: {} };
-  if (outcome?.kind === 'broken') return { validity: false, error: { error: outcome.reason } };
+  if (outcome?.kind === 'broken')
+    return { validity: false, error: { error: outcome.reason, 'error-node': outcome.node } };
   return { validity: 'unknown', error: { error: outcome?.reason ?? 'the run did not end' } };
 }
 

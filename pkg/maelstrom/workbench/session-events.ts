@@ -19,7 +19,7 @@ export interface NodePort {
 export type SessionOutcome =
   | { readonly kind: 'completed' }
   /** A node failed, or the network was overloaded. `reason` has the details. */
-  | { readonly kind: 'broken'; readonly reason: string }
+  | { readonly kind: 'broken'; readonly node: string; readonly reason: string }
   | { readonly kind: 'interrupted'; readonly reason: string };
 
 export type SessionPhase = 'starting' | 'running' | 'recovering' | 'finishing' | 'ended';

@@ -68,7 +68,11 @@ export class Session {
       nodes: this.#nodes,
     });
     this.#network.onOverflow = (endpoint) =>
-      this.#end({ kind: 'broken', reason: `${QUEUE_MAX} messages wait for ${endpoint}: a flood` });
+      this.#end({
+        kind: 'broken',
+        node: endpoint,
+        reason: `${QUEUE_MAX} messages wait for ${endpoint}: a flood`,
+      });
     this.#plan = workload.plan(settings, random.fork('generator'));
     this.#workers = new Workers({
       settings,
@@ -132,7 +136,7 @@ export class Session {
 
   /** Ends the run because a node has exited unexpectedly or cannot run. */
   nodeFailed(node: string, reason: string): void {
-    this.#end({ kind: 'broken', reason: `${node} ${reason}` });
+    this.#end({ kind: 'broken', node, reason: `${node} ${reason}` });
   }
 
   interrupt(reason: string): void {
@@ -232,7 +236,7 @@ export class Session {
         unfinished: this.#unfinished(node),
       });
       if (reason === undefined) then();
-      else this.#end({ kind: 'broken', reason: `${node} ${reason}` });
+      else this.#end({ kind: 'broken', node, reason: `${node} ${reason}` });
     });
   }
 

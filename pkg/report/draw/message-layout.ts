@@ -169,3 +169,10 @@ function clipLine(
     },
   ];
 }
+
+/** Reads a numeric field from a message's label, which has the form `KIND NAME VALUE, NAME VALUE`. */
+export function numberInMessageText(text: string, name: string): number | undefined {
+  const fields = text.slice(kindOfMessageText(text).length + 1).split(', ');
+  const value = Number(fields.find((field) => field.startsWith(`${name} `))?.slice(name.length));
+  return Number.isNaN(value) ? undefined : value;
+}

@@ -6,6 +6,7 @@ import { shapeSvg } from '../../report/draw/styles.ts';
 import { paint, type Colour } from '../../report/draw/palette.ts';
 import { px } from '../../report/markup.ts';
 import type { MessagesFigure } from '../../report/page.ts';
+import { numberInMessageText } from '../../report/draw/message-layout.ts';
 
 /** The moment of a run that is drawn. */
 export interface PlayerFrame {
@@ -97,8 +98,8 @@ function towards([x, y]: ScreenPoint, goal: ScreenPoint, byPx: number): ScreenPo
 
 /** Extracts and formats the value from a message text such as `value round 2, value 0.44`; '' if it has none. */
 function valueLabel(text = '', spread: number): string {
-  const [, value] = /\bvalue (-?\d[\d.e+-]*)$/.exec(text) ?? [];
-  return value === undefined ? '' : formatValueLabel(Number(value), spread);
+  const value = numberInMessageText(text, 'value');
+  return value === undefined ? '' : formatValueLabel(value, spread);
 }
 
 /** Coloured discs behind the nodes that a fault affects at this moment, such as a pause or a partition. */

@@ -1,6 +1,7 @@
 /** What a node does with the values of the first round: it sorts them, drops both ends, and averages the rest. */
 import type { PlayScene } from '../../lab/play/scene.ts';
 import { formatValueLabel } from '../../lab/play/value-label.ts';
+import { numberInMessageText } from '../../report/draw/message-layout.ts';
 
 export interface SortedValues {
   readonly node: string;
@@ -23,10 +24,11 @@ export function sortedValues(
   const [input, next] = stage.nodes[place]?.holds ?? [];
   const messages = page.figures.find((figure) => figure.kind === 'messages')?.messages;
   const received = (messages?.to ?? []).flatMap((to, i) => {
-    const [, value] =
-      /\bround 0, value (\S+)$/.exec(messages?.texts[messages.text[i] ?? 0] ?? '') ?? [];
+    const text = messages?.texts[messages.text[i] ?? 0] ?? '';
+    const value =
+      numberInMessageText(text, 'round') === 0 ? numberInMessageText(text, 'value') : undefined;
     const isLie = stage.nodes[messages?.from[i] ?? 0]?.lies === true;
-    return to === place && value !== undefined ? [{ value: Number(value), isLie }] : [];
+    return to === place && value !== undefined ? [{ value, isLie }] : [];
   });
   const all = [{ value: input?.value ?? 0, isLie: false }, ...received];
   const highest = Math.max(...all.map(({ value }) => value));

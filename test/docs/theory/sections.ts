@@ -84,7 +84,7 @@ function algorithmText({ model, page, source }: Algorithm): string {
   const isUsual = page.messages === 'n (n - 1)';
   const points = [
     ...page.caveats,
-    ...(isUsual ? [] : [`Messages: ${page.messages}.`]),
+    ...(isUsual ? [] : [`Messages: ${[page.messages, page.messagesNote].filter(Boolean).join(': ')}.`]),
     `Source: ${source}.`,
   ];
   return [`### \`${model}\``, '', page.update, '', ...points.map((point) => `- ${point}`)].join(

@@ -11,7 +11,6 @@ import { createDistribution, type DistributionConfig } from '../../../pkg/index.
 import type { NodeInfo } from '../../../pkg/services/node-info.ts';
 import { expectTold } from '../../support/facts.ts';
 import { PATIENCE_MS } from '../../support/processes/lab-process.ts';
-import { read } from '../../support/repository.ts';
 import { SECRET } from '../../support/services/real.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 

@@ -10,7 +10,7 @@ import { checkListAppend } from '../../../pkg/maelstrom/workbench/checkers/list-
 import { checkSetFull } from '../../../pkg/maelstrom/workbench/checkers/set-full.ts';
 import { checkUniqueIds } from '../../../pkg/maelstrom/workbench/checkers/unique-ids.ts';
 import type { OperationHistory } from '../../../pkg/maelstrom/workbench/history.ts';
-import { blame } from '../../../pkg/maelstrom/workbench/report/blame.ts';
+import { blame, explanationLines } from '../../../pkg/maelstrom/workbench/report/blame.ts';
 import type { CheckResult } from '../../../pkg/maelstrom/workbench/verdict.ts';
 import { tells, type Fact } from '../facts.ts';
 import type { Step } from './histories.ts';
@@ -42,7 +42,9 @@ export function linesFor(
   };
   const valid =
     Object.values(checks).every((check) => check['valid?'] === true) && more['error'] === undefined;
-  return blame(workload, history, journalOf(messages), { ...checks, ...more, 'valid?': valid });
+  return explanationLines(
+    blame(workload, history, journalOf(messages), { ...checks, ...more, 'valid?': valid }),
+  );
 }
 
 /** Demands a line of evidence that tells all of these. */

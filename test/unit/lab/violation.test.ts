@@ -17,9 +17,9 @@ describe('violationIn', () => {
       .add('n2', 'decide', { round: 0, value: 2 }, 2)
       .add('n3', 'decide', { round: 0, value: 3 }, 3)
       .add('master', 'end', { orderly: true }, 4);
-    const { step, detail } = violationIn(plan, records, 'epsilon-agreement') ?? {};
+    const { step, finding } = violationIn(plan, records, 'epsilon-agreement') ?? {};
     expect(step).to.include({ node: 'n2', kind: 'decide', at: 2 });
-    expectTold(detail ?? '', 'n1', 1, 'n2', 2);
+    expectTold(finding?.detail ?? '', 'n1', 1, 'n2', 2);
   });
 
   it('finds nothing where a check passes, or where only the whole run can tell', () => {

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { ALGORITHMS } from '../models/registry.ts';
-import { receiversOf, settingOfPlan, type AgreementPlan, type Model } from '../plan.ts';
+import { receiversOf, settingOfPlan, type AgreementPlan } from '../plan.ts';
 
 /** The most messages that one node sends in a round. */
 export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
@@ -14,12 +14,6 @@ export function nodeMessagesPerRound(plan: AgreementPlan, id: NodeId): number {
 /** The most messages that all nodes together send in a round. O(n + edges). */
 export function planMessagesPerRound(plan: AgreementPlan): number {
   return plan.ids.reduce((sum, id) => sum + nodeMessagesPerRound(plan, id), 0);
-}
-
-/** An algorithm's formula for the messages per round, without the explanation that follows it in the documents. */
-export function messageFormula(model: Model): string {
-  const [formula = ''] = ALGORITHMS[model].page.messages.split(':');
-  return formula;
 }
 
 /**

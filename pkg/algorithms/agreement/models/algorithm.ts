@@ -13,6 +13,8 @@ interface AlgorithmDoc {
   readonly update: string;
   /** The number of messages in a round without faults, as a formula. */
   readonly messages: string;
+  /** Explains the formula. */
+  readonly messagesNote?: string;
   /** What the algorithm does not guarantee. */
   readonly caveats: readonly string[];
 }

@@ -84,8 +84,9 @@ export const asyncWitness: Algorithm = {
   page: {
     update:
       'A node sends its value by reliable broadcast (Bracha 1987): even a lying node cannot make two nodes accept different values from it. Then every node reports whose values it has accepted. A node waits until it has accepted everything in the reports of n - f nodes, its witnesses. So any two nodes share n - f values. It drops the f lowest and the f highest values and takes the midpoint of the rest.',
-    messages:
-      'n ((n - 1) + 2 n (n - 1)) + n (n - 1): broadcasts and reports; fewer if a node accepts a value before the message of its origin arrives',
+    messages: 'n ((n - 1) + 2 n (n - 1)) + n (n - 1)',
+    messagesNote:
+      'broadcasts and reports; fewer if a node accepts a value before the message of its origin arrives',
     caveats: [
       'The paper lets the nodes estimate the number of rounds; the lab does not offer `stop: local` here.',
     ],

@@ -4,7 +4,7 @@ import { isLoopback } from '../../../core/ip.ts';
 import type { Experiment } from '../../experiment.ts';
 import { inputsIfAny, nodeCount, nodeIds, nodePlaces } from '../nodes.ts';
 import { portsOf } from '../sections/nodes.ts';
-import { checkBounds, type ConfigRule } from './rule.ts';
+import { checkBounds, type ConfigRule, type Complaint } from './rule.ts';
 
 /** Addresses that mean all interfaces of a machine. */
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];
@@ -99,8 +99,9 @@ export const inputRules: readonly ConfigRule[] = [
 ];
 
 /** The message for a field that names an unknown node. */
-export function noSuchNode(experiment: Pick<Experiment, 'nodes'>): string {
-  return `there is no such node; the nodes are ${abbreviateIds(nodeIds(experiment))}`;
+export function noSuchNode(experiment: Pick<Experiment, 'nodes'>): Complaint {
+  const fix = `the nodes are ${abbreviateIds(nodeIds(experiment))}`;
+  return { text: 'there is no such node', fix, code: 'unknown-node' };
 }
 
 /** `n1, n2, n3 ... n20`; a short list is shown in full. */

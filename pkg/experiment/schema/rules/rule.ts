@@ -19,23 +19,44 @@ export interface ConfigRule<E = Experiment> {
   check(experiment: E, refuse: Refuse): void;
 }
 
-/** Reports a problem with a field. The message says what is wrong, and after a semicolon how to fix it. */
+/** A problem with a field, for callers that need its parts separately. */
+export interface Complaint extends Pick<Problem, 'code'> {
+  /** What's wrong. A run outside its fault model is labeled with this, without the fix. */
+  readonly text: string;
+  readonly fix?: string | undefined;
+}
+
+/** Reports a problem with a field. The message says what's wrong and how to fix it. */
 export interface Refuse {
-  (field: FieldName | Path, message: string): void;
+  (field: FieldName | Path, message: string | Complaint): void;
   /** Does not quote the value of the field, such as a long list or a whole section. */
-  withoutValue(field: FieldName | Path, message: string): void;
+  withoutValue(field: FieldName | Path, message: string | Complaint): void;
 }
 
 /** Runs one rule. */
 export function checkRule<E>(rule: ConfigRule<E>, experiment: E): readonly Problem[] {
-  const problems: Problem[] = [];
+  return complaintsOf(rule, experiment).map(({ text, fix, ...problem }) => ({
+    ...problem,
+    message: fix === undefined ? text : `${text}; ${fix}`,
+  }));
+}
+
+type FieldComplaint = Complaint & Pick<Problem, 'path' | 'value'>;
+
+function complaintsOf<E>(rule: ConfigRule<E>, experiment: E): readonly FieldComplaint[] {
+  const complaints: FieldComplaint[] = [];
   const refuse: Refuse = (field, message) => {
     const path = toPath(field);
-    problems.push({ path, value: valueAt(experiment, path), message });
+    complaints.push({ path, value: valueAt(experiment, path), ...toComplaint(message) });
   };
-  refuse.withoutValue = (field, message) => problems.push({ path: toPath(field), message });
+  refuse.withoutValue = (field, message) =>
+    complaints.push({ path: toPath(field), ...toComplaint(message) });
   rule.check(experiment, refuse);
-  return problems;
+  return complaints;
+}
+
+function toComplaint(message: string | Complaint): Complaint {
+  return typeof message === 'string' ? { text: message } : message;
 }
 
 function toPath(field: FieldName | Path): Path {
@@ -47,13 +68,10 @@ export function conditionsBroken<E>(
   rules: readonly ConfigRule<E>[],
   experiment: E,
 ): readonly string[] {
-  return (
-    rules
-      .filter(({ ofModel }) => ofModel)
-      .flatMap((rule) => checkRule(rule, experiment))
-      // The fix is only for users who broke the condition by accident.
-      .map(({ path, message }) => `${pathText(path)}: ${message.split('; ')[0]}`)
-  );
+  return rules
+    .filter(({ ofModel }) => ofModel)
+    .flatMap((rule) => complaintsOf(rule, experiment))
+    .map(({ path, text }) => `${pathText(path)}: ${text}`);
 }
 
 /** Joins broken conditions into the label of a result; undefined if there are none. */

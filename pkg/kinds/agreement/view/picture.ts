@@ -7,7 +7,7 @@ import colours from 'picocolors';
 import { epsilonOf } from '../../../algorithms/agreement/spread.ts';
 import { toNumber } from '../../../core/rational.ts';
 import type { AgreementConfig } from '../schema.ts';
-import { truncate, formatSignificant, wrap } from '../../../experiment/view/text.ts';
+import { truncate, formatSignificant, wrap, runHeading } from '../../../experiment/view/text.ts';
 import { type AgreementProgress, type RoundProgress, headline } from './progress.ts';
 
 export interface DrawOptions {
@@ -46,7 +46,9 @@ export function drawProgress(progress: AgreementProgress, options: DrawOptions):
   // The last column stays free: some terminals go on to the next line once it is written.
   const width = (options.columns || COLUMNS_UNKNOWN) - 1;
   const top = [
-    ...heading(headline(options.config, options.seed), width).map((line) => truncate(line, width)),
+    ...heading(runHeading(options.config.name, headline(options.config, options.seed)), width).map(
+      (line) => truncate(line, width),
+    ),
     ...table(progress, options.config, width),
   ];
   return [

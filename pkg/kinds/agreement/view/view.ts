@@ -171,17 +171,13 @@ function valueText(json: Json, apart: number): string {
 /** The lines of a run for a pipe or a file: one per step, none twice. */
 export class PlainLines {
   readonly #progress: AgreementProgress;
-  readonly #head: string;
+  readonly description: string;
   #nextRound = 0;
   #events = 0;
 
   constructor(config: AgreementConfig, seed: number) {
     this.#progress = new AgreementProgress(config);
-    this.#head = `${headline(config, seed)}\n`;
-  }
-
-  head(): string {
-    return this.#head;
+    this.description = headline(config, seed);
   }
 
   observe(event: RunEvent): string[] {

@@ -17,7 +17,7 @@ export function gossipHeadline(config: GossipConfig, seed: number): string {
     ...graphText(gossip?.topology ?? averaging?.topology),
     `seed ${seed}`,
   ];
-  return `${config.name}: ${nodeCount(config)} nodes ${listText(parts)} (${how.join(', ')})`;
+  return `${nodeCount(config)} nodes ${listText(parts)} (${how.join(', ')})`;
 }
 
 function graphText(topology: TopologyConfig | undefined): readonly string[] {

@@ -6,7 +6,7 @@ import colours from 'picocolors';
 import type { NodeId } from '../../../core/ids.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
-import { truncate, formatSignificant, wrap } from '../../../experiment/view/text.ts';
+import { truncate, formatSignificant, wrap, runHeading } from '../../../experiment/view/text.ts';
 import { gossipHeadline } from './headline.ts';
 import { GossipProgress } from './progress.ts';
 
@@ -23,7 +23,7 @@ export class GossipPicture {
 
   constructor(config: GossipConfig, seed: number) {
     this.#config = config;
-    this.#head = gossipHeadline(config, seed);
+    this.#head = runHeading(config.name, gossipHeadline(config, seed));
     this.#progress = new GossipProgress(config);
   }
 

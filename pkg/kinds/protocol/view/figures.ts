@@ -23,12 +23,7 @@ import { bandsOf, endMsOf, indicesById, roundPageMs } from '../../../experiment/
 import { ProtocolHistory } from '../checks/history.ts';
 import { userMeasures } from '../checks/user-checks.ts';
 import { causeFigures } from './cause-figures.ts';
-import {
-  LIVENESS,
-  type Narration,
-  type FirstViolation,
-  withoutMoment,
-} from '../../../experiment/failed-run.ts';
+import { LIVENESS, type Narration, type FirstViolation } from '../../../experiment/failed-run.ts';
 import { stateFigures } from './state-figures.ts';
 import {
   type InvokedRequest,
@@ -55,7 +50,7 @@ export function protocolFailureFigures(
   { violation, narration }: { readonly violation: FirstViolation; readonly narration: Narration },
 ): readonly Figure[] {
   const history = ProtocolHistory.of(plan, records);
-  const words = withoutMoment(violation.detail).split(/\W+/);
+  const words = violation.text.split(/\W+/);
   const bears = (figure: Figure): boolean =>
     figure.kind !== 'lines' ||
     (figure.marks === undefined ? words.includes(figure.y.name) : violation.check === LIVENESS);

@@ -6,7 +6,7 @@ import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/valu
 import type { OperationHistory, Op } from '../history.ts';
 import type { MessageJournal } from '../journal.ts';
 import type { CheckResult } from '../verdict.ts';
-import { blame } from './blame.ts';
+import { blame, explanationLines } from './blame.ts';
 import { printEdn, printEdnLine, printResults } from './edn.ts';
 import { historyTextLine, historyEdnLine } from './history-line.ts';
 import { jepsenLogEnd, jepsenLogLine, type JepsenLogOptions } from './jepsen-log.ts';
@@ -69,8 +69,8 @@ export function writeTestReport(folder: string, run: FinishedRun): void {
 }
 
 function whatWentWrong({ workload, history, journal, results }: FinishedRun): string {
-  const writeHistory = blame(workload, history, journal, results);
-  if (writeHistory.length > 0) return writeHistory.join('\n');
+  const lines = explanationLines(blame(workload, history, journal, results));
+  if (lines.length > 0) return lines.join('\n');
   return results['valid?'] === true
     ? 'Nothing went wrong that the checkers look for.'
     : 'The checkers could not decide: see results.edn.';

@@ -164,7 +164,7 @@ describe('the view of broadcast', () => {
   it('shows the setup, the progress and the statistics', async () => {
     const config = broadcastConfig(SMALL);
     const lines = broadcastProgress(config, 1);
-    expectTold(lines.head(), 'test', 5, 'broadcast', 'direct', 40, 1);
+    expectTold(lines.description, 5, 'broadcast', 'direct', 40, 1);
     expectLines(lines.observe({ kind: 'running' }), PROGRESS.running);
     const { result, records } = await simulateBroadcast(SMALL);
     const told = records.flatMap((record) => lines.observe({ kind: 'record', record }));

@@ -133,9 +133,11 @@ describe('a session', () => {
       if (messages === 7) node.exit('ended early with exit status 3.');
       else echoNode(node)(message);
     });
+    const node = callsOf(session.history.history).at(-1)?.invoke.node;
     expect(session.outcome).to.deep.equal({
       kind: 'broken',
-      reason: `${callsOf(session.history.history).at(-1)?.invoke.node} ended early with exit status 3.`,
+      node,
+      reason: `${node} ended early with exit status 3.`,
     });
     expect(results['valid?']).to.equal(false);
   });

@@ -22,9 +22,8 @@ function lines(events: readonly RunEvent[], ...sets: string[]): string[] {
 describe('PlainLines', () => {
   it('begin with what is run', () => {
     const plain = new PlainLines(agreementConfig({ file: 'x.yaml', text: SMALL }), 7);
-    const [head = '', ...more] = plain.head().split('\n');
-    expectTold(head, 'x', 3, 'async-crash', 'select', 1, 0.001, 7);
-    expect(more).to.deep.equal(['']);
+    expectTold(plain.description, 3, 'async-crash', 'select', 1, 0.001, 7);
+    expect(plain.description).to.not.include('\n');
   });
 
   it('tell each step of a run once', () => {

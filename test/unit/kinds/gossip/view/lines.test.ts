@@ -49,8 +49,8 @@ describe('the headline of gossip', () => {
   for (const [sections, ...told] of HEADS) {
     it(`says what is done: ${told.join(', ')}`, () => {
       const head = gossipHeadline(config(sections), 7);
-      expectTold(head, 'x', 2, 7, ...told);
-      expect(new GossipLines(config(sections), 7).head()).to.equal(`${head}\n`);
+      expectTold(head, 2, 7, ...told);
+      expect(new GossipLines(config(sections), 7).description).to.equal(head);
     });
   }
 });

@@ -1,6 +1,5 @@
 import { describe } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
-import { TIMED_OUT } from '../../../../../pkg/trace/timeline.ts';
 import {
   dies,
   endsAfter,
@@ -16,7 +15,7 @@ import {
   type ProtocolRun,
 } from '../../../../support/experiments/protocol-tables.ts';
 
-const TIME_IS_UP: Line = ['master', 'end', { orderly: false, cause: TIMED_OUT, runMs: 1000 }, 1000];
+const TIME_IS_UP: Line = ['master', 'end', { orderly: false, timedOut: true, runMs: 1000 }, 1000];
 
 /** n1 and n2 decide. */
 const undecided = (...more: Line[]): ProtocolRun => ({

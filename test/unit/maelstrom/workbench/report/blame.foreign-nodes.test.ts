@@ -7,7 +7,7 @@ import {
   jsonObjectOf,
 } from '../../../../../pkg/maelstrom/workbench/checkers/values.ts';
 import { parseNodeLine } from '../../../../../pkg/maelstrom/workbench/node-line.ts';
-import { blame } from '../../../../../pkg/maelstrom/workbench/report/blame.ts';
+import { blame, explanationLines } from '../../../../../pkg/maelstrom/workbench/report/blame.ts';
 import { printEdn } from '../../../../../pkg/maelstrom/workbench/report/edn.ts';
 import { expectTold, type Fact } from '../../../../support/facts.ts';
 import {
@@ -150,7 +150,7 @@ function expectOddity(
 function judged(workload: string, program: NodeProgram) {
   const { results, session } = simulate(program, { ...SHORT, workload });
   const journal = session.recorder.journal();
-  const lines = blame(workload, session.history.history, journal, results);
+  const lines = explanationLines(blame(workload, session.history.history, journal, results));
   return { valid: results['valid?'], told: lines.join('\n') };
 }
 
@@ -271,7 +271,9 @@ describe('a store of transactions', () => {
     const { results, session } = simulate(program, { ...SHORT, workload: 'txn-rw-register' });
     expect(results['valid?'], printEdn(results)).to.equal(true);
     const { history } = session.history;
-    const lines = blame('txn-rw-register', history, session.recorder.journal(), results);
+    const lines = explanationLines(
+      blame('txn-rw-register', history, session.recorder.journal(), results),
+    );
     expect(lines).to.have.length(1);
     expectTold(lines[0] ?? '', 0, 'null');
   });
@@ -287,7 +289,9 @@ describe('a store of transactions', () => {
       const { results, session } = simulate(program, settings);
       expect(results['valid?']).to.equal(false);
       const journal = session.recorder.journal();
-      const [first = ''] = blame('txn-list-append', session.history.history, journal, results);
+      const [first = ''] = explanationLines(
+        blame('txn-list-append', session.history.history, journal, results),
+      );
       expectTold(first, 'unexpected-steps');
       // The step that was asked for, and what came back if anything did.
       if (answered) expect(first).to.match(/\["r",\d+,null\].*\["append",\d+,/);

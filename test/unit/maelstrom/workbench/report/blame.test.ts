@@ -214,6 +214,7 @@ describe('blame', () => {
     const messages = [message(10, 'c0', 'n1', { type: 'read', msg_id: 1 })];
     const more = {
       error: 'n1 crashed with exit status 3\nTypeError: x is not a function',
+      'error-node': 'n1',
       nodes: { n0: { malformed: { count: 2, first: ['line 4: hello', 'line 9: bye'] } } },
     };
     const lines = linesFor('broadcast', { history: SOUND, messages, more });

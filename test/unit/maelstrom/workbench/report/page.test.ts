@@ -29,7 +29,12 @@ describe('the page of a run against a program', () => {
     results: { workload, stats: { 'valid?': true, count: 2, 'ok-count': 2 }, 'valid?': false },
     log: { startedAt: new Date(0), concurrency: 2, json: false },
   };
-  const page = pageOfRun({ run, problems: ['17 was lost:', '  n0 knew it'], nodes: 2, seed: 5 });
+  const page = pageOfRun({
+    run,
+    problems: [{ sentence: '17 was lost:', evidence: ['n0 knew it'] }],
+    nodes: 2,
+    seed: 5,
+  });
 
   it('has the verdict, and what went wrong at the check that found it', () => {
     expect(page.verdict).to.equal('fail');

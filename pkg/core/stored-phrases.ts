@@ -1,0 +1,82 @@
+/**
+ * English phrases that are part of a stored format. Don't reword them: files that released versions wrote must keep
+ * their meaning, and `test/fixtures/stored` has a sample of each. No other text in the program is ever parsed, so any
+ * other message can be reworded freely.
+ */
+
+/** Reads the `cause` in the last record of a trace that predates the fields `plannedMs` and `timedOut`. */
+export function parseStoredCause(cause: string): {
+  readonly plannedMs: number | undefined;
+  readonly timedOut: boolean;
+} {
+  const [, ms] = /^its (\S+) ms are over$/.exec(cause) ?? [];
+  return {
+    plannedMs: ms === undefined ? undefined : Number(ms),
+    timedOut: cause.startsWith('it had waited'),
+  };
+}
+
+/** Removes the label that early versions appended to each finding of a run outside its fault model. */
+export function withoutModelLabel(detail: string): string {
+  return detail.replace(/ \[outside its model .*\]$/, '');
+}
+
+/** The key in `seen`, in searches and sweeps, for the built-in condition that some request got a response. */
+export const SEEN_ANSWER = 'an answer';
+
+/** How `ERR_NO_METHOD` names a service. Released nodes look for this in the errors that their peers send. */
+export function quotedService(name: string): string {
+  return `"${name}"`;
+}
+
+const ALL_LOST = 'the messages in transit are lost';
+const TOLD = 'is told that';
+
+/** The points within a step at which a node can crash, by the kind of record that it wrote last. */
+const CRASH_POINTS: Readonly<Record<string, string>> = {
+  save: 'after saving',
+  decide: 'after deciding',
+  answer: 'after answering',
+  fact: 'after emitting',
+};
+
+/**
+ * The events of a counterexample, as in `counterexample.txt` and `violation.path`. A replay recognizes each step by
+ * its text.
+ */
+export const STORED_EVENTS = {
+  start: (id: string): string => `${id} starts`,
+  restart: (id: string, saved: string): string => `${id} starts again, with ${saved} saved`,
+  timer: (id: string, name: string): string => `timer ${name} fires at ${id}`,
+  delivery: (to: string, body: string, from: string): string => `${to} gets ${body} from ${from}`,
+  notice: (to: string, about: string, isDown: boolean): string =>
+    `${to} ${TOLD} ${about} is ${isDown ? 'dead' : 'back'}`,
+  request: (id: string, number: number, request: string): string =>
+    `${id} gets request ${number} (${request})`,
+  missedRequest: (id: string, number: number, request: string): string =>
+    `request ${number} (${request}) is lost, as ${id} is down`,
+  swap: (from: string, to: string): string => `from ${from} to ${to}`,
+  message: (body: string, from: string, to: string): string => `${body} from ${from} to ${to}`,
+  loss: (message: string): string => `${message} is lost`,
+  allLost: ALL_LOST,
+  /** @param subject A node ID, or undefined to continue the description of its step. */
+  crash: (subject: string | undefined, isRestart: boolean): string =>
+    `${subject ?? 'it'} ${isRestart ? 'is killed for a restart' : 'crashes'}`,
+  crashPoint: (recordKind: string): string => CRASH_POINTS[recordKind] ?? 'at once',
+  afterSend: (to: string): string => `after sending to ${to}`,
+  duplicated: 'a copy stays in transit',
+  pick: (index: number, length: number): string => `item ${index + 1} of ${length}`,
+  draws: (choices: readonly string[]): string =>
+    `it draws ${[choices.slice(0, -1).join(', '), ...choices.slice(-1)].filter(Boolean).join(' and ')}`,
+
+  hasNotice: (event: string): boolean => event.includes(TOLD),
+  hasCrashAfterEmit: (event: string): boolean => event.includes(STORED_EVENTS.crashPoint('fact')),
+
+  // Only built-in algorithms have these.
+  valueDelivery: (to: string, from: string, content: string, round: number): string =>
+    `${to} hears ${from}: ${content} of round ${round}`,
+  crashAfterSends: (id: string, event: string, sends: number): string =>
+    sends === 0
+      ? `${id} crashes at once`
+      : `${event}, and crashes after ${sends === 1 ? 'its first message' : `${sends} messages`}`,
+};
