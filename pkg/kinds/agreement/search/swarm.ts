@@ -11,11 +11,12 @@ import { MODELS, type Model } from '../../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../../algorithms/agreement/protocol.ts';
 import { maxTolerableFaults } from '../../../algorithms/agreement/bounds/resilience.ts';
 import { type Random, pick } from '../../../core/random.ts';
-import { usableLiars } from '../usable-adversaries.ts';
 import { type AgreementExperiment, type AgreementConfig, settingOf } from '../schema.ts';
 import type { Swarm } from '../../../experiment/search/kind-search.ts';
 import { guaranteedRounds } from '../rounds.ts';
 import { ACTION_KINDS } from '../../../faults/schedule.ts';
+import { whyLiarUnusable } from '../usable-adversaries.ts';
+import type { LiarName } from '../../../faults/adversaries/names.ts';
 
 /** Most nodes of a drawn experiment: beyond a dozen, runs get slower and not more interesting. */
 const NODES_MAX = 13;
@@ -25,6 +26,36 @@ const RUN_MS = 3_600_000;
 
 /** Limits the size of a run. With reliable broadcast it allows eight nodes. */
 const MESSAGES_PER_ROUND_MAX = 1100;
+
+/**
+ * The Byzantine strategies that a seed chooses from. This is deliberately not the registry: adding, removing, or moving
+ * an entry would change the experiment behind every seed that users have saved.
+ */
+const DRAWN_STRATEGIES: readonly LiarName[] = [
+  'split-brain',
+  'withhold-and-split',
+  'extreme',
+  'random',
+  'fringe',
+  'oscillating',
+  'mimic',
+  'equivocate',
+  'silent',
+  'silent-after',
+  'omit',
+  'own-side',
+  'late-burst',
+  'duplicate-stuffing',
+  'future-flood',
+  'forged-sender',
+  'malformed',
+  'premature-halt',
+  'graph-cut',
+  'broadcast-split',
+  'witness-lies',
+  'grade-split',
+  'quote-split',
+];
 
 export const agreementSwarm: Swarm<'agreement'> = { draw: drawExperiment, admits: isWorthTrying };
 
@@ -57,10 +88,17 @@ function drawExperiment(base: AgreementConfig, seed: number, random: Random): ob
     faults: {
       crash: { probability: mixesFaults === true ? 0 : pick([0, 0.003, 0.03, 0.3, 1], random) },
       schedule: drawSchedule({ model, count, budget: f - liars, random: random.fork('schedule') }),
-      ...(liars > 0 ? { liars: { nodes: liars, strategy: pick(usableLiars(model), random) } } : {}),
+      ...(liars > 0 ? { liars: { nodes: liars, strategy: drawStrategy(model, random) } } : {}),
     },
     master: { ...base.master, runMs: RUN_MS },
   };
+}
+
+function drawStrategy(model: Model, random: Random): LiarName {
+  return pick(
+    DRAWN_STRATEGIES.filter((name) => whyLiarUnusable(name, model) === undefined),
+    random,
+  );
 }
 
 function isExact(model: Model, count: number, random: Random): boolean {

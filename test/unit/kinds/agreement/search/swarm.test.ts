@@ -1,0 +1,22 @@
+import { createHash } from 'node:crypto';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { swarm } from '../../../../../pkg/lab/search/job.ts';
+import { agreementConfig } from '../../../../support/experiments/config.ts';
+
+/** What version 0.2.0 generates for seeds 1 to 200. Users have saved such seeds, so this must never change. */
+const RELEASED_DIGEST = '09ada612131385d126ced3b709bc6bc372ea06ab1d977311447659cd3e31ec0d';
+
+describe('the experiments that --swarm generates', () => {
+  it('are the same as in released versions', () => {
+    const base = agreementConfig({ file: 'examples/byzantine.yaml' });
+    const drawn = Array.from({ length: 200 }, (_, i) => {
+      const { nodes, agreement, network, faults } = swarm(base, i + 1);
+      const { model, rule, stop, f } = agreement;
+      return { nodes, model, rule, stop, f, delayMs: network.delayMs, faults };
+    });
+    expect(drawn.filter(({ faults }) => faults.liars !== undefined)).to.have.length.above(30);
+    const digest = createHash('sha256').update(JSON.stringify(drawn)).digest('hex');
+    expect(digest).to.equal(RELEASED_DIGEST);
+  });
+});
