@@ -20,6 +20,7 @@ export function main(argv: readonly string[]): Promise<number> {
 
 function runExperimentNode(argv: readonly string[]): Promise<number> {
   const script = commandText('node');
+  const { stdout, stderr } = process;
   return withExitCode(script, async () => {
     const args = await withSecretOption(withExperimentOptions(createParser(argv, script)))
       .option('id', {
@@ -47,9 +48,7 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
     const secret = readSecret(args.secretFile, args.config);
     const { frameBytesMax, queueBytesMax } = config.network;
     const interrupt = listenForInterrupt();
-    process.stdout.write(
-      `${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`,
-    );
+    stdout.write(`${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`);
     const end = await joinRun({
       ...place,
       master: config.master,
@@ -61,19 +60,19 @@ function runExperimentNode(argv: readonly string[]): Promise<number> {
         ...(args.set ?? []),
         ...(args.seed === undefined ? [] : ['seed']),
       ]),
-      log: warningsOnly(streamLog(place.id, process.stderr)),
+      log: warningsOnly(streamLog(place.id, stderr)),
       observe: (fact) => {
         const line = nodeLine(place.id, fact);
-        if (line !== undefined) process.stdout.write(`${line}\n`);
+        if (line !== undefined) stdout.write(`${line}\n`);
       },
       signal: interrupt.signal,
     });
     interrupt.dispose();
     if (end.kind === 'done') {
-      process.stdout.write(`${place.id} has finished; the master shows the result\n`);
+      stdout.write(`${place.id} has finished; the master shows the result\n`);
       return EXIT.pass;
     }
-    process.stderr.write(`${place.id}: ${end.why}\n`);
+    stderr.write(`${place.id}: ${end.why}\n`);
     return EXIT.unknown;
   });
 }

@@ -32,7 +32,7 @@ describe('secret', () => {
 
   it('is taken from a file that is named, without the blanks around it', () => {
     const file = join(folder(), 'mine');
-    writeFileSync(file, '  sixteen letters!\n\n');
+    writeFileSync(file, '  sixteen letters!\n\n', { mode: 0o600 });
     expect(readSecret(file, 'unused/x.yaml')).to.equal('sixteen letters!');
   });
 
