@@ -39,7 +39,7 @@ const common = z.strictObject({
     .gt(0)
     .optional()
     .meta({
-      description: `For how long they come. Default: for ${WINDOW_MS} ms, or until the run would end without them, if that is sooner.`,
+      description: `For how long they come. Default: for ${WINDOW_MS} ms, or until the run would end without them, if that is sooner. To find that time, a short run is simulated twice, so setting this makes searches faster.`,
       unit: 'ms',
     }),
   lastMs: millisSchema
