@@ -8,6 +8,7 @@ import { invariant } from '../../core/errors.ts';
 import { StateGraph } from './traps.ts';
 import { IntList, VectorSet } from './vector-set.ts';
 import type { Json } from '../../core/json.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 export interface TransitionSystem<State, Step> {
   readonly initial: State;
@@ -194,7 +195,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
     return path.slice(1).map((to, depth) => {
       const wanted = this.#states.get(to).join();
       const steps: Step[] = [];
-      this.#system.expand(this.#stateAt(path[depth] ?? 0), (state, step) => {
+      this.#system.expand(this.#stateAt(itemAt(path, depth)), (state, step) => {
         if (this.#system.encode(state).join() === wanted) steps.push(step);
       });
       const only = this.#limits.prefix?.[depth];

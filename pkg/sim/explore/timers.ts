@@ -6,6 +6,7 @@
 import { invariant } from '../../core/errors.ts';
 import { millis, type Millis } from '../../core/ids.ts';
 import { START } from './messages.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 type Change =
   | { readonly kind: 'setTimer'; readonly timer: string; readonly afterMs: number }
@@ -68,7 +69,7 @@ export class PendingTimers {
     const [upper, lower] = [atMost(change.afterMs), atMost(-change.afterMs)];
     const [zero = []] = rest.#zone;
     const zone = [
-      ...rest.#zone.map((row) => [...row, sum(row[0] ?? 0, lower)]),
+      ...rest.#zone.map((row) => [...row, sum(itemAt(row, 0), lower)]),
       [...zero.map((bound) => sum(upper, bound)), AT_MOST_ZERO],
     ];
     const timer = { name: change.timer, dueAt: this.now + change.afterMs };
@@ -115,7 +116,7 @@ function closed(zone: Zone): Zone | undefined {
       for (let j = 0; j < row.length; j++) row[j] = Math.min(row[j] ?? 0, sum(first, via[j] ?? 0));
     }
   }
-  return rows.every((row, i) => (row[i] ?? 0) >= AT_MOST_ZERO) ? rows : undefined;
+  return rows.every((row, i) => itemAt(row, i) >= AT_MOST_ZERO) ? rows : undefined;
 }
 
 /** The event number of the first timer name; further names count down. */

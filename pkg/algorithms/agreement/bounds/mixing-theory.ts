@@ -7,6 +7,7 @@
  */
 import { indicesBelow, type Graph } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 type Matrix = readonly Float64Array[];
 
@@ -16,7 +17,7 @@ const SQUARINGS = 26;
 
 /** For each node, those whose values have weight in its own next one. */
 function heardIn(matrix: Matrix): Graph {
-  return matrix.map((row) => indicesBelow(row.length).filter((j) => (row[j] ?? 0) > 0));
+  return matrix.map((row) => indicesBelow(row.length).filter((j) => itemAt(row, j) > 0));
 }
 
 /** The distances from a node to those that it reaches. */
@@ -61,7 +62,7 @@ export function periodOf(matrix: Matrix): number {
  */
 export function influenceOf(matrix: Matrix): Float64Array {
   const roots = [...rootsOf(heardIn(matrix)).keys()];
-  const rows = roots.map((i) => Float64Array.from(roots, (j) => matrix[i]?.[j] ?? 0));
+  const rows = roots.map((i) => Float64Array.from(roots, (j) => itemAt(itemAt(matrix, i), j)));
   for (const [last, pivot] of [...rows.entries()].slice(1).toReversed()) {
     const leaving = pivot.subarray(0, last).reduce((sum, weight) => sum + weight, 0);
     for (const row of rows.slice(0, last)) {
@@ -72,10 +73,10 @@ export function influenceOf(matrix: Matrix): Float64Array {
   }
   const shares = [1];
   for (let j = 1; j < roots.length; j++)
-    shares.push(shares.reduce((sum, share, i) => sum + share * (rows[i]?.[j] ?? 0), 0));
+    shares.push(shares.reduce((sum, share, i) => sum + share * itemAt(itemAt(rows, i), j), 0));
   const total = shares.reduce((sum, share) => sum + share, 0);
   const influence = new Float64Array(matrix.length);
-  for (const [place, node] of roots.entries()) influence[node] = (shares[place] ?? 0) / total;
+  for (const [place, node] of roots.entries()) influence[node] = itemAt(shares, place) / total;
   return influence;
 }
 
@@ -85,7 +86,7 @@ export function influenceOf(matrix: Matrix): Float64Array {
  */
 export function convergenceRate(matrix: Matrix, influence: Float64Array): number | undefined {
   if (matrix.length > RATE_NODES_MAX) return undefined;
-  let power: Matrix = matrix.map((row) => row.map((weight, j) => weight - (influence[j] ?? 0)));
+  let power: Matrix = matrix.map((row) => row.map((weight, j) => weight - itemAt(influence, j)));
   let logarithm = 0;
   for (let squarings = 0; squarings <= SQUARINGS; squarings++) {
     const norm = Math.hypot(...power.map((row) => Math.hypot(...row)));
@@ -114,7 +115,8 @@ function squared(matrix: Matrix): Matrix {
  * single round multiplies the distance from the limit by at most rho, in the Euclidean norm with the weights p.
  */
 export function isReversible(matrix: Matrix, influence: Float64Array): boolean {
-  const flow = (i: number, j: number): number => (influence[i] ?? 0) * (matrix[i]?.[j] ?? 0);
+  const flow = (i: number, j: number): number =>
+    itemAt(influence, i) * itemAt(itemAt(matrix, i), j);
   return (
     influence.every((share) => share > 0) &&
     matrix.every((row, i) =>

@@ -1,11 +1,12 @@
 /** Probability distributions over 0, 1, 2, ..., and their properties. */
+import { itemAt } from '../../../core/item-at.ts';
 
 /** Entry i is the probability of the value i. The sum is 1. */
 export type Probabilities = Float64Array;
 
 export function meanOf(distribution: Probabilities): number {
   let mean = 0;
-  for (let i = 0; i < distribution.length; i++) mean += i * (distribution[i] ?? 0);
+  for (let i = 0; i < distribution.length; i++) mean += i * itemAt(distribution, i);
   return mean;
 }
 
@@ -13,7 +14,7 @@ export function meanOf(distribution: Probabilities): number {
 export function quantileOf(distribution: Probabilities, share: number): number {
   let sum = 0;
   for (let i = 0; i < distribution.length; i++) {
-    sum += distribution[i] ?? 0;
+    sum += itemAt(distribution, i);
     if (sum >= share) return i;
   }
   return distribution.length - 1;
@@ -27,8 +28,8 @@ export function quantileOf(distribution: Probabilities, share: number): number {
  */
 export function tailBound(distribution: Probabilities, times: number, sum: number): number {
   const target = sum / times;
-  const values = [...distribution.keys()].filter((value) => (distribution[value] ?? 0) > 0);
-  const [least = 0, most = 0] = [values[0], values.at(-1)];
+  const values = [...distribution.keys()].filter((value) => itemAt(distribution, value) > 0);
+  const [least, most] = [itemAt(values, 0), itemAt(values, values.length - 1)];
   // Rounding: the sum of the probabilities is not exactly 1, so the mean is not exact either.
   if (target < least - 1e-9 || target > most + 1e-9) return 0;
   const logAt = (t: number): number => times * logMoment(distribution, values, { t, target });
@@ -51,10 +52,13 @@ function logMoment(
   values: readonly number[],
   { t, target }: { readonly t: number; readonly target: number },
 ): number {
-  const largest = Math.max(t * ((values[0] ?? 0) - target), t * ((values.at(-1) ?? 0) - target));
+  const largest = Math.max(
+    t * (itemAt(values, 0) - target),
+    t * (itemAt(values, values.length - 1) - target),
+  );
   let sum = 0;
   for (const value of values) {
-    sum += (distribution[value] ?? 0) * Math.exp(t * (value - target) - largest);
+    sum += itemAt(distribution, value) * Math.exp(t * (value - target) - largest);
   }
   return largest + Math.log(sum);
 }

@@ -11,6 +11,7 @@
  * A.-M. Kermarrec, L. Massoulie, A. Ganesh 2003, "Probabilistic reliable dissemination in large-scale systems".
  */
 import { addProbability, binomial, meanOf, type Probabilities } from './distribution.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 interface InfectAndDieModel {
   /** The number of nodes including the origin, at least 1. */
@@ -43,7 +44,7 @@ export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach
   for (let senders = 0; senders < n; senders++) {
     const next = new Float64Array(n + 1);
     for (let c = senders + 1; c <= n; c++) {
-      const probability = byInformed[c] ?? 0;
+      const probability = itemAt(byInformed, c);
       if (probability === 0) continue;
       const steps = fresh[c] ?? next;
       for (let more = 0; more < steps.length; more++) {
@@ -51,7 +52,7 @@ export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach
       }
     }
     // All informed nodes have sent.
-    nodes[senders + 1] = next[senders + 1] ?? 0;
+    nodes[senders + 1] = itemAt(next, senders + 1);
     next[senders + 1] = 0;
     byInformed = next;
   }
@@ -61,7 +62,7 @@ export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach
 /** @param nodes As in `Reach`. */
 export function reachOf(nodes: Probabilities): Reach {
   const n = nodes.length - 1;
-  return { nodes, coverage: meanOf(nodes) / n, all: nodes[n] ?? 0 };
+  return { nodes, coverage: meanOf(nodes) / n, all: itemAt(nodes, n) };
 }
 
 /** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */

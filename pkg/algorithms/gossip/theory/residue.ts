@@ -16,6 +16,7 @@
 import type { StopRule } from '../mongering/settings.ts';
 import type { Probabilities } from './distribution.ts';
 import { reachOf, type Reach } from './infect-and-die.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 interface PushMongeringModel {
   /** The number of nodes including the origin, at least 2. */
@@ -44,7 +45,7 @@ export function pushMongeringReach({ n, stop, loss }: PushMongeringModel): Reach
   for (let informed = 1; informed < n; informed++) {
     const outcomes = outcomesOf(stop, (n - informed) / (n - 1), loss);
     const sends = sendProbabilities(interest, outcomes.strike);
-    nodes[informed] = outcomes.strike * (sends[1] ?? 0) + (interest[0] ?? 0);
+    nodes[informed] = outcomes.strike * itemAt(sends, 1) + itemAt(interest, 0);
     const next = new Float64Array(interest.length);
     for (let left = 1; left < next.length; left++) {
       const sent = sends[left] ?? 0;

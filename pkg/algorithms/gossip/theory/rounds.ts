@@ -14,6 +14,7 @@
  */
 import type { MongeringMode } from '../mongering/settings.ts';
 import { addProbability, binomial, type Probabilities } from './distribution.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 /** The most nodes for which the chain is computed: it takes some seconds at most. */
 export const EXACT_NODES_MAX = 1000;
@@ -40,7 +41,7 @@ export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities
   for (let rest = 1; rest > TAIL;) {
     const next = new Float64Array(n + 1);
     for (let c = 1; c < n; c++) {
-      const probability = byInformed[c] ?? 0;
+      const probability = itemAt(byInformed, c);
       const row = rows[c] ?? next;
       // Even many such terms together do not change any digit that is kept.
       if (probability < TAIL / n / n) continue;
@@ -48,7 +49,7 @@ export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities
         addProbability(next, c + more, probability * (row[more] ?? 0));
       }
     }
-    const done = next[n] ?? 0;
+    const done = itemAt(next, n);
     result.push(done);
     next[n] = 0;
     rest = next.reduce((sum, probability) => sum + probability, 0);

@@ -1,5 +1,6 @@
 /** The random numbers of a node under the model checker: each way in which they can fall is a step of its own. */
 import { Random } from '../../../core/random.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 /** One draw: which of how many possibilities was taken. */
 export interface Choice {
@@ -55,7 +56,7 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
     this.hasDrawnFloats = true;
     if (this.#made.length >= BRANCHING_MAX) return this.#unbranched.float();
     const taken = this.#script[this.#made.length] ?? 0;
-    const float = FLOATS[taken] ?? 0;
+    const float = itemAt(FLOATS, taken);
     this.#made.push({ taken, of: FLOATS.length, float });
     return float;
   }

@@ -6,6 +6,7 @@ import { jsonText, type BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
 import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 interface SetFullOptions {
   /** The function that adds an element. The other function is `read`. */
@@ -232,7 +233,7 @@ export function quantiles(
   return Object.fromEntries(
     QUANTILE_POINTS.map((q) => {
       const position = Math.min(sorted.length - 1, Math.floor(sorted.length * q));
-      return [`${q}`, sorted[position] ?? 0];
+      return [`${q}`, itemAt(sorted, position)];
     }),
   );
 }

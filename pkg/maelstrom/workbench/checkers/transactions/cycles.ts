@@ -12,6 +12,7 @@ import {
 } from './anomalies.ts';
 import { cyclicComponents } from './components.ts';
 import type { DependencyGraph, EdgeReason, Relation } from './dependency-graph.ts';
+import { itemAt } from '../../../../core/item-at.ts';
 
 /** One edge of a cycle. */
 interface CycleStep {
@@ -136,13 +137,13 @@ function subcomponents(
 ): ReadonlyMap<number, number> {
   const position = new Map(component.map((node, i) => [node, i] as const));
   const found = cyclicComponents(component.length, (i) =>
-    [...graph.edgesFrom(component[i] ?? 0)].flatMap(([to, reasons]) => {
+    [...graph.edgesFrom(itemAt(component, i))].flatMap(([to, reasons]) => {
       const at = position.get(to);
       return at !== undefined && [...reasons.keys()].some((r) => relations.has(r)) ? [at] : [];
     }),
   );
   return new Map(
-    found.flatMap((members, number) => members.map((i) => [component[i] ?? 0, number] as const)),
+    found.flatMap((members, number) => members.map((i) => [itemAt(component, i), number] as const)),
   );
 }
 
