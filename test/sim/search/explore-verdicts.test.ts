@@ -49,6 +49,8 @@ describe('the verdict of the model checker', () => {
     ['watched', 'no debts'],
     ['hidden', 'covered'],
     ['coin', 'same'],
+    ['told-again', 'counted once'],
+    ['early-answer', 'termination'],
     ['in-order', 'the last one wins', 'network.ordered=false'],
     ['transfer', 'n2 has 20', 'network.loss=0.2'],
     ['transfer', 'n2 has 20', 'network.duplicate=0.2'],
@@ -91,6 +93,11 @@ describe('the verdict of the model checker', () => {
     expectTold(leftOut.join(' '), 'protocol.f=1');
     expect(explored('relay').verdict).to.equal('pass');
     expect(explored('relay', ['protocol.f=1']).violation?.text).to.match(/^termination: /);
+  });
+
+  it('ignores a response sent before its request, and counts the next one', () => {
+    const found = explored('early-answer', ['protocol.settings.answersAgain=true']);
+    expect(found).to.deep.include({ verdict: 'pass', leftOut: [] });
   });
 
   it('needs no more states for Paxos than stateright', () => {

@@ -23,7 +23,7 @@ export interface GlomerRun {
   readonly logged: readonly unknown[];
 }
 
-const SETTINGS: Omit<TestSettings, 'nodes' | 'concurrency' | 'workload'> = {
+export const SETTINGS: Omit<TestSettings, 'nodes' | 'concurrency' | 'workload'> = {
   timeLimitMs: 6000,
   rate: 50,
   latency: { mean: 20, distribution: 'constant' },

@@ -1,0 +1,38 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { protocolRunner } from '../../../support/experiments/own-protocol.ts';
+
+const IDLE = 'export default { start() {} };';
+
+const crash = (nodes: string[], atMs: number) => ({ fault: 'crash', nodes, atMs });
+
+describe('the faults that a run exercised', () => {
+  const run = protocolRunner();
+
+  for (const { name, schedule, counts, idle = {} } of [
+    {
+      name: 'counts a crash once for each node',
+      schedule: [crash(['n1', 'n2'], 10)],
+      counts: { crash: { planned: 2, began: 2, effective: 2 } },
+    },
+    {
+      name: 'counts only the nodes that were still up as effective',
+      schedule: [crash(['n1'], 10), crash(['n1', 'n2'], 20)],
+      counts: { crash: { planned: 3, began: 3, effective: 2 } },
+    },
+    {
+      name: 'marks an entry as idle if all of its nodes were already down',
+      schedule: [crash(['n1'], 10), crash(['n1'], 20)],
+      counts: { crash: { planned: 2, began: 2, effective: 1 } },
+      idle: { 'faults.schedule[1]': 1 },
+    },
+  ]) {
+    it(name, async () => {
+      const { exercised } = await run(IDLE, {
+        protocol: { f: 2, forMs: 100 },
+        faults: { schedule },
+      });
+      expect(exercised).to.deep.include({ faults: counts, idle, missed: {} });
+    });
+  }
+});
