@@ -3,11 +3,15 @@
  * run folders with a protocol (58672bc); with a graph, and with random faults and a user's liar (ca970631); and with
  * patches, a split, a clock jump and churn (49ee8870). Its sweep and its parts of a search have no digests of code
  * (49ee8870).
+ *
+ * Commit eb9459ec wrote `weights`, `timed-out`, and `rule-sweep`. In sweeps and searches, `/project` replaces the
+ * original directory. `stored-counterexamples.test.ts` covers the counterexamples.
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
+import type { Judgement } from '../../../pkg/checkers/check.ts';
 import { exportTables } from '../../../pkg/lab/stored/export.ts';
 import { judgeStored } from '../../../pkg/lab/stored/judge.ts';
 import { StoredRun } from '../../../pkg/lab/stored/stored-run.ts';
@@ -19,6 +23,25 @@ import { temporaryFolders } from '../../support/temporary.ts';
 
 const SEARCH_PARTS = ['protocol-search-1', 'protocol-search-2'];
 
+const readLines = (file: string): string[] => readFileSync(file, 'utf8').trimEnd().split('\n');
+
+const verdictsOf = ({ checks }: Pick<Judgement, 'checks'>) =>
+  Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
+
+/** The results in one line of a sweep's `runs.jsonl`. */
+const outcomeOf = (line: string): object => {
+  const { cell, repeat, seed, verdict, rounds, sent, runMs, spreads } = JSON.parse(line);
+  return { cell, repeat, seed, verdict, rounds, sent, runMs, spreads };
+};
+
+/** Runs `report --check` on a run folder. */
+async function recheck(run: string) {
+  const { code, stdout, stderr } = await call('report', [run, '--check', '--json']);
+  expect(stderr).to.equal('');
+  const judgement: Judgement = JSON.parse(stdout);
+  return { code, verdict: judgement.verdict, checks: verdictsOf(judgement) };
+}
+
 describe('data stored by later releases', () => {
   const folder = temporaryFolders();
 
@@ -27,14 +50,15 @@ describe('data stored by later releases', () => {
     const copy = folder();
     cpSync(join(TOP, 'test/fixtures/stored'), copy, { recursive: true });
     const parts = SEARCH_PARTS.map((part) => `${part}/search.json`);
-    for (const name of ['protocol-sweep/runs.jsonl', ...parts]) {
+    const sweeps = ['protocol-sweep/runs.jsonl', 'rule-sweep/runs.jsonl', 'rule-sweep/sweep.json'];
+    for (const name of [...sweeps, ...parts]) {
       const file = join(copy, name);
       writeFileSync(file, readFileSync(file, 'utf8').replaceAll('/project', copy));
     }
     return copy;
   }
 
-  for (const name of ['protocol', 'graph', 'own-liar', 'patches']) {
+  for (const name of ['protocol', 'graph', 'own-liar', 'patches', 'weights', 'timed-out']) {
     it(`is judged as before, exported and repeated: ${name}`, async () => {
       const cwd = copied();
       const stored = StoredRun.open(join(cwd, name));
@@ -64,6 +88,63 @@ describe('data stored by later releases', () => {
     const after = readFileSync(file, 'utf8').trimEnd().split('\n');
     expect(after.slice(1, 3)).to.deep.equal(lines.slice(1, 3));
     expect(after).to.have.length(lines.length);
+  });
+
+  for (const [name, verdict, code, check] of [
+    ['weights', 'pass', 0, 'limit'],
+    ['timed-out', 'fail', 1, 'termination'],
+  ] as const) {
+    it(`gets the stored verdict for every check from report --check: ${name}`, async () => {
+      const run = join(copied(), name);
+      const checks = verdictsOf(readResult(run));
+      expect(checks).to.include({ [check]: verdict });
+      expect(await recheck(run)).to.deep.equal({ code, verdict, checks });
+    });
+  }
+
+  it('still fails a new run that timed out after its cause is reworded', async () => {
+    const cwd = copied();
+    await call('run', ['--config', 'timed-out/config.yaml', '--out', 'new'], { cwd });
+    const run = join(cwd, 'new');
+    const checks = verdictsOf(readResult(run));
+    expect(checks).to.include({ termination: 'fail' });
+
+    const file = join(run, 'trace.jsonl');
+    const records = readLines(file).map((line) => JSON.parse(line));
+    const end = records.find(({ kind }) => kind === 'end');
+    expect(end.cause).to.be.a('string');
+    end.cause = 'purple monkey dishwasher';
+    writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+    expect(await recheck(run)).to.deep.equal({ code: 1, verdict: 'fail', checks });
+  });
+
+  for (const [source, options] of [
+    ['report.html', ['--figure', '1']],
+    ['sweep.json', ['--y', 'rounds']],
+  ] as const) {
+    it(`plots a sweep with a custom averaging rule from its ${source}`, async () => {
+      const cwd = copied();
+      const args = ['rule-sweep', '--to', 'svg', ...options, '--out', 'plot.svg'];
+      const { code, stderr } = await call('report', args, { cwd });
+      expect(code, stderr).to.equal(0);
+      expectTold(readFileSync(join(cwd, 'plot.svg'), 'utf8'), 'svg', 'epsilon');
+    });
+  }
+
+  it('resumes a sweep with a custom averaging rule, and gets the same results', async () => {
+    const cwd = copied();
+    const file = join(cwd, 'rule-sweep/runs.jsonl');
+    const [header = '', first = '', ...rest] = readLines(file);
+    // Marks the run that we keep, so we can tell that it wasn't run again.
+    const kept = JSON.stringify({ ...JSON.parse(first), runMs: 12_345 });
+    writeFileSync(file, `${header}\n${kept}\n`);
+    const args = ['--config', 'rule-sweep.yaml', '--out', 'rule-sweep', '--jobs', '1'];
+    const { code, stderr } = await call('run', args, { cwd });
+    expect(code, stderr).to.equal(0);
+    expect(rest).to.have.length(3);
+    expect(readLines(file).slice(1).map(outcomeOf)).to.have.deep.members(
+      [kept, ...rest].map(outcomeOf),
+    );
   });
 
   it('merges the parts of a search', async () => {
