@@ -36,8 +36,8 @@ export function parseOutput(name: string, text: string, ignoreWording: boolean):
   if (name === 'counterexample.txt') return lines.filter((line) => !line.startsWith('#'));
   if (name.endsWith('.csv'))
     return lines.map((line) => data(line.match(/"(?:[^"]|"")*"|[^,]+|(?<=^|,)(?=,|$)/g)));
-  // Drawings are made from data that is compared elsewhere.
-  return /\.(?:svg|html|log)$/.test(name) ? WORDING : lines;
+  // These files only present data that is compared elsewhere.
+  return /\.(?:svg|html)$|^(?:what-went-wrong\.txt|results\.edn)$/.test(name) ? WORDING : lines;
 }
 
 /** Names belong to the user or to the stored format, even if they contain spaces. */
