@@ -1,6 +1,6 @@
 /** Lists the user code that an experiment would run, without loading any of it. */
-import { isArray } from '../wire/values/plain.ts';
 import type { Path } from '../experiment/schema/problem.ts';
+import { isArray } from '../core/json.ts';
 
 /** These fields name tables, not code. */
 const DATA = /^(sweep\.)?(nodes\.inputs|network\.delayMs)/;

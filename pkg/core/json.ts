@@ -15,6 +15,11 @@ export function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Narrows without the `any` that `Array.isArray` gives. */
+export function isArray(value: unknown): value is readonly unknown[] {
+  return Array.isArray(value);
+}
+
 /** Whether two values are equal, whatever the order of their keys. */
 export function isSameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
@@ -26,4 +31,14 @@ export function isSameJson(a: unknown, b: unknown): boolean {
     keys.length === Object.keys(b).length &&
     keys.every((key) => Object.hasOwn(b, key) && isSameJson(a[key], b[key]))
   );
+}
+
+/** A deep copy, several times faster than `structuredClone`. It keeps any `undefined` that the value contains. */
+export function copyJson<T>(value: T): T;
+export function copyJson(value: unknown): unknown {
+  if (isArray(value)) return value.map(copyJson);
+  if (!isRecord(value)) return value;
+  const copy = { ...value };
+  for (const key in copy) if (typeof copy[key] === 'object') copy[key] = copyJson(copy[key]);
+  return copy;
 }

@@ -5,9 +5,9 @@
  * doubles, as in Maelstrom.
  */
 
-import { LEVELS_READ_MAX, isArray, isPlainObject } from '../wire/values/plain.ts';
+import { LEVELS_READ_MAX, isPlainObject } from '../wire/values/plain.ts';
 import { badShape } from '../wire/schema.ts';
-import { isRecord } from '../core/json.ts';
+import { isRecord, isArray } from '../core/json.ts';
 
 /** Like `Json` of `core/json.ts`, but an integer may be a `bigint`. */
 export type BigJson =

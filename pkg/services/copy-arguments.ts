@@ -2,10 +2,10 @@
  * How methods copy their arguments at the time of the call. A method runs later, in a step of its node, and by then
  * the caller may have changed the arguments.
  */
-import { isArray, isPlainObject } from '../wire/values/plain.ts';
+import { isPlainObject } from '../wire/values/plain.ts';
 import type { ArgumentBundler } from './argument-bundler.ts';
 import type { Method, Methods } from './method.ts';
-import { type UnknownRecord, isRecord } from '../core/json.ts';
+import { type UnknownRecord, isRecord, isArray } from '../core/json.ts';
 
 type ArgumentCopier = NonNullable<Method['copyArguments']>;
 

@@ -2,10 +2,9 @@
  * Limits on what a user's process may do at once. A bug in it must be reported, and must not stop
  * the lab.
  */
-import type { Json } from '../core/json.ts';
+import { type Json, isArray } from '../core/json.ts';
 import type { Millis } from '../core/ids.ts';
 import { encode } from '../wire/codec.ts';
-import { isArray } from '../wire/values/plain.ts';
 import type { UserMessage } from './plan.ts';
 
 /** The most messages, timers and facts that one step may produce. */

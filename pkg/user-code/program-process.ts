@@ -6,7 +6,7 @@ import { asArray, asNumber, asRecord, asString } from '../wire/schema.ts';
 import { EFFECTS_MAX, TimerRateLimit, assertSendable } from './limits.ts';
 import { Clients, escapeTimerName, unescapeTimerName } from './clients.ts';
 import { eventText, type UserProcessOptions } from './handler-process.ts';
-import { kindOfBody, toPlainData, takeSnapshot, watchedPart } from './plain-data.ts';
+import { kindOfBody, toPlainData, watchedPart, sharingParts } from './plain-data.ts';
 import { type UserMessage, timeOfDay } from './plan.ts';
 import { ExternalProgram, StarvedError } from './program.ts';
 import type { UserCodeFact } from './facts.ts';
@@ -145,7 +145,10 @@ export class ProgramProcess implements Process<UserMessage> {
 
     this.#state = whole;
     if (!watched) return [];
-    const state = takeSnapshot(watchedPart(whole, watch), this.#recordedState);
+    const state = sharingParts(
+      toPlainData(watchedPart(whole, watch), 'state'),
+      this.#recordedState,
+    );
     if (state === this.#recordedState) return [];
     this.#recordedState = state;
     const what = typeof kind === 'string' ? kind : 'event';

@@ -1,8 +1,7 @@
 /** Reads the graph formats that have a grammar: JSON, GML, GraphML and GEXF. */
 import { createRequire } from 'node:module';
 import { errorText } from '../../core/errors.ts';
-import { isRecord } from '../../core/json.ts';
-import { isArray } from '../../wire/values/plain.ts';
+import { isRecord, isArray } from '../../core/json.ts';
 import { graphOfMatrix } from './line-formats.ts';
 import { GraphBuilder, GraphFileError, type GraphOptions, type NamedGraph } from './named-graph.ts';
 import type * as sax from 'sax';

@@ -1,8 +1,8 @@
 /** Reads the files that a sweep names among its values, so that its combinations need no access to files. */
-import { isArray } from '../../wire/values/plain.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, valueAt, type Problem } from '../../experiment/schema/problem.ts';
 import { isFileReference } from './inline.ts';
+import { isArray } from '../../core/json.ts';
 
 /** The fields that inlining a file may change. */
 const AFFECTED = [

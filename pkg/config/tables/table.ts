@@ -4,9 +4,9 @@
  */
 import papaparse from 'papaparse';
 import { ConfigError } from '../../core/errors.ts';
-import { isArray } from '../../wire/values/plain.ts';
 import { readTextFile } from '../text-file.ts';
 import { readNumber } from '../exact-numbers.ts';
+import { isArray } from '../../core/json.ts';
 
 export interface TableRow {
   /** Its first line in the file, from 1. */

@@ -13,7 +13,7 @@ import {
 import type { ScheduleEntry } from '../schema/schedule-entry.ts';
 import { regionsOf } from '../delays.ts';
 import type { CommonExperiment } from '../experiment.ts';
-import { isArray } from '../../wire/values/plain.ts';
+import { isArray } from '../../core/json.ts';
 
 /**
  * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so

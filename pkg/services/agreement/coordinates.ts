@@ -9,9 +9,9 @@ import {
 import { fromNumber, sub } from '../../core/rational.ts';
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Event, Process } from '../../core/process.ts';
-import { isArray } from '../../wire/values/plain.ts';
 import type { Coordinates } from './message.ts';
 import { needsRange, type AgreeSettings } from './settings.ts';
+import { isArray } from '../../core/json.ts';
 
 interface RoundsOptions {
   readonly self: NodeId;

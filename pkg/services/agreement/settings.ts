@@ -2,9 +2,9 @@
 import { LabError } from '../../core/errors.ts';
 import type { Millis } from '../../core/ids.ts';
 import { asInteger, asOneOf, asRecord, badShape, list, pair } from '../../wire/schema.ts';
-import { isArray } from '../../wire/values/plain.ts';
 import { asDurationMs } from '../duration.ts';
 import { asFinite, COORDINATES_MAX, type Coordinates } from './message.ts';
+import { isArray } from '../../core/json.ts';
 
 export interface AgreeSettings {
   readonly n: number;

@@ -3,8 +3,8 @@
  * view, only the bytes in its range are packed, not the whole underlying buffer. The byte order is that of the
  * machine, which is little-endian on nearly all platforms that Node supports.
  */
-import type { Json } from '../../core/json.ts';
-import { isArray, makeMarker } from './plain.ts';
+import { type Json, isArray } from '../../core/json.ts';
+import { makeMarker } from './plain.ts';
 import { badValueError, type ValuePath } from './value-path.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;

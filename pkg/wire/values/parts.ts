@@ -22,14 +22,14 @@
  * | `graph`     | table; its item 0 is the value. Only at the top    |
  * | `same`      | index of the table                                 |
  */
-import type { Json } from '../../core/json.ts';
+import { type Json, isArray } from '../../core/json.ts';
 import { packBytes } from './bytes.ts';
 import { isCallable } from './callable.ts';
 import { entriesOfError, type PropertyEntry } from './errors.ts';
 import { packFunction } from './functions.ts';
 import type { ValueOptions } from './options.ts';
 import { unencodableError, type ValuePath } from './value-path.ts';
-import { isArray, isPlainKey, makeMarker } from './plain.ts';
+import { isPlainKey, makeMarker } from './plain.ts';
 import { packText } from './primitives.ts';
 
 /** An object split into its parts. The items of a map alternate between keys and values. */

@@ -3,8 +3,8 @@
  * others, the properties read so far are kept, so that each is read only once: a getter may have side effects, or
  * return something else the next time.
  */
-import type { Json } from '../../core/json.ts';
-import { LEVELS_MAX, isArray, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
+import { type Json, isArray } from '../../core/json.ts';
+import { LEVELS_MAX, isPlainKey, isPlainObject, isPlainPrimitive } from './plain.ts';
 
 /** Up to this many objects, searching an array is faster than building a set. */
 const LINEAR_SEARCH_MAX = 16;

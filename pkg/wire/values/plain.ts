@@ -26,11 +26,6 @@ export function makeMarker(kind: string, content: Json): JsonObject {
   return { [MARKER_KEY]: kind, v: content };
 }
 
-/** Narrows without the `any` that Array.isArray gives. */
-export function isArray(value: unknown): value is readonly unknown[] {
-  return Array.isArray(value);
-}
-
 /** Whether the object is not an instance of any class. */
 export function isPlainObject(value: object): value is UnknownRecord {
   return Object.getPrototypeOf(value) === Object.prototype;

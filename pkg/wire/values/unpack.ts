@@ -10,9 +10,9 @@ import { createEmptyError, setErrorProperty } from './errors.ts';
 import { unpackNative, unpackSource, unpackStub } from './functions.ts';
 import type { ValueOptions } from './options.ts';
 import { ROOT_PATH, badValueError, type ValuePath } from './value-path.ts';
-import { LEVELS_READ_MAX, MARKER_KEY, isArray, isPlainObject } from './plain.ts';
+import { LEVELS_READ_MAX, MARKER_KEY, isPlainObject } from './plain.ts';
 import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
-import type { UnknownRecord } from '../../core/json.ts';
+import { type UnknownRecord, isArray } from '../../core/json.ts';
 
 /**
  * @param plain Never modified. If it contains no marker, it is also the result.

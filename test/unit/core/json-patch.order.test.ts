@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { applyPatch, diff } from '../../../pkg/core/json-patch.ts';
-import { takeSnapshot } from '../../../pkg/user-code/plain-data.ts';
+import { sharingParts } from '../../../pkg/user-code/plain-data.ts';
 
 const mapping = fc
   .shuffledSubarray(['b', 'a', 'c', '2', '10'])
@@ -12,7 +12,7 @@ describe('the order of keys', () => {
   it('survives a snapshot and a patch', () => {
     fc.assert(
       fc.property(mapping, mapping, (before, after) => {
-        const snapshot = takeSnapshot(after, before);
+        const snapshot = sharingParts(after, before);
         expect(JSON.stringify(snapshot)).to.equal(JSON.stringify(after));
         const patched = applyPatch(before, diff(before, snapshot));
         expect(JSON.stringify(patched)).to.equal(JSON.stringify(after));

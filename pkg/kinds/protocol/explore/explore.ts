@@ -14,7 +14,7 @@ import { Guard } from './guard.ts';
 import { Histories } from './histories.ts';
 import { IdleMail } from './idle-mail.ts';
 import { WorldJudge } from './judge.ts';
-import { modelOf, type ExploredModel, type Reading } from './model.ts';
+import { modelOf, type ExploredModel, type Reading, changedVariables } from './model.ts';
 import { NodeSpace } from './nodes.ts';
 import { OwnChecks } from './own-checks.ts';
 import { describeTransition, isAboutMail, readingsBehind } from './step-text.ts';
@@ -57,7 +57,7 @@ function* exploreModel(
 ): KindExploration {
   const { config, limits } = task;
   const onRead = (what: Reading): void => void reads.add(what);
-  const own = new OwnChecks(model.plan, guard, onRead);
+  const own = new OwnChecks(model.plan, guard, onRead, changedVariables(model.reads));
   const [hasInvariants, hasChecks] = [
     own.invariants.length > 0,
     own.checks.length + own.unseen.size > 0,

@@ -5,11 +5,18 @@ import type { ExploreTask } from '../../../experiment/explore.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
 
+/** The prefix of a `Reading` that names a top-level variable which handlers change. */
+export const CHANGED = 'changed:';
+
 /**
- * What becomes a part of every state once code has read it. `clock` and `up` are read by handlers. Checks read `facts`,
- * and `times`: when requests, answers and facts happened.
+ * Something that the checker only tracks once user code turns out to use it. Handlers can read the `clock` and `up`, and
+ * can keep arrow functions that use `this`. Checks can read `facts`, and the `times` of requests, responses, and facts.
  */
-export type Reading = 'clock' | 'up' | 'facts' | 'times';
+export type Reading = 'clock' | 'up' | 'this' | 'facts' | 'times' | `${typeof CHANGED}${string}`;
+
+export function changedVariables(reads: ReadonlySet<Reading>): readonly string[] {
+  return [...reads].filter((it) => it.startsWith(CHANGED)).map((it) => it.slice(CHANGED.length));
+}
 
 export interface ExploredModel extends FaultBounds {
   /** Without liars, and without the faults that a seed has planned. */

@@ -1,0 +1,131 @@
+/**
+ * The copy of a user's module whose invariants, checks, measures, and `sometimes` conditions judge a run. It passes them
+ * the states that the nodes had, and makes sure that no call can change what another call sees.
+ */
+import type { UnknownRecord } from '../core/json.ts';
+import { valuesByName } from './module-variables.ts';
+import { Realm, type ModuleInstance } from './realm.ts';
+import type { RecordedState } from './recorded-state.ts';
+import { isIdentical, takeSnapshot } from './state-recorder.ts';
+import { StateReviver, type Access } from './state-reviver.ts';
+
+export type UserFunction = (argument: unknown) => unknown;
+
+/** Turns a record into the value that user code gets. */
+export type Reviver = (recorded: RecordedState) => unknown;
+
+/** User code read something that it can't be given. The message names it, and says how to fix that. */
+export class UnreadableError extends Error {}
+
+const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
+  frozen: 'copy',
+  copy: 'deep-copy',
+};
+
+export class JudgingModule {
+  readonly realm: Realm;
+  readonly exported: UnknownRecord;
+  readonly #instance: ModuleInstance;
+  readonly #reviver: StateReviver;
+  /** The functions that are known to write to their argument. */
+  readonly #access = new Map<UserFunction, Access>();
+  #isCalling = false;
+  #unreadable: UnreadableError | undefined;
+
+  /**
+   * @param code The module with the judging functions.
+   * @param protocol The module that the nodes ran, if any.
+   * @param changed The variables of `protocol` that its handlers changed. This copy still has their initial values.
+   */
+  constructor(code: string, protocol: string | undefined, changed: readonly string[]) {
+    this.realm = Realm.of(code);
+    const onRead = (name: string): void => {
+      if (!this.#isCalling) return;
+      this.refuse(
+        `${name} is a top-level variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+      );
+    };
+    this.#instance = this.realm.instantiate(
+      code === protocol ? { names: changed, onRead } : undefined,
+    );
+    this.exported = this.#instance.exported;
+    const own = valuesByName(this.#instance);
+    this.#reviver = new StateReviver({
+      declared: protocol === undefined || protocol === code ? own : withSharedValues(protocol, own),
+      builtIn: (name) => this.realm.builtIn(name),
+      refuse: (message) => this.refuse(message),
+    });
+  }
+
+  /** Everything that the functions can remember from one call to the next. */
+  memory(): readonly unknown[] {
+    return [this.exported, ...this.#instance.variables()];
+  }
+
+  /**
+   * Calls a function. If it throws, that may be because it wrote to a read-only argument, so it's called again with
+   * one that it can write to.
+   * @param argument Builds the argument from recorded states.
+   * @throws {UnreadableError} even if the function catches it.
+   */
+  call(judge: UserFunction, argument: (revive: Reviver) => unknown, first: Access): unknown {
+    for (let access = this.#access.get(judge) ?? first; ;) {
+      const given = access;
+      try {
+        const result = this.#callOnce(
+          judge,
+          argument((recorded) => this.#reviver.revive(recorded, given)),
+        );
+        if (access !== first) this.#access.set(judge, access);
+        return result;
+      } catch (error) {
+        const next = NEXT_ACCESS[access];
+        if (next === undefined || !isTypeError(error)) throw error;
+        access = next;
+      }
+    }
+  }
+
+  refuse(message: string): never {
+    throw (this.#unreadable = new UnreadableError(message));
+  }
+
+  #callOnce(judge: UserFunction, argument: unknown): unknown {
+    this.#unreadable = undefined;
+    this.#isCalling = true;
+    try {
+      const result = judge(argument);
+      this.#throwIfUnreadable();
+      return result;
+    } finally {
+      this.#isCalling = false;
+    }
+  }
+
+  #throwIfUnreadable(): void {
+    if (this.#unreadable !== undefined) throw this.#unreadable;
+  }
+}
+
+/** The error may come from either realm. */
+function isTypeError(error: unknown): boolean {
+  return Reflect.get(Object(error), 'name') === 'TypeError';
+}
+
+/** The protocol's values. Where a separate file of checks imports the same class or constant, its own copy is used. */
+function withSharedValues(
+  protocol: string,
+  own: ReadonlyMap<string, unknown>,
+): ReadonlyMap<string, unknown> {
+  const values = valuesByName(Realm.of(protocol).instantiate());
+  for (const [name, value] of own)
+    if (values.has(name) && isIdentical(fingerprint(value), fingerprint(values.get(name))))
+      values.set(name, value);
+  return values;
+}
+
+function fingerprint(value: unknown): unknown {
+  return typeof value === 'object'
+    ? [String(value?.constructor), takeSnapshot(value)]
+    : String(value);
+}

@@ -1,0 +1,62 @@
+/**
+ * How a node's state is stored. `state` is JSON, which people and external tools can read. `types` is a sparse tree
+ * that describes whatever JSON leaves out, so that invariants can get the original state back. Plain data has no types.
+ */
+import { isRecord, type Json } from '../core/json.ts';
+
+export type RecordedState = {
+  readonly state: Json;
+  readonly types?: StateType | undefined;
+};
+
+/** The keys that lead from the root of a state to one of its parts. */
+export type StatePath = readonly (string | number)[];
+
+export type StateType = {
+  /**
+   * For a primitive, `undefined`, `hole`, `number`, `-0`, `bigint`, `symbol`, or `function`. For an object, its built-in
+   * class, such as `Set`. `alias` is a second reference to an object, and `too-deep` is a part that wasn't recorded.
+   */
+  readonly is?: string;
+  /** The types of the items or fields that have one. */
+  readonly parts?: { readonly [key: string]: StateType };
+  /** The module's name for this very value, such as `Role.Leader`. */
+  readonly name?: string;
+  /** The name of the nearest prototype that the module declares, such as `Log.prototype`, or null if it has none at all. */
+  readonly prototype?: string | null;
+  /** For an alias, the place where the object first occurs. */
+  readonly path?: StatePath;
+  /** For a symbol, its description, and whether it comes from `Symbol.for`. */
+  readonly description?: string;
+  readonly isRegistered?: true;
+  /** The fields of an array, a Set, or a Map, for which a JSON array has no room. */
+  readonly fields?: { readonly [key: string]: Json };
+  /** The keys that exist but weren't recorded. Reading one throws. */
+  readonly lost?: readonly (string | StateType)[];
+};
+
+/** The fields in which a node's view or a `state` record holds a state. */
+export type StateFields = {
+  readonly state: Json;
+  readonly types?: Json;
+  readonly variables?: readonly string[];
+};
+
+/** @param variables The top-level variables that the node's handlers have changed. */
+export function toStateFields(
+  { state, types }: RecordedState,
+  variables: readonly string[],
+): StateFields {
+  return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
+}
+
+/** Malformed types aren't rejected here. They make the user's function throw, so its verdict is `unknown`. */
+export function fromStateFields({
+  state = null,
+  types,
+}: {
+  readonly state?: Json | undefined;
+  readonly types?: Json | undefined;
+}): RecordedState {
+  return { state, types: isRecord(types) ? types : undefined };
+}

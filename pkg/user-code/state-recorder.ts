@@ -1,0 +1,387 @@
+/**
+ * Records the successive states of one node. It runs after every event, so it remembers each object that it has seen
+ * and compares references. An unchanged part costs no allocation, and its JSON is shared with the previous record.
+ */
+import { types as is } from 'node:util';
+import { isArray, isRecord, type Json } from '../core/json.ts';
+import { DEPTH_MAX } from './plain-data.ts';
+import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
+
+/** What the recorder knows about the module that created the state. */
+export interface ModuleInfo {
+  /** The names of the module's top-level values and their parts, such as `Role.Leader`. */
+  readonly names: ReadonlyMap<unknown, string>;
+  /** The code can add symbol keys or non-enumerable keys to an object. They're too slow to look for otherwise. */
+  readonly mayHideKeys: boolean;
+}
+
+const NO_MODULE: ModuleInfo = { names: new Map(), mayHideKeys: false };
+
+/** An item or a field, as it was last seen. */
+interface Slot {
+  readonly key: string | number;
+  readonly value: unknown;
+  readonly entry: Entry | undefined;
+  recorded: RecordedState;
+}
+
+/** A value with an identity: an object, or a function or symbol that has no name in the module. */
+interface Entry {
+  readonly value: WeakKey;
+  readonly shape: 'object' | 'array' | 'set' | 'map' | 'date' | 'opaque';
+  /** The part of its type that doesn't depend on its content. */
+  readonly type: StateType | undefined;
+  readonly slots: Slot[];
+  /** For a Map, one `[key, value]` array per item. They're reused, so that unchanged items look unchanged. */
+  readonly pairs: unknown[][] | undefined;
+  hiddenKeys: readonly (string | symbol)[];
+  recorded: RecordedState | undefined;
+  /** The walk that last reached it, and where. A second visit in the same walk is an alias. */
+  walk: number;
+  parent: Entry | undefined;
+  key: string | number;
+  /** Its parts are being visited, so an alias to it is a cycle. */
+  isOpen: boolean;
+}
+
+const HOLE = Symbol('hole');
+const NO_KEYS: readonly never[] = [];
+const TOO_DEEP: RecordedState = { state: '[nested too deeply]', types: { is: 'too-deep' } };
+
+export class StateRecorder {
+  readonly #module: ModuleInfo;
+  readonly #entries = new WeakMap<WeakKey, Entry>();
+  readonly #root: Slot[] = [];
+  #walk = 0;
+  #depth = 0;
+  #latest: RecordedState | undefined;
+  #latestWalked: RecordedState | undefined;
+
+  constructor(module: ModuleInfo = NO_MODULE) {
+    this.#module = module;
+  }
+
+  /** @returns the previous record itself if the state is still equal to it. */
+  record(state: unknown): RecordedState {
+    this.#walk += 1;
+    this.#depth = 0;
+    this.#update(this.#root, 0, undefined, '', state);
+    const recorded = this.#root[0]?.recorded ?? TOO_DEEP;
+    if (
+      this.#latest === undefined ||
+      (recorded !== this.#latestWalked && !isIdentical(recorded, this.#latestWalked))
+    )
+      this.#latest = recorded;
+    this.#latestWalked = recorded;
+    return this.#latest;
+  }
+
+  /** Brings one slot up to date, and returns whether it changed. */
+  #update(
+    slots: Slot[],
+    index: number,
+    parent: Entry | undefined,
+    key: string | number,
+    value: unknown,
+  ): boolean {
+    const slot = slots[index];
+    if (slot === undefined || slot.key !== key || !Object.is(slot.value, value)) {
+      const entry = this.#entryOf(value);
+      const recorded =
+        entry === undefined ? this.#recordLeaf(value) : this.#visit(entry, parent, key, undefined);
+      slots[index] = { key, value, entry, recorded };
+      return true;
+    }
+    if (slot.entry === undefined) return false;
+    const before = slot.recorded;
+    slot.recorded = this.#visit(slot.entry, parent, key, before);
+    return slot.recorded !== before;
+  }
+
+  #visit(
+    entry: Entry,
+    parent: Entry | undefined,
+    key: string | number,
+    before: RecordedState | undefined,
+  ): RecordedState {
+    if (entry.walk === this.#walk) return aliasOf(entry, before);
+    if (this.#depth > DEPTH_MAX) return TOO_DEEP;
+    entry.walk = this.#walk;
+    entry.parent = parent;
+    entry.key = key;
+    entry.isOpen = true;
+    this.#depth += 1;
+    const hasChanged = this.#updateSlots(entry);
+    this.#depth -= 1;
+    entry.isOpen = false;
+    if (this.#updateHiddenKeys(entry) || hasChanged || entry.recorded === undefined)
+      entry.recorded = this.#assemble(entry);
+    return entry.recorded;
+  }
+
+  #updateSlots(entry: Entry): boolean {
+    const { slots, shape } = entry;
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+    const value = entry.value as Readonly<Record<string, unknown>>;
+    let count = 0;
+    let hasChanged = false;
+    if (shape === 'object') {
+      // V8 optimizes this form of loop, and it doesn't allocate a list of keys.
+      for (const key in value) {
+        if (!Object.prototype.hasOwnProperty.call(value, key)) continue;
+        if (this.#update(slots, count++, entry, key, value[key])) hasChanged = true;
+      }
+    } else if (shape !== 'opaque') {
+      const items = itemsOf(entry);
+      for (; count < items.length; count++) {
+        const item = items[count];
+        const isHole = item === undefined && !(count in items);
+        if (this.#update(slots, count, entry, count, isHole ? HOLE : item)) hasChanged = true;
+      }
+      for (const key of fieldsOf(value))
+        if (this.#update(slots, count++, entry, key, value[key])) hasChanged = true;
+    }
+    if (count === slots.length) return hasChanged;
+    slots.length = count;
+    return true;
+  }
+
+  #updateHiddenKeys(entry: Entry): boolean {
+    const { value, type, hiddenKeys, recorded } = entry;
+    const isNewInstance = recorded === undefined && type?.is !== undefined;
+    if (typeof value !== 'object' || !(this.#module.mayHideKeys || isNewInstance)) return false;
+    entry.hiddenKeys = Reflect.ownKeys(value).filter(
+      (key) =>
+        typeof key === 'symbol' ||
+        (!Object.prototype.propertyIsEnumerable.call(value, key) &&
+          !(key === 'length' && entry.shape === 'array')),
+    );
+    return (
+      hiddenKeys.length !== entry.hiddenKeys.length ||
+      hiddenKeys.some((key, i) => key !== entry.hiddenKeys[i])
+    );
+  }
+
+  #assemble({ value, shape, type, slots, hiddenKeys }: Entry): RecordedState {
+    if (shape === 'opaque') return { state: `[${typeof value}]`, types: type };
+    const items: Json[] = [];
+    let fields: Record<string, Json> | undefined;
+    let parts: Record<string, StateType> | undefined;
+    for (const { key, recorded } of slots) {
+      if (typeof key === 'number') items.push(recorded.state);
+      else setField((fields ??= {}), key, recorded.state);
+      if (recorded.types !== undefined) setField((parts ??= {}), key, recorded.types);
+    }
+    const state =
+      shape === 'object' ? (fields ?? {}) : shape === 'date' ? (items[0] ?? null) : items;
+    const extraFields = shape === 'object' ? undefined : fields;
+    if (parts === undefined && extraFields === undefined && hiddenKeys.length === 0)
+      return { state, types: type };
+    const lost = [...(type?.lost ?? []), ...hiddenKeys.map((key) => this.#lostKey(key))];
+    return {
+      state,
+      types: {
+        ...type,
+        ...(parts && { parts }),
+        ...(extraFields && { fields: extraFields }),
+        ...(lost.length > 0 && { lost }),
+      },
+    };
+  }
+
+  #recordLeaf(value: unknown): RecordedState {
+    if (typeof value === 'number') {
+      if (Object.is(value, -0)) return { state: 0, types: { is: '-0' } };
+      return Number.isFinite(value)
+        ? { state: value, types: undefined }
+        : { state: String(value), types: { is: 'number' } };
+    }
+    if (typeof value === 'string' || typeof value === 'boolean' || value === null)
+      return { state: value, types: undefined };
+    if (typeof value === 'bigint') return { state: String(value), types: { is: 'bigint' } };
+    if (value === undefined || value === HOLE)
+      return { state: null, types: { is: value === HOLE ? 'hole' : 'undefined' } };
+    return { state: `[${typeof value}]`, types: this.#opaqueType(value) };
+  }
+
+  #opaqueType(value: unknown): StateType {
+    const name = this.#module.names.get(value);
+    if (name !== undefined) return { is: typeof value, name };
+    if (typeof value !== 'symbol') return { is: 'function' };
+    return {
+      is: 'symbol',
+      ...(value.description !== undefined && { description: value.description }),
+      ...(Symbol.keyFor(value) !== undefined && { isRegistered: true }),
+    };
+  }
+
+  #lostKey(key: string | symbol): string | StateType {
+    return typeof key === 'string' ? key : this.#opaqueType(key);
+  }
+
+  /** Returns undefined for a value that has no parts and needs no identity of its own. */
+  #entryOf(value: unknown): Entry | undefined {
+    if (typeof value === 'symbol' || typeof value === 'function') {
+      const isShared =
+        typeof value === 'symbol' && (value === HOLE || Symbol.keyFor(value) !== undefined);
+      if (isShared || this.#module.names.has(value)) return undefined;
+    } else if (typeof value !== 'object' || value === null) {
+      return undefined;
+    }
+    let entry = this.#entries.get(value);
+    if (entry === undefined) {
+      const shape = shapeOf(value);
+      entry = {
+        value,
+        shape,
+        type: typeof value === 'object' ? this.#objectType(value) : this.#opaqueType(value),
+        slots: [],
+        pairs: shape === 'map' ? [] : undefined,
+        hiddenKeys: NO_KEYS,
+        recorded: undefined,
+        walk: 0,
+        parent: undefined,
+        key: '',
+        isOpen: false,
+      };
+      this.#entries.set(value, entry);
+    }
+    return entry;
+  }
+
+  #objectType(value: object): StateType | undefined {
+    const name = this.#module.names.get(value);
+    const type = isPlain(value) ? undefined : this.#classType(value);
+    return name === undefined ? type : { ...type, name };
+  }
+
+  /** Members of a class that the module doesn't declare at its top level can't be restored, so they count as lost. */
+  #classType(value: object): StateType {
+    const kind = builtInClassOf(value);
+    const lost = new Set<string | symbol>();
+    let prototype = Reflect.getPrototypeOf(value);
+    if (prototype === null) return { is: kind, prototype: null };
+    for (
+      ;
+      prototype !== null && !this.#module.names.has(prototype);
+      prototype = Reflect.getPrototypeOf(prototype)
+    ) {
+      if (isBuiltInPrototype(prototype) && (RESTORABLE.test(kind) || isRoot(prototype))) break;
+      for (const key of Reflect.ownKeys(prototype)) if (!Object.hasOwn(value, key)) lost.add(key);
+    }
+    const name = this.#module.names.get(prototype);
+    return {
+      is: kind,
+      ...(name !== undefined && { prototype: name }),
+      ...(lost.size > 0 && { lost: [...lost].map((key) => this.#lostKey(key)) }),
+    };
+  }
+}
+
+/** The built-in classes whose content is recorded. */
+const RESTORABLE = /^(?:Object|Set|Map|Date|\w*Array)$/;
+
+/** A JSON copy of any value, for display. */
+export function takeSnapshot(value: unknown): Json {
+  return new StateRecorder().record(value).state;
+}
+
+function aliasOf(entry: Entry, before: RecordedState | undefined): RecordedState {
+  const state = entry.isOpen ? '[Circular]' : (entry.recorded?.state ?? null);
+  const path = pathOf(entry);
+  const isUnchanged = before?.state === state && isIdentical(before.types?.path, path);
+  return isUnchanged ? before : { state, types: { is: 'alias', path } };
+}
+
+function pathOf({ parent, key }: Entry): StatePath {
+  return parent === undefined ? [] : [...pathOf(parent), key];
+}
+
+/** User code runs in another realm, so `instanceof` doesn't work here. */
+function shapeOf(value: WeakKey): Entry['shape'] {
+  if (typeof value !== 'object') return 'opaque';
+  if (isArray(value)) return 'array';
+  if (isPlain(value)) return 'object';
+  if (is.isSet(value)) return 'set';
+  if (is.isMap(value)) return 'map';
+  return is.isDate(value) ? 'date' : 'object';
+}
+
+function builtInClassOf(value: object): string {
+  if (isArray(value)) return 'Array';
+  if (is.isSet(value)) return 'Set';
+  if (is.isMap(value)) return 'Map';
+  return Object.prototype.toString.call(value).slice(8, -1);
+}
+
+function itemsOf({ value, pairs }: Entry): readonly unknown[] {
+  if (isArray(value)) return value;
+  if (is.isSet(value)) return [...Set.prototype.values.call(value)];
+  if (!is.isMap(value) || pairs === undefined) return [Date.prototype.toJSON.call(value)];
+  let count = 0;
+  Map.prototype.forEach.call(value, (item, key) => {
+    const pair = (pairs[count++] ??= []);
+    pair[0] = key;
+    pair[1] = item;
+  });
+  pairs.length = count;
+  return pairs;
+}
+
+/** The enumerable keys of a collection, other than its indices. JavaScript lists them last. */
+function fieldsOf(collection: object): readonly string[] {
+  const keys = Object.keys(collection);
+  if (!isArray(collection)) return keys;
+  let first = keys.length;
+  while (first > 0 && !isIndex(keys[first - 1])) first -= 1;
+  return first === keys.length ? NO_KEYS : keys.slice(first);
+}
+
+function isIndex(key: string | undefined): boolean {
+  return String(Number(key) >>> 0) === key;
+}
+
+/** Whether a value is an array or object literal, from any realm. `Array.prototype` is itself an array. */
+function isPlain(value: object): boolean {
+  const prototype = Reflect.getPrototypeOf(value);
+  if (prototype === null) return false;
+  return isArray(value) ? isArray(prototype) : isRoot(prototype) && 'isPrototypeOf' in prototype;
+}
+
+function isRoot(prototype: object): boolean {
+  return Reflect.getPrototypeOf(prototype) === null;
+}
+
+/** The realm replaces `Date` with a subclass that reads the node's clock. */
+function isBuiltInPrototype(prototype: object): boolean {
+  const owner: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+  if (typeof owner !== 'function') return false;
+  return (
+    owner.name === 'Date' || Function.prototype.toString.call(owner).endsWith('{ [native code] }')
+  );
+}
+
+/** Assigning to `__proto__` would change the prototype instead. */
+function setField<T>(object: Record<string, T>, key: string | number, value: T): void {
+  if (key !== '__proto__') object[key] = value;
+  else
+    Object.defineProperty(object, key, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
+}
+
+/** Deep equality in which the order of keys matters, because loops and `JSON.stringify` in an invariant can see it. */
+export function isIdentical(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (isArray(a))
+    return isArray(b) && a.length === b.length && a.every((item, i) => isIdentical(item, b[i]));
+  if (!isRecord(a) || !isRecord(b)) return false;
+  const [keys, others] = [Object.keys(a), Object.keys(b)];
+  return (
+    keys.length === others.length &&
+    keys.every((key, i) => key === others[i] && isIdentical(a[key], b[key]))
+  );
+}

@@ -1,0 +1,225 @@
+/** Rebuilds a node's state from its record. Any part that wasn't recorded throws when it's read. */
+import { types as is } from 'node:util';
+import { copyJson, isArray, isRecord, type Json } from '../core/json.ts';
+import { lockCollection, viewPrototype, type CollectionClass } from './collection-views.ts';
+import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
+import { isIdentical, takeSnapshot } from './state-recorder.ts';
+
+/**
+ * How much a function may write, from cheapest to safest.
+ *
+ * - `frozen`: nothing, so all calls can share the parts that haven't changed.
+ * - `copy`: anything except the module's constants, which are passed as they are so that `===` works on them.
+ * - `deep-copy`: anything.
+ */
+export type Access = 'frozen' | 'copy' | 'deep-copy';
+
+export interface ReviverOptions {
+  /** The module's top-level values by name. */
+  readonly declared: ReadonlyMap<string, unknown>;
+  /** A global of the user's realm, such as its `Set`. */
+  readonly builtIn: (name: string) => unknown;
+  /** Throws an error that says why a part can't be read. */
+  readonly refuse: (message: string) => never;
+}
+
+type Container = Record<string | number, unknown>;
+
+/** One call of `revive`. */
+interface Revival {
+  readonly access: Access;
+  /** Aliases are filled in last, once their targets exist. */
+  readonly aliases: {
+    readonly parent: Container;
+    readonly key: string | number;
+    readonly path: StatePath;
+  }[];
+  readonly containers: object[];
+  /** Counts the values that can't be shared with later calls. The containers around them can't be shared either. */
+  unshared: number;
+}
+
+export class StateReviver {
+  readonly #options: ReviverOptions;
+  /** Frozen values by their JSON. */
+  readonly #shared = new WeakMap<object, { readonly type: StateType; readonly value: unknown }>();
+  readonly #constantStates = new Map<string, Json>();
+
+  constructor(options: ReviverOptions) {
+    this.#options = options;
+  }
+
+  revive({ state, types }: RecordedState, access: Access): unknown {
+    if (types === undefined) return access === 'frozen' ? freezeJson(state) : copyJson(state);
+    const revival: Revival = { access, aliases: [], containers: [], unshared: 0 };
+    const root = this.#revive(state, types, 'state', revival);
+    for (const { parent, key, path } of revival.aliases) parent[key] = path.reduce(partOf, root);
+    if (access === 'frozen') for (const container of revival.containers) Object.freeze(container);
+    return root;
+  }
+
+  #revive(json: Json, type: StateType | undefined, path: string, revival: Revival): unknown {
+    if (type === undefined) return revival.access === 'frozen' ? freezeJson(json) : copyJson(json);
+    const constant = this.#constant(json, type, revival.access);
+    if (constant !== undefined) return constant;
+    if (typeof json !== 'object' || json === null) return this.#leaf(json, type, path, revival);
+    if (revival.access !== 'frozen') return this.#container(json, type, path, revival);
+    const known = this.#shared.get(json);
+    if (known?.type === type) return known.value;
+    const { unshared } = revival;
+    const value = this.#container(json, type, path, revival);
+    if (unshared === revival.unshared) this.#shared.set(json, { type, value });
+    return value;
+  }
+
+  /** The module's own value, unless the node's handlers had changed their copy of it. */
+  #constant(json: Json, { name }: StateType, access: Access): unknown {
+    if (name === undefined) return undefined;
+    const value = this.#options.declared.get(name);
+    if (typeof value !== 'object' || value === null) return value;
+    if (access === 'deep-copy' || is.isDate(value) || ArrayBuffer.isView(value)) return undefined;
+    if (!this.#constantStates.has(name)) this.#constantStates.set(name, takeSnapshot(value));
+    return isIdentical(json, this.#constantStates.get(name)) ? lockConstant(value) : undefined;
+  }
+
+  #leaf(json: Json, type: StateType, path: string, revival: Revival): unknown {
+    switch (type.is ?? '') {
+      case 'undefined':
+        return undefined;
+      case '-0':
+        return -0;
+      case 'number':
+        return Number(json);
+      case 'bigint':
+        return typeof json === 'string' ? BigInt(json) : undefined;
+      case 'symbol':
+        return this.#symbol(type);
+      case 'function':
+        return () =>
+          this.#options.refuse(
+            `${path} is a function that can't be recorded. Make it a top-level function, or a method of a top-level class.`,
+          );
+      default:
+        revival.unshared += 1;
+        return this.#finish(
+          Reflect.construct(this.#classOf(type), [json ?? Number.NaN]),
+          type,
+          path,
+        );
+    }
+  }
+
+  #symbol({ name, description, isRegistered }: StateType): symbol {
+    const declared = name === undefined ? undefined : this.#options.declared.get(name);
+    if (typeof declared === 'symbol') return declared;
+    return isRegistered === true ? Symbol.for(description ?? '') : Symbol(description);
+  }
+
+  #container(json: object, type: StateType, path: string, revival: Revival): object {
+    const { parts = {}, fields } = type;
+    const container: Container = isArray(json)
+      ? Object.assign(json.slice(), fields)
+      : Object({ ...json });
+    for (const key of Object.keys(container)) {
+      const part = Object.hasOwn(parts, key) ? parts[key] : undefined;
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+      const item = container[key] as Json;
+      if (part === undefined && typeof item !== 'object') continue;
+      const place = isArray(json) && key in json ? `${path}[${key}]` : `${path}.${key}`;
+      if (part?.is === 'hole') {
+        Reflect.deleteProperty(container, key);
+      } else if (part?.is === 'too-deep') {
+        this.#hide(
+          container,
+          key,
+          `${place} is nested too deeply to be recorded. Use an array instead.`,
+        );
+      } else if (part?.is === 'alias') {
+        revival.unshared += 1;
+        revival.aliases.push({ parent: container, key, path: part.path ?? [] });
+      } else {
+        container[key] = this.#revive(item, part, place, revival);
+      }
+    }
+    if (/.Array$/.test(type.is ?? '')) {
+      revival.unshared += 1;
+      return this.#finish(
+        Reflect.construct(this.#classOf(type), [Object.values(container)]),
+        type,
+        path,
+      );
+    }
+    revival.containers.push(container);
+    return this.#finish(container, type, path);
+  }
+
+  /** Gives an object its class, and makes its unrecorded members throw. */
+  #finish(object: object, type: StateType, path: string): object {
+    if (type.is !== undefined) Object.setPrototypeOf(object, this.#prototypeOf(type));
+    for (const lost of type.lost ?? []) {
+      const key = typeof lost === 'string' ? lost : this.#symbol(lost);
+      // These only say what kind of object it is, and built-in functions read them.
+      if (key === Symbol.toStringTag) continue;
+      const place = typeof key === 'string' ? `${path}.${key}` : `${path}[${String(key)}]`;
+      this.#hide(
+        object,
+        key,
+        `${place} can't be recorded. Use an ordinary field, or declare its class at the top level of the file.`,
+      );
+    }
+    return object;
+  }
+
+  #prototypeOf(type: StateType): object | null {
+    if (type.prototype === null) return null;
+    const Class = this.#classOf(type);
+    const prototype: object = Object(
+      type.prototype === undefined ? Class.prototype : this.#options.declared.get(type.prototype),
+    );
+    return type.is === 'Set' || type.is === 'Map' ? viewPrototype(Class, prototype) : prototype;
+  }
+
+  #classOf({ is: name = 'Object' }: StateType): CollectionClass {
+    const Class = this.#options.builtIn(name);
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+    return (
+      typeof Class === 'function' ? Class : this.#options.builtIn('Object')
+    ) as CollectionClass;
+  }
+
+  #hide(object: object, key: PropertyKey, message: string): void {
+    Object.defineProperty(object, key, {
+      configurable: true,
+      get: () => this.#options.refuse(message),
+    });
+  }
+}
+
+/** The path of an alias counts the items of a Set or Map like those of an array. Only a constant is a real one. */
+function partOf(value: unknown, key: string | number): unknown {
+  const isCollection = typeof key === 'number' && (is.isSet(value) || is.isMap(value));
+  return Reflect.get(isCollection ? [...value] : Object(value), key);
+}
+
+function freezeJson(json: Json): Json {
+  if (typeof json !== 'object' || json === null || Object.isFrozen(json)) return json;
+  if (isArray(json)) for (const item of json) freezeJson(item);
+  else if (isRecord(json)) for (const key in json) freezeJson(json[key] ?? null);
+  return Object.freeze(json);
+}
+
+const locked = new WeakSet<object>();
+
+/** Freezes a constant, so that one function can't change what the next one sees. */
+function lockConstant(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || locked.has(value) || ArrayBuffer.isView(value))
+    return value;
+  locked.add(value);
+  if (is.isSet(value) || is.isMap(value)) {
+    for (const item of value) lockConstant(item);
+    if (Object.isExtensible(value)) lockCollection(value);
+  }
+  for (const key of Object.keys(value))
+    lockConstant(Object.getOwnPropertyDescriptor(value, key)?.value);
+  return Object.freeze(value);
+}
