@@ -1,7 +1,7 @@
 /**
  * English phrases that are part of a stored format. Don't reword them: files that released versions wrote must keep
- * their meaning, and `test/fixtures/stored` has a sample of each. No other text in the program is ever parsed, so any
- * other message can be reworded freely.
+ * their meaning, and `test/fixtures/stored` has a sample of each. Nothing depends on the words of any other
+ * message, although views shorten some of them at a period or a colon.
  */
 
 /** Reads the `cause` in the last record of a trace that predates the fields `plannedMs` and `timedOut`. */
