@@ -8,6 +8,7 @@ import { Realm, type ModuleInstance } from './realm.ts';
 import type { RecordedState } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
 import { StateReviver, type Access } from './state-reviver.ts';
+import { asRecord } from '../wire/schema.ts';
 
 export type UserFunction = (argument: unknown) => unknown;
 
@@ -48,7 +49,7 @@ export class JudgingModule {
     this.#instance = this.realm.instantiate(
       code === protocol ? { names: changed, onRead } : undefined,
     );
-    this.exported = this.#instance.exported;
+    this.exported = asRecord(this.#instance.exported, 'export default');
     const own = valuesByName(this.#instance);
     this.#reviver = new StateReviver({
       declared: protocol === undefined || protocol === code ? own : withSharedValues(protocol, own),

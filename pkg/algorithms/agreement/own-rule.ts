@@ -25,7 +25,7 @@ export interface RuleContext {
  * Computes the next value of a node.
  * @param values What is left after the model has dropped the extreme values, ascending; at least one.
  * @returns a number within the range of the honest values. Any from the lowest to the highest of `values` and `own` is.
- *   The same arguments must give the same number.
+ *   Each node has its own copy of the module, so top-level variables can remember earlier rounds. A restart resets them.
  */
 export type OwnRule = (values: readonly number[], context: RuleContext) => number;
 

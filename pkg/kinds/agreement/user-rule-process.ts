@@ -18,7 +18,7 @@ export class RuleProcess implements Process<AgreementMessage> {
   /** @param isReal In real time, each call of the rule has a time limit. */
   constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
     this.#self = self;
-    this.#rule = UserRule.of(plan.code ?? '');
+    this.#rule = UserRule.of(plan.code ?? '').instantiate();
     const { apply, applyWithTimeLimit } = this.#rule;
     this.#process = agreementProcess(self, plan, memory, isReal ? applyWithTimeLimit : apply);
   }

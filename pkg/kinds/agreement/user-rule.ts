@@ -1,7 +1,6 @@
 /** Loads and calls a user's averaging rule, and turns its failures into errors that name the line and the arguments. */
 import type { OwnRule, RuleContext } from '../../algorithms/agreement/own-rule.ts';
-import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
-import { LabError } from '../../core/errors.ts';
+import { LabError, invariant } from '../../core/errors.ts';
 import { findLoopLine, runWithTimeLimit } from '../../user-code/loop-guard.ts';
 import { userCodeTimeouts, TimeLimitError } from '../../user-code/timeouts.ts';
 import { Realm, type ThrownError } from '../../user-code/realm.ts';
@@ -28,14 +27,15 @@ export class UserRule {
   /** The arguments of the last call. */
   #lastArguments: readonly [values: readonly number[], context: RuleContext] | undefined;
 
-  private constructor(code: string, file: string) {
+  private constructor(code: string, file: string, rule?: OwnRule) {
     this.#code = code;
     this.#file = file;
     this.#realm = Realm.of(code);
-    this.#rule = loadRule(this.#realm, file);
+    this.#rule = rule ?? loadRule(this.#realm, file);
   }
 
   /**
+   * Loads and validates a rule. Call `instantiate` on the result before applying it.
    * @param file Names the rule in errors that have no line number.
    * @throws {RuleError} when the code has no rule.
    */
@@ -49,9 +49,18 @@ export class UserRule {
     return rule;
   }
 
-  /** The function behind the rule of a plan; undefined for built-in rules. */
-  static in({ code }: Pick<AgreementPlan, 'code'>): OwnRule | undefined {
-    return code === undefined ? undefined : UserRule.of(code).apply;
+  /**
+   * A copy with its own top-level variables. A rule may remember things, so each node in each run needs its own.
+   * @param exported The default export of a new evaluation of the module.
+   */
+  instantiate(
+    exported: unknown = this.withConsole(
+      () => undefined,
+      () => this.#realm.load(),
+    ),
+  ): UserRule {
+    invariant(isRule(exported), 'a module exports the same every time');
+    return new UserRule(this.#code, this.#file, exported);
   }
 
   /** The rule. @throws {RuleError} when it gives no number. */
@@ -133,7 +142,9 @@ function isRule(found: unknown): found is OwnRule {
 }
 
 function noRandom(): never {
-  throw new Error('a rule has no random numbers: the same values must always give the same result');
+  throw new Error(
+    "a rule can't use random numbers, because the integrity check must be able to repeat its results",
+  );
 }
 
 function describeResult(result: unknown): string {
