@@ -18,4 +18,17 @@ export interface CoveredExploration extends Exploration {
   readonly covered: Coverage;
   /** A sentence for each thing that the search could not judge. Faults are compared with `covered` by the caller. */
   readonly doubts: readonly string[];
+  /** Present if the search stopped at a limit, and the kind can tell why. */
+  readonly growth?: Growth | undefined;
+}
+
+/** Where the states of an unfinished search come from. */
+export interface Growth {
+  /** The node with the most local states. */
+  readonly node: string;
+  readonly localStates: number;
+  /** The part of its state that takes the most values, such as `state.term`. Absent if the cause is elsewhere. */
+  readonly field?: string;
+  /** The cause, and how to reduce the number of states. */
+  readonly text: string;
 }

@@ -26,7 +26,8 @@ export class TimerRateLimit {
    * @throws {RangeError} that names the timer, if the limit is exceeded.
    */
   countFiring(timer: string, now: Millis): void {
-    if (now >= this.#sinceMs + 1) {
+    // The model checker reuses a process at earlier times too.
+    if (now >= this.#sinceMs + 1 || now < this.#sinceMs) {
       this.#sinceMs = now;
       this.#firings = 0;
     }

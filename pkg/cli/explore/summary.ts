@@ -29,7 +29,7 @@ export function exploreSummary(
   report: ExploreReport,
   { name, seed, seconds, columns }: Circumstances,
 ): readonly string[] {
-  const { verdict, violation, stoppedBy, leftOut, states, endings, covered } = report;
+  const { verdict, violation, stoppedBy, growth, leftOut, states, endings, covered } = report;
   const size = `${count(states, 'state')}, ${formatInteger(endings)} of them at the end of a run; ${seconds.toFixed(1)} s`;
   const rows = [
     ...coverageRows(covered, seed),
@@ -39,6 +39,7 @@ export function exploreSummary(
   return [
     fitText(verdictText(verdict, verdictSentence(report, name)), columns),
     ...(stoppedBy === undefined ? [] : [fitText(`  ${STOPS[stoppedBy]}`, columns)]),
+    ...(growth === undefined ? [] : [fitText(`  ${printable(growth.text)}`, columns)]),
     '',
     ...(violation === undefined ? [] : [...counterexampleLines(violation, name, columns), '']),
     ...rows.map(([label = '', text = '']) => labelledLine(label, text)),
@@ -91,6 +92,14 @@ function coverageRows(covered: Coverage, seed: number): readonly (readonly [stri
   ];
   return [
     ['size', `${joinWords(size)}${seeded}`],
+    ...(requests > 1
+      ? [
+          [
+            'requests',
+            'at any time, but each node gets its own in the order of their atMs',
+          ] as const,
+        ]
+      : []),
     ['messages', links.join(', ')],
     ['deaths', deaths.length === 0 ? 'none' : `up to ${joinWords(deaths)}, at any moment`],
     ['checked', checks.join(', ')],

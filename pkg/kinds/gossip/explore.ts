@@ -45,6 +45,9 @@ export function* exploreGossip({
   // The payloads are never read.
   const plan = { ...fullPlan, rumors: { ...rumors, bytes: 0 } };
   const sendsToAll = fanOutOf(rumors.fanOut, ids.length) >= ids.length - 1;
+  // On a graph, crashes can disconnect the live nodes, and then no protocol could reach all of them.
+  const isOnGraph = config.gossip?.topology !== undefined && config.gossip.topology !== 'complete';
+  const reachesAll = sendsToAll && !isOnGraph;
   const crashes = bounds.crashes ?? Math.max(plan.crashes.length, faultsAskedBy(config).crashes);
   const found = yield* exploreStates<GossipNodeMessage>(
     {
@@ -53,18 +56,21 @@ export function* exploreGossip({
       crashes,
       canonical: (fact) => fact,
       lasting: ({ kind, id }) => ({ kind, id: id ?? null }),
-      check: (reached) => findViolation(plan, reached, sendsToAll),
+      check: (reached) => findViolation(plan, reached, reachesAll),
       describe: ({ from, to, body: { kind, body } }) =>
         STORED_EVENTS.delivery(to, `${kind} ${'id' in body ? body.id : ''}`, from),
     },
     limits,
   );
-  const checks = ['exactly-once', ...(sendsToAll ? ['coverage'] : [])];
+  const checks = ['exactly-once', ...(reachesAll ? ['coverage'] : [])];
   const chance = `Nodes tell a rumor to random peers, and only the choices of this seed were tried; set gossip.fanOut to ${ids.length - 1}.`;
   return {
     ...found,
     covered: crashCoverage(config, { nodes: ids.length, crashes, checks }),
-    doubts: sendsToAll ? [] : [chance],
+    doubts: [
+      ...(sendsToAll ? [] : [chance]),
+      ...(isOnGraph ? ["The checker doesn't check coverage on a graph. Use sim for that."] : []),
+    ],
   };
 }
 

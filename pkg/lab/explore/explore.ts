@@ -8,6 +8,7 @@ import type { Exploration } from '../../sim/explore/explorer.ts';
 import type { PausingSearch } from '../../sim/explore/search.ts';
 import { planRun } from '../planner.ts';
 import { ResourceWatch, STATES, type ExploreLimit, type ResourceLimits } from './limits.ts';
+import type { Growth } from '../../experiment/explore.ts';
 
 export interface ExploreSettings extends GivenBounds, ResourceLimits {
   readonly states?: number | undefined;
@@ -22,6 +23,7 @@ export interface ExploreReport extends Exploration {
   readonly leftOut: readonly string[];
   /** What has ended a search that is not complete. */
   readonly stoppedBy?: ExploreLimit;
+  readonly growth?: Growth | undefined;
 }
 
 /**

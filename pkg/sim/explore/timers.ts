@@ -9,7 +9,12 @@ import { START } from './messages.ts';
 import { itemAt } from '../../core/item-at.ts';
 
 type Change =
-  | { readonly kind: 'setTimer'; readonly timer: string; readonly afterMs: number }
+  | {
+      readonly kind: 'setTimer';
+      readonly timer: string;
+      readonly afterMs: number;
+      /** With jitter, the timer lasts from `afterMs` up to this. */ readonly latestMs?: number;
+    }
   | { readonly kind: 'clearTimer'; readonly timer: string };
 
 interface Timer {
@@ -66,7 +71,7 @@ export class PendingTimers {
   changed(change: Change): PendingTimers {
     const rest = this.#without(change.timer);
     if (change.kind === 'clearTimer') return rest;
-    const [upper, lower] = [atMost(change.afterMs), atMost(-change.afterMs)];
+    const [upper, lower] = [atMost(change.latestMs ?? change.afterMs), atMost(-change.afterMs)];
     const [zero = []] = rest.#zone;
     const zone = [
       ...rest.#zone.map((row) => [...row, sum(itemAt(row, 0), lower)]),
@@ -82,6 +87,11 @@ export class PendingTimers {
     const zone = closed(this.#zone.map((row, i) => row.map((it) => (i === 0 ? AT_MOST_ZERO : it))));
     invariant(zone !== undefined, 'time can always stand still');
     return new PendingTimers(this.timers, zone, this.now);
+  }
+
+  /** The same timers, with the clock moved forward to `ms` if it's behind. */
+  at(ms: number): PendingTimers {
+    return new PendingTimers(this.timers, this.#zone, millis(Math.max(this.now, ms)));
   }
 
   /** No timers, a moment later. */

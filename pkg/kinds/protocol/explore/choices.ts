@@ -13,10 +13,14 @@ export interface Choice {
 /** There are too many numbers to try them all. These stand for the rest. */
 export const FLOATS = [0, 0.5, 0.999999];
 
+/** `FLOATS`, followed by the further numbers that are tried to confirm that a draw is only jitter. */
+export const SAMPLES = [...FLOATS, 0.13, 0.27, 0.38, 0.62, 0.76, 0.88];
+
 /** Further draws of one step do not branch, so that a loop which waits for a lucky draw ends. */
 const BRANCHING_MAX = 20;
 
 export class Choices implements Pick<Random, 'float' | 'integer'> {
+  /** A random number has affected more than the length of a timer. */
   hasDrawnFloats = false;
   /** Some ways were not tried, as a step had too many. */
   isPartial = false;
@@ -53,10 +57,9 @@ export class Choices implements Pick<Random, 'float' | 'integer'> {
   }
 
   float(): number {
-    this.hasDrawnFloats = true;
     if (this.#made.length >= BRANCHING_MAX) return this.#unbranched.float();
     const taken = this.#script[this.#made.length] ?? 0;
-    const float = itemAt(FLOATS, taken);
+    const float = itemAt(SAMPLES, taken);
     this.#made.push({ taken, of: FLOATS.length, float });
     return float;
   }

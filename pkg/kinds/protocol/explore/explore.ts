@@ -4,7 +4,7 @@
  * (`transitions.ts`). What code never reads is left out; when it does read it, the search begins again.
  */
 import { LabError } from '../../../core/errors.ts';
-import { joinWords } from '../../../core/wording.ts';
+import { joinWords, ellipsize } from '../../../core/wording.ts';
 import { drawnInputs, hasPauses, type Coverage } from '../../../experiment/coverage.ts';
 import type { ExploreTask, KindExploration } from '../../../experiment/explore.ts';
 import { searchStates, type TransitionSystem } from '../../../sim/explore/search.ts';
@@ -14,11 +14,12 @@ import { Guard } from './guard.ts';
 import { Histories } from './histories.ts';
 import { IdleMail } from './idle-mail.ts';
 import { WorldJudge } from './judge.ts';
-import { modelOf, type ExploredModel, type Reading, changedVariables } from './model.ts';
+import { modelOf, type ExploredModel, type Reading, CHANGED, readingsWith } from './model.ts';
 import { NodeSpace } from './nodes.ts';
 import { OwnChecks } from './own-checks.ts';
 import { describeTransition, isAboutMail, readingsBehind } from './step-text.ts';
 import { WorldTransitions, type Transition, type World } from './transitions.ts';
+import { growthOf } from './growth.ts';
 
 type Task = ExploreTask<'protocol'>;
 
@@ -57,7 +58,7 @@ function* exploreModel(
 ): KindExploration {
   const { config, limits } = task;
   const onRead = (what: Reading): void => void reads.add(what);
-  const own = new OwnChecks(model.plan, guard, onRead, changedVariables(model.reads));
+  const own = new OwnChecks(model.plan, guard, onRead, readingsWith(CHANGED, model.reads));
   const [hasInvariants, hasChecks] = [
     own.invariants.length > 0,
     own.checks.length + own.unseen.size > 0,
@@ -96,6 +97,7 @@ function* exploreModel(
     return {
       ...found,
       ...(system.isOutdated === true ? { complete: false } : violation && { violation }),
+      ...(!found.complete && { growth: growthOf(nodes) }),
       localStates: nodes.size,
       checks: judge.asked,
       audited: idle.audited,
@@ -149,13 +151,23 @@ function doubtsAbout(
     ),
     ...when(
       choices.hasDrawnFloats,
-      `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick, which is tried in full.`,
+      `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick instead, which is tried in full. A number that only adds jitter to one timer is fine.`,
     ),
     ...when(choices.isPartial, 'A step makes so many random choices that not all were tried.'),
     ...[...digest.opaque].map(
       (kind) =>
         `A node keeps ${kind}, whose content cannot be compared. Use plain data, methods or ordinary functions.`,
     ),
+    ...[...digest.hiddenThis].map(
+      (source) =>
+        `A node keeps an arrow function whose "this" can't be read: ${ellipsize(source.replaceAll(/\s+/g, ' '), 80)}. Write const self = this above it, and use self.`,
+    ),
+    ...Realm.of(plan.code ?? '')
+      .addedGlobals()
+      .map(
+        (name) =>
+          `The protocol stores ${name}, which all nodes would share. Keep it in node.state.`,
+      ),
     ...when(
       Realm.of(plan.code ?? '').hasPromises,
       'The protocol makes promises. A rejection that nobody handles would go unnoticed.',

@@ -4,18 +4,26 @@ import { faultsAskedBy, type FaultBounds } from '../../../experiment/coverage.ts
 import type { ExploreTask } from '../../../experiment/explore.ts';
 import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
+import { withVisibleThis } from '../../../user-code/memory-digest.ts';
 
 /** The prefix of a `Reading` that names a top-level variable which handlers change. */
 export const CHANGED = 'changed:';
 
-/**
- * Something that the checker only tracks once user code turns out to use it. Handlers can read the `clock` and `up`, and
- * can keep arrow functions that use `this`. Checks can read `facts`, and the `times` of requests, responses, and facts.
- */
-export type Reading = 'clock' | 'up' | 'this' | 'facts' | 'times' | `${typeof CHANGED}${string}`;
+/** The prefix of a `Reading` that holds the source of a stored arrow function which uses `this`. */
+export const ARROW = 'arrow:';
 
-export function changedVariables(reads: ReadonlySet<Reading>): readonly string[] {
-  return [...reads].filter((it) => it.startsWith(CHANGED)).map((it) => it.slice(CHANGED.length));
+/**
+ * Something that the checker only tracks once user code turns out to use it. Handlers can read the `clock` and `up`.
+ * Checks can read `facts`, and the `times` of requests, responses, and facts.
+ */
+export type Reading =
+  'clock' | 'up' | 'facts' | 'times' | `${typeof CHANGED | typeof ARROW}${string}`;
+
+export function readingsWith(
+  prefix: typeof CHANGED | typeof ARROW,
+  reads: ReadonlySet<Reading>,
+): readonly string[] {
+  return [...reads].filter((it) => it.startsWith(prefix)).map((it) => it.slice(prefix.length));
 }
 
 export interface ExploredModel extends FaultBounds {
@@ -27,20 +35,27 @@ export interface ExploredModel extends FaultBounds {
   readonly copies: number;
   /** Nodes are told of deaths and returns. */
   readonly notifies: boolean;
+  /** The search follows a stored counterexample. */
+  readonly isReplay: boolean;
   readonly reads: ReadonlySet<Reading>;
 }
 
 const COPIES = 2;
 
 export function modelOf(
-  { config, setup, bounds }: ExploreTask<'protocol'>,
+  { config, setup, bounds, limits }: ExploreTask<'protocol'>,
   reads: ReadonlySet<Reading>,
 ): ExploredModel {
   const { jumps: _jumps, ...plan } = setup.plan;
   const asked = faultsAskedBy(config);
   const handlers = Realm.of(plan.code ?? '').evaluate();
   return {
-    plan: { ...plan, liars: [], crashes: [] },
+    plan: {
+      ...plan,
+      code: readingsWith(ARROW, reads).reduce(withVisibleThis, plan.code ?? ''),
+      liars: [],
+      crashes: [],
+    },
     crashes: bounds.crashes ?? Math.max(plan.f, asked.crashes),
     restarts: bounds.restarts ?? asked.restarts,
     duplicates: bounds.duplicates ?? asked.duplicates,
@@ -48,6 +63,7 @@ export function modelOf(
     loss: asked.loss,
     ordered: config.network.ordered,
     notifies: plan.hideDeaths !== true && (reads.has('up') || DOWN in handlers || BACK in handlers),
+    isReplay: limits.prefix !== undefined,
     reads: new Set(reads),
   };
 }

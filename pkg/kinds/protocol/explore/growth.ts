@@ -1,0 +1,84 @@
+/** Finds out why a search hit its limit: which node has the most local states, and what varies most among them. */
+import { itemAt } from '../../../core/item-at.ts';
+import { isRecord, type Json } from '../../../core/json.ts';
+import { count, formatInteger, joinWords } from '../../../core/wording.ts';
+import type { Growth } from '../../../experiment/explore.ts';
+import { unescapeTimerName } from '../../../user-code/clients.ts';
+import type { Local, NodeSpace } from './nodes.ts';
+
+/** With fewer local states per node, the size of the search comes from their combinations. */
+const FEW_STATES = 30;
+
+/** Enough to tell which field grows, and few enough to take no time. */
+const COMPARED_MAX = 50_000;
+
+export function growthOf(nodes: NodeSpace): Growth | undefined {
+  const byNode: Local[][] = [];
+  for (let number = 0; number < nodes.size; number++) {
+    const local = nodes.get(number);
+    if (local.life === 'alive') (byNode[local.node] ??= []).push(local);
+  }
+  const [locals] = byNode.toSorted((a, b) => b.length - a.length);
+  if (locals === undefined) return undefined;
+  const node = nodes.idOf(itemAt(locals, 0).node);
+  const growth = (field: string | undefined, text: string): Growth => ({
+    node,
+    localStates: locals.length,
+    ...(field !== undefined && { field }),
+    text: `${node} has ${count(locals.length, 'local state')}${text}`,
+  });
+  if (locals.length < FEW_STATES)
+    return growth(
+      undefined,
+      ', and no node has more, so the states come from the ways to order messages and faults. Use fewer nodes, requests, or faults.',
+    );
+  const snapshots = [...new Set(locals.map(({ state }) => state))];
+  const memories = new Set(locals.map(({ memory }) => memory)).size;
+  if (new Set(locals.map(({ timers }) => timers.key)).size > memories) {
+    const names = new Set(
+      locals.flatMap(({ timers }) =>
+        timers.timers.map(({ name }) => `"${unescapeTimerName(name)}"`),
+      ),
+    );
+    return growth(
+      undefined,
+      `, mostly because of how its timers can overlap (${joinWords([...names].slice(0, 5))}). Bring their lengths closer together.`,
+    );
+  }
+  if (memories > 2 * snapshots.length)
+    return growth(
+      undefined,
+      ', mostly because of variables outside node.state. Put a limit on any counter or list among them.',
+    );
+  const states = snapshots
+    .slice(0, COMPARED_MAX)
+    .map((number) => nodes.snapshots.get(number).state);
+  const { path, values } = mostVaried('state', states);
+  return growth(
+    path,
+    `, and ${path} takes ${formatInteger(values)} different values. If it can grow forever, put a limit on it.`,
+  );
+}
+
+/** The field with the most values. Its own fields are searched in turn, as long as one accounts for most of them. */
+function mostVaried(
+  path: string,
+  all: readonly (Json | undefined)[],
+): { readonly path: string; readonly values: number } {
+  const values = new Set(all.map((value) => JSON.stringify(value))).size;
+  const records = all.filter((value) => isRecord(value));
+  const keys = new Set(records.flatMap((record) => Object.keys(record)));
+  // A record that's used as a map grows by its keys.
+  if (keys.size > FEW_STATES) return { path, values };
+  const [top] = [...keys]
+    .map((key) =>
+      mostVaried(
+        `${path}.${key}`,
+        records.map((record) => record[key]),
+      ),
+    )
+    .toSorted((a, b) => b.values - a.values);
+  return top !== undefined && (path === 'state' || 2 * top.values > values)
+    ? top
+    : { path, values };
+}
