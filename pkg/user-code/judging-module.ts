@@ -50,9 +50,13 @@ export class JudgingModule {
       code === protocol ? { names: changed, onRead } : undefined,
     );
     this.exported = asRecord(this.#instance.exported, 'export default');
-    const own = valuesByName(this.#instance);
+    let declared: ReadonlyMap<string, unknown> | undefined;
+    const findDeclared = (): ReadonlyMap<string, unknown> => {
+      const own = valuesByName(this.#instance);
+      return protocol === undefined || protocol === code ? own : withSharedValues(protocol, own);
+    };
     this.#reviver = new StateReviver({
-      declared: protocol === undefined || protocol === code ? own : withSharedValues(protocol, own),
+      declared: (name) => (declared ??= findDeclared()).get(name),
       builtIn: (name) => this.realm.builtIn(name),
       refuse: (message) => this.refuse(message),
     });
@@ -126,7 +130,6 @@ function withSharedValues(
 }
 
 function fingerprint(value: unknown): unknown {
-  return typeof value === 'object'
-    ? [String(value?.constructor), takeSnapshot(value)]
-    : String(value);
+  if (typeof value === 'function' || typeof value === 'symbol') return value.toString();
+  return [String(Object(value).constructor), takeSnapshot(value)];
 }

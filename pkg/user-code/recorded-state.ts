@@ -36,22 +36,22 @@ export type StateType = {
 };
 
 /** The fields in which a node's view or a `state` record holds a state. */
-export type StateFields = {
+export type StoredState = {
   readonly state: Json;
   readonly types?: Json;
   readonly variables?: readonly string[];
 };
 
 /** @param variables The top-level variables that the node's handlers have changed. */
-export function toStateFields(
+export function toStoredState(
   { state, types }: RecordedState,
   variables: readonly string[],
-): StateFields {
+): StoredState {
   return { state, ...(types && { types }), ...(variables.length > 0 && { variables }) };
 }
 
 /** Malformed types aren't rejected here. They make the user's function throw, so its verdict is `unknown`. */
-export function fromStateFields({
+export function fromStoredState({
   state = null,
   types,
 }: {

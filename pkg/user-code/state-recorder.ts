@@ -1,9 +1,10 @@
 /**
  * Records the successive states of one node. It runs after every event, so it remembers each object that it has seen
  * and compares references. An unchanged part costs no allocation, and its JSON is shared with the previous record.
+ * Plain parts are frozen, so invariants can be given them as they are.
  */
 import { types as is } from 'node:util';
-import { isArray, isRecord, type Json } from '../core/json.ts';
+import { isArray, isRecord, type Json, type UnknownRecord } from '../core/json.ts';
 import { DEPTH_MAX } from './plain-data.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
@@ -28,6 +29,10 @@ interface Slot {
 /** A value with an identity: an object, or a function or symbol that has no name in the module. */
 interface Entry {
   readonly value: WeakKey;
+  /** The same value, typed for reading its fields. */
+  readonly fields: UnknownRecord;
+  /** It's an object literal, and can't have hidden keys. */
+  readonly isPlainObject: boolean;
   readonly shape: 'object' | 'array' | 'set' | 'map' | 'date' | 'opaque';
   /** The part of its type that doesn't depend on its content. */
   readonly type: StateType | undefined;
@@ -45,12 +50,15 @@ interface Entry {
 }
 
 const HOLE = Symbol('hole');
+const ENTRIES_MIN = 1000;
 const NO_KEYS: readonly never[] = [];
 const TOO_DEEP: RecordedState = { state: '[nested too deeply]', types: { is: 'too-deep' } };
 
 export class StateRecorder {
   readonly #module: ModuleInfo;
-  readonly #entries = new WeakMap<WeakKey, Entry>();
+  /** A WeakMap would cost the garbage collector more than pruning this costs us. */
+  readonly #entries = new Map<WeakKey, Entry>();
+  #pruneAt = ENTRIES_MIN;
   readonly #root: Slot[] = [];
   #walk = 0;
   #depth = 0;
@@ -66,6 +74,7 @@ export class StateRecorder {
     this.#walk += 1;
     this.#depth = 0;
     this.#update(this.#root, 0, undefined, '', state);
+    if (this.#entries.size > this.#pruneAt) this.#prune();
     const recorded = this.#root[0]?.recorded ?? TOO_DEEP;
     if (
       this.#latest === undefined ||
@@ -74,6 +83,12 @@ export class StateRecorder {
       this.#latest = recorded;
     this.#latestWalked = recorded;
     return this.#latest;
+  }
+
+  #prune(): void {
+    for (const [value, { walk }] of this.#entries)
+      if (walk !== this.#walk) this.#entries.delete(value);
+    this.#pruneAt = ENTRIES_MIN + 2 * this.#entries.size;
   }
 
   /** Brings one slot up to date, and returns whether it changed. */
@@ -114,56 +129,90 @@ export class StateRecorder {
     const hasChanged = this.#updateSlots(entry);
     this.#depth -= 1;
     entry.isOpen = false;
-    if (this.#updateHiddenKeys(entry) || hasChanged || entry.recorded === undefined)
+    const mayHaveHiddenKeys =
+      this.#module.mayHideKeys || (entry.recorded === undefined && entry.type?.is !== undefined);
+    if (
+      (mayHaveHiddenKeys && updateHiddenKeys(entry)) ||
+      hasChanged ||
+      entry.recorded === undefined
+    )
       entry.recorded = this.#assemble(entry);
     return entry.recorded;
   }
 
-  #updateSlots(entry: Entry): boolean {
-    const { slots, shape } = entry;
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-    const value = entry.value as Readonly<Record<string, unknown>>;
+  /**
+   * A shortcut for the bulk of most states, which is primitives and plain objects that haven't changed. If it returns
+   * false, the objects that it has marked are unmarked again, so that `#update` can visit them.
+   */
+  #isUnchanged(slot: Slot, value: unknown, parent: Entry): boolean {
+    if (!isSameValue(slot.value, value)) return false;
+    const { entry } = slot;
+    if (entry === undefined) return true;
+    if (!entry.isPlainObject || entry.walk === this.#walk || slot.recorded !== entry.recorded)
+      return false;
+    const { slots, fields } = entry;
+    entry.walk = this.#walk;
     let count = 0;
-    let hasChanged = false;
-    if (shape === 'object') {
-      // V8 optimizes this form of loop, and it doesn't allocate a list of keys.
-      for (const key in value) {
-        if (!Object.prototype.hasOwnProperty.call(value, key)) continue;
-        if (this.#update(slots, count++, entry, key, value[key])) hasChanged = true;
-      }
-    } else if (shape !== 'opaque') {
-      const items = itemsOf(entry);
-      for (; count < items.length; count++) {
-        const item = items[count];
-        const isHole = item === undefined && !(count in items);
-        if (this.#update(slots, count, entry, count, isHole ? HOLE : item)) hasChanged = true;
-      }
-      for (const key of fieldsOf(value))
-        if (this.#update(slots, count++, entry, key, value[key])) hasChanged = true;
+    for (const key in fields) {
+      const inner = slots[count];
+      if (inner === undefined || inner.key !== key || !this.#isUnchanged(inner, fields[key], entry))
+        return unmark(entry, count);
+      count += 1;
     }
-    if (count === slots.length) return hasChanged;
-    slots.length = count;
+    if (count < slots.length) return unmark(entry, count);
+    entry.parent = parent;
+    entry.key = slot.key;
     return true;
   }
 
-  #updateHiddenKeys(entry: Entry): boolean {
-    const { value, type, hiddenKeys, recorded } = entry;
-    const isNewInstance = recorded === undefined && type?.is !== undefined;
-    if (typeof value !== 'object' || !(this.#module.mayHideKeys || isNewInstance)) return false;
-    entry.hiddenKeys = Reflect.ownKeys(value).filter(
-      (key) =>
-        typeof key === 'symbol' ||
-        (!Object.prototype.propertyIsEnumerable.call(value, key) &&
-          !(key === 'length' && entry.shape === 'array')),
-    );
-    return (
-      hiddenKeys.length !== entry.hiddenKeys.length ||
-      hiddenKeys.some((key, i) => key !== entry.hiddenKeys[i])
-    );
+  #updateSlots(entry: Entry): boolean {
+    if (entry.shape === 'opaque') return false;
+    return entry.shape === 'object' ? this.#updateFields(entry) : this.#updateItems(entry);
+  }
+
+  #updateFields(entry: Entry): boolean {
+    const { slots, fields: object } = entry;
+    let count = 0;
+    let hasChanged = false;
+    // V8 optimizes this form of loop, and it doesn't allocate a list of keys.
+    for (const key in object) {
+      if (!Object.prototype.hasOwnProperty.call(object, key)) continue;
+      const value = object[key];
+      const slot = slots[count];
+      const isSame =
+        slot !== undefined && slot.key === key && this.#isUnchanged(slot, value, entry);
+      if (!isSame && this.#update(slots, count, entry, key, value)) hasChanged = true;
+      count += 1;
+    }
+    return truncate(slots, count) || hasChanged;
+  }
+
+  #updateItems(entry: Entry): boolean {
+    const { slots } = entry;
+    const items = itemsOf(entry);
+    let count = 0;
+    let hasChanged = false;
+    for (; count < items.length; count++) {
+      const item = items[count];
+      const value = item === undefined && !(count in items) ? HOLE : item;
+      const slot = slots[count];
+      const isSame =
+        slot !== undefined && slot.key === count && this.#isUnchanged(slot, value, entry);
+      if (!isSame && this.#update(slots, count, entry, count, value)) hasChanged = true;
+    }
+    const collection = entry.fields;
+    for (const key of fieldsOf(collection))
+      if (this.#update(slots, count++, entry, key, collection[key])) hasChanged = true;
+    return truncate(slots, count) || hasChanged;
   }
 
   #assemble({ value, shape, type, slots, hiddenKeys }: Entry): RecordedState {
     if (shape === 'opaque') return { state: `[${typeof value}]`, types: type };
+    if (type === undefined && hiddenKeys.length === 0 && slots.every(isPlainSlot)) {
+      if (shape === 'object') return { state: Object.freeze(objectOf(slots)), types: undefined };
+      if (typeof slots.at(-1)?.key !== 'string')
+        return { state: Object.freeze(slots.map(stateOf)), types: undefined };
+    }
     const items: Json[] = [];
     let fields: Record<string, Json> | undefined;
     let parts: Record<string, StateType> | undefined;
@@ -231,10 +280,13 @@ export class StateRecorder {
     let entry = this.#entries.get(value);
     if (entry === undefined) {
       const shape = shapeOf(value);
+      const type = typeof value === 'object' ? this.#objectType(value) : this.#opaqueType(value);
       entry = {
         value,
+        fields: Object(value),
+        isPlainObject: shape === 'object' && type === undefined && !this.#module.mayHideKeys,
         shape,
-        type: typeof value === 'object' ? this.#objectType(value) : this.#opaqueType(value),
+        type,
         slots: [],
         pairs: shape === 'map' ? [] : undefined,
         hiddenKeys: NO_KEYS,
@@ -284,6 +336,53 @@ const RESTORABLE = /^(?:Object|Set|Map|Date|\w*Array)$/;
 /** A JSON copy of any value, for display. */
 export function takeSnapshot(value: unknown): Json {
   return new StateRecorder().record(value).state;
+}
+
+function isSameValue(a: unknown, b: unknown): boolean {
+  return a === b && (a !== 0 || Object.is(a, b));
+}
+
+/** Undoes the marks on an entry and below its first `count` slots. */
+function unmark(entry: Entry, count = entry.slots.length): false {
+  entry.walk = 0;
+  for (const slot of entry.slots.slice(0, count)) if (slot.entry !== undefined) unmark(slot.entry);
+  return false;
+}
+
+/** @returns whether any slot was removed. */
+function truncate(slots: Slot[], length: number): boolean {
+  if (slots.length === length) return false;
+  slots.length = length;
+  return true;
+}
+
+/** @returns whether the object's symbol keys or non-enumerable keys have changed. */
+function updateHiddenKeys(entry: Entry): boolean {
+  const { value, shape, hiddenKeys: before } = entry;
+  if (typeof value !== 'object') return false;
+  entry.hiddenKeys = Reflect.ownKeys(value).filter(
+    (key) =>
+      typeof key === 'symbol' ||
+      !(
+        Object.prototype.propertyIsEnumerable.call(value, key) ||
+        (key === 'length' && shape === 'array')
+      ),
+  );
+  return !isIdentical(before, entry.hiddenKeys);
+}
+
+function isPlainSlot({ recorded }: Slot): boolean {
+  return recorded.types === undefined;
+}
+
+function stateOf({ recorded }: Slot): Json {
+  return recorded.state;
+}
+
+function objectOf(slots: readonly Slot[]): Record<string, Json> {
+  const object: Record<string, Json> = {};
+  for (const slot of slots) setField(object, slot.key, slot.recorded.state);
+  return object;
 }
 
 function aliasOf(entry: Entry, before: RecordedState | undefined): RecordedState {

@@ -15,8 +15,8 @@ import { isIdentical, takeSnapshot } from './state-recorder.ts';
 export type Access = 'frozen' | 'copy' | 'deep-copy';
 
 export interface ReviverOptions {
-  /** The module's top-level values by name. */
-  readonly declared: ReadonlyMap<string, unknown>;
+  /** Finds one of the module's top-level values by its name. */
+  readonly declared: (name: string) => unknown;
   /** A global of the user's realm, such as its `Set`. */
   readonly builtIn: (name: string) => unknown;
   /** Throws an error that says why a part can't be read. */
@@ -35,26 +35,31 @@ interface Revival {
     readonly path: StatePath;
   }[];
   readonly containers: object[];
-  /** Counts the values that can't be shared with later calls. The containers around them can't be shared either. */
-  unshared: number;
+  /** Counts the values that can't be frozen. Neither they nor the containers around them can be shared with later calls. */
+  unfrozen: number;
 }
 
 export class StateReviver {
   readonly #options: ReviverOptions;
   /** Frozen values by their JSON. */
   readonly #shared = new WeakMap<object, { readonly type: StateType; readonly value: unknown }>();
+  readonly #roots = new WeakMap<RecordedState, unknown>();
   readonly #constantStates = new Map<string, Json>();
 
   constructor(options: ReviverOptions) {
     this.#options = options;
   }
 
-  revive({ state, types }: RecordedState, access: Access): unknown {
+  revive(recorded: RecordedState, access: Access): unknown {
+    const { state, types } = recorded;
     if (types === undefined) return access === 'frozen' ? freezeJson(state) : copyJson(state);
-    const revival: Revival = { access, aliases: [], containers: [], unshared: 0 };
+    if (access === 'frozen' && this.#roots.has(recorded)) return this.#roots.get(recorded);
+    const revival: Revival = { access, aliases: [], containers: [], unfrozen: 0 };
     const root = this.#revive(state, types, 'state', revival);
     for (const { parent, key, path } of revival.aliases) parent[key] = path.reduce(partOf, root);
-    if (access === 'frozen') for (const container of revival.containers) Object.freeze(container);
+    if (access !== 'frozen') return root;
+    for (const container of revival.containers) Object.freeze(container);
+    if (revival.unfrozen === 0) this.#roots.set(recorded, root);
     return root;
   }
 
@@ -66,16 +71,18 @@ export class StateReviver {
     if (revival.access !== 'frozen') return this.#container(json, type, path, revival);
     const known = this.#shared.get(json);
     if (known?.type === type) return known.value;
-    const { unshared } = revival;
+    const before = revival.unfrozen + revival.aliases.length;
     const value = this.#container(json, type, path, revival);
-    if (unshared === revival.unshared) this.#shared.set(json, { type, value });
+    // A part that contains an alias only makes sense within this state.
+    if (before === revival.unfrozen + revival.aliases.length)
+      this.#shared.set(json, { type, value });
     return value;
   }
 
   /** The module's own value, unless the node's handlers had changed their copy of it. */
   #constant(json: Json, { name }: StateType, access: Access): unknown {
     if (name === undefined) return undefined;
-    const value = this.#options.declared.get(name);
+    const value = this.#options.declared(name);
     if (typeof value !== 'object' || value === null) return value;
     if (access === 'deep-copy' || is.isDate(value) || ArrayBuffer.isView(value)) return undefined;
     if (!this.#constantStates.has(name)) this.#constantStates.set(name, takeSnapshot(value));
@@ -100,7 +107,7 @@ export class StateReviver {
             `${path} is a function that can't be recorded. Make it a top-level function, or a method of a top-level class.`,
           );
       default:
-        revival.unshared += 1;
+        revival.unfrozen += 1;
         return this.#finish(
           Reflect.construct(this.#classOf(type), [json ?? Number.NaN]),
           type,
@@ -110,7 +117,7 @@ export class StateReviver {
   }
 
   #symbol({ name, description, isRegistered }: StateType): symbol {
-    const declared = name === undefined ? undefined : this.#options.declared.get(name);
+    const declared = name === undefined ? undefined : this.#options.declared(name);
     if (typeof declared === 'symbol') return declared;
     return isRegistered === true ? Symbol.for(description ?? '') : Symbol(description);
   }
@@ -135,14 +142,13 @@ export class StateReviver {
           `${place} is nested too deeply to be recorded. Use an array instead.`,
         );
       } else if (part?.is === 'alias') {
-        revival.unshared += 1;
         revival.aliases.push({ parent: container, key, path: part.path ?? [] });
       } else {
         container[key] = this.#revive(item, part, place, revival);
       }
     }
     if (/.Array$/.test(type.is ?? '')) {
-      revival.unshared += 1;
+      revival.unfrozen += 1;
       return this.#finish(
         Reflect.construct(this.#classOf(type), [Object.values(container)]),
         type,
@@ -174,7 +180,7 @@ export class StateReviver {
     if (type.prototype === null) return null;
     const Class = this.#classOf(type);
     const prototype: object = Object(
-      type.prototype === undefined ? Class.prototype : this.#options.declared.get(type.prototype),
+      type.prototype === undefined ? Class.prototype : this.#options.declared(type.prototype),
     );
     return type.is === 'Set' || type.is === 'Map' ? viewPrototype(Class, prototype) : prototype;
   }

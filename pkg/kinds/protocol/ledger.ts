@@ -61,6 +61,8 @@ export class Ledger {
   readonly #backlogs = new Map<NodeId, Backlog>();
   readonly #resumed = new Set<NodeId>();
   readonly #resumedAfterDecision = new Set<NodeId>();
+  /** Several checks read this after the last record. */
+  #requests: readonly RequestFate[] | undefined;
   #clockErrorMs = CLOCK_ERROR_MS_MAX;
 
   /** @param timeline That of the same run. The caller feeds it. */
@@ -77,6 +79,7 @@ export class Ledger {
    */
   observe(record: TraceRecord): PlannedRequest | undefined {
     const { node, at, kind } = record;
+    this.#requests = undefined;
     if (kind === 'run' && record['clock'] === 'virtual') this.#clockErrorMs = 0;
     const fact =
       KINDS.has(kind) && !this.#liars.includes(node) ? USER_CODE_FACTS.read(record) : undefined;
@@ -128,7 +131,9 @@ export class Ledger {
 
   /** All requests of the plan, in the order of their ids. */
   get requests(): readonly RequestFate[] {
-    return [...this.#accounts.values()].map((account) => this.#fateOf(account));
+    return (this.#requests ??= [...this.#accounts.values()].map((account) =>
+      this.#fateOf(account),
+    ));
   }
 
   #fateOf(account: Account): RequestFate {
@@ -138,13 +143,14 @@ export class Ledger {
     const diedAt = this.#deathOf(account);
     const lostAt = diedAt !== undefined && diedAt < (answer?.at ?? Infinity) ? diedAt : undefined;
     const pending = askedAt === undefined ? 'unsent' : 'open';
+    // V8 is much faster if the spread comes last.
     return {
-      ...request,
       fate: answer !== undefined ? 'answered' : lostAt === undefined ? pending : 'lost',
       askedAt,
       answer,
       lostAt,
       isContradicted: answers.some(({ value }) => !isSameJson(value, answer?.value ?? null)),
+      ...request,
     };
   }
 

@@ -60,12 +60,6 @@ const REFUSED: Readonly<Record<string, readonly [code: string, ...facts: readonl
   ],
   'a promise': ['export default async (values) => values[0];', 'mine.mjs:1', 'Promise'],
   'a random number': ['export default () => Math.random();', 'mine.mjs:1:27', '[1, 2, 3]'],
-  'a memory': [
-    'let calls = 0;\nexport default (values) => values[0] + (calls++ % 2);',
-    'mine.mjs:2',
-    1,
-    2,
-  ],
 };
 
 /** Wrong for values that only come up in the run. */

@@ -242,7 +242,7 @@ describe("a protocol of one's own in small scope", () => {
     [/WeakMap/, `const all = new WeakMap(); ${deciding('all.has(node)')}`],
     [
       /"this"/,
-      `class Count { n = 0; next() { return () => ++this.n; } } const next = new Count().next();
+      `class Count { n = 0; next() { return this.n < 9 ? () => ++this.n : undefined; } } const next = new Count().next();
       export default { start: (node) => node.after(1, 't'), timer: (node) => next() < 3 ? node.after(1, 't') : node.decide() };`,
     ],
     [

@@ -1,3 +1,4 @@
+/* oxlint-disable typescript/no-explicit-any */
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
