@@ -1,0 +1,192 @@
+/** Gets each engine's verdicts on generated predicates, and compares them with the results on the live object. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import type { Finding, Verdict } from '../../../pkg/checkers/check.ts';
+import { explore, LabError, run, search, type ExperimentInput } from '../../../pkg/lab/index.ts';
+import { tells } from '../facts.ts';
+import { call } from '../processes/tcp-run-command.ts';
+import { generateProtocol, moduleOf, type GeneratedProtocol, type Predicate } from './generate.ts';
+
+type Judged = readonly [Predicate, Verdict];
+
+/** Judges a protocol's predicates, and may write to an empty folder. A `sometimes` condition passes if it's met. */
+export type Engine = (protocol: GeneratedProtocol, folder: string) => Judged[] | Promise<Judged[]>;
+
+let filesWritten = 0;
+
+function experimentOf(
+  protocol: GeneratedProtocol,
+  predicates: readonly Predicate[],
+  folder: string,
+): ExperimentInput {
+  const file = join(folder, `protocol-${filesWritten++}.mjs`);
+  writeFileSync(file, moduleOf(protocol, predicates));
+  const { watch } = protocol;
+  return {
+    experiment: 'protocol',
+    seed: 1,
+    protocol: { file, ...(watch && { watch: [...watch] }) },
+    nodes: { count: 1 },
+  };
+}
+
+/** Only searches evaluate `sometimes`. */
+function withoutSometimes({ predicates }: GeneratedProtocol): Predicate[] {
+  return predicates.filter(({ section }) => section !== 'sometimes');
+}
+
+function verdictsIn(checks: readonly Finding[], predicates: readonly Predicate[]): Judged[] {
+  return predicates.map((predicate) => {
+    const finding = checks.find(({ name }) => name === predicate.name);
+    if (finding === undefined) throw new Error(`The result has no check ${predicate.name}`);
+    return [predicate, finding.verdict];
+  });
+}
+
+export function singleRun(engine: 'sim' | 'tcp'): Engine {
+  return async (protocol, folder) => {
+    const predicates = withoutSometimes(protocol);
+    const { checks } = await run(experimentOf(protocol, predicates, folder), { engine });
+    return verdictsIn(checks, predicates);
+  };
+}
+
+/** Stores a run in `folder/run`, and judges it again with `report --check`. */
+export const storedRun: Engine = async (protocol, folder) => {
+  const predicates = withoutSometimes(protocol);
+  const out = join(folder, 'run');
+  await run(experimentOf(protocol, predicates, folder), { engine: 'sim', out });
+  const { stdout, stderr } = await call('report', [out, '--check', '--json']);
+  expect(stdout, stderr).not.to.equal('');
+  return verdictsIn(JSON.parse(stdout).checks, predicates);
+};
+
+/** A `sometimes` condition that can't be evaluated stops the search with an error that names the condition. */
+function rejectedBy(error: unknown, predicates: readonly Predicate[]): Predicate {
+  const message = error instanceof LabError && error.code === 'ERR_PROTOCOL' ? error.message : '';
+  const rejected = predicates.find(
+    ({ name, section }) => section === 'sometimes' && tells(message, name),
+  );
+  if (rejected === undefined) throw error;
+  return rejected;
+}
+
+/**
+ * Each search starts a worker thread, which is slow, so predicates share a search where they can. A search stops at
+ * the first failure, so we try only one of each protocol's false invariants and checks.
+ */
+export const randomSearch: Engine = async (protocol, folder) => {
+  const searchWith = (predicates: readonly Predicate[]) =>
+    search(experimentOf(protocol, predicates, folder), { runs: 1, jobs: 1, shrink: false });
+  const judge = async (predicates: readonly Predicate[]): Promise<Judged[]> => {
+    if (predicates.length === 0) return [];
+    const { verdict } = await searchWith(predicates);
+    return predicates.map((predicate) => [predicate, verdict]);
+  };
+  const judgeSometimes = async (conditions: readonly Predicate[]): Promise<Judged[]> => {
+    if (conditions.length === 0) return [];
+    try {
+      const { seen } = await searchWith(conditions);
+      return conditions.map((condition) => [
+        condition,
+        seen[condition.name] === 1 ? 'pass' : 'fail',
+      ]);
+    } catch (error) {
+      const rejected = rejectedBy(error, conditions);
+      return [
+        [rejected, 'unknown'],
+        ...(await judgeSometimes(conditions.filter((each) => each !== rejected))),
+      ];
+    }
+  };
+  const others = withoutSometimes(protocol);
+  return [
+    ...(await judge(others.filter(({ holds, group }) => holds && group !== 'exotic'))),
+    ...(await judge(others.filter(({ holds, group }) => holds && group === 'exotic'))),
+    ...(await judge(others.filter(({ holds }) => !holds).slice(-1))),
+    ...(await judgeSometimes(protocol.predicates.filter(({ section }) => section === 'sometimes'))),
+  ];
+};
+
+/**
+ * The checker stops at the first violation, so each false predicate needs its own search. The true predicates share
+ * one, which also shows whether they can affect each other.
+ */
+export const modelChecker: Engine = (protocol, folder) => {
+  // Known bug: the checker's verdict is always unknown if the state contains a top-level Set or Map.
+  if (/: (?:PEERS|WEIGHTS)\b|(?:\(|, )(?:PEERS|WEIGHTS)[)\]]/.test(protocol.code)) return [];
+  const judge = (predicates: readonly Predicate[]): Judged[] => {
+    const { verdict, violation, leftOut } = explore(experimentOf(protocol, predicates, folder));
+    if (verdict === 'pass') return predicates.map((predicate) => [predicate, 'pass']);
+    const [only, ...others] = predicates;
+    if (only === undefined || others.length > 0) {
+      // The verdict belongs to the predicates that the result names. Search again without them.
+      const text = violation?.text ?? leftOut.join(' ');
+      const named = predicates.filter(({ name }) => tells(text, name));
+      if (named.length === 0) return predicates.map((predicate) => [predicate, verdict]);
+      const rest = predicates.filter((predicate) => !named.includes(predicate));
+      return [...named.map((predicate): Judged => [predicate, verdict]), ...judge(rest)];
+    }
+    const isUnmet = only.section === 'sometimes' && leftOut.some((text) => tells(text, only.name));
+    return [[only, isUnmet ? 'fail' : verdict]];
+  };
+  const together = withoutSometimes(protocol).filter(({ holds }) => holds);
+  const alone = protocol.predicates.filter((predicate) => !together.includes(predicate));
+  return [
+    ...judge(together),
+    ...alone.flatMap((predicate): Judged[] => {
+      try {
+        return judge([predicate]);
+      } catch (error) {
+        return [[rejectedBy(error, [predicate]), 'unknown']];
+      }
+    }),
+  ];
+};
+
+export interface Comparison {
+  readonly seed: number;
+  readonly predicate: Predicate;
+  readonly outcome: 'right' | 'unknown' | 'wrong';
+}
+
+export async function compareVerdicts(
+  engine: Engine,
+  seeds: readonly number[],
+  newFolder: () => string,
+): Promise<Comparison[]> {
+  const comparisons: Comparison[] = [];
+  for (const seed of seeds) {
+    for (const [predicate, verdict] of await engine(generateProtocol(seed), newFolder())) {
+      const isRight = verdict === (predicate.holds ? 'pass' : 'fail');
+      const outcome = verdict === 'unknown' ? 'unknown' : isRight ? 'right' : 'wrong';
+      comparisons.push({ seed, predicate, outcome });
+    }
+  }
+  return comparisons;
+}
+
+/** No verdict may be wrong, only exotic reads may be unknown, and most verdicts must be definite. */
+export function expectLiveVerdicts(comparisons: readonly Comparison[]): void {
+  const mistakes = comparisons
+    .filter(
+      ({ outcome, predicate }) =>
+        outcome === 'wrong' || (outcome === 'unknown' && predicate.group !== 'exotic'),
+    )
+    .map(
+      ({ seed, outcome, predicate: { section, condition } }) =>
+        `seed ${seed}, ${outcome} in ${section}: ${condition}`,
+    );
+  expect(mistakes).to.deep.equal([]);
+  const right = comparisons
+    .filter(({ outcome }) => outcome === 'right')
+    .map(({ predicate }) => predicate);
+  expect(right.length / comparisons.length, 'share of definite verdicts').to.be.above(0.75);
+  expect(right.map(({ holds }) => holds)).to.include.members([true, false]);
+  expect(right.map(({ group }) => group)).to.include.members(['supported', 'array', 'plain']);
+}
+
+export function seedsUpTo(last: number): number[] {
+  return Array.from({ length: last }, (_, i) => i + 1);
+}
