@@ -25,6 +25,24 @@ const CLASSES: Readonly<Record<string, Omit<TableSettings, 'seed'>>> = {
   'all faults of ordered links': { n: 2, fuel: 3, ordered: true, loss: true, duplicate: true },
   'a restart': { n: 2, fuel: 2, restart: true, timers: true },
   'a restart and loss': { n: 2, fuel: 2, restart: true, loss: true },
+  'requests and timers': { n: 2, fuel: 2, timers: true, requests: ['n1', 'n2', 'n1'] },
+  'requests and a crash': { n: 2, fuel: 1, timers: true, f: 1, requests: ['n1', 'n2'] },
+  'requests and a restart': { n: 2, fuel: 1, timers: true, restart: true, requests: ['n1', 'n1'] },
+  'a restart with crash notices': { n: 2, fuel: 2, restart: true, notices: true },
+  'a restart with crash notices and timers': {
+    n: 2,
+    fuel: 1,
+    timers: true,
+    restart: true,
+    notices: true,
+  },
+  'a restart and a crash, with crash notices': {
+    n: 2,
+    fuel: 1,
+    f: 1,
+    restart: true,
+    notices: true,
+  },
 };
 
 describe('the model checker beside its reference', () => {
@@ -43,11 +61,20 @@ describe('the model checker beside its reference', () => {
         sometimes: Object.fromEntries(ALL.map((one) => [one, (run) => outcomeOf(run) === one])),
       };`,
     );
-    const { n, f = 0, ordered = false, loss, restart } = settings;
+    const { n, f = 0, ordered = false, loss, restart, notices } = settings;
+    // These times fall among the timers, which take 1 to 3 ms. Only the simulator should care about them.
+    const requests = settings.requests?.map((node, i) => ({ atMs: 1 + i, node, name: 'poke' }));
     return {
       experiment: 'protocol',
       nodes: { count: n },
-      protocol: { file, f, forMs: 1000, hideDeaths: f === 0, settings: { ...settings } },
+      protocol: {
+        file,
+        f,
+        forMs: 1000,
+        hideDeaths: f === 0 && !notices,
+        settings: JSON.parse(JSON.stringify(settings)),
+        ...(requests && { requests }),
+      },
       network: { ordered, delayMs: { min: 0, max: 4 }, loss: loss ? 0.3 : 0 },
       faults: {
         crash: { probability: f / 3 },
@@ -59,7 +86,8 @@ describe('the model checker beside its reference', () => {
   for (const [name, options] of Object.entries(CLASSES)) {
     it(`misses and invents no outcome, and has those of the simulator: ${name}`, async () => {
       let total = 0;
-      const seeds = tries(6, 100);
+      // Requests and notices multiply the reference search's states, so these classes get fewer seeds.
+      const seeds = options.requests || options.notices ? tries(3, 30) : tries(6, 100);
       for (let seed = 1; seed <= seeds; seed++) {
         const outcomes = referenceOutcomes({ ...options, seed });
         const experiment = experimentOf({ ...options, seed }, outcomes);

@@ -21,6 +21,10 @@ export interface TableSettings {
   readonly loss?: boolean;
   readonly duplicate?: boolean;
   readonly restart?: boolean;
+  /** Peers get `down` and `back` notices for a restart. They always get `down` for a permanent crash. */
+  readonly notices?: boolean;
+  /** The node that each request goes to, in the order of the requests' times. */
+  readonly requests?: readonly string[];
 }
 
 interface Node {
@@ -31,9 +35,12 @@ interface Node {
   saved?: unknown;
 }
 
+type Notice = 'down' | 'back';
+
 interface World {
   nodes: Node[];
-  net: [from: number, to: number, body: number | 'down'][];
+  net: [from: number, to: number, body: number | Notice][];
+  requests: { isPending: boolean; answer?: unknown }[];
   facts: { node: string; name: string }[];
   crashes: number;
   restarts: number;
@@ -43,14 +50,20 @@ interface World {
 /** Messages can arrive between two milliseconds, and between two such messages. */
 const TICKS_PER_MS = 3;
 
+const notifyPeers = (world: World, from: number, notice: Notice): void => {
+  for (const [to, { life }] of world.nodes.entries())
+    if (to !== from && (life === 'new' || life === 'on')) world.net.push([from, to, notice]);
+};
+
 /** All outcomes of runs that have come to rest. */
 export function referenceOutcomes(settings: TableSettings): readonly string[] {
   const ids = Array.from({ length: settings.n }, (_, i) => `n${i + 1}`);
   const [seen, found] = [new Set<string>(), new Set<string>()];
-  const orderOf = (packet: World['net'][number]) =>
-    packet.slice(0, settings.ordered ? 2 : 3).join();
+  // Packets in the same queue arrive in order. Notices about a node always do, but independently of its messages.
+  const queueOf = ([from, to, body]: World['net'][number]) =>
+    [from, to, typeof body === 'string' ? 'notice' : settings.ordered ? 'message' : body].join();
   const add = (world: World): void => {
-    world.net.sort((a, b) => orderOf(a).localeCompare(orderOf(b)));
+    world.net.sort((a, b) => queueOf(a).localeCompare(queueOf(b)));
     seen.add(JSON.stringify(world));
   };
   const edit = (key: string, change: (world: World) => unknown): void => {
@@ -66,8 +79,7 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
         Object.assign(world.nodes[i]!, { life, timers: [], state: null, saved });
         world[life === 'dead' ? 'crashes' : 'restarts'] -= 1;
         world.net = world.net.filter(([, to]) => to !== i);
-        for (const [to, other] of world.nodes.entries())
-          if (life === 'dead' && other.life !== 'dead') world.net.push([i, to, 'down']);
+        if (life === 'dead' || settings.notices) notifyPeers(world, i, 'down');
       });
   };
   const step = (
@@ -101,17 +113,33 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
         }),
         emit: effect((name: string) => world.facts.push({ node: ids[i]!, name })),
         save: effect((value: unknown) => settings.restart && (me.saved = value)),
+        answer: effect(
+          ({ id }: { id: number }, value: unknown) => (world.requests[id]!.answer = value),
+        ),
         decide: effect((value: unknown) => (me.decision ??= value)),
       });
       add(world);
     }
   };
-  const boot = (_: World, me: Node) =>
+  const boot = (world: World, me: Node): void => {
+    const i = world.nodes.indexOf(me);
+    if (me.life === 'off' && settings.notices) {
+      notifyPeers(world, i, 'back');
+      // The node missed all notices while it was down, so it's told which peers are gone.
+      for (const [from, { life }] of world.nodes.entries())
+        if (life === 'dead') world.net.push([from, i, 'down']);
+    }
     Object.assign(me, { life: 'on', state: protocol.state({ settings }) });
+  };
+  const nextRequest = (world: World, i: number): number =>
+    world.requests.findIndex(
+      ({ isPending }, id) => isPending && settings.requests?.[id] === ids[i],
+    );
 
   add({
     nodes: ids.map(() => ({ life: 'new', timers: [], state: null, decision: null })),
     net: [],
+    requests: (settings.requests ?? []).map(() => ({ isPending: true })),
     facts: [],
     crashes: settings.f ?? 0,
     restarts: Number(settings.restart === true),
@@ -123,6 +151,11 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
       if (life === 'new' || life === 'off')
         step(key, i, boot, (node) => protocol.start(node, saved));
       if (life === 'new' || life === 'on') die(key, i);
+      const id = nextRequest(world, i);
+      const take = (next: World) => (next.requests[id]!.isPending = false);
+      if (id >= 0 && life === 'on') step(key, i, take, (node) => protocol.request(node, { id }));
+      // A request is lost if it arrives while its node is down.
+      if (id >= 0 && life === 'off') edit(key, take);
       const due = timers.findIndex(([, ticks]) => ticks === 0);
       if (due >= 0)
         step(
@@ -136,20 +169,21 @@ export function referenceOutcomes(settings: TableSettings): readonly string[] {
     }
     for (const [at, [from, to, body]] of world.net.entries()) {
       if (world.nodes[to]!.life !== 'on') continue;
-      if (settings.ordered && world.net.findIndex(([a, b]) => a === from && b === to) < at)
-        continue;
+      if (at > 0 && queueOf(world.net[at - 1]!) === queueOf([from, to, body])) continue;
       const call = (node: object) =>
-        body === 'down' ? protocol.down(node, ids[from]) : protocol.message(node, body, ids[from]);
+        typeof body === 'string'
+          ? protocol[body](node, ids[from])
+          : protocol.message(node, body, ids[from]);
       step(key, to, (next) => next.net.splice(at, 1), call);
-      if (body === 'down') continue;
+      if (typeof body === 'string') continue;
       if (world.duplicates > 0) step(key, to, (next) => next.duplicates--, call);
       if (settings.loss) edit(key, (next) => next.net.splice(at, 1));
     }
-    const isResting = ({ life, timers }: Node) =>
-      life === 'dead' || (life === 'on' && timers.length === 0);
+    const isResting = ({ life, timers }: Node, i: number) =>
+      life === 'dead' || (life === 'on' && timers.length === 0 && nextRequest(world, i) < 0);
     if (world.net.length > 0 || !world.nodes.every(isResting)) continue;
     const nodes = world.nodes.map((node) => ({ ...node, dead: node.life === 'dead' }));
-    found.add(outcomeOf({ settings, nodes, facts: world.facts }));
+    found.add(outcomeOf({ settings, nodes, facts: world.facts, requests: world.requests }));
   }
   return [...found];
 }
