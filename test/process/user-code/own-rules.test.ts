@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
+import { run as runExperiment } from '../../../pkg/lab/index.ts';
 import { expectTold } from '../../support/facts.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
+import { TOP } from '../../support/repository.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 const EXPERIMENT = {
@@ -15,6 +17,9 @@ const EXPERIMENT = {
 
 const detailOf = ({ checks }: Result, name: string): string =>
   checks.find((check) => check.name === name)?.detail ?? '';
+
+// Over TCP, nodes may run a few more rounds before the master stops them.
+const valuesIn = ({ rounds }: Result) => rounds.slice(0, 60).map(({ values }) => values);
 
 describe('averaging rules of the user over TCP', () => {
   const folder = temporaryFolders();
@@ -37,6 +42,14 @@ describe('averaging rules of the user over TCP', () => {
     const values = Object.values(result.rounds[1]?.values ?? {});
     expect(values).to.have.length(4);
     for (const value of values) expect(value).to.be.oneOf([1, 1.5, 2]);
+  });
+
+  it('give the same values as in the simulator if they have memory', async () => {
+    const file = join(TOP, 'test/fixtures/verdicts/distrust.yaml');
+    const simulated = await runExperiment<'agreement'>(file, { engine: 'sim' });
+    const result = await tcpRun(file, join(folder(), 'run'));
+    expect([result.verdict, simulated.verdict]).to.deep.equal(['fail', 'fail']);
+    expect(valuesIn(result)).to.have.length(60).and.deep.equal(valuesIn(simulated));
   });
 
   it('name node and line when they fail', async () => {

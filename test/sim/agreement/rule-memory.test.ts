@@ -1,0 +1,131 @@
+/** Each node gets its own instance of a custom averaging rule in every run, so rules can remember earlier rounds. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import Papa from 'papaparse';
+import { explore, run } from '../../../pkg/lab/index.ts';
+import { expectRefused } from '../../support/experiments/refusal.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const DISTRUST = join(TOP, 'test/fixtures/verdicts/distrust');
+
+const exploreRule = (file: string) =>
+  explore({
+    experiment: 'agreement',
+    seed: 1,
+    nodes: { inputs: [0, 0, 1] },
+    agreement: {
+      f: 1,
+      epsilon: 0.5,
+      stop: 'rounds',
+      rule: { file, factor: '1/2' },
+    },
+  });
+
+describe('a custom averaging rule', () => {
+  const folder = temporaryFolders();
+
+  function saved(name: string, text: string): string {
+    const file = join(folder(), name);
+    writeFileSync(file, text);
+    return file;
+  }
+
+  it("doesn't share its memory with other nodes or later runs", async () => {
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const { checks, rounds } = await run<'agreement'>(`${DISTRUST}.yaml`, { engine: 'sim' });
+      const failed = checks.filter(({ verdict }) => verdict !== 'pass').map(({ name }) => name);
+      expect(failed).to.deep.equal(['validity']);
+      expect(rounds.at(-1)?.round).to.equal(66);
+      expect(rounds.at(-1)?.values['n1']).to.be.closeTo(6.9933, 0.0001);
+    }
+  });
+
+  it('starts each run of a sweep without memory', async () => {
+    const experiment = {
+      experiment: 'agreement',
+      engine: 'sim',
+      seed: 1,
+      nodes: { inputs: [0, 0.5, 1, 1.5, 2, 2.5, 3] },
+      agreement: { model: 'sync-graph', f: 1, rule: { file: `${DISTRUST}.mjs` } },
+      faults: { liars: { nodes: ['n1'], strategy: 'constant', value: 100 } },
+      sweep: { repeat: 1, 'faults.liars.nodes': [['n1'], ['n2'], ['n3'], ['n4']] },
+    };
+    const [config, out] = [
+      saved('sweep.yaml', JSON.stringify(experiment)),
+      join(folder(), 'sweep'),
+    ];
+    const { code, stderr } = await call('run', ['--config', config, '--jobs', '1', '--out', out]);
+    expect(code, stderr).to.equal(0);
+    const { data } = Papa.parse<Record<string, string>>(
+      readFileSync(join(out, 'runs.csv'), 'utf8'),
+      { header: true, skipEmptyLines: true },
+    );
+    // A ban left over from an earlier run would exclude an honest node, and agreement would take longer.
+    expect(data.map((row) => row['rounds'])).to.deep.equal(['1', '1', '1', '1']);
+  });
+
+  it('loses its memory when its node restarts, and still passes integrity', async () => {
+    // A node moves halfway toward the mean on its first call, and stays where it is on the next nine.
+    const file = saved(
+      'rule.mjs',
+      `let calls = 0;
+      export default (values, { own }) => {
+        const mean = values.reduce((a, b) => a + b) / values.length;
+        return ++calls === 1 ? (own + mean) / 2 : calls <= 10 ? own : mean;
+      };`,
+    );
+    const { verdict, rounds } = await run(
+      {
+        experiment: 'agreement',
+        nodes: { inputs: [0, 4, 8, 12] },
+        agreement: { model: 'async-crash', f: 1, rule: { file } },
+        network: { delayMs: 10 },
+        faults: { schedule: [{ fault: 'restart', nodes: ['n1'], atMs: 35, forMs: 1 }] },
+      },
+      { engine: 'sim', seed: 1 },
+    );
+    expect(verdict).to.equal('pass');
+    const moves = (id: string): number =>
+      new Set(rounds.slice(0, 11).map(({ values }) => values[id])).size - 1;
+    expect(['n1', 'n2', 'n3', 'n4'].map(moves)).to.deep.equal([2, 1, 1, 1]);
+  });
+
+  it('is rejected by explore if it has memory, and accepted otherwise', () => {
+    const midpoint = '(values[0] + values.at(-1)) / 2';
+    expect(
+      exploreRule(saved('rule.mjs', `export default (values) => ${midpoint};`)).verdict,
+    ).to.equal('pass');
+    const remembering = `const past = []; export default (values) => (past.push(values), ${midpoint});`;
+    expectRefused(
+      () => exploreRule(saved('rule.mjs', remembering)),
+      'ERR_EXPLORE',
+      'agreement.rule',
+    );
+  });
+
+  it("finds a silent neighbor in neighbours, with the node's own value", async () => {
+    const file = saved(
+      'rule.mjs',
+      `export default (values, { own, self, neighbours }) => {
+        const all = ['n1', 'n2', 'n3', 'n4'].map((id) => (id === self ? own : neighbours[id]));
+        const [, low, high] = all.sort((a, b) => a - b);
+        return (low + high) / 2;
+      };`,
+    );
+    const { verdict, rounds } = await run(
+      {
+        experiment: 'agreement',
+        nodes: { inputs: [1, 2, 3, 4] },
+        agreement: { model: 'sync-graph', f: 1, rule: { file } },
+        faults: { liars: { nodes: ['n4'], strategy: 'silent' } },
+      },
+      { engine: 'sim', seed: 1 },
+    );
+    expect(verdict).to.equal('pass');
+    expect(rounds[1]?.values).to.deep.equal({ n1: 1.5, n2: 2, n3: 2.5 });
+  });
+});

@@ -1,0 +1,160 @@
+/** Regression tests for what invariants and checks receive. `generated-states.test.ts` covers many more states. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { explore, run, search, type ExperimentInput } from '../../../pkg/lab/index.ts';
+import { inlineProtocols } from '../../support/experiments/inline-protocol.ts';
+import { expectTold } from '../../support/facts.ts';
+
+const GETTER = `
+class Lock {
+  phase = 'idle';
+  get isInside() { return this.phase === 'inside'; }
+}
+export default {
+  state: () => new Lock(),
+  start(node) {
+    node.state.phase = 'inside';
+    node.decide();
+  },
+  invariants: { mutex: ({ nodes }) => nodes.filter(({ state }) => state.isInside).length <= 1 },
+};`;
+
+const SET_SIZE = `
+export default {
+  state: () => ({ votedFor: new Set() }),
+  start: (node) => node.broadcast('vote for me'),
+  message(node, _, from) {
+    node.state.votedFor.add(from);
+    if (node.state.votedFor.size === node.peers.length) node.decide();
+  },
+  invariants: { 'one vote': ({ nodes }) => !nodes.some(({ state }) => state.votedFor.size > 1) },
+};`;
+
+const BIGINT = `
+export default {
+  state: () => ({ committed: 9n, last: 10n }),
+  start: (node) => node.decide(),
+  invariants: { 'within the log': ({ nodes }) => nodes.every(({ state }) => state.committed <= state.last) },
+};`;
+
+/** The replicas n3 and n4 can append in different orders. Sorting their logs in place must not hide that. */
+const SORTED_LOG = `
+export default {
+  state: () => ({ log: [] }),
+  start(node) {
+    if (node.self < 'n3') node.broadcast(node.self);
+  },
+  message(node, entry) {
+    if (node.self >= 'n3') node.state.log.push(entry);
+  },
+  invariants: {
+    'no duplicates': ({ nodes }) =>
+      nodes.every(({ state }) => state.log.sort().every((entry, i, all) => entry !== all[i - 1])),
+    'same order'({ nodes }) {
+      const full = nodes.filter(({ state }) => state.log.length === 2);
+      return new Set(full.map(({ state }) => state.log.join())).size <= 1;
+    },
+  },
+};`;
+
+/** Every function removes an entry, and expects to be the first one that does. */
+const POPPED_LOG = `
+const pops = ({ nodes }) => nodes.every(({ state }) => state.log.pop() === 2);
+export default {
+  state: () => ({ log: [1, 2] }),
+  start: (node) => node.decide(),
+  invariants: { first: pops, second: pops },
+  checks: { third: pops, fourth: pops },
+  sometimes: { fifth: pops, sixth: pops },
+};`;
+
+/** With no latency, both facts have the same time, and the effect happens on the node with the lower ID. */
+const CAUSE_AND_EFFECT = `
+export default {
+  start(node) {
+    if (node.self === 'n2') node.after(5, 'go');
+  },
+  timer(node) {
+    node.state.isDone = true;
+    node.emit('cause');
+    node.send('n1', 'go');
+  },
+  message(node) {
+    node.state.isDone = true;
+    node.emit('effect');
+  },
+  invariants: { 'causal states': ({ nodes: [n1, n2] }) => !n1.state.isDone || !n2 || n2.state.isDone === true },
+  checks: { 'causal facts': ({ facts }) => facts.map(({ name }) => name).join() === 'cause,effect' },
+};`;
+
+const NODE_ORDER = `
+export default {
+  start: (node) => node.decide(),
+  invariants: { sorted: ({ nodes }) => nodes.every(({ id }, i) => i === 0 || nodes[i - 1].id < id) },
+};`;
+
+async function expectPass(experiment: ExperimentInput): Promise<void> {
+  expect((await search(experiment, { runs: 5, jobs: 1 })).verdict).to.equal('pass');
+  expect(explore(experiment)).to.deep.include({ verdict: 'pass', leftOut: [] });
+}
+
+async function expectFailure(experiment: ExperimentInput, check: string): Promise<void> {
+  const { failure } = await search(experiment, { runs: 100, jobs: 1, shrink: false });
+  expect(failure?.check).to.equal(check);
+  expectTold(explore(experiment).violation?.text ?? '', check);
+}
+
+describe('the argument of an invariant or check', () => {
+  const protocol = inlineProtocols();
+
+  it('has working getters', () => expectFailure(protocol(GETTER), 'mutex'));
+
+  it('has Sets with a size', () =>
+    expectFailure(protocol(SET_SIZE, { nodes: { count: 3 } }), 'one vote'));
+
+  it('has BigInts that compare as numbers', () => expectPass(protocol(BIGINT)));
+
+  it("can be sorted without hiding another invariant's violation", () =>
+    expectFailure(
+      protocol(SORTED_LOG, { nodes: { count: 4 }, protocol: { forMs: 100 } }),
+      'same order',
+    ));
+
+  it('can be modified without failing a later call', () => expectPass(protocol(POPPED_LOG)));
+
+  it('keeps simultaneous events in causal order', () =>
+    expectPass(
+      protocol(CAUSE_AND_EFFECT, { protocol: { forMs: 100 }, network: { latencyMs: 0 } }),
+    ));
+
+  it('lists nodes by ID, whichever starts first', () =>
+    expectPass(protocol(NODE_ORDER, { nodes: { count: 3 } })));
+
+  it("makes the verdict unknown, and names the field, if a field can't be restored", async () => {
+    const experiment = protocol(`export default {
+      state: () => ({ quorum: { isReached: () => false } }),
+      start: (node) => node.decide(),
+      invariants: { early: ({ nodes }) => !nodes[0].state.quorum.isReached() },
+    };`);
+    const finding = (await run(experiment)).checks.find(({ name }) => name === 'early');
+    expect(finding?.verdict).to.equal('unknown');
+    expectTold(finding?.detail ?? '', 'state.quorum.isReached');
+    const { verdict, leftOut } = explore(experiment);
+    expect(verdict).to.equal('unknown');
+    expectTold(leftOut.join(' '), 'early', 'state.quorum.isReached');
+  });
+});
+
+describe('a search without shrinking', () => {
+  const protocol = inlineProtocols();
+
+  it('returns the check that failed, and what the check returned', async () => {
+    const experiment = protocol(`export default {
+      start: (node) => node.decide(),
+      checks: { fine: () => true, broken: () => 'my own explanation' },
+    };`);
+    const { failure } = await search(experiment, { jobs: 1, shrink: false });
+    expect(failure).to.include({ seed: 1, check: 'broken' });
+    expectTold(failure?.text?.toLowerCase() ?? '', 'my own explanation');
+  });
+});
