@@ -1,5 +1,5 @@
 /** Reads what JavaScript hides from the program itself: captured variables and private fields. A debugger sees them. */
-import { Session, type Runtime } from 'node:inspector';
+import type { Runtime } from 'node:inspector';
 import { isRecord } from '../core/json.ts';
 
 /** The debugger can reach an object only through a global name. */
@@ -14,9 +14,23 @@ const BOUND = new Set(['[[TargetFunction]]', '[[BoundThis]]', '[[BoundArgs]]']);
  * takes about 0.3 ms.
  */
 export function hiddenValuesOf(object: object): readonly unknown[] {
-  const session = new Session();
+  return hiddenEntriesOf(object).map(([, value]) => value);
+}
+
+/** Node can be built without a debugger, and its permission model forbids using one. */
+export function hasDebugger(): boolean {
+  return process.features.inspector && !('permission' in process);
+}
+
+type Entry = readonly [name: string, value: unknown];
+
+/** Like `hiddenValuesOf`, with the name of each value. Inner scopes come first. */
+export function hiddenEntriesOf(object: object): readonly Entry[] {
+  const session = new (process.getBuiltinModule('node:inspector').Session)();
+  // Under Jest, `globalThis` is a sandbox that the debugger doesn't see.
+  const global = process.getBuiltinModule('node:vm').runInThisContext('globalThis');
   session.connect();
-  Reflect.set(globalThis, HANDLE, object);
+  Reflect.set(global, HANDLE, object);
   try {
     const { objectId = '' } = answerOf<Runtime.EvaluateReturnType>((done) =>
       session.post('Runtime.evaluate', { expression: HANDLE_SOURCE }, done),
@@ -35,10 +49,10 @@ export function hiddenValuesOf(object: object): readonly unknown[] {
       arguments: [scopes, ...others].map((property) => property?.value ?? {}),
     };
     answerOf((done) => session.post('Runtime.callFunctionOn', call, done));
-    const [chain, ...values]: readonly unknown[] = Reflect.get(globalThis, HANDLE);
-    return [...capturedIn(chain), ...values];
+    const [chain, ...values]: readonly unknown[] = Reflect.get(global, HANDLE);
+    return [...capturedIn(chain), ...others.map(({ name }, i): Entry => [name, values[i]])];
   } finally {
-    Reflect.deleteProperty(globalThis, HANDLE);
+    Reflect.deleteProperty(global, HANDLE);
     session.disconnect();
   }
 }
@@ -49,10 +63,10 @@ interface Properties {
 }
 
 /** The outermost closure is the file itself, and the scopes beyond it are global. */
-function capturedIn(chain: unknown): readonly unknown[] {
+function capturedIn(chain: unknown): readonly Entry[] {
   const scopes = Array.isArray(chain) ? Array.from(chain).filter(isRecord) : [];
   const file = scopes.findLastIndex(({ description }) => String(description).startsWith('Closure'));
-  return scopes.slice(0, Math.max(0, file)).flatMap(({ object }) => Object.values(Object(object)));
+  return scopes.slice(0, Math.max(0, file)).flatMap(({ object }) => Object.entries(Object(object)));
 }
 
 /** The session belongs to this thread, so the answer is there when `post` returns. */

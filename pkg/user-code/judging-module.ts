@@ -9,6 +9,8 @@ import type { RecordedState } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
 import { StateReviver, type Access } from './state-reviver.ts';
 import { asRecord } from '../wire/schema.ts';
+import { findCaptured, rootOf } from './hidden-variables.ts';
+import { hasDebugger } from './closures.ts';
 
 export type UserFunction = (argument: unknown) => unknown;
 
@@ -30,6 +32,9 @@ export class JudgingModule {
   readonly #reviver: StateReviver;
   /** The functions that are known to write to their argument. */
   readonly #access = new Map<UserFunction, Access>();
+  /** The names of the captured variables that handlers changed, and the first one that each function reads. */
+  readonly #captured: readonly string[];
+  readonly #capturedBy = new Map<UserFunction, string | undefined>();
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
 
@@ -46,9 +51,12 @@ export class JudgingModule {
         `${name} is a top-level variable that handlers change, and each node has its own copy. Keep it in node.state.`,
       );
     };
-    this.#instance = this.realm.instantiate(
-      code === protocol ? { names: changed, onRead } : undefined,
-    );
+    const stale = code === protocol ? changed : [];
+    // A hidden variable, such as `store.get<items>`, is reached through its root or by a closure that captures it.
+    this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
+    const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
+    this.#instance = this.realm.instantiate({ names: [...names], onRead });
+    if (/\binstanceof (?:Set|Map)\b/.test(code)) hideArrayNature(this.realm);
     this.exported = asRecord(this.#instance.exported, 'export default');
     let declared: ReadonlyMap<string, unknown> | undefined;
     const findDeclared = (): ReadonlyMap<string, unknown> => {
@@ -56,7 +64,12 @@ export class JudgingModule {
       return protocol === undefined || protocol === code ? own : withSharedValues(protocol, own);
     };
     this.#reviver = new StateReviver({
-      declared: (name) => (declared ??= findDeclared()).get(name),
+      declared: (name) =>
+        name.includes('<') && !hasDebugger()
+          ? this.refuse(
+              `The state refers to ${name}, which is inside a closure that can't be read here. Declare it at the top level of the file.`,
+            )
+          : (declared ??= findDeclared()).get(name),
       builtIn: (name) => this.realm.builtIn(name),
       refuse: (message) => this.refuse(message),
     });
@@ -74,6 +87,7 @@ export class JudgingModule {
    * @throws {UnreadableError} even if the function catches it.
    */
   call(judge: UserFunction, argument: (revive: Reviver) => unknown, first: Access): unknown {
+    if (this.#captured.length > 0) this.#refuseCaptured(judge);
     for (let access = this.#access.get(judge) ?? first; ;) {
       const given = access;
       try {
@@ -95,6 +109,16 @@ export class JudgingModule {
     throw (this.#unreadable = new UnreadableError(message));
   }
 
+  #refuseCaptured(judge: UserFunction): void {
+    if (!this.#capturedBy.has(judge))
+      this.#capturedBy.set(judge, findCaptured(judge, this.#captured));
+    const name = this.#capturedBy.get(judge);
+    if (name !== undefined)
+      this.refuse(
+        `${name} is a variable that handlers change, and each node has its own copy. Keep it in node.state.`,
+      );
+  }
+
   #callOnce(judge: UserFunction, argument: unknown): unknown {
     this.#unreadable = undefined;
     this.#isCalling = true;
@@ -110,6 +134,16 @@ export class JudgingModule {
   #throwIfUnreadable(): void {
     if (this.#unreadable !== undefined) throw this.#unreadable;
   }
+}
+
+/** Code that tests for Sets and Maps wasn't written for arrays, so `Array.isArray` must not accept their views. */
+function hideArrayNature(realm: Realm): void {
+  const classes = ['Set', 'Map'].map((name) => Object(realm.builtIn(name)));
+  Reflect.set(
+    Object(realm.builtIn('Array')),
+    'isArray',
+    (value: unknown) => Array.isArray(value) && !classes.some((Class) => value instanceof Class),
+  );
 }
 
 /** The error may come from either realm. */

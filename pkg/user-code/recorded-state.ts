@@ -29,6 +29,8 @@ export type StateType = {
   /** For a symbol, its description, and whether it comes from `Symbol.for`. */
   readonly description?: string;
   readonly isRegistered?: true;
+  /** It's a Proxy, so it may have values for keys that weren't recorded. */
+  readonly isProxy?: true;
   /** The fields of an array, a Set, or a Map, for which a JSON array has no room. */
   readonly fields?: { readonly [key: string]: Json };
   /** The keys that exist but weren't recorded. Reading one throws. */

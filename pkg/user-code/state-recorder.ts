@@ -303,7 +303,8 @@ export class StateRecorder {
 
   #objectType(value: object): StateType | undefined {
     const name = this.#module.names.get(value);
-    const type = isPlain(value) ? undefined : this.#classType(value);
+    const own = isPlain(value) ? undefined : this.#classType(value);
+    const type = is.isProxy(value) ? { ...own, isProxy: true as const } : own;
     return name === undefined ? type : { ...type, name };
   }
 

@@ -173,7 +173,15 @@ export class StateReviver {
         `${place} can't be recorded. Use an ordinary field, or declare its class at the top level of the file.`,
       );
     }
-    return object;
+    if (type.isProxy !== true) return object;
+    return new Proxy(object, {
+      get: (target, key, receiver): unknown =>
+        typeof key === 'symbol' || key === 'toJSON' || key in target
+          ? Reflect.get(target, key, receiver)
+          : this.#options.refuse(
+              `${path} is a Proxy, so its value for ${key} can't be recorded. Use an ordinary object.`,
+            ),
+    });
   }
 
   #prototypeOf(type: StateType): object | null {

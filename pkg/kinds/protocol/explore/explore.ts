@@ -151,7 +151,7 @@ function doubtsAbout(
     ),
     ...when(
       choices.hasDrawnFloats,
-      `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick instead, which is tried in full. A number that only adds jitter to one timer is fine.`,
+      `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick instead, which is tried in full. Jitter is fine if the number goes straight into one timer, as in node.after(100 + 50 * Math.random(), name).`,
     ),
     ...when(choices.isPartial, 'A step makes so many random choices that not all were tried.'),
     ...[...digest.opaque].map(
