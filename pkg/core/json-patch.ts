@@ -101,9 +101,18 @@ function change(parent: Container, key: string, op: unknown, value: Json | undef
     else delete parent[key];
     return true;
   }
-  if (value === undefined || key === '__proto__') return false;
+  if (value === undefined) return false;
   const isNew = Array.isArray(parent) ? key === String(parent.length) : !isThere;
-  return (op === 'add' ? isNew : op === 'replace' && isThere) && Reflect.set(parent, key, value);
+  if (!(op === 'add' ? isNew : op === 'replace' && isThere)) return false;
+  // Assigning to a new key named `__proto__` would change the prototype instead.
+  return isThere
+    ? Reflect.set(parent, key, value)
+    : Reflect.defineProperty(parent, key, {
+        value,
+        enumerable: true,
+        writable: true,
+        configurable: true,
+      });
 }
 
 function isContainer(value: unknown): value is Container {

@@ -25,6 +25,14 @@ const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
   copy: 'deep-copy',
 };
 
+const JUDGING_PARTS = ['invariants', 'checks', 'measures', 'sometimes'];
+const FAILED_WRITE = /read.only|not extensible|Cannot (?:add|delete|define|redefine)/;
+
+/** Whether an error is about a `#private` member, or `super` in a Set or Map, neither of which a restored object has. */
+export function needsInternals(error: unknown): boolean {
+  return /private member|Receiver must be|incompatible receiver/.test(String(error));
+}
+
 export class JudgingModule {
   readonly realm: Realm;
   readonly exported: UnknownRecord;
@@ -35,6 +43,11 @@ export class JudgingModule {
   /** The names of the captured variables that handlers changed, and the first one that each function reads. */
   readonly #captured: readonly string[];
   readonly #capturedBy = new Map<UserFunction, string | undefined>();
+  /** For each function, whether it may compare a value with each constant. */
+  readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
+  #judge: UserFunction | undefined;
+  /** The errors that the current call has caught, and that the original state wouldn't have caused. */
+  #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
 
@@ -55,7 +68,11 @@ export class JudgingModule {
     // A hidden variable, such as `store.get<items>`, is reached through its root or by a closure that captures it.
     this.#captured = stale.flatMap((name) => /<([^<>]+)>$/.exec(name)?.[1] ?? []);
     const names = new Set(stale.map((name) => (name.endsWith('>') ? rootOf(name) : name)));
-    this.#instance = this.realm.instantiate({ names: [...names], onRead });
+    this.#instance = this.realm.instantiate({
+      names: [...names],
+      onRead,
+      onCatch: (error) => this.#noteCaught(error),
+    });
     if (/\binstanceof (?:Set|Map)\b/.test(code)) hideArrayNature(this.realm);
     this.exported = asRecord(this.#instance.exported, 'export default');
     let declared: ReadonlyMap<string, unknown> | undefined;
@@ -70,6 +87,7 @@ export class JudgingModule {
               `The state refers to ${name}, which is inside a closure that can't be read here. Declare it at the top level of the file.`,
             )
           : (declared ??= findDeclared()).get(name),
+      isCompared: (name) => this.#isCompared(name),
       builtIn: (name) => this.realm.builtIn(name),
       refuse: (message) => this.refuse(message),
     });
@@ -87,6 +105,7 @@ export class JudgingModule {
    * @throws {UnreadableError} even if the function catches it.
    */
   call(judge: UserFunction, argument: (revive: Reviver) => unknown, first: Access): unknown {
+    this.#judge = judge;
     if (this.#captured.length > 0) this.#refuseCaptured(judge);
     for (let access = this.#access.get(judge) ?? first; ;) {
       const given = access;
@@ -95,6 +114,9 @@ export class JudgingModule {
           judge,
           argument((recorded) => this.#reviver.revive(recorded, given)),
         );
+        // Any write succeeds on a deep copy, so a failed one is the function's own doing.
+        const caught = this.#caught.find((error) => given !== 'deep-copy' || needsInternals(error));
+        if (caught !== undefined) throw caught;
         if (access !== first) this.#access.set(judge, access);
         return result;
       } catch (error) {
@@ -109,6 +131,37 @@ export class JudgingModule {
     throw (this.#unreadable = new UnreadableError(message));
   }
 
+  #noteCaught(error: unknown): void {
+    if (
+      this.#isCalling &&
+      isTypeError(error) &&
+      (needsInternals(error) || FAILED_WRITE.test(String(error)))
+    )
+      this.#caught.push(error);
+  }
+
+  /** Looks in all code that the current function could call, which excludes only the other judging functions. */
+  #isCompared(name: string): boolean {
+    const known = this.#compared.get(this.#judge) ?? new Map<string, boolean>();
+    this.#compared.set(this.#judge, known);
+    if (!known.has(name)) {
+      const others = JUDGING_PARTS.flatMap((part) => Object.values(Object(this.exported[part])));
+      const code = others.reduce<string>(
+        (rest, other) => rest.replace(String(other), ''),
+        this.#instance.code,
+      );
+      const word = `[\\w$.]*\\b${name
+        .match(/[\w$]+/g)
+        ?.findLast((part) => !/^\d/.test(part))
+        ?.replaceAll('$', '\\$')}`;
+      const comparison = new RegExp(
+        `[=!]= ${word}|${word}\\S* [=!]=|\\b(?:is|has|includes|indexOf)\\([^()]*${word}`,
+      );
+      known.set(name, comparison.test(`${code}\n${String(this.#judge)}`));
+    }
+    return known.get(name) === true;
+  }
+
   #refuseCaptured(judge: UserFunction): void {
     if (!this.#capturedBy.has(judge))
       this.#capturedBy.set(judge, findCaptured(judge, this.#captured));
@@ -121,6 +174,7 @@ export class JudgingModule {
 
   #callOnce(judge: UserFunction, argument: unknown): unknown {
     this.#unreadable = undefined;
+    if (this.#caught.length > 0) this.#caught = [];
     this.#isCalling = true;
     try {
       const result = judge(argument);

@@ -17,6 +17,8 @@ export type Access = 'frozen' | 'copy' | 'deep-copy';
 export interface ReviverOptions {
   /** Finds one of the module's top-level values by its name. */
   readonly declared: (name: string) => unknown;
+  /** Whether the function being called may compare a value with this constant by identity. */
+  readonly isCompared: (name: string) => boolean;
   /** A global of the user's realm, such as its `Set`. */
   readonly builtIn: (name: string) => unknown;
   /** Throws an error that says why a part can't be read. */
@@ -65,7 +67,7 @@ export class StateReviver {
 
   #revive(json: Json, type: StateType | undefined, path: string, revival: Revival): unknown {
     if (type === undefined) return revival.access === 'frozen' ? freezeJson(json) : copyJson(json);
-    const constant = this.#constant(json, type, revival.access);
+    const constant = this.#constant(json, type, revival);
     if (constant !== undefined) return constant;
     if (typeof json !== 'object' || json === null) return this.#leaf(json, type, path, revival);
     if (revival.access !== 'frozen') return this.#container(json, type, path, revival);
@@ -80,11 +82,17 @@ export class StateReviver {
   }
 
   /** The module's own value, unless the node's handlers had changed their copy of it. */
-  #constant(json: Json, { name }: StateType, access: Access): unknown {
+  #constant(json: Json, { name }: StateType, revival: Revival): unknown {
     if (name === undefined) return undefined;
     const value = this.#options.declared(name);
     if (typeof value !== 'object' || value === null) return value;
-    if (access === 'deep-copy' || is.isDate(value) || ArrayBuffer.isView(value)) return undefined;
+    if (is.isSet(value) || is.isMap(value)) {
+      // The real collection can't be read as an array, so only functions that need its identity get it.
+      revival.unfrozen += 1;
+      if (!this.#options.isCompared(name)) return undefined;
+    }
+    if (revival.access === 'deep-copy' || is.isDate(value) || ArrayBuffer.isView(value))
+      return undefined;
     if (!this.#constantStates.has(name)) this.#constantStates.set(name, takeSnapshot(value));
     return isIdentical(json, this.#constantStates.get(name)) ? lockConstant(value) : undefined;
   }
@@ -204,6 +212,8 @@ export class StateReviver {
   #hide(object: object, key: PropertyKey, message: string): void {
     Object.defineProperty(object, key, {
       configurable: true,
+      // Otherwise, spreading the object would drop the user's own symbol keys without a trace.
+      enumerable: typeof key === 'symbol' && !String(key).startsWith('Symbol(Symbol.'),
       get: () => this.#options.refuse(message),
     });
   }

@@ -197,6 +197,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
     source: `[${integers(random)}]`,
     writes: ['$.push(1)', '$.unshift(11)'],
     reads: ['$.join()', '$.sort()[0]', '$.reverse()[0]', '$.pop()', '$ instanceof Array'],
+    exoticReads: ['attempt(() => $.sort()[0])', 'attempt(() => $.push(1))'],
   }),
   'sparse array': () => ({
     source: '[3, , 1]',
@@ -210,7 +211,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
   }),
   'null-prototype object': () => ({
     source: 'Object.assign(Object.create(null), { n1: 1 })',
-    writes: ['$.n2 = 2', 'delete $.n1'],
+    writes: ['$.n2 = 2', 'delete $.n1', '$["__proto__"] = 3'],
     reads: [
       '$.n1',
       '"toString" in $',
@@ -229,7 +230,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
     source: '{ n: 1, [TAG]: 2 }',
     writes: ['$[TAG]++', 'delete $[TAG]'],
     reads: ['$.n', 'Object.keys($).join()'],
-    exoticReads: ['$[TAG]', 'TAG in $', 'attempt(() => $[TAG])'],
+    exoticReads: ['$[TAG]', 'TAG in $', 'attempt(() => $[TAG])', '({ ...$ })[TAG]'],
   }),
   'non-enumerable field': () => ({
     source: 'Object.defineProperty({ n: 1 }, "hidden", { value: 2, writable: true })',
@@ -248,7 +249,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
     source: 'new Secret()',
     writes: ['$.bump()'],
     reads: ['$.open', '$ instanceof Secret'],
-    exoticReads: ['$.n'],
+    exoticReads: ['$.n', 'attempt(() => $.n)'],
   }),
   'local class': () => ({
     source: 'makeLocal()',
@@ -265,7 +266,7 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
     source: 'new Votes([1])',
     writes: ['$.add(2)'],
     reads: ['$.quorum', '$.has(9)', '$.size'],
-    exoticReads: ['$.has(1)'],
+    exoticReads: ['$.has(1)', 'attempt(() => $.has(1))'],
     arrayReads: ['$.length'],
   }),
   'object with methods': () => ({
@@ -340,7 +341,14 @@ export const LEAVES: Readonly<Record<string, (random: Random) => Shape>> = {
       '[...PEERS].every((id) => $.has(id))',
       '$.add("n3").size',
     ],
-    arrayReads: ['$.length', '$.includes("n2")', '$[0]', 'JSON.stringify($)'],
+    arrayReads: [
+      '$.length',
+      '$.includes("n2")',
+      '$[0]',
+      'JSON.stringify($)',
+      '[].concat($).length',
+      'Array.isArray($)',
+    ],
   }),
   'Map constant': () => ({
     source: 'WEIGHTS',

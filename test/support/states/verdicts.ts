@@ -114,8 +114,6 @@ export const randomSearch: Engine = async (protocol, folder) => {
  * one, which also shows whether they can affect each other.
  */
 export const modelChecker: Engine = (protocol, folder) => {
-  // Known bug: the checker's verdict is always unknown if the state contains a top-level Set or Map.
-  if (/: (?:PEERS|WEIGHTS)\b|(?:\(|, )(?:PEERS|WEIGHTS)[)\]]/.test(protocol.code)) return [];
   const judge = (predicates: readonly Predicate[]): Judged[] => {
     const { verdict, violation, leftOut } = explore(experimentOf(protocol, predicates, folder));
     if (verdict === 'pass') return predicates.map((predicate) => [predicate, 'pass']);
