@@ -1,5 +1,5 @@
 /** The difference of two JSON values as a JSON Patch (RFC 6902), with the operations `add`, `remove` and `replace`. */
-import { isRecord, type Json, type JsonObject } from './json.ts';
+import { isRecord, setField, type Json, type JsonObject } from './json.ts';
 
 export type Operation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: Json }
@@ -104,15 +104,8 @@ function change(parent: Container, key: string, op: unknown, value: Json | undef
   if (value === undefined) return false;
   const isNew = Array.isArray(parent) ? key === String(parent.length) : !isThere;
   if (!(op === 'add' ? isNew : op === 'replace' && isThere)) return false;
-  // Assigning to a new key named `__proto__` would change the prototype instead.
-  return isThere
-    ? Reflect.set(parent, key, value)
-    : Reflect.defineProperty(parent, key, {
-        value,
-        enumerable: true,
-        writable: true,
-        configurable: true,
-      });
+  setField(Object(parent), key, value);
+  return true;
 }
 
 function isContainer(value: unknown): value is Container {

@@ -42,3 +42,9 @@ export function copyJson(value: unknown): unknown {
   for (const key in copy) if (typeof copy[key] === 'object') copy[key] = copyJson(copy[key]);
   return copy;
 }
+
+/** Sets a field, even one named `__proto__`, for which an assignment would change the prototype instead. */
+export function setField<T>(object: Record<string, T>, key: string | number, value: T): void {
+  if (key !== '__proto__') object[key] = value;
+  else Object.defineProperties(object, Object.getOwnPropertyDescriptors({ [key]: value }));
+}

@@ -4,7 +4,7 @@
  * Plain parts are frozen, so invariants can be given them as they are.
  */
 import { types as is } from 'node:util';
-import { isArray, isRecord, type Json, type UnknownRecord } from '../core/json.ts';
+import { isArray, isRecord, setField, type Json, type UnknownRecord } from '../core/json.ts';
 import { DEPTH_MAX } from './plain-data.ts';
 import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 
@@ -459,18 +459,6 @@ function isBuiltInPrototype(prototype: object): boolean {
   return (
     owner.name === 'Date' || Function.prototype.toString.call(owner).endsWith('{ [native code] }')
   );
-}
-
-/** Assigning to `__proto__` would change the prototype instead. */
-function setField<T>(object: Record<string, T>, key: string | number, value: T): void {
-  if (key !== '__proto__') object[key] = value;
-  else
-    Object.defineProperty(object, key, {
-      value,
-      enumerable: true,
-      writable: true,
-      configurable: true,
-    });
 }
 
 /** Deep equality in which the order of keys matters, because loops and `JSON.stringify` in an invariant can see it. */

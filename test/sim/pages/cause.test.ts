@@ -69,7 +69,7 @@ describe('the cause of a failure', () => {
     expect(steps.slice(2).map(({ event }) => event)).to.deep.equal([
       'n1 handles the timer pass',
       'n2 gets {"type":"token"} from n1',
-      'The check "single" fails: n1 and n2 have the token',
+      'The check "single" fails: n1 and n2 have the token.',
     ]);
     expect(steps[3]).to.deep.include({
       changes: ['state.has: false → true'],
@@ -151,7 +151,14 @@ describe('the cause of a failure', () => {
   }
 
   it('is what the trace shows over TCP', async () => {
-    const { steps, caption } = sequenceIn(await figuresOf(experimentOf(TOKEN), { engine: 'tcp' }));
+    // On a busy machine, a run of fixed length could end before the token arrives.
+    const untilPassed = TOKEN.replace(
+      'start(node) {',
+      "$& if (node.self !== 'n2') node.decide();",
+    ).replace('node.state.has = true;', '{ $& node.decide(); }');
+    const { steps, caption } = sequenceIn(
+      await figuresOf(experimentOf(untilPassed, {}), { engine: 'tcp' }),
+    );
     expect(steps.at(-2)).to.deep.include({
       event: 'n2 handles message from n1',
       changes: ['state.has: false → true'],
