@@ -9,9 +9,10 @@ import { reduce, selectEvery } from '../../pkg/algorithms/agreement/multiset.ts'
 import type { AgreementSetting } from '../../pkg/algorithms/agreement/plan.ts';
 import { compare } from '../../pkg/core/rational.ts';
 import { selectStepOf, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
-import { builtInNextValue, worstRound } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
+import { worstRound } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import { STEADY_MODELS, exactBits, label, settingsUpTo } from '../support/experiments/settings.ts';
+import { builtInNextValue } from '../support/built-in-rules.ts';
 
 /** How a rule goes wrong: from the setting and what a correct node would average. */
 type Mutant = (given: AgreementSetting) => NextValue;

@@ -18,7 +18,6 @@ import {
 } from '../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { nextValue, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
 import {
-  builtInNextValue,
   staysInEveryRange,
   worstRound,
 } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
@@ -31,6 +30,7 @@ import {
   setting,
   settingsUpTo,
 } from '../support/experiments/settings.ts';
+import { builtInNextValue } from '../support/built-in-rules.ts';
 
 const N_MAX = 16;
 

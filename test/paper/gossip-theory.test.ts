@@ -11,7 +11,7 @@ import {
 } from '../../pkg/algorithms/gossip/theory/distribution.ts';
 import { infectAndDieReach } from '../../pkg/algorithms/gossip/theory/infect-and-die.ts';
 import { pushMongeringReach } from '../../pkg/algorithms/gossip/theory/residue.ts';
-import { roundsFormula, roundsToInformAll } from '../../pkg/algorithms/gossip/theory/rounds.ts';
+import { roundsToInformAll } from '../../pkg/algorithms/gossip/theory/rounds.ts';
 import {
   mongered,
   reached,
@@ -20,6 +20,7 @@ import {
   roundsToAllKnow,
 } from '../support/gossip/theory.ts';
 import { binomialTest, chiSquare } from '../support/statistics.ts';
+import { roundsFormula } from '../support/rounds-formula.ts';
 
 const MODES = ['push', 'pull', 'push-pull'] as const;
 const STOPS = (['counter', 'coin'] as const).flatMap((kind) =>

@@ -12,7 +12,7 @@ import type { ValueOptions } from './options.ts';
 import { ROOT_PATH, badValueError, type ValuePath } from './value-path.ts';
 import { LEVELS_READ_MAX, MARKER_KEY, isPlainObject } from './plain.ts';
 import { unpackBigInt, unpackNumber, unpackText } from './primitives.ts';
-import { type UnknownRecord, isArray } from '../../core/json.ts';
+import { type UnknownRecord, isArray, setField } from '../../core/json.ts';
 
 /**
  * @param plain Never modified. If it contains no marker, it is also the result.
@@ -117,10 +117,7 @@ class Unpacker {
   }
 
   #objectShell(object: Record<string, unknown>, pairs: readonly Pair[], path: ValuePath): Shell {
-    const put = (key: string, value: unknown) => {
-      if (key === '__proto__') defineOwn(object, key, value);
-      else object[key] = value;
-    };
+    const put = (key: string, value: unknown) => setField(object, key, value);
     return { value: object, fill: () => this.#readFields(pairs, path, put) };
   }
 
@@ -240,10 +237,4 @@ function unpackDate(content: unknown, path: ValuePath): Date {
 function createBareObject(): Record<string, unknown> {
   const bare: Record<string, unknown> = Object.create(null);
   return bare;
-}
-
-/** An assignment to `__proto__` would change the prototype. */
-function defineOwn(object: object, key: string, value: unknown): void {
-  const descriptor = { value, enumerable: true, writable: true, configurable: true };
-  Object.defineProperty(object, key, descriptor);
 }

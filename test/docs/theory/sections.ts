@@ -14,7 +14,8 @@ import {
 } from '../../../pkg/algorithms/vectors/rules.ts';
 import { meanOf, quantileOf } from '../../../pkg/algorithms/gossip/theory/distribution.ts';
 import { infectAndDieReach } from '../../../pkg/algorithms/gossip/theory/infect-and-die.ts';
-import { roundsFormula, roundsToInformAll } from '../../../pkg/algorithms/gossip/theory/rounds.ts';
+import { roundsToInformAll } from '../../../pkg/algorithms/gossip/theory/rounds.ts';
+import { roundsFormula } from '../../support/rounds-formula.ts';
 
 /** The sections by name, in the order of the page. */
 export const SECTIONS: Readonly<Record<string, () => string>> = {

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
+import { judgeAgreement } from '../../support/judge-agreement.ts';
 
 const NODES = 'nodes: {count: 5, inputs: [0, 1, 0.5, 0.25, 0.75]}';
 

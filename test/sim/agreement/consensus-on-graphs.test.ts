@@ -5,13 +5,13 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { AgreementHistory } from '../../../pkg/kinds/agreement/checks/history.ts';
 import { roundsToAgreement } from '../../../pkg/kinds/agreement/checks/rounds-table.ts';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import { differenceOf } from '../../../pkg/lab/same-experiment.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
 import { agreementConfig } from '../../support/experiments/config.ts';
 import { expectRefused } from '../../support/experiments/refusal.ts';
 import { experimentOf, simulate } from '../../support/experiments/simulate.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { judgeAgreement } from '../../support/judge-agreement.ts';
 
 const edges = (text: string): string[] =>
   text.split(' ').map((edge) => edge.replace(/(\d)(\d)/, 'n$1 <> n$2'));

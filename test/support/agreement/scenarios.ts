@@ -2,7 +2,6 @@
 import { expect } from 'chai';
 import { it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import type { Finding, Verdict } from '../../../pkg/checkers/check.ts';
 import { millis, nodeId } from '../../../pkg/core/ids.ts';
 import type { Random } from '../../../pkg/core/random.ts';
@@ -12,6 +11,7 @@ import { detailsOf, expectTold, type Fact } from '../facts.ts';
 import { wiring } from '../graphs.ts';
 import { memoryRun, type Link, type MemoryRunOptions } from '../experiments/memory-run.ts';
 import { planOf } from './plans.ts';
+import { judgeAgreement } from '../judge-agreement.ts';
 
 export interface Scenario {
   readonly plan: AgreementPlan;

@@ -3,7 +3,6 @@
  * faults over a transport that is a queue. It yields the trace that a master would gather.
  */
 import { expect } from 'chai';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import { byzantineNodesOf } from '../../../pkg/algorithms/agreement/bounds/resilience.ts';
 import {
   type AgreementMessage,
@@ -23,6 +22,7 @@ import { TRACE_VERSION, type TraceRecord } from '../../../pkg/trace/record.ts';
 import { Recorder } from '../../../pkg/trace/recorder.ts';
 import { EventQueue } from '../event-queue.ts';
 import { Oracle } from '../agreement/oracle.ts';
+import { judgeAgreement } from '../judge-agreement.ts';
 
 type Node = Process<AgreementMessage>;
 

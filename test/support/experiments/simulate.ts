@@ -1,7 +1,6 @@
 /** Experiments of agreement in the simulator, for tests and benchmarks: from a configuration to a verdict. */
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
 import type { Judgement } from '../../../pkg/checkers/check.ts';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import type { AgreementConfig } from '../../../pkg/kinds/agreement/schema.ts';
 import type { RunOutcome } from '../../../pkg/lab/engine.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
@@ -9,6 +8,7 @@ import { simEngine } from '../../../pkg/lab/sim/simulate.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { agreementConfig } from './config.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
+import { judgeAgreement } from '../judge-agreement.ts';
 
 export interface Simulated {
   readonly plan: RunPlan<AgreementPlan>;

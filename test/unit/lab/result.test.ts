@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../pkg/algorithms/agreement/plan.ts';
-import { judgeAgreement } from '../../../pkg/kinds/agreement/checks/registry.ts';
 import type { JsonObject } from '../../../pkg/core/json.ts';
 import type { AgreementResult } from '../../../pkg/kinds/agreement/result.ts';
 import type { RunPlan } from '../../../pkg/experiment/plan.ts';
@@ -10,6 +9,7 @@ import { agreementConfig, SMALL } from '../../support/experiments/config.ts';
 import { expectTold } from '../../support/facts.ts';
 import { Trace } from '../../support/experiments/records.ts';
 import { planRun } from '../../../pkg/lab/planner.ts';
+import { judgeAgreement } from '../../support/judge-agreement.ts';
 
 function planned(...sets: string[]): RunPlan<AgreementPlan> {
   return planRun(agreementConfig({ file: 'x.yaml', text: SMALL, overrides: { sets } }), 7);

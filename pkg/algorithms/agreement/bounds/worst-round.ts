@@ -10,7 +10,6 @@ import { rational } from '../arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from '../plan.ts';
 import { ONE, ZERO, compare, sub } from '../../../core/rational.ts';
 import type { Rational } from '../../../core/rational.ts';
-import { nextValue } from '../rules.ts';
 
 /** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface BitCounts {
@@ -55,14 +54,6 @@ export interface WorstRound {
   readonly parting?: Divergence;
   /** Validity: whether nodes with equal inputs always keep that value. */
   readonly valid: boolean;
-}
-
-/** The built-in rule of a setting, as a `NextValue`. */
-export function builtInNextValue(setting: AgreementSetting, estimating = false): NextValue {
-  return (received) => {
-    const values = received.map((value) => (value === 0 ? ZERO : ONE));
-    return nextValue(rational, setting, values, estimating);
-  };
 }
 
 /** The worst round of `n` nodes of which at most f (sync-crash: exactly `crashing`) fail. */

@@ -58,18 +58,6 @@ export function roundsToInformAll({ mode, n, loss }: RoundsModel): Probabilities
   return Float64Array.from(result);
 }
 
-/** The expected number of rounds for any number of nodes, by formula: up to a constant, see above. */
-export function roundsFormula(mode: MongeringMode, n: number): number {
-  switch (mode) {
-    case 'push':
-      return Math.log2(n) + Math.log(n);
-    case 'pull':
-      return Math.log2(n) + Math.log2(Math.log(n));
-    case 'push-pull':
-      return Math.log(n) / Math.log(3) + Math.log2(Math.log(n));
-  }
-}
-
 /**
  * The distribution of the number of newly informed nodes in a round that begins with `informed` informed nodes:
  * entries 0 to n - informed.

@@ -2,7 +2,6 @@ import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import {
-  ARITHMETICS,
   float,
   rational,
   withArithmetic,
@@ -136,7 +135,7 @@ describe('rational', () => {
 
 describe('arithmetics', () => {
   it('are found by name and cannot be changed', () => {
-    for (const [name, arithmetic] of Object.entries(ARITHMETICS)) {
+    for (const [name, arithmetic] of Object.entries({ float, rational })) {
       expect(arithmetic.name).to.equal(name);
       expect(Object.isFrozen(arithmetic)).to.equal(true);
     }

@@ -5,13 +5,13 @@ import { AVERAGES, type Model } from '../../../../pkg/algorithms/agreement/plan.
 import { PLAIN_MODELS } from '../../../support/experiments/settings.ts';
 import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contraction.ts';
 import { maxTolerableFaults } from '../../../../pkg/algorithms/agreement/bounds/resilience.ts';
-import { judgeAgreement } from '../../../../pkg/kinds/agreement/checks/registry.ts';
 import { Random } from '../../../../pkg/core/random.ts';
 import type { LiarName } from '../../../../pkg/faults/adversaries/names.ts';
 import { drawCrashPlan } from '../../../../pkg/faults/crash-plan.ts';
 import { usableLiars } from '../../../../pkg/kinds/agreement/usable-adversaries.ts';
 import { memoryRun } from '../../../support/experiments/memory-run.ts';
 import { ARITHMETIC_NAMES, idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
+import { judgeAgreement } from '../../../support/judge-agreement.ts';
 
 const SEEDS_PER_CELL = 6;
 

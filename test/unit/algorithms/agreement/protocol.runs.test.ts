@@ -5,7 +5,6 @@ import { provenFactor } from '../../../../pkg/algorithms/agreement/bounds/contra
 import type { AgreementPlan } from '../../../../pkg/algorithms/agreement/plan.ts';
 import { div } from '../../../../pkg/core/rational.ts';
 import { AgreementHistory } from '../../../../pkg/kinds/agreement/checks/history.ts';
-import { judgeAgreement } from '../../../../pkg/kinds/agreement/checks/registry.ts';
 import { roundsTable } from '../../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { trafficOf } from '../../../../pkg/checkers/traffic.ts';
 import { millis, nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
@@ -15,6 +14,7 @@ import type { TraceRecord } from '../../../../pkg/trace/record.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { memoryRun, passingRun } from '../../../support/experiments/memory-run.ts';
 import { idsOf, planOf, randomInputs } from '../../../support/agreement/plans.ts';
+import { judgeAgreement } from '../../../support/judge-agreement.ts';
 
 const traffic = (plan: AgreementPlan, records: readonly TraceRecord[]) =>
   trafficOf(AgreementHistory.of(plan, records)).totals;

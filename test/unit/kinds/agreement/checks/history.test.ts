@@ -3,13 +3,13 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { compare } from '../../../../../pkg/core/rational.ts';
 import { AgreementHistory } from '../../../../../pkg/kinds/agreement/checks/history.ts';
-import { judgeAgreement } from '../../../../../pkg/kinds/agreement/checks/registry.ts';
 import { roundsTable } from '../../../../../pkg/kinds/agreement/checks/rounds-table.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import type { JsonObject } from '../../../../../pkg/core/json.ts';
 import type { TraceRecord } from '../../../../../pkg/trace/record.ts';
 import { memoryRun, passingRun } from '../../../../support/experiments/memory-run.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
+import { judgeAgreement } from '../../../../support/judge-agreement.ts';
 
 describe('a trace', () => {
   const plan = planOf({

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { AgreementPlan } from '../../../../../pkg/algorithms/agreement/plan.ts';
-import { judgeAgreement } from '../../../../../pkg/kinds/agreement/checks/registry.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { CUT_SHORT } from '../../../../support/texts.ts';
 import { expectTold } from '../../../../support/facts.ts';
 import { memoryRun, type MemoryRunOptions } from '../../../../support/experiments/memory-run.ts';
 import { MUTANTS, type Mutant } from '../../../../support/agreement/mutants.ts';
 import { planOf } from '../../../../support/agreement/plans.ts';
+import { judgeAgreement } from '../../../../support/judge-agreement.ts';
 
 const DELAY = { delay: { kind: 'uniform', min: 0, max: 20 } } as const;
 const INPUTS = [0.3, 0.4, 0.5, 0.9, 0.1, 0.75, 0.2];

@@ -4,10 +4,10 @@
  */
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { judgeAgreement } from '../../../../../pkg/kinds/agreement/checks/registry.ts';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { memoryRun, type MemoryRunOptions } from '../../../../support/experiments/memory-run.ts';
 import { idsOf, planOf } from '../../../../support/agreement/plans.ts';
+import { judgeAgreement } from '../../../../support/judge-agreement.ts';
 
 /** Two camps that hear each other much too late. */
 const twoCamps =
