@@ -155,7 +155,9 @@ export class StateRecorder {
     let count = 0;
     for (const key in fields) {
       const inner = slots[count];
-      if (inner === undefined || inner.key !== key || !this.#isUnchanged(inner, fields[key], entry))
+      if (inner === undefined || inner.key !== key || !isSameValue(inner.value, fields[key]))
+        return unmark(entry, count);
+      if (inner.entry !== undefined && !this.#isUnchanged(inner, inner.value, entry))
         return unmark(entry, count);
       count += 1;
     }
@@ -428,17 +430,13 @@ function itemsOf({ value, pairs }: Entry): readonly unknown[] {
   return pairs;
 }
 
-/** The enumerable keys of a collection, other than its indices. JavaScript lists them last. */
+/** The enumerable keys of a collection, other than its indices. */
 function fieldsOf(collection: object): readonly string[] {
-  const keys = Object.keys(collection);
-  if (!isArray(collection)) return keys;
-  let first = keys.length;
-  while (first > 0 && !isIndex(keys[first - 1])) first -= 1;
-  return first === keys.length ? NO_KEYS : keys.slice(first);
-}
-
-function isIndex(key: string | undefined): boolean {
-  return String(Number(key) >>> 0) === key;
+  if (!isArray(collection)) return Object.keys(collection);
+  // Listing the keys turns each index into a string, which is slow. `includes` also finds holes.
+  const isDense = !collection.includes(undefined);
+  if (isDense && Object.values(collection).length === collection.length) return NO_KEYS;
+  return Object.keys(collection).filter((key) => String(Number(key) >>> 0) !== key);
 }
 
 /** Whether a value is an array or object literal, from any realm. `Array.prototype` is itself an array. */
