@@ -12,7 +12,6 @@ updates:
       # CONTRIBUTING.md says why.
       - dependency-name: zod
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
-      - dependency-name: papaparse
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: monthly }

@@ -1,6 +1,8 @@
 /** The combinations that a sweep asks for, as plain data that is still to be validated. */
 import { setAt } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
+import { addDependentDefaults } from './dependent-defaults.ts';
+import { isMapping } from '../experiment/schema/problem.ts';
 
 /** Most combinations of one sweep. */
 export const COMBINATIONS_MAX = 2000;
@@ -60,8 +62,22 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
       ...Object.entries(files?.fields ?? {}).map(([name, value]) => ({ name, value })),
       ...values.filter(({ name }) => files === undefined || !(name in files.values)),
     ];
-    return { ...changes.reduce(withValue, { data }), values };
+    const combination = changes.reduce(withValue, { data });
+    return { ...combination, data: withDefaults(combination.data), values };
   });
+}
+
+/** A section that's swept as a whole has lost the defaults that it had. */
+function withDefaults(data: unknown): unknown {
+  if (!isMapping(data)) return data;
+  const copy = Object.fromEntries(
+    Object.entries(data).map(([name, section]) => [
+      name,
+      isMapping(section) ? { ...section } : section,
+    ]),
+  );
+  addDependentDefaults(copy);
+  return copy;
 }
 
 function withValue(

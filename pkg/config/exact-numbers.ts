@@ -30,7 +30,9 @@ export function markLongNumbers(document: Document): void {
 /** The number in a cell of a table; a `LongNumber` if it has to be rounded. */
 export function readNumber(text: string): number | LongNumber {
   const value = Number(text);
-  return Number.isFinite(value) ? markIfRounded(value, text) : value;
+  // A double holds any 15 digits.
+  const isShort = text.length <= 15 && !/e/i.test(text);
+  return isShort || !Number.isFinite(value) ? value : markIfRounded(value, text);
 }
 
 function markIfRounded(value: number, text: string): number | LongNumber {

@@ -2,16 +2,20 @@
 import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../core/errors.ts';
 import { parseExperiment } from './parse.ts';
-import { readColumn } from './tables/column.ts';
-import { readGraph } from './graphs/read-graph.ts';
+import { columnIn } from './tables/column.ts';
+import { graphIn } from './graphs/read-graph.ts';
 import { folderName } from './folder-name.ts';
-import { readMatrix } from './tables/matrix.ts';
+import { matrixIn } from './tables/matrix.ts';
 import type { Overrides } from './overrides.ts';
 import { pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
 import { withAbsolutePaths } from './paths.ts';
 import { readTextFile } from './text-file.ts';
 import { parseYaml } from './yaml-source.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
+import { readDataFile, type TableError } from './tables/readings.ts';
+import type { Tables } from './tables/inline.ts';
+import type { FileLayout } from './tables/rows.ts';
+import type { GraphOptions } from './graphs/named-graph.ts';
 
 export interface LoadOptions {
   /** Path of the file; named in messages also when `text` is given. */
@@ -74,13 +78,32 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
     label,
     name: folderName(parse(file).name),
     overrides,
-    tables: {
-      column: (table, selection) => readColumn(resolve(folder, table), selection),
-      matrix: (table) => readMatrix(resolve(folder, table)),
-      graph: (table, options) => readGraph(resolve(folder, table), options),
-    },
+    tables: tablesAt(folder),
   });
   return withAbsolutePaths(config, folder);
+}
+
+/** A sweep can name a file many times, so each result is kept. */
+function tablesAt(folder: string): Tables {
+  const remembered = <Options, Result>(read: (text: string, options: Options) => Result) => {
+    const results = new Map<string, Result | TableError>();
+    return (options: Options & { readonly file: string }): Result | TableError => {
+      const key = JSON.stringify(options);
+      const result =
+        results.get(key) ??
+        readDataFile(resolve(folder, options.file), (text) => read(text, options));
+      results.set(key, result);
+      return result;
+    };
+  };
+  return {
+    column: remembered(columnIn),
+    delays: remembered((text, layout: FileLayout) => matrixIn(text, 'delays', layout)),
+    weights: remembered((text, layout: FileLayout) => matrixIn(text, 'weights', layout)),
+    graph: remembered((text, options: GraphOptions & { readonly file: string }) =>
+      graphIn(text, options.file, options),
+    ),
+  };
 }
 
 /** A program's experiment object, reduced to what a file can express. */

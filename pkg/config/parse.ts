@@ -4,24 +4,21 @@
  * afterwards works with the typed result. Reads no files itself, so browsers can run it too.
  */
 import { ConfigError, type ConfigIssue } from '../core/errors.ts';
-import { isLoopback } from '../core/ip.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { KIND_LIST } from '../kinds/kind-lookup.ts';
 import { branches, knownKeys, schemasAt } from './schema.ts';
 import { LongNumber } from './exact-numbers.ts';
 import { inlineTables, type Tables } from './tables/inline.ts';
-import { applyOverrides, type Override, type Overrides } from './overrides.ts';
+import { applyOverrides, parsePath, setAt, type Override, type Overrides } from './overrides.ts';
 import {
   isMapping,
   isUnder,
   pathText,
-  setDefault,
-  valueAt,
   valueText,
   type Path,
   type Problem,
 } from '../experiment/schema/problem.ts';
-import { PER_NODE_LISTS } from '../experiment/schema/nodes.ts';
+import { addDependentDefaults } from './dependent-defaults.ts';
 import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
@@ -78,7 +75,17 @@ export function parseExperiment(
  * letter case of the schema, and long numbers are rounded or kept as text.
  */
 function normalize(value: unknown, path: Path, root: unknown): unknown {
-  if (Array.isArray(value)) return value.map((entry, i) => normalize(entry, [...path, i], root));
+  if (Array.isArray(value)) {
+    const name = path.length === 2 && path[0] === 'sweep' ? String(path[1]) : undefined;
+    return value.map((entry, i) => {
+      if (typeof entry === 'number') return entry;
+      // A swept value is normalized as if its field had been set to it.
+      const changed = name === undefined ? undefined : setAt(root, name, entry);
+      return changed !== undefined && 'value' in changed
+        ? normalize(entry, parsePath(name ?? '') ?? [], changed.value)
+        : normalize(entry, [...path, i], root);
+    });
+  }
   if (value instanceof LongNumber) return isExactField(path, root) ? value.text : value.rounded;
   if (typeof value === 'string') return /[A-Z]/.test(value) ? fixCase(value, path, root) : value;
   if (!isMapping(value)) return value;
@@ -92,12 +99,9 @@ function normalize(value: unknown, path: Path, root: unknown): unknown {
   );
 }
 
-/** Whether the experiment computes with this field as a fraction. The lists of a sweep count as their field. */
+/** Whether the experiment computes with this field as a fraction. */
 function isExactField(path: Path, root: unknown): boolean {
-  const field = path
-    .join('.')
-    .replace(/^sweep\./, '')
-    .replaceAll(/\.\d+(?=\.|$)/g, '');
+  const field = path.join('.').replaceAll(/\.\d+(?=\.|$)/g, '');
   return KIND_LIST.some(([, kind]) => kind.exactFields?.(root).includes(field));
 }
 
@@ -113,24 +117,6 @@ function fixCase(value: string, path: Path, root: unknown): string {
   if (isFreeText || names.includes(value)) return value;
   const lower = value.toLowerCase();
   return names.find((name): name is string => String(name).toLowerCase() === lower) ?? value;
-}
-
-/** Sets the defaults that depend on other fields. All other defaults are in the schema. */
-function addDependentDefaults(data: unknown): void {
-  const perNode = PER_NODE_LISTS.map((path) => valueAt(data, path)).find((list) =>
-    Array.isArray(list),
-  );
-  const list = perNode ?? valueAt(data, ['nodes', 'ids']);
-  if (Array.isArray(list)) setDefault(data, 'nodes', 'count', list.length);
-  if (leavesMachine(data)) setDefault(data, 'security', 'mode', 'tls');
-  for (const [, kind] of KIND_LIST) kind.addDefaults?.(data);
-}
-
-/** Whether the master or a node has an address that other machines can reach. */
-export function leavesMachine(data: unknown): boolean {
-  const places = [valueAt(data, ['master']), valueAt(data, ['nodes'])].flat();
-  const ips = places.flatMap((place) => [valueAt(place, ['ip']), valueAt(place, ['listen'])]);
-  return ips.some((ip) => typeof ip === 'string' && !isLoopback(ip));
 }
 
 /** Adds where the value of a problem came from: the option that set it last, or a line of the file. */

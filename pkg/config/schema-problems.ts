@@ -10,7 +10,7 @@ import {
   type SchemaNode,
   schemasAt,
 } from './schema.ts';
-import { NO_FILES_IN_SWEEP } from '../experiment/schema/sections/table-reference.ts';
+import { FILE_NOT_READ } from '../experiment/schema/sections/table-reference.ts';
 import {
   typeText,
   type Path,
@@ -73,7 +73,7 @@ function unknownKeys(issue: Issue): number {
 }
 
 function expectation(issue: Issue, path: Path, root: unknown): string {
-  if (issue.message === NO_FILES_IN_SWEEP) return NO_FILES_IN_SWEEP;
+  if (issue.message === FILE_NOT_READ) return FILE_NOT_READ;
   const value = valueAt(root, path);
   const isSize = issue.code === 'too_small' || issue.code === 'too_big';
   if (isSize && Array.isArray(value)) {
@@ -89,6 +89,8 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
   if (typeof value === 'string' && DECIMAL_COMMA.test(value)) {
     return `has a decimal comma; write ${value.replace(',', '.')}`;
   }
+  const sibling = typeof value === 'string' ? siblingAccepting(value, path, root) : undefined;
+  if (sibling !== undefined) return `must be ${words}; did you mean ${sibling}: ${String(value)}?`;
   if (typeof value === 'string' && names.length > 0) {
     const near =
       namesContaining(value, names) ??
@@ -102,6 +104,20 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
     issue.code === 'too_big' ? schemas.find((node) => 'reason' in node)?.['reason'] : '';
   const why = typeof reason === 'string' && reason !== '' ? `: ${reason}` : '';
   return `must be ${words}${why}${percentHint(issue, value)}`;
+}
+
+/** Another setting in the same section that has this value among its choices. */
+function siblingAccepting(value: string, path: Path, root: unknown): string | undefined {
+  const section = path.slice(0, -1);
+  return knownKeys(section, root)
+    .filter((key) => key !== path.at(-1))
+    .map((key) => [...section, key])
+    .filter((other) =>
+      schemasAt(other, root)
+        .flatMap(branches)
+        .some((node) => node.enum?.includes(value)),
+    )
+    .map(pathText)[0];
 }
 
 /** Shares are often typed as percentages. */

@@ -35,7 +35,10 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
       column: () => ({
         message: 'this page reads no files; write the numbers as a list: [0.1, 0.5]',
       }),
-      matrix: () => ({
+      weights: () => ({
+        message: 'this page reads no files; write the weights as {matrix: [[1, 1], [1, 1]]}',
+      }),
+      delays: () => ({
         message: 'this page reads no files; write the delays as lists: {eu: [1, 40], us: [40, 1]}',
       }),
       graph: () => ({

@@ -70,9 +70,13 @@ export function wordsOfName(text: string): FieldWords {
   return /Ms\b/.test(text) ? inMs(name) : plain(name);
 }
 
+/** Only known extensions count, so that a value such as `v1.x` stays whole. */
+const FILE_STEM =
+  /([^/\\]+)\.(?:[cm]?[jt]sx?|py|[ct]sv|txt|dat|json|edges|edgelist|adjlist|mtx|gml|graphml|gexf|dot|gv|net|col|gz)$/i;
+
 /** `mine` for `{file: ./mine.mjs}`, and `ring, k = 2` for `{kind: ring, k: 2}`. */
 export function valueWords(value: unknown): string {
-  if (typeof value === 'string') return /([^/\\]+)\.[a-z]\w*$/i.exec(value)?.[1] ?? value;
+  if (typeof value === 'string') return FILE_STEM.exec(value)?.[1] ?? value;
   if (!isMapping(value)) return wholeSettingText(value);
   const parts = Object.entries(value).map(([key, inner]) =>
     key === 'file' || key === 'kind' ? valueWords(inner) : `${key} = ${wholeSettingText(inner)}`,

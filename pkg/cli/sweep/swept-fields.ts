@@ -1,5 +1,5 @@
 /** The fields that a sweep varies, as a figure uses them: for its x axis, its curves and its panels. */
-import { valueAt } from '../../experiment/schema/problem.ts';
+import { valueAt, isMapping } from '../../experiment/schema/problem.ts';
 import type { CellReport } from '../../lab/sweep/report.ts';
 import { UsageError } from '../command.ts';
 import { fieldWords, valueWords, type FieldWords } from './field-words.ts';
@@ -48,16 +48,30 @@ export function namesOf({ path, symbol, name }: PlottedField): readonly string[]
 
 function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
   const values = new Map(cells.map(({ values: all }) => [JSON.stringify(all[path]), all[path]]));
-  const words = new Set([...values.values()].map(valueWords));
-  const areFit =
-    words.size === values.size && [...words].every(({ length }) => length <= LABEL_CHARACTERS_MAX);
+  const wordsOf = [
+    valueWords,
+    (value: unknown) => valueWords(withoutShared(value, [...values.values()])),
+  ].find((each) => {
+    const words = new Set([...values.values()].map(each));
+    return (
+      words.size === values.size && [...words].every(({ length }) => length <= LABEL_CHARACTERS_MAX)
+    );
+  });
   const areNumbers = [...values.values()].every((value) => typeof value === 'number');
   return {
     path,
     ...fieldWords(path),
-    labelOf: (cell) => (areFit ? valueWords(cell.values[path]) : settingLabel(cell, path, cells)),
+    labelOf: (cell) => wordsOf?.(cell.values[path]) ?? settingLabel(cell, path, cells),
     ...(areNumbers && { numberOf: (cell) => Number(cell.values[path]) }),
   };
+}
+
+/** A swept section without the settings that are the same in all of its values. */
+function withoutShared(value: unknown, all: readonly unknown[]): unknown {
+  if (!isMapping(value)) return value;
+  const differs = (key: string): boolean =>
+    new Set(all.map((each) => JSON.stringify(valueAt(each, [key])))).size > 1;
+  return Object.fromEntries(Object.entries(value).filter(([key]) => differs(key)));
 }
 
 /** The inputs vary with the number of nodes, which stands for both. Letters tell apart values with the same number. */

@@ -2,27 +2,13 @@
 import { createRequire } from 'node:module';
 import { errorText } from '../../core/errors.ts';
 import { isRecord, isArray } from '../../core/json.ts';
-import { graphOfMatrix } from './line-formats.ts';
-import { GraphBuilder, GraphFileError, type GraphOptions, type NamedGraph } from './named-graph.ts';
+import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
 import type * as sax from 'sax';
+import { DataFileError } from '../tables/readings.ts';
 
-/** Node-link data of NetworkX and D3, a list of pairs, a matrix, or neighbours by node. */
+/** Node-link data of NetworkX and D3, a list of pairs, or neighbours by node. */
 export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   const data: unknown = parse('JSON', () => JSON.parse(text));
-  const isSquare =
-    isArray(data) &&
-    data.length > 2 &&
-    data.every(
-      (row, i) =>
-        isArray(row) &&
-        row.length === data.length &&
-        (row[i] === 0 || row.every((entry) => entry === 0 || entry === 1)),
-    );
-  if (isSquare)
-    return graphOfMatrix(
-      { titles: undefined, entries: data.map((row) => [row].flat().map(Number)) },
-      options,
-    );
   const top = isRecord(data) ? data : { edges: data };
   const { vertices = [], nodes = vertices, links, edges = links } = top;
   const directed =
@@ -31,7 +17,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   if (!isArray(edges) || !isArray(nodes)) {
     for (const [from, neighbours] of Object.entries(top)) {
       if (!isArray(neighbours) || from === 'nodes' || from === 'vertices')
-        throw new GraphFileError(
+        throw new DataFileError(
           'has JSON that is no graph; expected {"nodes": [...], "links": [...]} or a list of pairs',
         );
       graph.node(from);
@@ -49,7 +35,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   for (const name of names) graph.node(name);
   const ends = edges.map((edge): readonly unknown[] => {
     if (isArray(edge) && edge.length > 3)
-      throw new GraphFileError('has lists in JSON that are neither pairs nor a matrix of 0 and 1');
+      throw new DataFileError('has lists in JSON that are neither pairs nor a matrix of 0 and 1');
     return isRecord(edge)
       ? [edge['source'] ?? edge['from'], edge['target'] ?? edge['to']]
       : [edge].flat();
@@ -63,7 +49,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   const nameOf = (end: unknown, i: number): string => {
     const name = nameIn(arePlaces ? names[Number(end)] : end, `an end of edge ${i + 1}`);
     if (known.size > 0 && !known.has(name))
-      throw new GraphFileError(`has an edge to "${name}", which is not among its nodes`);
+      throw new DataFileError(`has an edge to "${name}", which is not among its nodes`);
     return name;
   };
   for (const [i, [from, to]] of ends.entries())
@@ -74,15 +60,15 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
 function nameIn(value: unknown, what: string): string {
   if (typeof value === 'string' || typeof value === 'number') return `${value}`;
   if (isArray(value)) return `(${value.join(', ')})`;
-  throw new GraphFileError(`has no name or number as ${what}`);
+  throw new DataFileError(`has no name or number as ${what}`);
 }
 
 function parse<T>(format: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof GraphFileError) throw error;
-    throw new GraphFileError(
+    if (error instanceof DataFileError) throw error;
+    throw new DataFileError(
       `is not valid ${format}: ${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
     );
   }
@@ -120,7 +106,7 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
       key = undefined;
     }
   }
-  if (open.length > 0) throw new GraphFileError('is GML that ends before its brackets are closed');
+  if (open.length > 0) throw new DataFileError('is GML that ends before its brackets are closed');
   for (const fields of edges) {
     const [from = '', to = ''] = ['source', 'target'].map((end) =>
       nameIn(fields.get(end), `the ${end} of an edge`),
@@ -143,7 +129,7 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
   const onOpen = ({ name, attributes }: sax.Tag): void => {
     root ||= name;
     if (!['graphml', 'gexf'].includes(root))
-      throw new GraphFileError(`is XML, but begins with <${root}> instead of <graphml> or <gexf>`);
+      throw new DataFileError(`is XML, but begins with <${root}> instead of <graphml> or <gexf>`);
     const { id, label, source, target, directed, type, key } = attributes;
     if (
       name === 'key' &&
@@ -154,7 +140,7 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
     if (name === 'graph')
       isDirected = (attributes['edgedefault'] ?? attributes['defaultedgetype']) === 'directed';
     if (name === 'hyperedge')
-      throw new GraphFileError('has hyperedges; an edge of the lab has two ends');
+      throw new DataFileError('has hyperedges; an edge of the lab has two ends');
     labelled = name === 'data' && key === labelKey ? latest : undefined;
     if (name === 'node') {
       latest = nameIn(id, `the id of the node in line ${xml.line + 1}`);
@@ -180,7 +166,7 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
       labelled = undefined;
     },
     onerror: ({ message }: Error) => {
-      throw new GraphFileError(`is not valid XML: line ${xml.line + 1}: ${message.split('\n')[0]}`);
+      throw new DataFileError(`is not valid XML: line ${xml.line + 1}: ${message.split('\n')[0]}`);
     },
   });
   xml.write(text.trimStart()).close();

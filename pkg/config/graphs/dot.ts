@@ -5,11 +5,11 @@
 import {
   FILE_EDGES_MAX,
   GraphBuilder,
-  GraphFileError,
   tooManyEdges,
   type GraphOptions,
   type NamedGraph,
 } from './named-graph.ts';
+import { DataFileError } from '../tables/readings.ts';
 
 const SUBGRAPHS_DEEP_MAX = 100;
 
@@ -65,11 +65,11 @@ class DotTokens {
     return name;
   }
 
-  error(expected: string): GraphFileError {
+  error(expected: string): DataFileError {
     const line = this.#source.slice(0, this.#start).split('\n').length;
     const [found = 'the end of the file'] =
       /.{1,20}/.exec(this.#source.slice(this.#start, this.#start + 20)) ?? [];
-    return new GraphFileError(
+    return new DataFileError(
       `is not valid DOT: line ${line}: expected ${expected}, but found ${found}`,
     );
   }
@@ -169,9 +169,7 @@ class DotReader {
   #body(scope: Scope): void {
     const tokens = this.#tokens;
     if (scope.depth > SUBGRAPHS_DEEP_MAX)
-      throw new GraphFileError(
-        `has subgraphs that are nested more than ${SUBGRAPHS_DEEP_MAX} deep`,
-      );
+      throw new DataFileError(`has subgraphs that are nested more than ${SUBGRAPHS_DEEP_MAX} deep`);
     tokens.expect('{');
     while (!tokens.skip('}')) if (!tokens.skip(';', ',')) this.#statement(scope);
   }
@@ -265,7 +263,7 @@ export function beginsAsDot(text: string): boolean {
     tokens.skip('name');
     return tokens.is('{');
   } catch (error) {
-    if (error instanceof GraphFileError) return false;
+    if (error instanceof DataFileError) return false;
     throw error;
   }
 }

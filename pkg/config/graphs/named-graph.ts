@@ -2,21 +2,20 @@
 import { count } from '../../core/wording.ts';
 import { CROWD_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { GRAPH_FORMATS } from '../../experiment/schema/sections/table-reference.ts';
+import { DataFileError } from '../tables/readings.ts';
+import type { FileLayout, Row } from '../tables/rows.ts';
 
 export const FILE_EDGES_MAX = 2_000_000;
 
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
-export interface GraphOptions {
+export interface GraphOptions extends FileLayout {
   /** Absent: as the file declares it, and both ways for lists of edges. */
   readonly directed?: boolean | undefined;
   /** The caller turns the edges round. */
   readonly reversed?: boolean | undefined;
   readonly format?: GraphFormat | undefined;
 }
-
-/** What is wrong with a file; its message continues the file's name. */
-export class GraphFileError extends Error {}
 
 export interface NamedGraph {
   /** Numbers ascend; other names keep the order of the file. */
@@ -40,7 +39,7 @@ export class GraphBuilder {
     if (place === undefined) {
       place = this.#places.size;
       if (place >= CROWD_MAX)
-        throw new GraphFileError(`has more than ${CROWD_MAX} nodes, which is the limit`);
+        throw new DataFileError(`has more than ${CROWD_MAX} nodes, which is the limit`);
       this.#places.set(name, place);
     }
     return place;
@@ -77,7 +76,7 @@ export class GraphBuilder {
         both,
       })),
     );
-    if (edges.length === 0) throw new GraphFileError('has no edges: it needs two columns of nodes');
+    if (edges.length === 0) throw new DataFileError('has no edges: it needs two columns of nodes');
     if (edges.length > FILE_EDGES_MAX) throw tooManyEdges();
     const loops = this.#edges.filter(({ from, to }) => from === to).length;
     if (loops > 0) this.remark(`${count(loops, 'loop')} left out`);
@@ -85,8 +84,25 @@ export class GraphBuilder {
   }
 }
 
-export function tooManyEdges(): GraphFileError {
-  return new GraphFileError(`has more than ${FILE_EDGES_MAX} edges, which is the limit`);
+export function tooManyEdges(): DataFileError {
+  return new DataFileError(`has more than ${FILE_EDGES_MAX} edges, which is the limit`);
+}
+
+const MISTAKES_SHOWN = 3;
+
+/** Rejects a file if any of its rows are wrong. The message names the first few, and counts the rest. */
+export function refuseRows(
+  wrong: readonly Row[],
+  what: (row: Row) => string,
+  advice: string,
+): void {
+  if (wrong.length === 0) return;
+  const shown = wrong.slice(0, MISTAKES_SHOWN).map((row) => `line ${row.line} ${what(row)}`);
+  const more =
+    wrong.length > shown.length
+      ? `, and so on for ${count(wrong.length - shown.length, 'more line')}`
+      : '';
+  throw new DataFileError(`${shown.join(', ')}${more}; ${advice}`);
 }
 
 /** Drops loops and repetitions. Two opposite edges become one that goes both ways. */

@@ -1,9 +1,10 @@
 /** Recognizes the format of a graph file by its content, and reads it. */
-import { readTableText, type TableError } from '../tables/table.ts';
+import { DataFileError } from '../tables/readings.ts';
+import { isArrayText } from '../tables/rows.ts';
 import { beginsAsDot, readDot } from './dot.ts';
 import { readGml, readJsonGraph, readXmlGraph } from './documents.ts';
 import { readLines } from './line-formats.ts';
-import { GraphFileError, type GraphOptions, type NamedGraph } from './named-graph.ts';
+import { type GraphOptions, type NamedGraph } from './named-graph.ts';
 import { readDimacs, readMatrixMarket, readPajek } from './tagged-formats.ts';
 
 type Reader = (text: string, options: GraphOptions) => NamedGraph;
@@ -27,21 +28,19 @@ const SIGNATURES: readonly (readonly [RegExp, Reader])[] = [
 
 const BEGINNING_CHARS = 16_384;
 
-export function readGraph(file: string, options: GraphOptions): NamedGraph | TableError {
-  const text = readTableText(file);
-  if (typeof text !== 'string') return text;
+/** @param file Its extension can imply a format. */
+export function graphIn(text: string, file: string, options: GraphOptions): NamedGraph {
   const beginning = text.trimStart().slice(0, BEGINNING_CHARS);
+  // An array of numbers is a matrix or a list of pairs, whether or not it's valid JSON.
+  if (isArrayText(text) && !/["{]/.test(text)) return readLines(text, options);
   const read = beginsAsDot(text)
     ? readDot
     : SIGNATURES.find(([pattern]) => pattern.test(beginning))?.[1];
   const format = options.format ?? (/\.adjlist(?:\.gz)?$/i.test(file) ? 'adjacency' : undefined);
-  if (read !== undefined && options.format !== undefined) {
-    return { message: 'names its format itself; leave format out' };
-  }
-  try {
-    return (read ?? readLines)(text, { ...options, format });
-  } catch (error) {
-    if (error instanceof GraphFileError) return { message: error.message };
-    throw error;
-  }
+  const ignored = (['format', 'delimiter', 'header', 'rowLabels'] as const).find(
+    (key) => options[key] !== undefined,
+  );
+  if (read !== undefined && ignored !== undefined)
+    throw new DataFileError(`declares its own format, so ${ignored} doesn't apply; remove it`);
+  return (read ?? readLines)(text.trimEnd(), { ...options, format });
 }

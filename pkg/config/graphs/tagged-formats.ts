@@ -1,35 +1,34 @@
 /** Reads the formats whose lines begin with a banner or a tag: Matrix Market, Pajek and DIMACS. */
 import {
   GraphBuilder,
-  GraphFileError,
   isWholeNumber,
+  refuseRows,
   type GraphOptions,
   type NamedGraph,
 } from './named-graph.ts';
-import { refuseRows, splitRows } from './rows.ts';
-import type { TableRow } from '../tables/table.ts';
+import type { Row } from '../tables/rows.ts';
+import { edgeTable } from './edge-rows.ts';
+import { DataFileError } from '../tables/readings.ts';
 
 export function readMatrixMarket(text: string, { directed = false }: GraphOptions): NamedGraph {
   const [banner = ''] = text.trimStart().toLowerCase().split('\n', 1);
   if (banner.includes('array')) {
-    throw new GraphFileError(
-      'is a dense matrix of Matrix Market; save it in the form "coordinate"',
-    );
+    throw new DataFileError('is a dense matrix of Matrix Market; save it in the form "coordinate"');
   }
-  const { rows, comments } = splitRows(text);
+  const { rows, comments } = edgeTable(text);
   // People comment the size out, so that other programs take the file for a list of edges.
   const hidden = comments.findLast(
     ({ cells }) => isSquareSize(cells) && Number(cells[2]) === rows.length,
   );
   const [size, entries] = hidden === undefined ? [rows[0], rows.slice(1)] : [hidden, rows];
   if (size === undefined || !isSquareSize(size.cells)) {
-    throw new GraphFileError(
+    throw new DataFileError(
       `line ${size?.line ?? 2} should have the size of a square matrix, such as "34 34 78"`,
     );
   }
   const [n = 0, , announced] = size.cells.map(Number);
   if (entries.length !== announced) {
-    throw new GraphFileError(
+    throw new DataFileError(
       `line ${size.line} announces ${announced} entries, but the file has ${entries.length}`,
     );
   }
@@ -51,7 +50,7 @@ function isSquareSize(cells: readonly string[]): boolean {
 }
 
 /** Refuses rows whose two cells from `place` on are not among the nodes 1 to n. */
-function demandNumbers(rows: readonly TableRow[], place: number, n: number): void {
+function demandNumbers(rows: readonly Row[], place: number, n: number): void {
   const isNode = (cell = ''): boolean => /^[1-9]\d*$/.test(cell) && Number(cell) <= n;
   refuseRows(
     rows.filter(({ cells }) => !isNode(cells[place]) || !isNode(cells[place + 1])),
@@ -64,20 +63,20 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
   const graph = new GraphBuilder();
   const labels = new Map<string, string>();
   let [section, n] = ['', 0];
-  for (const { line, cells } of splitRows(text.replaceAll('\t', ' ')).rows) {
+  for (const { line, cells } of edgeTable(text.replaceAll('\t', ' ')).rows) {
     const [first = '', ...rest] = cells;
     if (first.startsWith('*')) {
       section = first.toLowerCase();
       if (section === '*matrix')
-        throw new GraphFileError(`line ${line}: save this Pajek file with *Edges or *Arcs`);
+        throw new DataFileError(`line ${line}: save this Pajek file with *Edges or *Arcs`);
       if (section === '*vertices' && !isWholeNumber(rest[0] ?? ''))
-        throw new GraphFileError(`line ${line} lacks the number of nodes`);
+        throw new DataFileError(`line ${line} lacks the number of nodes`);
       if (section === '*vertices') graph.numberedNodes(1, (n = Number(rest[0])));
     } else if (section === '*vertices') {
       labels.set(first, rest[0] ?? '');
     } else if (/^\*(?:edges|arcs)/.test(section)) {
       for (const to of section.endsWith('list') ? rest : [rest[0] ?? '']) {
-        demandNumbers([{ line, cells: [first, to] }], 0, n);
+        demandNumbers([{ line, text: '', cells: [first, to] }], 0, n);
         graph.edge(first, to, directed ?? section.startsWith('*arcs'));
       }
     }
@@ -86,7 +85,7 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
 }
 
 export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph {
-  const { rows } = splitRows(text.replaceAll(/^c\b.*/gm, ''));
+  const { rows } = edgeTable(text.replaceAll(/^c\b.*/gm, ''));
   const [n = 0, announced = 0] =
     rows
       .find(({ cells }) => cells[0] === 'p')
@@ -95,7 +94,7 @@ export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph
   const edges = rows.filter(({ cells: [tag] }) => tag === 'e' || tag === 'a');
   // Some files count both directions of an edge.
   if (edges.length < announced && 2 * edges.length !== announced) {
-    throw new GraphFileError(`announces ${announced} edges, but has ${edges.length}`);
+    throw new DataFileError(`announces ${announced} edges, but has ${edges.length}`);
   }
   demandNumbers(edges, 1, n);
   const graph = new GraphBuilder();

@@ -1,287 +1,387 @@
-/** Reads one number for each node out of a table: a column, or a row. */
+/** Reads one number for each node from a column or a row of a table. */
+import { count, shortList } from '../../core/wording.ts';
+import { readNumber } from '../exact-numbers.ts';
 import {
-  cellText,
-  isEmptyCell,
+  countsUp,
+  decimalMarkOf,
+  isMissingValue,
   isNumber,
-  numberIn,
-  readTable,
-  type TableRow,
+  standardNumber,
+  type Cell,
+} from './numbers.ts';
+import { AmbiguousFileError, DataFileError, agreedResult, cellText } from './readings.ts';
+import {
+  CORNER,
+  filledWidth,
+  hasHeader,
+  isSpaced,
+  tablesIn,
+  unevenRow,
+  usualWidth,
+  type FileLayout,
+  type Row,
   type Table,
-  type TableError,
-} from './table.ts';
+} from './rows.ts';
+import { findSummary, isSummaryTitle } from './summaries.ts';
 
-export type Column =
-  | {
-      readonly values: readonly unknown[];
-      /** The other columns, or the titles of a row. One of them may name the nodes. */
-      readonly labels: readonly (readonly string[])[];
-      /** Where the values stand, and what is left out beside them. */
-      readonly place: string;
-    }
-  | TableError;
+export interface Column {
+  readonly values: readonly unknown[];
+  /** The other columns, or the titles above a row. One of them may name the nodes. */
+  readonly labels: readonly (readonly string[])[];
+  /** Where the values were found, and what was skipped. */
+  readonly place: string;
+}
 
-/** Selects numbers from a table. A column or row is given by its title or its 1-based position. */
-export interface Selection {
+/** A column or row is selected by its title, or by its position starting at 1. */
+export interface Selection extends FileLayout {
   readonly column?: string | number | undefined;
   readonly row?: string | number | undefined;
-  /** Whether a row that is given by its position begins with a name or with a value. */
+  /** Whether a row that's selected by position starts with a name or with a value. */
   readonly firstCell?: 'name' | 'value' | undefined;
 }
 
-/** @returns the numbers below the titles, or beside the title of a row; or what is wrong with the file. */
-export function readColumn(file: string, { column, row, firstCell }: Selection): Column {
-  const table = readTable(file);
-  if ('message' in table) return table;
+/** @throws {DataFileError} unless all readings that explain the text give the same numbers. */
+export function columnIn(text: string, selection: Selection): Column {
+  const { column, row } = selection;
+  if (column !== undefined && row !== undefined)
+    throw new DataFileError('takes either a column or a row, not both');
+  if (/^\s*(?:\{|\[\s*["{])/.test(text))
+    throw new DataFileError('has JSON other than a list of numbers, such as [1, 2.5, 3]');
+  const all = tablesIn(text, selection);
+  const single = all.find(({ delimiter }) => delimiter === 'none');
+  const needsColumns = row !== undefined || (typeof column === 'number' && column > 1);
+  // One title above `21,5` or `12 500` means that it's one number.
+  const isOneColumn =
+    single !== undefined &&
+    all.every((each) =>
+      each === single ? hasHeader(each) : !hasHeader(each) && !mayHaveIds(each),
+    );
+  const tables =
+    needsColumns && all.length > 1
+      ? all.filter((each) => each !== single)
+      : isOneColumn
+        ? [single]
+        : all;
+  const readings = tables.map((table) => ({
+    settings: `delimiter: ${table.delimiter}`,
+    read: () => selectedIn(table, selection),
+  }));
+  return agreedResult(readings, ({ values }) => values);
+}
+
+/** `1 294.5` could be one number, but not if the next lines start with 2 and 3, or if nothing but a comment says so. */
+function mayHaveIds(table: Table): boolean {
+  const firsts = table.rows.map(({ cells }) => cells[0] ?? '');
+  return (
+    isSpaced(table) && (isNumber(firsts[0]) || (firsts.length > 3 && countsUp(firsts.slice(1))))
+  );
+}
+
+function selectedIn(table: Table, { column, row, firstCell, rowLabels }: Selection): Column {
+  const start = firstCell ?? (rowLabels === undefined ? undefined : rowLabels ? 'name' : 'value');
   const [only, second] = table.rows;
-  const isOneLine = second === undefined && only?.cells.every(isNumber) === true;
-  if (isOneLine && column === undefined && (row ?? 1) === 1 && firstCell !== 'name') {
-    const values = only.cells.map((cell) => numberIn(cell, table.isDecimalComma));
-    return { values, labels: [], place: `line ${only.line}` };
-  }
-  return row === undefined ? numbersInColumn(table, column) : numbersInRow(table, row, firstCell);
+  const cells = only?.cells.slice(0, filledWidth(only.cells)) ?? [];
+  const isList =
+    second === undefined && column === undefined && (row ?? 1) === 1 && start !== 'name';
+  if (
+    only !== undefined &&
+    isList &&
+    (row === undefined || cells.every(isNumber)) &&
+    isNumber(cells[0])
+  )
+    return {
+      values: valuesOf(
+        cells.map((text) => ({ ...only, text })),
+        table,
+      ),
+      labels: [],
+      place: `line ${only.line}`,
+    };
+  return row === undefined ? numbersInColumn(table, column) : numbersInRow(table, row, start);
+}
+
+function valuesOf(cells: readonly Cell[], table: Table): readonly unknown[] {
+  const wrong = cells.find(({ text }) => !isNumber(text));
+  if (wrong !== undefined) throw new DataFileError(notNumber(wrong));
+  const mark = decimalMarkOf(cells, table);
+  return cells.map(({ text }) => readNumber(standardNumber(text, mark) ?? ''));
+}
+
+function notNumber({ line, text }: Cell): string {
+  return `line ${line} has ${cellText(text)} instead of a number`;
 }
 
 function numbersInColumn(table: Table, column: string | number | undefined): Column {
-  const { rows } = table;
-  const found = findColumn(rows, column);
-  if ('message' in found) return found;
-  const { place, below } = found;
-  const numberAt = (row: TableRow | undefined): boolean => isNumber(row?.cells[place]);
-  const first = rows.findIndex((row, i) => i >= below && numberAt(row));
-  const data = rows[first];
-  if (data === undefined) return { message: `has no numbers in column ${column ?? place + 1}` };
-  // Above the titles there may be a heading.
-  const head = rows.findIndex(({ cells }) => data.cells.length < 2 || filledCells(cells) > 1);
-  const skipped = rows
-    .slice(Math.max(below, head), first)
-    .find((row) => !isHeading(row, { place, data, isFirst: row === rows[head] }));
-  if (skipped !== undefined) {
-    const cell = skipped.cells[place] ?? '';
-    const advice = isEmptyCell(cell)
-      ? ''
-      : `; if that is the title, write {file: ..., column: ${cell}}`;
-    return { message: `${noNumber(skipped, place)}${advice}` };
+  const { place, header } =
+    typeof column === 'string' ? columnTitled(table, column) : columnAt(table, column);
+  const cellOf = ({ line, cells }: Row): Cell => ({ line, text: cells[place] ?? '' });
+  const rest = table.rows.filter(({ line }) => line > (header?.line ?? 0));
+  const first = table.header === false ? 0 : rest.findIndex((row) => isNumber(cellOf(row).text));
+  const body = rest.slice(first);
+  const data = rest[first];
+  if (data === undefined) {
+    if (header !== undefined && rest.length > 0) demandFit(header, rest, table);
+    throw new DataFileError(`has no numbers in column ${column ?? place + 1}`);
   }
-  const wrong = rows.slice(first).find((row) => !numberAt(row));
-  if (wrong !== undefined) return { message: noNumber(wrong, place) };
-  const summary = findSummary(rows.slice(first), place);
+  const start = header || data.cells.length < 2 ? 0 : rest.findIndex(mayBeHeader);
+  const above = rest.slice(Math.max(0, start), first);
+  const skipped = above.find((row) => !isTitleRow(row, place, data, row === (header ?? above[0])));
+  if (skipped !== undefined) {
+    const hint = '; if that line is the header, set {file: ..., header: true}';
+    throw new DataFileError(
+      notNumber(cellOf(skipped)) + (skipped === (header ?? above[0]) ? hint : ''),
+    );
+  }
+  demandEvenRows(body);
+  const titles = header ?? above.findLast((row) => fitsAbove(row, body, table)) ?? above[0];
+  if (titles !== undefined && (typeof column === 'string' || maySplitNumbers(body, table)))
+    demandFit(titles, body, table);
+  const values = valuesOf(body.map(cellOf), table);
+  const summary = findSummary(body, place);
   if (summary !== undefined) {
     const label = summary.cells.find((cell, i) => i !== place && !isNumber(cell));
-    return {
-      message: `line ${summary.line} has ${cellText(label)} as its name, so it seems to be no node: leave it out, or rename it`,
-    };
-  }
-  const cells = rows.slice(first).map((row) => row.cells[place] ?? '');
-  const isTitled = column !== undefined || first > 0;
-  if (!isTitled && cells[0] === '0' && cells.slice(1).every((cell) => !/^[+-]?\d+$/.test(cell))) {
-    return {
-      message:
-        'begins with 0, which may be a title or a number: write {file: ..., column: "0"} for the numbers below it, or column: 1 for all',
-    };
+    throw new DataFileError(
+      `line ${summary.line} looks like a summary, because its label is ${cellText(label)}; remove it or rename it`,
+    );
   }
   const labels = data.cells.flatMap((_, other) =>
-    other === place ? [] : [rows.slice(first).map((row) => row.cells[other] ?? '')],
+    other === place ? [] : [body.map(({ cells }) => cells[other] ?? '')],
   );
-  const values = cells.map((cell) => numberIn(cell, table.isDecimalComma));
-  const above =
-    first === 0
-      ? ''
-      : `; ${first === 1 ? 'the line above is a title' : `the ${first} lines above are titles`}`;
-  return { values, labels, place: `column ${place + 1}, from line ${data.line} on${above}` };
+  return { values, labels, place: `column ${place + 1}, starting at line ${data.line}` };
 }
 
-function noNumber({ line, cells }: TableRow, place: number): string {
-  return `line ${line} has ${cellText(cells[place])} where a number should stand`;
+/** A heading above the header only fills its first cell. */
+function mayBeHeader({ cells }: Row): boolean {
+  return filledWidth(cells) > 1;
+}
+
+/** Whether the delimiter could be a decimal comma, as in `a,21,5`. Only the header can rule that out. */
+function maySplitNumbers(body: readonly Row[], { delimiter }: Table): boolean {
+  return delimiter === 'comma' && body.some(({ text }) => /(?:^|[,\s])-?\d+,\d+(?:,|$)/.test(text));
+}
+
+/** Rows may only differ in the text or empty cells that follow their last number. */
+function demandEvenRows(body: readonly Row[]): void {
+  const width = usualWidth(body);
+  const extent = numbersEnd(body.filter(({ cells }) => cells.length === width));
+  const uneven = body.find((row) => row.cells.length !== width && numbersEnd([row]) !== extent);
+  if (uneven !== undefined) throw unevenRow(uneven, width);
+}
+
+/** The position of the last column that has a number. */
+function numbersEnd(rows: readonly Row[]): number {
+  return rows.reduce((end, { cells }) => Math.max(end, cells.findLastIndex(isNumber) + 1), 0);
+}
+
+function fitsAbove({ cells }: Row, body: readonly Row[], table: Table): boolean {
+  if (isSpaced(table)) return cells.length === usualWidth(body);
+  return (
+    cells.length >= numbersEnd(body) && body.some((row) => row.cells.length >= filledWidth(cells))
+  );
+}
+
+function demandFit(header: Row, body: readonly Row[], table: Table): void {
+  if (fitsAbove(header, body, table)) return;
+  const [own, width] = [header.cells.length, usualWidth(body)];
+  const fix =
+    own === width - 1
+      ? 'add the missing title, or set {file: ..., rowLabels: true} if the first column has none'
+      : isSpaced(table)
+        ? 'put quotes around titles that contain spaces, or select the column by position'
+        : 'give each column one title';
+  throw new DataFileError(
+    `line ${header.line} has ${count(own, 'title')}, but the rows have ${count(width, 'cell')}; ${fix}`,
+  );
 }
 
 /** `(ms)` */
 const UNIT = /^[[(].*[\])]$/;
+/** A number with one stray character, such as `21.5x`, `2O.9`, or `21..5`. */
+const MISTYPED = /^[+-]?\d[\d.,]*(?: ?[^\s:/-])?[\d.,]*$|^[+-]?\d[\d.,]*e[+-]\d/i;
 
-/** What spreadsheets put below a column. */
-const TOTAL =
-  /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|all|average|avg|mean|mittelwert|median|count|minimum|maximum|variance|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?)[.:]?(?: ?\(.*\))?$/i;
-
-/** The first row that sums up the others. Max is also a name, unless the row has the largest number. */
-function findSummary(rows: readonly TableRow[], place: number): TableRow | undefined {
-  const labelsOf = ({ cells }: TableRow): readonly string[] =>
-    cells.filter((cell, i) => i !== place && cell !== '');
-  const [last, others] = [rows.at(-1), rows.slice(0, -1)];
-  const isUnnamed =
-    last !== undefined &&
-    labelsOf(last).length === 0 &&
-    others.length > 1 &&
-    others.every((row) => labelsOf(row).length > 0);
-  const repeatsExtreme = (row: TableRow): boolean =>
-    labelsOf(row).some((label) => /^m(?:in|ax)$/i.test(label)) &&
-    rows.some((other) => other !== row && other.cells[place] === row.cells[place]);
-  // A word that many rows have is a category, such as the `mean` of each sensor.
-  const named = rows.filter(
-    (row) => labelsOf(row).some((label) => TOTAL.test(label)) || repeatsExtreme(row),
-  );
-  return (named.length < rows.length ? named[0] : undefined) ?? (isUnnamed ? last : undefined);
-}
-
-/**
- * Titles and units come before the numbers. A row that resembles the first data row is data with a missing
- * number.
- */
-function isHeading(
-  { cells }: TableRow,
-  {
-    place,
-    data,
-    isFirst,
-  }: { readonly place: number; readonly data: TableRow; readonly isFirst: boolean },
-): boolean {
+/** Tells titles and units from a data row whose number is missing or mistyped. */
+function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean): boolean {
   const own = cells[place] ?? '';
-  const others = cells.filter((cell, i) => i !== place && cell !== '');
-  if (own !== '' && isEmptyCell(own)) return others.length === 0 && data.cells.length > 1;
-  return (
-    isFirst ||
-    !cells.some((cell, i) => {
-      const below = data.cells[i] ?? '';
-      if (i === place || cell === '' || below === '' || UNIT.test(cell)) return false;
-      return isNumber(cell) === isNumber(below);
-    })
+  const pairs = cells.flatMap((cell, i) =>
+    i === place || cell === '' ? [] : [[cell, data.cells[i] ?? ''] as const],
   );
-}
-
-function filledCells(cells: readonly string[]): number {
-  return cells.filter((cell) => cell !== '').length;
+  if (own !== '' && isMissingValue(own)) return pairs.length === 0 && data.cells.length > 1;
+  if (!isHeader)
+    return (
+      !MISTYPED.test(own) &&
+      pairs.every(
+        ([cell, below]) => below === '' || UNIT.test(cell) || isNumber(cell) !== isNumber(below),
+      )
+    );
+  if (pairs.some(([cell, below]) => !isNumber(cell) && isNumber(below))) return true;
+  const isData =
+    own === '' ||
+    MISTYPED.test(own) ||
+    own.split(/\s+/).every(isNumber) ||
+    pairs.some(([cell]) => isNumber(cell));
+  return !isData || cells.length !== data.cells.length;
 }
 
 interface ColumnPosition {
-  /** From 0. */
+  /** Counted from 0. */
   readonly place: number;
-  /** The first row that may have numbers. */
-  readonly below: number;
+  /** Absent if the header, if any, is just the text above the first number. */
+  readonly header: Row | undefined;
 }
 
-function findColumn(
-  rows: readonly TableRow[],
-  column: string | number | undefined,
-): ColumnPosition | TableError {
+function columnTitled({ rows, comments }: Table, title: string): ColumnPosition {
+  const wanted = title.trim().replace(/^[#%]\s*/, '');
+  const firstData = rows.find(({ cells }) => cells.some(isNumber))?.line ?? 0;
+  // NumPy and gnuplot write the header as a comment.
+  const candidates = [...rows, ...comments.filter(({ line }) => line < firstData).toReversed()];
+  for (const key of [(cell: string) => cell, (cell: string) => cell.toLowerCase()]) {
+    const isWanted = (cell: string): boolean => key(cell.replace(/^[#%]\s*/, '')) === key(wanted);
+    const header = candidates.find(({ cells }) => cells.some(isWanted));
+    if (header === undefined) continue;
+    const place = header.cells.findIndex(isWanted);
+    if (
+      isNumber(wanted) &&
+      rows.some(({ line, cells }) => line < header.line && isNumber(cells[place]))
+    )
+      break;
+    if (header.cells.findLastIndex(isWanted) === place) return { place, header };
+    throw new DataFileError(
+      `has two columns titled ${cellText(title)}; select one by its position`,
+    );
+  }
+  const known = textHeader(rows)?.cells.filter(Boolean);
+  throw new DataFileError(
+    `has no column ${cellText(title)}${known === undefined ? '' : `; its columns are ${shortList(known, 12)}`}`,
+  );
+}
+
+function textHeader(rows: readonly Row[]): Row | undefined {
+  return rows[rows.findIndex(({ cells }) => cells.some(isNumber)) - 1];
+}
+
+/** @param position Default: that of the only column with numbers. */
+function columnAt(table: Table, position: number | undefined): ColumnPosition {
+  const { rows } = table;
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
-  if (typeof column === 'number') {
-    if (!Number.isInteger(column) || column < 1 || column > width) {
-      return {
-        message: `has ${width} columns, so there is no column ${column}; for a title, write "${column}"`,
-      };
-    }
-    return { place: column - 1, below: hasNumberedTitles(rows) ? 1 : 0 };
-  }
-  if (column !== undefined) {
-    const wanted = column.trim().toLowerCase();
-    const titleIn = ({ cells }: TableRow): number =>
-      cells.findIndex((cell) => cell.toLowerCase() === wanted);
-    const head = rows.findIndex((row) => titleIn(row) >= 0);
-    const titles = rows[head];
-    if (titles !== undefined) return { place: titleIn(titles), below: head + 1 };
-    const known = rows
-      .find(({ cells }) => cells.every((cell) => cell !== '' && !isNumber(cell)))
-      ?.cells.join(', ');
-    return {
-      message: `has no column "${column}"${known === undefined ? '' : `; its columns are ${known}`}`,
-    };
-  }
-  const numeric = Array.from({ length: width }, (_, place) => place).filter(
-    (place) =>
-      2 * rows.filter(({ cells }) => isNumber(cells[place])).length >= Math.max(1, rows.length - 1),
+  if (position !== undefined && position > width)
+    throw new DataFileError(
+      `has ${count(width, 'column')}, so there's no column ${position}; if that's a title, write "${position}"`,
+    );
+  // Choosing the first column of a one-column file is another way to say that it has no header.
+  const header =
+    width === 1 && position === 1 && table.header !== true ? undefined : numericHeader(table);
+  if (position !== undefined) return { place: position - 1, header };
+  const counts = Array.from({ length: width }, () => 0);
+  for (const { cells } of rows)
+    for (const [place, cell] of cells.entries())
+      if (isNumber(cell)) counts[place] = (counts[place] ?? 0) + 1;
+  const most = counts.reduce((a, b) => Math.max(a, b), 1);
+  const numeric = [...counts.keys()].filter(
+    (place) => 2 * (counts[place] ?? 0) >= most && !(place === 0 && table.rowLabels === true),
   );
-  const [only = 0] = numeric;
-  if (numeric.length <= 1) return { place: only, below: hasNumberedTitles(rows) ? 1 : 0 };
-  const titles = rows.find(({ cells }) => cells.every((cell) => cell !== '' && !isNumber(cell)));
-  const names = numeric.map((place) => titles?.cells[place] ?? `${place + 1}`);
-  return {
-    message: `has numbers in the columns ${names.join(', ')}; say which: {file: ..., column: ${names[0]}}`,
-  };
+  if (numeric.length <= 1) return { place: numeric[0] ?? 0, header };
+  const titles = textHeader(rows)?.cells;
+  const names = numeric.map(
+    (place) => (titles?.length === width && titles[place]) || `${place + 1}`,
+  );
+  throw new AmbiguousFileError(
+    `has numbers in the columns ${shortList(names, 12)}; choose one with {file: ..., column: ${names.at(-1)}}`,
+  );
 }
 
-/** What the first column of a table is called. */
-const CORNER = /^(?:time(?:stamp)?|date(?:time)?|day|year|id|sensor|station|node|name|index)?$/i;
-
-/**
- * Whether the titles are numbers, as in `station, 2023, 2024` or `, 70411, 70502`: only the first row counts up, or it
- * begins like titles and not like the row below.
- */
-function hasNumberedTitles(rows: readonly TableRow[]): boolean {
-  const [head, next] = rows;
-  const [corner = '', ...titles] = head?.cells ?? [];
-  const areYears =
-    !isNumber(corner) && titles.length > 0 && next !== undefined && titles.every(isYear);
+/** The first row, if it's a header although its titles are numbers, as in `station,2023,2024` or `,70411,70502`. */
+function numericHeader({ rows, header }: Table): Row | undefined {
+  const [head, ...below] = rows;
+  if (header !== undefined) {
+    const width = usualWidth(rows);
+    return header
+      ? rows.find(
+          ({ cells }) =>
+            width < 2 ||
+            cells.filter(Boolean).length > 1 ||
+            (cells.length === width && cells[0] === ''),
+        )
+      : undefined;
+  }
+  const next = below[0];
+  if (head === undefined || next === undefined) return undefined;
+  const [corner = '', ...titles] = head.cells;
+  // This is what pandas calls unnamed columns. A lone 0 is only suspicious above numbers that all have decimals.
   if (
-    areYears &&
-    rows
-      .slice(1)
-      .every(({ cells }) =>
-        cells
-          .slice(1)
-          .every((cell) => Math.abs(Number(cell) - 2000) > 1000 || !/^\d{4}/.test(cell)),
-      )
+    corner === '0' &&
+    countsUp(head.cells) &&
+    (titles.length > 0 || below.every(({ text }) => !/^\s*[+-]?\d+\s*$/.test(text)))
   )
-    return true;
-  const isCorner = CORNER.test(corner) && !CORNER.test(next?.cells[0] ?? '') && titles.length > 0;
-  return (
-    (isCorner && titles.every((title) => /^\d+$/.test(title))) ||
-    (countsUp(head) && !countsUp(next))
-  );
+    throw new AmbiguousFileError(
+      `starts with ${shortList(head.cells, 4)}, which could be a header or data; set {file: ..., header: true} or header: false`,
+    );
+  if (isNumber(corner) || titles.length === 0 || !titles.every((title) => /^\d+$/.test(title)))
+    return undefined;
+  const isNearYears = (cell: string): boolean => /^[12]\d{3}(?!\d)/.test(cell);
+  const areYears =
+    titles.every((title) => /^(?:19|20)\d\d$/.test(title)) &&
+    below.every(({ cells }) => !cells.slice(1).some(isNearYears));
+  const hasCorner = CORNER.test(corner) && !CORNER.test(next.cells[0] ?? '');
+  return areYears || hasCorner || (isSequence(titles) && !isSequence(next.cells.slice(1)))
+    ? head
+    : undefined;
 }
 
-function isYear(cell: string): boolean {
-  return /^(?:19|20)\d\d$/.test(cell);
-}
-
-function countsUp(row: TableRow | undefined): boolean {
-  const [name = '', ...numbers] = row?.cells ?? [];
-  const first = Number(numbers[0]);
-  return (
-    !isNumber(name) &&
-    numbers.length > 1 &&
-    (first === 0 || (first >= 1900 && first <= 2100)) &&
-    numbers.every((cell, i) => cell === `${first + i}`)
-  );
+/** Consecutive indexes or years. */
+function isSequence(cells: readonly string[]): boolean {
+  const first = Number(cells[0]);
+  const isStart = first === 0 || (first >= 1900 && first <= 2100);
+  return isStart && cells.length > 1 && cells.every((cell, i) => cell === `${first + i}`);
 }
 
 function numbersInRow(
-  { rows, isDecimalComma }: Table,
+  table: Table,
   row: string | number,
   firstCell: Selection['firstCell'],
 ): Column {
-  const below = rows.findIndex(({ cells }) => cells.slice(1).some(isNumber));
-  const data = below < 0 ? [] : rows.slice(hasNumberedTitles(rows) ? 1 : below);
+  const { rows } = table;
+  const numeric = numericHeader(table);
+  const start = numeric
+    ? rows.indexOf(numeric) + 1
+    : rows.findIndex(({ cells }) => cells.slice(1).some(isNumber));
+  const body = start < 0 ? [] : rows.slice(start);
   const wanted = `${row}`.trim().toLowerCase();
-  const found =
+  const [found, again] =
     typeof row === 'number'
-      ? data[row - 1]
-      : data.find(({ cells }) => cells[0]?.toLowerCase() === wanted);
-  if (found === undefined) {
-    return {
-      message:
-        typeof row === 'number'
-          ? `has ${data.length} rows of numbers, so there is no row ${row}`
-          : `has no row that begins with "${row}"`,
-    };
-  }
+      ? [body[row - 1]]
+      : body.filter(({ cells }) => cells[0]?.toLowerCase() === wanted);
+  if (found === undefined)
+    throw new DataFileError(
+      typeof row === 'number'
+        ? `has ${count(body.length, 'row')} of numbers, so there's no row ${row}`
+        : `has no row labeled ${cellText(row)}`,
+    );
+  if (again !== undefined)
+    throw new DataFileError(
+      `has two rows labeled ${cellText(`${row}`)}; select one by its position`,
+    );
   const [name = ''] = found.cells;
-  if (typeof row === 'number' && isNumber(name) && firstCell === undefined) {
-    return {
-      message: `line ${found.line} begins with ${name}, which may be a value or the name of the row; write {file: ..., row: ${row}, firstCell: value}, or firstCell: name`,
-    };
-  }
+  if (typeof row === 'number' && isNumber(name) && firstCell === undefined)
+    throw new AmbiguousFileError(
+      `line ${found.line} starts with ${name}, which could be a value or the row's label; set {file: ..., row: ${row}, firstCell: value} or firstCell: name`,
+    );
+  const header = rows[start - 1];
+  demandEvenRows(body);
+  if (header !== undefined && mayBeHeader(header) && maySplitNumbers(body, table))
+    demandFit(header, body, table);
   const skipped = firstCell === 'value' ? 0 : 1;
-  // Every line may end with a separator.
-  const end = rows.reduce(
-    (most, line) => Math.max(most, line.cells.findLastIndex((cell) => cell !== '') + 1),
-    0,
-  );
-  const cells = found.cells.slice(skipped, end);
-  const wrong = cells.findIndex((cell) => !isNumber(cell));
-  if (wrong >= 0) return { message: noNumber(found, wrong + skipped) };
-  const titles = rows[rows.length - data.length - 1]?.cells.slice(skipped, end) ?? [];
-  const summary = titles.at(-1) ?? '';
-  if (TOTAL.test(summary))
-    return { message: `has a column "${summary}", which is no node: leave it out` };
-  const labels = titles.length === cells.length ? [titles] : [];
-  const place = `line ${found.line}${skipped === 0 ? '' : `; its first cell, ${cellText(name)}, is taken for a name and left out`}`;
-  return { values: cells.map((cell) => numberIn(cell, isDecimalComma)), labels, place };
+  const columns = [...body, ...(header && fitsAbove(header, body, table) ? [header] : [])];
+  const end = columns.reduce((most, { cells }) => Math.max(most, filledWidth(cells)), 0);
+  const cells = Array.from({ length: end - skipped }, (_, i) => ({
+    line: found.line,
+    text: found.cells[i + skipped] ?? '',
+  }));
+  const values = valuesOf(cells, table);
+  const titles = header?.cells.slice(skipped, end) ?? [];
+  if (isSummaryTitle(titles.at(-1) ?? ''))
+    throw new DataFileError(
+      `has a column ${cellText(titles.at(-1))}, which looks like a summary; remove it or rename it`,
+    );
+  const place = `line ${found.line}${skipped === 0 ? '' : `, after the label ${cellText(name)}`}`;
+  return { values, labels: titles.length === cells.length ? [titles] : [], place };
 }

@@ -1,131 +1,319 @@
-/** Reads a square table: numbers alone, or with the same titles in its first row and its first column. */
+/** Reads a square matrix of delays, weights, or edges, with or without a header and row labels. */
+import { count, shortList } from '../../core/wording.ts';
 import {
-  cellText,
-  isEmptyCell,
-  isMatrixEntry,
+  countsUp,
+  decimalMarkOf,
+  isFraction,
+  isMissingValue,
   isNumber,
-  numberIn,
-  readTable,
-  type TableRow,
-  type TableError,
-} from './table.ts';
+  standardNumber,
+  roughValue,
+} from './numbers.ts';
+import { DataFileError, agreedResult, cellText, type FileReading } from './readings.ts';
+import {
+  filledWidth,
+  isSpaced,
+  tablesIn,
+  unevenRow,
+  usualWidth,
+  type FileLayout,
+  type Row,
+  type Table,
+} from './rows.ts';
 
-/** The rows by title. Rows and columns have one order, that of the first row. */
-export type Matrix =
-  | {
-      readonly rows: Readonly<Record<string, readonly unknown[]>>;
-      /** Without titles, the rows are called r1, r2 and so on. */
-      readonly hasTitles: boolean;
-      /** The titles in the order of the columns, which the keys of an object may not keep. */
-      readonly titles: readonly string[];
-    }
-  | TableError;
-
-interface Line {
-  /** Its place in the file, from 1. */
-  readonly line: number;
-  readonly title: string;
-  readonly cells: readonly string[];
+export interface Matrix {
+  /** The names of the rows and columns, which are in the same order. Absent if the file has none. */
+  readonly titles: readonly string[] | undefined;
+  /** It has both a header and row labels. */
+  readonly hasAllTitles: boolean;
+  /** Numbers in JavaScript's notation, or fractions such as `2/5`. */
+  readonly entries: readonly (readonly string[])[];
 }
 
-export function readMatrix(file: string): Matrix {
-  const table = readTable(file);
-  if ('message' in table) return table;
-  const entryIn = (cell: string): unknown =>
-    isNumber(cell) ? numberIn(cell, table.isDecimalComma) : cell.replaceAll(' ', '');
-  const [head, ...below] = linesOf(table.rows);
-  if (head === undefined) return { message: 'has no square table of numbers' };
-  const all = [head, ...below].map(({ title, cells }) => [title, ...cells]);
-  // An empty corner is a sign of titles.
-  if (isMatrixEntry(head.title) && head.cells.every((cell) => isMatrixEntry(cell) || cell === '')) {
-    if (all.length !== head.cells.length + 1)
-      return {
-        message: `has ${all.length} rows of ${head.cells.length + 1} numbers, so it is no square`,
-      };
-    for (const [i, { line }] of [head, ...below].entries()) {
-      const wrong = all[i]?.find((cell) => !isMatrixEntry(cell));
-      if (wrong !== undefined)
-        return { message: `line ${line} has ${cellText(wrong)} where a number should stand` };
-    }
-    if (countsUp(head.cells) && countsUp(below.map(({ title }) => title)))
-      return {
-        message:
-          `has ${head.cells.slice(0, 3).join(', ')} in its first row and column, which may be titles or entries. ` +
-          'If they are titles, leave the first cell empty; if not, add a row and a column of titles',
-      };
-    const titles = all.map((_, i) => `r${i + 1}`);
-    return {
-      rows: Object.fromEntries(all.map((row, i) => [titles[i], row.map(entryIn)])),
-      hasTitles: false,
-      titles,
-    };
-  }
-  const titles = head.cells;
-  const untitled = titles.findIndex((title) => title === '');
-  if (untitled >= 0) {
-    const found = cellText(titles[untitled]);
-    return { message: `line ${head.line} has ${found} where the title of a column should stand` };
-  }
-  const twice = titles.find((title, place) => titles.indexOf(title) < place);
-  if (twice !== undefined) return { message: `has two columns "${twice}"` };
-  const lines = below.map((line) => {
-    const same = titles.find((title) => title.toLowerCase() === line.title.toLowerCase());
-    return { ...line, title: same ?? line.title };
-  });
-  const unknown = lines.find(({ title }) => !titles.includes(title));
-  if (unknown !== undefined) {
-    const { line, title } = unknown;
-    return {
-      message: `line ${line} begins with ${cellText(title)}; expected a title of the first row: ${titles.join(', ')}`,
-    };
-  }
-  const rows = titles.map((title) => lines.filter((line) => line.title === title));
-  const odd = rows.findIndex(({ length }) => length !== 1);
-  if (odd >= 0) {
-    const count = rows[odd]?.length === 0 ? 'no row' : 'two rows';
-    return { message: `has ${count} "${titles[odd]}"; every column needs one row` };
-  }
-  const ordered = rows.flat();
-  // Tables often leave the delay from a region to itself empty.
-  const hasEmptyDiagonal = ordered.every(({ cells }, i) => isEmptyCell(cells[i] ?? ''));
-  for (const { line, title, cells } of ordered) {
-    const bad = cells.findIndex(
-      (cell, i) => !isMatrixEntry(cell) && !(hasEmptyDiagonal && titles[i] === title),
-    );
-    if (bad < 0) continue;
-    const place = `from ${title} to ${titles[bad]}`;
-    return {
-      message: `line ${line} has ${cellText(cells[bad])} where the number ${place} should stand`,
-    };
-  }
-  const numbers = ordered.map(({ title, cells }) => [
-    title,
-    cells.map((cell) => (isMatrixEntry(cell) ? entryIn(cell) : 0)),
-  ]);
-  return { rows: Object.fromEntries(numbers), hasTitles: true, titles };
-}
+export type MatrixUse = 'delays' | 'weights' | 'graph';
 
-/** 0, 1, 2 and so on, or the same from 1. */
-function countsUp(cells: readonly string[]): boolean {
-  const first = cells[0] === '0' ? 0 : 1;
-  return cells.length > 2 && cells.every((cell, i) => cell === `${first + i}`);
-}
+/** What each use accepts as an entry besides numbers, and which placeholders stand for 0 off the diagonal. */
+const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly zero?: RegExp }>> = {
+  delays: {},
+  weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
+  graph: {
+    other: /^-?\d+ ?\/ ?[1-9]\d*$|%$|^(?:true|false)$/i,
+    zero: /^(?:-?|\+?inf(?:inity)?|∞)$/i,
+  },
+};
 
-function isFilled(cell: string): boolean {
-  return cell !== '';
-}
-
-/** The lines of the table without empty rows and columns around it, and without a heading above it. */
-function linesOf(lines: readonly TableRow[]): readonly Line[] {
-  // A heading is one cell, which may be further left.
-  const wide = lines.filter(({ cells }) => cells.filter(isFilled).length > 1);
-  const begin = Math.min(...wide.map(({ cells }) => cells.findIndex(isFilled)));
-  const end = Math.max(...lines.map(({ cells }) => cells.findLastIndex(isFilled))) + 1;
-  const head = lines.findIndex(({ cells }) => cells.slice(begin + 1).some(isFilled));
-  if (head < 0) return [];
-  return lines.slice(head).map(({ line, cells }) => ({
-    line,
-    title: cells[begin] ?? '',
-    cells: Array.from({ length: end - begin - 1 }, (_, place) => cells[begin + 1 + place] ?? ''),
+/** @throws {DataFileError} unless all readings that explain the text give the same matrix. */
+export function matrixIn(text: string, use: MatrixUse, layout: FileLayout): Matrix {
+  if (/^\s*%+ ?MatrixMarket/i.test(text))
+    throw new DataFileError('is a Matrix Market file, which only works as a graph; save it as CSV');
+  const readings = tablesIn(text, layout).map((table) => ({
+    settings: `delimiter: ${table.delimiter}`,
+    read: () => agreedResult(readingsOf(table, use), ({ entries }) => entries),
   }));
+  return agreedResult(readings, ({ entries }) => entries);
+}
+
+/** Whether a cell could be an entry in some kind of matrix. */
+export function isMatrixEntry(cell: string): boolean {
+  return isNumber(cell.replace(/ ?%$/, '')) || isFraction(cell) || /^(?:true|false)$/i.test(cell);
+}
+
+/** The ways to divide a table into a header, row labels, and entries, the most likely first. */
+function readingsOf(table: Table, use: MatrixUse): readonly FileReading<Matrix>[] {
+  const { header: words, rows } = cropped(table);
+  const [first] = rows;
+  if (first === undefined) throw new DataFileError("doesn't contain a matrix of numbers");
+  const reading = (hasHeader: boolean, hasLabels: boolean): FileReading<Matrix> => ({
+    settings: `header: ${hasHeader}, rowLabels: ${hasLabels}`,
+    read: () => {
+      const body = hasHeader && words === undefined ? rows.slice(1) : rows;
+      const header = hasHeader ? (words ?? first) : undefined;
+      return squareOf({ header, body, hasLabels }, table, use);
+    },
+  });
+  const isWord = (cell = ''): boolean => !isMatrixEntry(cell) && !isMissingValue(cell);
+  const [width, corner = ''] = [usualWidth(rows), first.cells[0]];
+  const labels = rows.map(({ cells }) => cells[0] ?? '');
+  const hasNamedRows = 2 * labels.filter(isWord).length > labels.length;
+  // Numbers only count as titles where the shape or the corner calls for titles.
+  const areIndexes = (cells: readonly string[]): boolean =>
+    countsUp(cells) && (cells.length > 2 || cells[0] === '0');
+  const hasNumberedRows = width === rows.length + 1 && areIndexes(labels);
+  const hasLabels = table.rowLabels ?? (hasNamedRows || hasNumberedRows);
+  if (words !== undefined)
+    return [reading(true, table.rowLabels ?? (hasLabels || width === rows.length + 1))];
+  if (table.header !== undefined) {
+    const isWider = width === rows.length + (table.header ? 0 : 1);
+    return [reading(table.header, table.rowLabels ?? (hasLabels || isWider))];
+  }
+  if (hasLabels) return [reading(rows.length === width, true)];
+  if (rows.length === width + 1) {
+    const isHollow = rows.slice(1).every(({ cells }, i) => roughValue(cells[i]) === 0);
+    const areIds = use === 'graph' && width > 2 && isHollow && areDistinctIds(first.cells);
+    return [reading(areIndexes(first.cells) || areIds, false)];
+  }
+  const [bare, titled] = [reading(false, false), reading(true, true)];
+  const top = first.cells.slice(first.cells.length < width ? 0 : 1);
+  if (table.rowLabels === false || !areDistinctIds(top)) return [bare];
+  const isCounted = top.length > 2 && countsUp(top) && countsUp(labels.slice(1));
+  if (first.cells.length < width) return top.length > 2 ? [titled, bare] : [bare];
+  if (isWord(corner)) return [titled, bare];
+  if (corner !== '') return isCounted ? [bare, titled] : [bare];
+  // An empty corner can only be an entry if other entries are empty too.
+  const hasBlanks = rows.slice(1).some(({ cells }) => cells.includes(''));
+  return hasBlanks && !isCounted ? [titled, bare] : [titled];
+}
+
+function areDistinctIds(cells: readonly string[]): boolean {
+  return cells.every((cell) => /^\d+$/.test(cell)) && new Set(cells).size === cells.length;
+}
+
+/** Removes headings above the matrix and empty columns around it, and separates a header that has no numbers. */
+function cropped(table: Table): {
+  readonly header: Row | undefined;
+  readonly rows: readonly Row[];
+} {
+  const start = table.rows.findIndex(({ cells }) => cells.length > 1 && cells.some(isMatrixEntry));
+  if (start < 0) return { header: undefined, rows: [] };
+  const above = table.rows.slice(0, start);
+  const titleCount = ({ cells }: Row): number => cells.filter((cell) => !/^-?$/.test(cell)).length;
+  const index = above.findLastIndex((row) => titleCount(row) > 1);
+  const rows = table.rows.slice(index < 0 ? start : index + 1);
+  const size = above.at(-1);
+  if (size?.cells.length === 1 && isNumber(size.cells[0]) && Number(size.cells[0]) !== rows.length)
+    throw new DataFileError(
+      `line ${size.line} gives the size ${size.cells[0]}, but ${count(rows.length, 'row')} follow`,
+    );
+  const labels = new Set(rows.map(({ cells }) => cells.find((cell) => cell !== '')));
+  const namesRows = (row: Row): boolean =>
+    row.cells.some((cell) => labels.has(cell) && !isNumber(cell));
+  const comment = table.comments.findLast(({ line }) => line < (rows[0]?.line ?? 0));
+  // NumPy writes its header as a comment, but most comments are prose.
+  const isCommentedHeader =
+    comment !== undefined &&
+    (table.header === true ||
+      (titleCount(comment) >= rows.length && namesRows(comment)) ||
+      (!isSpaced(table) && titleCount(comment) === rows.length && !/[,;] /.test(comment.text)));
+  const line = above[index] ?? (rows.length === 1 ? size : isCommentedHeader ? comment : undefined);
+  const isHeader =
+    line !== undefined &&
+    (table.header ?? (Math.abs(titleCount(line) - rows.length) < 2 || namesRows(line)));
+  const all = isHeader ? [line, ...rows] : rows;
+  const [left, right] = all.reduce(
+    ([least, most], { cells }) => [
+      Math.min(
+        least,
+        cells.findIndex((cell) => cell !== ''),
+      ),
+      Math.max(most, filledWidth(cells)),
+    ],
+    [Infinity, 0],
+  );
+  const crop = (row: Row): Row => ({ ...row, cells: row.cells.slice(left, right) });
+  return { header: isHeader ? crop(line) : undefined, rows: rows.map(crop) };
+}
+
+interface Parts {
+  readonly header: Row | undefined;
+  readonly body: readonly Row[];
+  readonly hasLabels: boolean;
+}
+
+function squareOf({ header, body, hasLabels }: Parts, table: Table, use: MatrixUse): Matrix {
+  const n = body.length;
+  // A graph may be written as a triangle, or without the empty cells at the end of each row.
+  const isTrimmed =
+    use === 'graph' &&
+    header !== undefined &&
+    hasLabels &&
+    body.filter(({ cells }) => cells.length <= n).length > 1 &&
+    filledWidth(header.cells) >= n;
+  const width = isTrimmed ? n + 1 : usualWidth(body);
+  const uneven = body.find(({ cells }) =>
+    isTrimmed ? cells.length > width : cells.length !== width,
+  );
+  if (uneven !== undefined) throw unevenRow(uneven, width);
+  const columns = width - Number(hasLabels);
+  if (Math.abs(columns - n) > 1) throw notSquare(n, columns);
+  const top = header && titlesOf(header, columns, hasLabels);
+  const labels = hasLabels
+    ? distinct(
+        body.map(({ cells }) => cells[0] ?? ''),
+        'row',
+        body,
+      )
+    : undefined;
+  const order = top && labels && rowOrder(top, labels, body);
+  if (columns !== n) throw notSquare(n, columns);
+  const rows = (order ?? body).map((row) => ({
+    ...row,
+    cells: Array.from({ length: n }, (_, j) => row.cells[j + Number(hasLabels)] ?? ''),
+  }));
+  // R calls unnamed columns V1, V2, and so on, and puts an X before names that start with a digit.
+  const areNamed = top !== undefined && !top.every((title) => /^[VX]?\d+$/.test(title));
+  const isTopBetter = order
+    ? areNamed && !top?.some((title) => title.includes('.'))
+    : areNamed && countsUp(labels ?? []);
+  const titles = (isTopBetter ? top : order?.map(({ cells }) => cells[0] ?? '')) ?? labels ?? top;
+  return {
+    titles,
+    hasAllTitles: top !== undefined && labels !== undefined,
+    entries: entriesOf(rows, titles, table, use),
+  };
+}
+
+function notSquare(rows: number, columns: number): DataFileError {
+  const hint =
+    rows === columns + 1
+      ? 'if the first row is a header, set {file: ..., header: true}'
+      : rows === columns - 1
+        ? 'if the first column labels the rows, set {file: ..., rowLabels: true}'
+        : 'it needs one row and one column for each node or region';
+  return new DataFileError(
+    `has ${count(rows, 'row')} of ${count(columns, 'value')}, so it isn't a square matrix; ${hint}`,
+  );
+}
+
+function titlesOf(header: Row, columns: number, hasLabels: boolean): readonly string[] {
+  const titles = hasLabels && header.cells.length > columns ? header.cells.slice(1) : header.cells;
+  if (titles.length === columns) return distinct(titles, 'column', [header]);
+  throw new DataFileError(
+    `line ${header.line} has ${count(titles.length, 'title')} for ${count(columns, 'column')}; ` +
+      "if it isn't a header, set {file: ..., header: false}",
+  );
+}
+
+/** @param rows The row of each name, or the one row that has them all. */
+function distinct(names: readonly string[], what: string, rows: readonly Row[]): readonly string[] {
+  const seen = new Set<string>();
+  for (const [i, name] of names.entries()) {
+    const problem =
+      name === '' ? `a ${what} without a name` : `a second ${what} named ${cellText(name)}`;
+    if (name === '' || seen.has(name))
+      throw new DataFileError(`line ${(rows[i] ?? rows[0])?.line} has ${problem}`);
+    seen.add(name);
+  }
+  return names;
+}
+
+/** The rows in the order of the columns, or undefined if their names don't say, so that positions must do. */
+function rowOrder(
+  titles: readonly string[],
+  labels: readonly string[],
+  body: readonly Row[],
+): readonly Row[] | undefined {
+  const loose = (name: string): string =>
+    name.toLowerCase().replaceAll(/^[vx](?=\d)|[^\p{L}\d]/gu, '');
+  const key = new Set(titles.map(loose)).size === titles.length ? loose : (name: string) => name;
+  const rows = new Map(labels.map((label, i) => [key(label), body[i]]));
+  const found = titles.flatMap((title) => rows.get(key(title)) ?? []);
+  if (found.length === titles.length && found.length === body.length) return found;
+  const isHollow = body.length > 2 && body.every(({ cells }, i) => roughValue(cells[i + 1]) === 0);
+  const [hasPlainRows, hasPlainColumns] = [labels, titles.map(loose)].map(countsUp);
+  const isPositional =
+    found.length === 0
+      ? hasPlainRows || hasPlainColumns || (isHollow && !labels.some(isNumber))
+      : hasPlainRows && hasPlainColumns;
+  if (isPositional) return undefined;
+  const matched = new Set(found);
+  const extra = body.find((row) => !matched.has(row));
+  throw new DataFileError(
+    extra === undefined
+      ? `has a column ${cellText(titles.find((title) => !rows.has(key(title))))}, but no row with that name`
+      : `line ${extra.line} starts with ${cellText(extra.cells[0])}, but the columns are ${shortList(titles, 8)}`,
+  );
+}
+
+function entriesOf(
+  rows: readonly Row[],
+  titles: Matrix['titles'],
+  table: Table,
+  use: MatrixUse,
+): Matrix['entries'] {
+  const { other, zero } = ENTRIES[use];
+  const isEntry = (cell: string): boolean =>
+    isNumber(cell) || (other?.test(cell) === true && isMatrixEntry(cell));
+  const isZero = (cell: string): boolean => roughValue(cell) === 0 || /^(?:0%|false)$/i.test(cell);
+  const writesZeros = rows.some(({ cells }, i) => cells.some((cell, j) => i !== j && isZero(cell)));
+  const hasBlanks =
+    rows.flatMap(({ cells }) => cells.filter((cell) => zero?.test(cell))).length > 1;
+  const hasNoDiagonal = rows.every(({ cells }, i) => isMissingValue(cells[i] ?? ''));
+  const blankTriangles = [1, -1].filter((side) =>
+    rows.every(({ cells }, i) =>
+      cells.every((cell, j) => Math.sign(j - i) !== side || cell === ''),
+    ),
+  );
+  // A blank is more likely a forgotten entry than a zero if it's the only one, or if other zeros are written out.
+  const standsForZero = (cell: string, i: number, j: number): boolean => {
+    if (i === j && isMissingValue(cell) && (hasNoDiagonal || use === 'graph')) return true;
+    if (!hasBlanks || zero?.test(cell) !== true) return false;
+    if (!writesZeros || use !== 'graph') return !writesZeros;
+    return rows[j]?.cells[i] === cell || blankTriangles.includes(Math.sign(j - i));
+  };
+  const numbers = rows.flatMap(({ line, cells }, i) =>
+    cells.flatMap((cell, j) => {
+      if (isEntry(cell))
+        return /[.,\p{Sc}]|^[1-9]/u.test(cell) ? { line, text: cell.replace(/ ?%$/, '') } : [];
+      if (standsForZero(cell, i, j)) return [];
+      const place = titles ? `from ${titles[i]} to ${titles[j]}` : `in column ${j + 1}`;
+      throw new DataFileError(`line ${line} has ${cellText(cell)} instead of a number ${place}`);
+    }),
+  );
+  // A graph only depends on which entries are 0, so the decimal mark can't change it.
+  const mark = use === 'graph' ? undefined : decimalMarkOf(numbers, table);
+  const entryOf = (cell: string): string => {
+    if (cell.endsWith('%')) return hundredth(entryOf(cell.slice(0, -1).trim()));
+    const number = mark
+      ? standardNumber(cell, mark)
+      : (standardNumber(cell, '.') ?? standardNumber(cell, ','));
+    return (
+      number ?? (isFraction(cell) ? cell.replaceAll(' ', '') : /^true$/i.test(cell) ? '1' : '0')
+    );
+  };
+  return rows.map(({ cells }) => cells.map(entryOf));
+}
+
+function hundredth(number: string): string {
+  const [digits, exponent = '0'] = number.split(/e/i);
+  return `${digits}e${Number(exponent) - 2}`;
 }

@@ -1,8 +1,9 @@
 /** Reads the files that a sweep names among its values, so that its combinations need no access to files. */
 import { parsePath, setAt } from '../overrides.ts';
-import { isMapping, valueAt, type Problem } from '../../experiment/schema/problem.ts';
-import { isFileReference } from './inline.ts';
+import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';
+import { fileFieldsOf, isFileSetting } from './inline.ts';
 import { isArray } from '../../core/json.ts';
+import { COMBINATIONS_MAX } from '../combinations.ts';
 
 /** The fields that inlining a file may change. */
 const AFFECTED = [
@@ -29,21 +30,28 @@ export function inlineWithSweep(
   data: unknown,
   inline: (data: unknown) => readonly Problem[],
 ): { readonly data: unknown; readonly problems: readonly Problem[] } {
-  const sweep = valueAt(data, ['sweep']);
-  let variants: readonly Variant[] = [{ values: {}, data }];
-  for (const [name, values] of Object.entries(isMapping(sweep) ? sweep : {})) {
-    if (!isArray(values) || !values.some((value) => isFileReference(parsePath(name) ?? [], value)))
-      continue;
-    variants = variants.flatMap((variant) =>
-      values.map((value) => {
-        const changed = setAt(variant.data, name, value);
-        return {
+  const axes = Object.entries(Object(valueAt(data, ['sweep']))).filter(
+    (axis): axis is [string, readonly unknown[]] =>
+      isArray(axis[1]) && dependsOnFiles(data, axis[0], axis[1], inline),
+  );
+  if (axes.reduce((product, [, values]) => product * values.length, 1) > COMBINATIONS_MAX)
+    return { data, problems: inline(data) };
+  const variants = axes.reduce<readonly Variant[]>(
+    (partial, [name, values]) =>
+      partial.flatMap((variant) =>
+        values.map((value) => ({
           values: { ...variant.values, [name]: value },
-          data: copyOf('value' in changed ? changed.value : variant.data),
-        };
-      }),
-    );
-  }
+          data: copyWith(variant.data, name, value),
+        })),
+      ),
+    [{ values: {}, data }],
+  );
+  const isCovered = (name: string): boolean =>
+    AFFECTED.some((field) => `${name}.`.startsWith(`${field}.`));
+  const fields = [
+    ...axes.map(([name]) => name).filter((name) => !isCovered(name) && !name.startsWith('nodes[')),
+    ...AFFECTED,
+  ];
   const [first] = variants;
   if (first === undefined || first.data === data) return { data, problems: inline(data) };
   const found = variants.flatMap((variant) => inline(variant.data));
@@ -56,15 +64,55 @@ export function inlineWithSweep(
   const combinations = variants.map((variant) => ({
     values: variant.values,
     fields: Object.fromEntries(
-      AFFECTED.map((name) => [name, valueAt(variant.data, name.split('.'))] as const).filter(
-        ([, value]) => value !== undefined,
-      ),
+      fields
+        .map((name) => [name, valueAt(variant.data, name.split('.'))] as const)
+        .filter(([, value]) => value !== undefined),
     ),
   }));
   return {
-    data: { ...Object(first.data), fromFiles: { notes: [...notes], combinations } },
+    data: {
+      ...Object(first.data),
+      fromFiles: { ...Object(valueAt(first.data, ['fromFiles'])), notes: [...notes], combinations },
+    },
     problems,
   };
+}
+
+/** Whether a swept field has to be set before the files are read, because setting it afterward would differ. */
+function dependsOnFiles(
+  data: unknown,
+  name: string,
+  values: readonly unknown[],
+  inline: (data: unknown) => readonly Problem[],
+): boolean {
+  const path = parsePath(name);
+  if (path === undefined) return false;
+  const namesFile = (value: unknown): boolean => {
+    const changed = setAt(data, name, value);
+    const all = 'value' in changed ? changed.value : undefined;
+    return isFileSetting(all, path) || fileFieldsOf(all).some((field) => isUnder(field, path));
+  };
+  if (values.some(namesFile)) return true;
+  // A graph file names the nodes, so it can change any section or list that mentions them.
+  const sections = values.filter((value) => typeof value === 'object');
+  if (sections.length === 0 || fileFieldsOf(data).length === 0) return false;
+  const base = copyOf(data);
+  inline(base);
+  const affected = (each: unknown): string =>
+    JSON.stringify(AFFECTED.map((field) => valueAt(each, field.split('.'))));
+  return sections.some((value) => {
+    const before = copyWith(data, name, value);
+    return (
+      fileFieldsOf(before).length > 0 &&
+      inline(before).length === 0 &&
+      affected(before) !== affected(copyWith(base, name, value))
+    );
+  });
+}
+
+function copyWith(data: unknown, name: string, value: unknown): unknown {
+  const changed = setAt(data, name, value);
+  return copyOf('value' in changed ? changed.value : data);
 }
 
 function copyOf(value: unknown): unknown {

@@ -49,13 +49,17 @@ function totalWeakness(experiment: AgreementExperiment, graph: Graph): Weakness 
   if (allLieAlike(experiment)) return weaknessAgainstEqualLies(graph, ids, f);
   if (cut === 'undecided') return undecidedText(ids.length, f);
   if (cut === 'none') return `${ids.length} nodes do not tolerate f = ${f}`;
+  if (f === 0) {
+    const set = setFormatter(ids);
+    return `no node reaches all the others: neither ${set(cut.left)} nor ${set(cut.right)} hears from any node outside the group`;
+  }
   const message = `the graph does not tolerate f = ${f}: ${describeCut(cut, ids, f + 1)}`;
   const degree = leastInDegree(graph);
   const hints = [
-    ...(f > 0 && degree <= 2 * f
+    ...(degree <= 2 * f
       ? [`each node has to hear more than 2f others, and one hears ${degree}`]
       : []),
-    ...(f > 0 && weaknessAgainstEqualLies(graph, ids, f) === undefined ? [equalLiesHint(f)] : []),
+    ...(weaknessAgainstEqualLies(graph, ids, f) === undefined ? [equalLiesHint(f)] : []),
   ];
   return { text: message, fix: hints.length === 0 ? undefined : hints.join('; ') };
 }

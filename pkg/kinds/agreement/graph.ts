@@ -10,8 +10,8 @@ import { nodeCount, nodeIds } from '../../experiment/schema/nodes.ts';
 import { topologySpec } from '../../experiment/schema/topology.ts';
 import type { AgreementExperiment } from './schema.ts';
 import type { Experiment } from '../../experiment/experiment.ts';
-import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
-import { ZERO, fromText, type Rational } from '../../core/rational.ts';
+import type { Rational } from '../../core/rational.ts';
+import { exactMatrix } from './weight-matrix.ts';
 
 /** The topology that an experiment asks for; the nodes are numbered in the order of the file. */
 export function topologyOf(experiment: WithTopology): TopologySpec {
@@ -26,17 +26,12 @@ export function topologyOf(experiment: WithTopology): TopologySpec {
   return { kind: 'edges', edges };
 }
 
-/** The matrix of `agreement.weights` as it is written, if there is one. */
+/** The matrix of `agreement.weights` before its rows are rescaled, if there is one. */
 export function matrixOf({
   agreement: { weights },
 }: WithTopology): readonly (readonly Rational[])[] | undefined {
   if (typeof weights !== 'object' || !('matrix' in weights)) return undefined;
-  return weights.matrix.map((row) => row.map(weightOf));
-}
-
-/** A weight means what is written: 0.1 is a tenth, and not the double that is nearest to it. */
-export function weightOf(written: ValueJson): Rational {
-  return fromText(String(written)) ?? ZERO;
+  return exactMatrix(weights.matrix);
 }
 
 /** The receivers of each node. */

@@ -17,7 +17,8 @@ import {
 import { count, formatExact } from '../../core/wording.ts';
 import { nodeIds } from '../../experiment/schema/nodes.ts';
 import type { ConfigRule } from '../../experiment/schema/rules/rule.ts';
-import { agreementGraphOf, matrixOf, speaksToOf, weightOf } from './graph.ts';
+import { agreementGraphOf, matrixOf, speaksToOf } from './graph.ts';
+import { weightOf } from './weight-matrix.ts';
 import type { AgreementExperiment } from './schema.ts';
 
 type Weighted = Pick<AgreementExperiment, 'agreement' | 'nodes'>;
@@ -30,14 +31,12 @@ export function plannedWeights(experiment: Weighted): AgreementPlan['weights'] {
   const graph = agreementGraphOf(experiment);
   if (weights === 'equal' || graph === undefined) return undefined;
   const [ids, senders] = [nodeIds(experiment), inNeighbours(graph)];
-  const rows = matrixOf(experiment)?.map((row) => {
-    const total = sum(row);
-    return row.map((entry) => div(entry, total));
-  });
+  const rows = matrixOf(experiment) ?? [];
+  const totals = rows.map((row) => sum(row.filter(({ n }) => n !== 0n)));
   const weightBetween = (i: number, j: number): Rational => {
     if (typeof weights === 'string')
       return fraction(1n, BigInt(1 + Math.max(graph[i]?.length ?? 0, graph[j]?.length ?? 0)));
-    return 'step' in weights ? weightOf(weights.step) : (rows?.[i]?.[j] ?? ZERO);
+    return 'step' in weights ? weightOf(weights.step) : div(rows[i]?.[j] ?? ZERO, totals[i] ?? ONE);
   };
   return Object.fromEntries(
     ids.map((id, i) => [
@@ -107,13 +106,13 @@ function matrixProblem(experiment: Weighted): string | undefined {
   const { topology } = experiment.agreement;
   const named = agreementGraphOf({ ...experiment, agreement: { topology } });
   for (const [i, row] of rows.entries()) {
-    const negative = row.findIndex((entry) => compare(entry, ZERO) < 0);
+    const negative = row.findIndex((entry) => entry.n < 0n);
     if (negative >= 0)
-      return `${ids[i]} gives ${ids[negative]} a negative weight, so its value could leave the range of the inputs`;
-    if (row.every((entry) => compare(entry, ZERO) === 0))
+      return `${ids[i]} gives ${ids[negative]} the weight ${formatExact(row[negative] ?? ZERO)}, but negative weights aren't supported, because values could leave the range of the inputs`;
+    if (row.every((entry) => entry.n === 0n))
       return `the row of ${ids[i]} has only zeros; give it a weight of its own`;
     const unheard = row.findIndex(
-      (entry, j) => j !== i && compare(entry, ZERO) > 0 && named?.[j]?.includes(i) === false,
+      (entry, j) => j !== i && entry.n > 0n && named?.[j]?.includes(i) === false,
     );
     if (unheard >= 0)
       return `${ids[i]} gives weight to ${ids[unheard]}, but does not hear it in agreement.topology; leave that out, as the matrix is the graph`;

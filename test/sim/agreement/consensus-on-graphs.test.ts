@@ -78,7 +78,7 @@ describe('mixing weights', () => {
       expect(verdict).to.equal('pass');
       expect(said('limit')).to.include(`weights, ${limit},`);
       expect(said('contraction')).to.include('rho = 0.5');
-      expect(config.fromFiles?.notes.join()).to.match(/^w.csv: .*4 nodes.* rows? /);
+      expect(config.fromFiles?.notes.join()).to.match(/^w.csv: .*4 nodes.* rows?\b/);
     });
   }
 
@@ -108,7 +108,7 @@ describe('mixing weights', () => {
     expectRefused(
       () => withMatrix('0,1,2,3\n1,2,1,0\n2,1,1,1\n3,0,1,2'),
       'ERR_CONFIG',
-      'titles or entries',
+      'header: true',
     );
   });
 

@@ -108,11 +108,6 @@ describe('delays by region', () => {
     });
   }
 
-  it('do not come from the files of a sweep', () => {
-    const sweep = 'sweep: {network.delayMs: [{regions: data.csv}]}\n';
-    expectIssues(() => load('0', 'x.yaml', sweep), [['4: sweep', 'network.delayMs.regions']]);
-  });
-
   it('leave room in the rounds of a synchronous model for the longest of them', () => {
     const text = `experiment: agreement
 agreement: {model: sync-crash, f: 1}

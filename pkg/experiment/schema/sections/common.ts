@@ -53,7 +53,11 @@ export const commonSections = {
   security: securitySchema,
   fromFiles: z
     .strictObject({
-      notes: z.array(z.string()).meta({ description: 'One line for each graph.' }),
+      notes: z.array(z.string()).meta({ description: 'One line for each file.' }),
+      names: z.record(z.string(), z.string()).optional().meta({
+        title: 'names by node ID',
+        description: "The original name of each node whose name isn't a valid ID.",
+      }),
       combinations: z
         .array(z.record(z.enum(['values', 'fields']), z.record(z.string(), z.unknown())))
         .optional()

@@ -17,7 +17,7 @@ const regional = z.strictObject({
     title: 'a list of delays for each region, or {file: latencies.csv}',
     description:
       'Delays between regions. `{eu: [1, 40], us: [45, 1]}`: a message takes 40 ms from eu to us, and 45 ms back. A ' +
-      'file is a table as spreadsheets save it (CSV), with the same names in its first row and its first column.',
+      'file holds a [square matrix](data-files.md#matrices).',
     unit: 'ms',
   }),
   jitter: shareSchema
@@ -26,7 +26,7 @@ const regional = z.strictObject({
   nodes: z.record(nodeIdSchema, z.string()).optional().meta({
     title: 'regions by node: {n1: eu, n2: us}',
     description:
-      'Which node stands where. Default: the first node in the first region, the second in the second, ... in turn.',
+      'The region of each node. By default, a node is in the region that has its name, and other nodes are assigned round-robin.',
   }),
 });
 

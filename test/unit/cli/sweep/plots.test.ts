@@ -11,6 +11,7 @@ import type { SweepRun } from '../../../../pkg/lab/sweep/runs-file.ts';
 import { quantilesByRound } from '../../../../pkg/lab/sweep/stats.ts';
 import { figureFile } from '../../../../pkg/report/draw/figure.ts';
 import { experimentOf } from '../../../support/experiments/simulate.ts';
+import { valueWords } from '../../../../pkg/cli/sweep/field-words.ts';
 
 /** Three runs of each combination, with 10, 11 and 12 rounds unless `runOf` says otherwise. */
 function sweepOf(
@@ -65,6 +66,21 @@ describe('the labels of a plot', () => {
     });
     expect(names(plot().series)).to.deep.equal(['largest input = 1', 'largest input = 2']);
     expect(() => plot({ x: 'max' })).to.throw('network.delayMs.max, nodes.inputs.uniform.max');
+  });
+
+  it('leave out what all values of a swept section share, and keep dots that are no extension', () => {
+    const sections = ['mean', 'midpoint'].map((rule) => ({
+      model: 'async-crash',
+      f: 1,
+      epsilon: 0.001,
+      rule,
+    }));
+    const { plot } = sweepOf({ 'nodes.count': [5, 7, 9], agreement: sections });
+    for (const name of names(plot().series))
+      expect(name)
+        .to.match(/rule = m\w+$/)
+        .and.not.include('epsilon');
+    expect(valueWords('v1.x')).to.equal('v1.x');
   });
 
   it('show the number of nodes where the inputs vary with it', () => {

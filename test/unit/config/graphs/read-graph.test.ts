@@ -110,12 +110,12 @@ describe('edges in a file', () => {
     [
       'an incidence matrix',
       '1,0,0,1,0\n-1,1,0,0,1\n0,-1,1,0,0\n0,0,-1,-1,-1\n',
-      ['5: gossip.topology = "edges.csv"', 2, -1, 'incidence'],
+      ['5: gossip.topology = "edges.csv"', 4, 5, 'Incidence'],
     ],
     [
       'weights of three nodes',
       '0.5,0.5,0\n0.25,0.5,0.25\n0,0.5,0.5\n',
-      ['5: gossip.topology = "edges.csv"', 0.5, 'format: matrix'],
+      ['5: gossip.topology = "edges.csv"', 'format: matrix'],
     ],
     [
       'fractions that go one way',

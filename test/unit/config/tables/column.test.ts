@@ -1,12 +1,9 @@
 /** Tables as people and programs save them: the numbers that a person reads there, or an error that names the place. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { readColumn, type Selection } from '../../../../pkg/config/tables/column.ts';
-import { readMatrix } from '../../../../pkg/config/tables/matrix.ts';
-import { expectTold, type Fact } from '../../../support/facts.ts';
-import { temporaryFolders } from '../../../support/temporary.ts';
+import { columnIn, type Selection } from '../../../../pkg/config/tables/column.ts';
+import type { Fact } from '../../../support/facts.ts';
+import { expectRejected } from '../../../support/tables/rejected.ts';
 
 const SPACED = 'moteid x_location y_location\n1 21.5 23\n2 24.5 20\n3 19.5 19\n';
 const YEARS = 'station,2023,2024\nA,21,22\nB,23,24\n';
@@ -28,13 +25,42 @@ const READ: readonly (readonly [
     [1, 3],
   ],
   ['decimal commas between spaces', '21,5 3,5\n22,5 4,5\n', { column: 2 }, [3.5, 4.5]],
-  ['spaces that part thousands', '12 500\n13 500\n', {}, [12_500, 13_500]],
+  ['spaces between thousands', 'price\n12 500\n13 500\n', {}, [12_500, 13_500]],
+  [
+    'spaces between thousands and no header',
+    '12 500\n13 500\n',
+    { delimiter: 'none' },
+    [12_500, 13_500],
+  ],
+  [
+    'a comma and a space between cells',
+    'id, t\n1, 21.5\n2, 22.25\n',
+    { column: 't' },
+    [21.5, 22.25],
+  ],
+  ['a comma in another column', 'links;t\n2,3;21.5\n1;22.25\n', { column: 't' }, [21.5, 22.25]],
+  [
+    'values that look like thousands',
+    'id kelvin\n1 294.5\n2 295.25\n',
+    { column: 'kelvin' },
+    [294.5, 295.25],
+  ],
+  ['one line of such values', '100 200 300 400\n', {}, [100, 200, 300, 400]],
+  [
+    'row labels from R, with tabs',
+    '"t"\t"h"\n"1"\t21.5\t40\n"2"\t22\t41\n',
+    { column: 't' },
+    [21.5, 22],
+  ],
+  ['untitled row labels', 't;h\n1;21;40\n2;22;41\n', { column: 't', rowLabels: true }, [21, 22]],
+  ['a title of two words', 'Sensor ID  t  h\n1  21  40\n2  22  41\n', { column: 't' }, [21, 22]],
+  ['a header of numbers', '0,1\n21.5,40\n22,41\n', { column: 1, header: true }, [21.5, 22]],
   ['a title that is a number', YEARS, { column: '2024' }, [22, 24]],
   ['the place of a column whose title is a number', YEARS, { column: 3 }, [22, 24]],
   [
     'thousands as Google Sheets writes them',
     'x\tprice\nA\t30,250\nB\t30,269\n',
-    {},
+    { decimal: '.' },
     [30_250, 30_269],
   ],
   ['decimals beside them', 'x\tprice\nA\t30,250\nB\t1,5\n', {}, [30.25, 1.5]],
@@ -57,7 +83,27 @@ const REFUSED: readonly (readonly [
   ['a first value that is missing', 'x,t\nA,NaN\nB,21\n', {}, 2, 'NaN'],
   ['a last value that is missing', 'x,t\nA,21\nB,\n', {}, 3],
   ['a quotation mark that stays open', 'v,c\n1,ok\n2,"5 inch\n3,ok\n', { column: 'v' }, 3],
-  ['a title that may be a value', '0\n21.5\n22.3\n', {}, 0, 'column: "0"', 'column: 1'],
+  ['a title that may be a value', '0\n21.5\n22.3\n', {}, 0, 'header: true'],
+  ['titles that pandas has numbered', '0,1\n21.5,40\n22,41\n', { column: 1 }, 'header: true'],
+  [
+    'a comma that may mark thousands or decimals',
+    'x\tp\nA\t30,250\nB\t30,269\n',
+    {},
+    2,
+    30_250,
+    30.25,
+  ],
+  [
+    'spaces that may separate thousands or cells',
+    '12 500\n13 500\n',
+    {},
+    'column',
+    'delimiter: none',
+  ],
+  ['two decimal marks', 'x;t\na;21.5\nb;22,25\nc;20.9\n', {}, 3, '22,25'],
+  ['decimal commas that split cells', 'x,t\na,21,5\nb,22,25\n', { column: 't' }, 1, 2, 3],
+  ['such commas in a column chosen by position', 'x,t\na,21,5\nb,22,25\n', { column: 2 }, 1, 2, 3],
+  ['a spreadsheet error as the first value', 'x,t\nA,#DIV/0!\nB,21\n', {}, 2, '#DIV/0!'],
   ['a sum below the column', 'x,t\nA,21\nB,22\nTotal,43\n', {}, 4, 'Total'],
   ['several columns with numbers', SPACED, {}, 'moteid', 'x_location', 'y_location'],
   ['other JSON', '{"a": [1]}', {}, 'JSON'],
@@ -72,38 +118,16 @@ const REFUSED: readonly (readonly [
   ['a row that is not there', WIDE, { row: '11:00' }, '11:00'],
 ];
 
-describe('a table with the inputs of nodes', () => {
-  const folder = temporaryFolders();
-  const file = (text: string): string => {
-    const path = join(folder(), 'table.txt');
-    writeFileSync(path, text);
-    return path;
-  };
-
+describe('a table of inputs', () => {
   for (const [what, text, select, values] of READ) {
     it(`may have ${what}`, () => {
-      expect(readColumn(file(text), select)).to.deep.include({ values });
+      expect(columnIn(text, select).values).to.deep.equal(values);
     });
   }
 
   for (const [what, text, select, ...tells] of REFUSED) {
-    it(`is refused with ${what}`, () => {
-      const read = readColumn(file(text), select);
-      expectTold('message' in read ? read.message : JSON.stringify(read.values), ...tells);
+    it(`is rejected with ${what}`, () => {
+      expectRejected(() => columnIn(text, select), ...tells);
     });
   }
-
-  it('of delays may leave out those from a place to itself, but not one of them only', () => {
-    expect(readMatrix(file(',eu,us\neu,,40\nus,45,-\n'))).to.deep.include({
-      rows: { eu: [0, 40], us: [45, 0] },
-    });
-    const read = readMatrix(file(',eu,us\neu,1,40\nus,45,\n'));
-    expectTold('message' in read ? read.message : '', 3, 'us');
-  });
-
-  it('of delays may have numbers for titles', () => {
-    expect(readMatrix(file(',1,2\n1,0,40\n2,45,0\n'))).to.deep.include({
-      rows: { 1: [0, 40], 2: [45, 0] },
-    });
-  });
 });

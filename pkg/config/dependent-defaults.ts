@@ -1,0 +1,23 @@
+/** The defaults that depend on other fields. All other defaults are in the schema. */
+import { isLoopback } from '../core/ip.ts';
+import { PER_NODE_LISTS } from '../experiment/schema/nodes.ts';
+import { setDefault, valueAt } from '../experiment/schema/problem.ts';
+import { KIND_LIST } from '../kinds/kind-lookup.ts';
+
+/** Changes `data` and its sections in place. */
+export function addDependentDefaults(data: unknown): void {
+  const perNode = PER_NODE_LISTS.map((path) => valueAt(data, path)).find((list) =>
+    Array.isArray(list),
+  );
+  const list = perNode ?? valueAt(data, ['nodes', 'ids']);
+  if (Array.isArray(list)) setDefault(data, 'nodes', 'count', list.length);
+  if (leavesMachine(data)) setDefault(data, 'security', 'mode', 'tls');
+  for (const [, kind] of KIND_LIST) kind.addDefaults?.(data);
+}
+
+/** Whether the master or a node has an address that other machines can reach. */
+export function leavesMachine(data: unknown): boolean {
+  const places = [valueAt(data, ['master']), valueAt(data, ['nodes'])].flat();
+  const ips = places.flatMap((place) => [valueAt(place, ['ip']), valueAt(place, ['listen'])]);
+  return ips.some((ip) => typeof ip === 'string' && !isLoopback(ip));
+}

@@ -1,0 +1,91 @@
+/** Turns a matrix into a graph, and tells matrices from edge lists that happen to have the same shape. */
+import { isMatrixEntry, type Matrix } from '../tables/matrix.ts';
+import { isMissingValue, roughValue } from '../tables/numbers.ts';
+import { DataFileError } from '../tables/readings.ts';
+import { usualWidth, type Row } from '../tables/rows.ts';
+import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
+
+/** Whether nothing but a matrix could be meant. Three weighted edges also form a square of numbers, for example. */
+export function isClearlyMatrix({ entries, hasAllTitles, titles }: Matrix): boolean {
+  const values = entries.map((row) => row.map(roughValue));
+  const n = values.length;
+  if (hasAllTitles) return n > 1;
+  const isHollow = n > 2 && values.every((row, i) => row[i] === 0);
+  if (values.every((row) => row.every((value) => value === 0 || value === 1)))
+    return n > 2 || titles === undefined;
+  const isSymmetric = values.every((row, i) => row.every((value, j) => value === values[j]?.[i]));
+  return isHollow && (n > 3 || isSymmetric || titles !== undefined);
+}
+
+/** Whether these rows look so much like a matrix, intact or damaged, that they mustn't be taken for edges. */
+export function resemblesMatrix(rows: readonly Row[]): boolean {
+  const isEntry = (cell: string): boolean =>
+    isMatrixEntry(cell) || isMissingValue(cell) || /^inf/i.test(cell);
+  const body = rows.filter(({ cells }) => cells.slice(1).some(isMatrixEntry));
+  const width = usualWidth(body);
+  const entries = body.flatMap(({ cells }) => cells.slice(1));
+  if (width < 3 || body.length < 2) return false;
+  // A matrix may have an extra column of text. Each of its rows still has the 0 on the diagonal.
+  if (entries.filter((cell) => !isEntry(cell)).length > 1)
+    return (
+      body.length > 2 &&
+      [1, 2].includes(width - body.length) &&
+      body.every(
+        ({ cells }) =>
+          cells.some((cell) => roughValue(cell) === 0) &&
+          cells.filter(isEntry).length >= body.length,
+      )
+    );
+  const isZero = (cell = 'absent'): boolean => roughValue(cell) === 0 || isMissingValue(cell);
+  const isUnlikelyName = (cell: string): boolean =>
+    roughValue(cell) < 0 || roughValue(cell) % 1 > 0;
+  const isSquarish = Math.abs(body.length - width) <= 1;
+  // A header or row labels would shift the diagonal by one.
+  const hasZeroDiagonal = [-1, 0, 1].some((shift) => {
+    const zeros = body.filter(({ cells }, i) => isZero(cells[i + shift]));
+    return zeros.length >= Math.max(isSquarish ? 2 : 3, Math.min(body.length, width) - 1);
+  });
+  return (
+    (isSquarish && width > 3) ||
+    (body.length <= width + 1 && hasZeroDiagonal) ||
+    (body.length > 2 && entries.every((cell) => isZero(cell) || roughValue(cell) === 1)) ||
+    body.some(({ cells }) => cells.slice(0, 2).some(isUnlikelyName))
+  );
+}
+
+/** Each nonzero entry is an edge from its row to its column. */
+export function graphOfMatrix(
+  { titles, entries }: Pick<Matrix, 'titles' | 'entries'>,
+  { directed, reversed, format }: GraphOptions,
+): NamedGraph {
+  const graph = new GraphBuilder();
+  const names = titles ?? entries.map((_, i) => `${i + 1}`);
+  const values = entries.map((row) => row.map(roughValue));
+  const links = values.flatMap((row, i) => row.filter((_, j) => i !== j));
+  const negative = links.find((value) => value < 0);
+  if (format === undefined && negative !== undefined && !links.includes(0))
+    throw new DataFileError(
+      `is a matrix with no zeros, so its entry ${negative} may mean "no link"; write 0 for that, or set {file: ..., format: matrix} to make every entry an edge`,
+    );
+  for (const name of names) graph.node(name);
+  for (const [from, row] of values.entries()) {
+    for (const [to, value] of row.entries()) {
+      if (value === 0 || from === to) continue;
+      if (directed === undefined && values[to]?.[from] === 0) {
+        throw new DataFileError(
+          `is a matrix with an entry from ${names[from]} to ${names[to]}, but none back; set {file: ..., directed: true} if rows send to columns, reversed: true if columns send to rows, or directed: false to make every edge two-way`,
+        );
+      }
+      graph.edge(names[from] ?? '', names[to] ?? '', directed === true);
+    }
+  }
+  if (directed === true)
+    graph.remark(
+      reversed === true
+        ? 'columns send to rows'
+        : 'rows send to columns (for the opposite, set reversed: true)',
+    );
+  if (values.some((row) => row.some((value) => value !== 0 && value !== 1)))
+    graph.remark('weights ignored (agreement.weights can read them)');
+  return graph.finish();
+}

@@ -1,0 +1,33 @@
+/** Recognizes the totals and averages that spreadsheets add to a table, so that they don't become nodes. */
+import type { Row } from './rows.ts';
+
+const SUMMARY =
+  /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|all|average|avg|mean|mittelwert|median|count|minimum|maximum|variance|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?)[.:]?(?: ?\(.*\))?$/i;
+
+export function isSummaryTitle(title: string): boolean {
+  return SUMMARY.test(title);
+}
+
+/** The first row that summarizes the others. `Max` is also a name, so it only counts if it repeats another value. */
+export function findSummary(rows: readonly Row[], place: number): Row | undefined {
+  const labelsOf = ({ cells }: Row): readonly string[] =>
+    cells.filter((cell, i) => i !== place && cell !== '');
+  const [last, others] = [rows.at(-1), rows.slice(0, -1)];
+  const isUnlabeled =
+    last !== undefined &&
+    labelsOf(last).length === 0 &&
+    others.length > 1 &&
+    others.every((row) => labelsOf(row).length > 0);
+  const uses = new Map<string | undefined, number>();
+  for (const { cells } of rows) uses.set(cells[place], (uses.get(cells[place]) ?? 0) + 1);
+  const isSummary = (row: Row): boolean =>
+    labelsOf(row).some(
+      (label) =>
+        SUMMARY.test(label) || (/^m(?:in|ax)$/i.test(label) && uses.get(row.cells[place]) !== 1),
+    );
+  // A word that every row has is a category, such as the `mean` of each sensor.
+  const labeled = rows.filter(isSummary);
+  return (
+    (labeled.length < rows.length ? labeled[0] : undefined) ?? (isUnlabeled ? last : undefined)
+  );
+}

@@ -1,0 +1,78 @@
+/** Interprets the numbers in `agreement.weights.matrix`, which are often rounded or computed in floating point. */
+import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
+import { isArray } from '../../core/json.ts';
+import { ZERO, fromText, type Rational } from '../../core/rational.ts';
+
+type WrittenMatrix = readonly (readonly ValueJson[])[];
+type ExactMatrix = readonly (readonly Rational[])[];
+
+/** A weight means what's written: 0.1 is one tenth, not the nearest double. */
+export function weightOf(written: ValueJson): Rational {
+  return fromText(String(written)) ?? ZERO;
+}
+
+/** Validation and planning ask for the same matrix many times, and it may have a million entries. */
+const exactMatrices = new WeakMap<WrittenMatrix, ExactMatrix>();
+
+/** An entry counts as 0 if it's within the rounding error of summing its row, as `1 - sum(others)` often is. */
+export function exactMatrix(matrix: WrittenMatrix): ExactMatrix {
+  const exact =
+    exactMatrices.get(matrix) ??
+    matrix.map((row) => {
+      const sizes = row.map((entry) => Math.abs(approximate(entry)));
+      const terms = sizes.filter((size) => size > 0);
+      const error = Number.EPSILON * terms.length * total(terms);
+      return row.map((entry, j) =>
+        (sizes[j] ?? 0) <= error && !String(entry).includes('/') ? ZERO : weightOf(entry),
+      );
+    });
+  exactMatrices.set(matrix, exact);
+  return exact;
+}
+
+/** With fewer decimals than this, numbers are assumed to be exact. */
+const ROUNDED_DECIMALS_MIN = 2;
+
+/**
+ * A warning if the rows don't sum to 1, beyond what the written digits explain.
+ * @param matrix It hasn't been validated yet.
+ */
+export function rescalingWarning(matrix: unknown): string | undefined {
+  if (!isArray(matrix) || !matrix.every(isArray)) return undefined;
+  const rows = matrix.map((row) => row.map(approximate));
+  const decimals = matrix
+    .flat()
+    .reduce<number>(
+      (most, entry) =>
+        entry === 0 ? most : Math.max(most, /\.(\d+)$/.exec(String(entry))?.[1]?.length ?? 0),
+      0,
+    );
+  const unit = decimals < ROUNDED_DECIMALS_MIN ? 0 : 10 ** -decimals;
+  const sumsToOne = (line: readonly number[]): boolean =>
+    Math.abs(total(line) - 1) <= (line.filter((entry) => entry !== 0).length * unit) / 2 + 1e-9;
+  if (rows.every(sumsToOne) || rows.some((row) => !(total(row) > 0))) return undefined;
+  const [least, most] = [Math.min, Math.max].map((pick) =>
+    Number(
+      rows
+        .map(total)
+        .reduce((a, b) => pick(a, b))
+        .toPrecision(4),
+    ),
+  );
+  const sums = least === most ? `${least}` : `between ${least} and ${most}`;
+  const isColumnStochastic = rows.every((_, j) => sumsToOne(rows.map((row) => row[j] ?? 0)));
+  const advice = isColumnStochastic
+    ? ' Its columns do sum to 1, so you may want its transpose: row i must hold the weights that node i uses.'
+    : '';
+  return `Warning: the rows of the weight matrix sum to ${sums}, so each row was divided by its sum.${advice}`;
+}
+
+function approximate(entry: unknown): number {
+  if (typeof entry === 'number') return entry;
+  const [numerator, denominator = 1] = String(entry).split('/');
+  return Number(numerator) / Number(denominator);
+}
+
+function total(numbers: readonly number[]): number {
+  return numbers.reduce((sum, each) => sum + each, 0);
+}

@@ -1,0 +1,124 @@
+/** What an experiment gets from the data files that it names. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../../pkg/config/load.ts';
+import { regionsOf } from '../../../../pkg/experiment/delays.ts';
+import type { ExperimentConfig } from '../../../../pkg/experiment/experiment.ts';
+import { nodeIds } from '../../../../pkg/experiment/schema/nodes.ts';
+import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
+import { expectTold } from '../../../support/facts.ts';
+import { temporaryFolders } from '../../../support/temporary.ts';
+
+const folder = temporaryFolders();
+
+function load(text: string, files: Record<string, string>): ExperimentConfig {
+  const base = folder();
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(base, name), content);
+  return loadConfig({ file: join(base, 'x.yaml'), text: `engine: sim\nseed: 1\n${text}` });
+}
+
+describe('regions in a file', () => {
+  const files = {
+    'ms.csv': ',Oslo,Bern,São Paulo\nOslo,0,1,2\nBern,1,0,3\nSão Paulo,2,3,0\n',
+    'g.csv': 'from,to\nBern,São Paulo\nSão Paulo,Oslo\n',
+    'in.csv': 'city,t\nBern,1\nSão Paulo,2\nOslo,3\n',
+  };
+  const regions = (text: string, more = ''): readonly string[] => {
+    const network = `network: {delayMs: {regions: ms.csv${more}}}`;
+    const config = load(`experiment: gossip\n${text}\n${network}`, files);
+    const { delayMs } = config.network;
+    if (typeof delayMs !== 'object' || !('regions' in delayMs)) expect.fail('no regions');
+    return [...regionsOf(delayMs, nodeIds(config)).values()];
+  };
+
+  for (const [source, text] of Object.entries({
+    'their IDs': 'nodes: {ids: [Bern, Sao_Paulo, Oslo]}\ngossip: {mode: push}',
+    'a graph': 'gossip: {mode: push, topology: g.csv}',
+    'a table of inputs': 'nodes: {inputs: in.csv}\naveraging: {}',
+  })) {
+    it(`hold the nodes that are named after them by ${source}`, () => {
+      expect(regions(text)).to.deep.equal(['Bern', 'São Paulo', 'Oslo']);
+    });
+  }
+
+  it('hold the nodes that the experiment assigns to them, whatever their names', () => {
+    const text = 'gossip: {mode: push, topology: g.csv}';
+    expect(regions(text, ', nodes: {Bern: Oslo}')).to.deep.equal(['Oslo', 'São Paulo', 'Oslo']);
+  });
+});
+
+describe('weights in a file', () => {
+  const text =
+    'experiment: agreement\nnodes: {inputs: {uniform: {min: 0, max: 1}}}\nagreement: {model: sync-graph, f: 0, weights: {file: w.csv}}';
+  const warnings = (matrix: string): readonly string[] =>
+    load(text, { 'w.csv': matrix }).fromFiles?.notes.filter((note) => note.startsWith('Warning')) ??
+    [];
+
+  it('may be negative only by a rounding error', () => {
+    expect(warnings('0.5,0.5,0\n0.5,-2.2e-16,0.5\n0,0.5,0.5\n')).to.deep.equal([]);
+    expect(() => warnings('0.5,0.5,0\n0.5,-0.001,0.501\n0,0.5,0.5\n')).to.throw('-0.001');
+  });
+
+  it('get a warning if rounding does not explain their row sums', () => {
+    expect(warnings('0.33,0.33,0.33\n0.33,0.33,0.33\n0.5,0,0.5\n')).to.deep.equal([]);
+    const [warning = ''] = warnings('1,1,0\n1,1,1\n0,1,1\n');
+    expectTold(warning, 2, 3);
+    expect(warning).not.to.include('columns');
+  });
+
+  it('get a hint if their columns sum to 1', () => {
+    expectTold(warnings('0.5,0.25,0\n0.5,0.5,0.5\n0,0.25,0.5\n').join(''), 0.75, 1.5, 'columns');
+  });
+});
+
+describe('a graph whose names are not valid IDs', () => {
+  it('records which node had which name', () => {
+    const config = load('experiment: gossip\ngossip: {mode: push, topology: g.csv}', {
+      'g.csv': 'from,to\n北京,Łódź\nŁódź,Oslo\n',
+    });
+    const names = config.fromFiles?.names ?? {};
+    expect(nodeIds(config).map((id) => names[id] ?? id)).to.deep.equal(['北京', 'Łódź', 'Oslo']);
+  });
+});
+
+describe('a section that is swept as a whole', () => {
+  const files = {
+    'g.txt': 'a b\na c\na d\nb c\nb d\nc d\n',
+    'in.csv': 'v\n1\n2\n3\n4\n',
+    'w.csv': '1,1,0,0\n1,1,1,0\n0,1,1,1\n0,0,1,1\n',
+  };
+  const top = {
+    nodes: '{inputs: [4, 3, 2, 1]}',
+    agreement: '{model: sync-graph, f: 0, topology: ring}',
+  };
+  const textOf = (sections: Record<string, string>): string =>
+    `experiment: agreement\n${Object.entries(sections)
+      .map((entry) => entry.join(': '))
+      .join('\n')}`;
+
+  for (const [name, values] of Object.entries({
+    agreement: [
+      '{model: sync-graph, topology: g.txt, f: 1, rule: W-MSR}',
+      '{model: sync-graph, topology: g.txt, f: 0, weights: metropolis}',
+      '{model: sync-graph, f: 0, weights: {file: w.csv}}',
+    ],
+    nodes: ['{inputs: in.csv}', '{inputs: [1, 2, 3]}'],
+  })) {
+    it(`is read like ${name} at the top level`, () => {
+      const { cells } = expandSweep(
+        load(textOf({ ...top, sweep: `{${name}: [${values.join(', ')}]}` }), files),
+      );
+      expect(cells).to.have.length(values.length);
+      for (const [i, value] of values.entries()) {
+        const alone = load(textOf({ ...top, [name]: value }), files);
+        for (const section of Object.keys(top))
+          expect(cells[i]?.config, value).to.have.deep.property(
+            section,
+            Reflect.get(alone, section),
+          );
+      }
+    });
+  }
+});

@@ -1,0 +1,83 @@
+/** Matrices as R, MATLAB, pandas, and spreadsheets export them. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { graphIn } from '../../../../pkg/config/graphs/read-graph.ts';
+import { matrixIn, type MatrixUse } from '../../../../pkg/config/tables/matrix.ts';
+import { expectRejected } from '../../../support/tables/rejected.ts';
+
+function numbersIn(text: string, use: MatrixUse): number[][] {
+  return matrixIn(text, use, {}).entries.map((row) => row.map(Number));
+}
+
+describe('a matrix', () => {
+  const numbers = [
+    [0, 12.5, 80],
+    [13, 0, 70.25],
+    [81, 71, 0],
+  ];
+  const rows = (delimiter: string, label = (_: number): string => ''): string =>
+    numbers.map((row, i) => `${label(i)}${row.join(delimiter)}\n`).join('');
+
+  for (const [source, text] of Object.entries({
+    'typed by hand': rows(', '),
+    "from R's write.csv": `"","V1","V2","V3"\n${rows(',', (i) => `"${i + 1}",`)}`,
+    "from R's write.table": `"V1" "V2" "V3"\n${rows(' ', (i) => `"${i + 1}" `)}`,
+    "from MATLAB's writetable": `W1,W2,W3\n${rows(',')}`,
+    'written as a MATLAB literal': `[${rows(' ').trim().replaceAll('\n', ';\n')}]`,
+    "from Octave's save": `# name: W\n# rows: 3\n# columns: 3\n${rows(' ', () => ' ')}\n\n`,
+    'from NumPy, with a header': `# a,b,c\n${rows(',')}`,
+    'from pandas': `,0,1,2\n${rows(',', (i) => `${i},`)}`,
+    'from pandas, without an index': `0,1,2\n${rows(',')}`,
+    'from pandas, without a header': rows(',', (i) => `${i},`),
+    'from a German spreadsheet': rows(';').replaceAll('.', ','),
+    'in JSON': JSON.stringify(numbers),
+    'with rows in another order': ',a,b,c\nc,81,71,0\na,0,12.5,80\nb,13,0,70.25\n',
+    'with an empty diagonal': ',a,b,c\na,,12.5,80\nb,13,-,70.25\nc,81,71,NA\n',
+  })) {
+    it(`${source} gives the same delays and weights`, () => {
+      expect(numbersIn(text, 'delays')).to.deep.equal(numbers);
+      expect(numbersIn(text, 'weights')).to.deep.equal(numbers);
+    });
+  }
+
+  it('may leave out zero weights, but not delays', () => {
+    const text = ',a,b,c\na,0.5,0.5,\nb,0.25,0.5,0.25\nc,,0.5,0.5\n';
+    expect(numbersIn(text, 'weights')[0]).to.deep.equal([0.5, 0.5, 0]);
+    expectRejected(() => numbersIn(text, 'delays'), 2, 'a', 'c');
+  });
+
+  it('may not leave out a single entry', () => {
+    expectRejected(() => numbersIn(',eu,us\neu,1,40\nus,45,\n', 'delays'), 3, 'us');
+    expectRejected(() => numbersIn('0.5,0.1,0.4\n0.2,,0.4\n0.3,0.1,0.6\n', 'weights'), 2);
+  });
+
+  it('is rejected in one sentence if it is a long list of pairs', () => {
+    const pairs = Array.from({ length: 400 * 400 }, (_, i) => `h${i % 400},h${i >> 8},25\n`);
+    expectRejected(() => numbersIn(`from,to,ms\n${pairs.join('')}`, 'delays'), 160_000, 'square');
+  });
+});
+
+describe('an adjacency matrix', () => {
+  const ring = '0,1,0,1\n1,0,1,0\n0,1,0,1\n1,0,1,0\n';
+
+  for (const [what, text] of Object.entries({
+    'NA on its diagonal': 'NA,1,0,1\n1,NA,1,0\n0,1,NA,1\n1,0,1,NA\n',
+    'Inf for a missing link': '0,2,Inf,3\n2,0,4,Inf\nInf,4,0,5\n3,Inf,5,0\n',
+    'row numbers': '0,0,1,0,1\n1,1,0,1,0\n2,0,1,0,1\n3,1,0,1,0\n',
+  })) {
+    it(`may have ${what}`, () => {
+      expect(graphIn(text, 'g.csv', {}).edges).to.deep.equal(graphIn(ring, 'g.csv', {}).edges);
+    });
+  }
+
+  for (const [what, text, fact] of [
+    ['a short row', ring.replace('1,0,1,0', '1,0,1'), 2],
+    ['a column of degrees', ',a,b,c,degree\na,0,1,1,2\nb,1,0,0,1\nc,1,0,0,1\n', 'degree'],
+    ['a column of remarks', ',a,b,c,note\na,0,5,7,x\nb,5,0,0,y\nc,7,0,0,z\n', 'note'],
+    ['-1 for a missing link', '0 2 -1 3\n2 0 4 -1\n-1 4 0 5\n3 -1 5 0\n', -1],
+  ] as const) {
+    it(`isn't taken for an edge list if it has ${what}`, () => {
+      expectRejected(() => graphIn(text, 'g.csv', {}), fact);
+    });
+  }
+});
