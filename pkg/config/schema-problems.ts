@@ -90,7 +90,7 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
     return `has a decimal comma; write ${value.replace(',', '.')}`;
   }
   const sibling = typeof value === 'string' ? siblingAccepting(value, path, root) : undefined;
-  if (sibling !== undefined) return `must be ${words}; did you mean ${sibling}: ${String(value)}?`;
+  if (sibling !== undefined) return `must be ${words}; did you mean it for ${sibling}?`;
   if (typeof value === 'string' && names.length > 0) {
     const near =
       namesContaining(value, names) ??

@@ -19,8 +19,6 @@ export function isClearlyMatrix({ entries, hasAllTitles, titles }: Matrix): bool
 
 /** Whether these rows look so much like a matrix, intact or damaged, that they mustn't be taken for edges. */
 export function resemblesMatrix(rows: readonly Row[]): boolean {
-  const isEntry = (cell: string): boolean =>
-    isMatrixEntry(cell) || isMissingValue(cell) || /^inf/i.test(cell);
   const body = rows.filter(({ cells }) => cells.slice(1).some(isMatrixEntry));
   const width = usualWidth(body);
   const entries = body.flatMap(({ cells }) => cells.slice(1));
@@ -36,9 +34,6 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
           cells.filter(isEntry).length >= body.length,
       )
     );
-  const isZero = (cell = 'absent'): boolean => roughValue(cell) === 0 || isMissingValue(cell);
-  const isUnlikelyName = (cell: string): boolean =>
-    roughValue(cell) < 0 || roughValue(cell) % 1 > 0;
   const isSquarish = Math.abs(body.length - width) <= 1;
   // A header or row labels would shift the diagonal by one.
   const hasZeroDiagonal = [-1, 0, 1].some((shift) => {
@@ -88,4 +83,16 @@ export function graphOfMatrix(
   if (values.some((row) => row.some((value) => value !== 0 && value !== 1)))
     graph.remark('weights ignored (agreement.weights can read them)');
   return graph.finish();
+}
+
+function isEntry(cell: string): boolean {
+  return isMatrixEntry(cell) || isMissingValue(cell) || /^inf/i.test(cell);
+}
+
+function isZero(cell = 'absent'): boolean {
+  return roughValue(cell) === 0 || isMissingValue(cell);
+}
+
+function isUnlikelyName(cell: string): boolean {
+  return roughValue(cell) < 0 || roughValue(cell) % 1 > 0;
 }

@@ -48,20 +48,13 @@ export function columnIn(text: string, selection: Selection): Column {
   if (/^\s*(?:\{|\[\s*["{])/.test(text))
     throw new DataFileError('has JSON other than a list of numbers, such as [1, 2.5, 3]');
   const all = tablesIn(text, selection);
-  const single = all.find(({ delimiter }) => delimiter === 'none');
   const needsColumns = row !== undefined || (typeof column === 'number' && column > 1);
-  // One title above `21,5` or `12 500` means that it's one number.
-  const isOneColumn =
-    single !== undefined &&
-    all.every((each) =>
-      each === single ? hasHeader(each) : !hasHeader(each) && !mayHaveIds(each),
-    );
+  const single = all.find(({ delimiter }) => delimiter === 'none');
+  const split = all.filter((table) => table !== single);
   const tables =
-    needsColumns && all.length > 1
-      ? all.filter((each) => each !== single)
-      : isOneColumn
-        ? [single]
-        : all;
+    single === undefined || (needsColumns && split.length > 0)
+      ? split
+      : [...split.filter((table) => rivalsOneColumn(table, single)), single];
   const readings = tables.map((table) => ({
     settings: `delimiter: ${table.delimiter}`,
     read: () => selectedIn(table, selection),
@@ -69,12 +62,14 @@ export function columnIn(text: string, selection: Selection): Column {
   return agreedResult(readings, ({ values }) => values);
 }
 
-/** `1 294.5` could be one number, but not if the next lines start with 2 and 3, or if nothing but a comment says so. */
-function mayHaveIds(table: Table): boolean {
-  const firsts = table.rows.map(({ cells }) => cells[0] ?? '');
-  return (
-    isSpaced(table) && (isNumber(firsts[0]) || (firsts.length > 3 && countsUp(firsts.slice(1))))
-  );
+/** Lines such as `21,5` and `12 500` could each be one number. This tells whether they could also be several. */
+function rivalsOneColumn(table: Table, single: Table): boolean {
+  if (hasHeader(table)) return true;
+  const body = table.rows.filter(({ cells }) => isNumber(cells[0]));
+  if (!body.every(({ cells }) => cells.length > 1 && cells.every(isNumber))) return false;
+  const hasIds =
+    isSpaced(table) && body.length > 2 && countsUp(body.map(({ cells }) => cells[0] ?? ''));
+  return hasIds || !hasHeader(single);
 }
 
 function selectedIn(table: Table, { column, row, firstCell, rowLabels }: Selection): Column {
@@ -310,6 +305,7 @@ function numericHeader({ rows, header }: Table): Row | undefined {
   if (
     corner === '0' &&
     countsUp(head.cells) &&
+    !(below.length > 1 && countsUp(rows.map(({ cells }) => cells[0] ?? ''))) &&
     (titles.length > 0 || below.every(({ text }) => !/^\s*[+-]?\d+\s*$/.test(text)))
   )
     throw new AmbiguousFileError(
@@ -317,10 +313,9 @@ function numericHeader({ rows, header }: Table): Row | undefined {
     );
   if (isNumber(corner) || titles.length === 0 || !titles.every((title) => /^\d+$/.test(title)))
     return undefined;
-  const isNearYears = (cell: string): boolean => /^[12]\d{3}(?!\d)/.test(cell);
   const areYears =
     titles.every((title) => /^(?:19|20)\d\d$/.test(title)) &&
-    below.every(({ cells }) => !cells.slice(1).some(isNearYears));
+    below.every(({ cells }) => !cells.slice(1).some((cell) => /^[12]\d{3}(?!\d)/.test(cell)));
   const hasCorner = CORNER.test(corner) && !CORNER.test(next.cells[0] ?? '');
   return areYears || hasCorner || (isSequence(titles) && !isSequence(next.cells.slice(1)))
     ? head

@@ -71,13 +71,10 @@ function readingsOf(table: Table, use: MatrixUse): readonly FileReading<Matrix>[
       return squareOf({ header, body, hasLabels }, table, use);
     },
   });
-  const isWord = (cell = ''): boolean => !isMatrixEntry(cell) && !isMissingValue(cell);
   const [width, corner = ''] = [usualWidth(rows), first.cells[0]];
   const labels = rows.map(({ cells }) => cells[0] ?? '');
   const hasNamedRows = 2 * labels.filter(isWord).length > labels.length;
-  // Numbers only count as titles where the shape or the corner calls for titles.
-  const areIndexes = (cells: readonly string[]): boolean =>
-    countsUp(cells) && (cells.length > 2 || cells[0] === '0');
+  // Numbers only count as labels if the shape calls for labels.
   const hasNumberedRows = width === rows.length + 1 && areIndexes(labels);
   const hasLabels = table.rowLabels ?? (hasNamedRows || hasNumberedRows);
   if (words !== undefined)
@@ -116,7 +113,6 @@ function cropped(table: Table): {
   const start = table.rows.findIndex(({ cells }) => cells.length > 1 && cells.some(isMatrixEntry));
   if (start < 0) return { header: undefined, rows: [] };
   const above = table.rows.slice(0, start);
-  const titleCount = ({ cells }: Row): number => cells.filter((cell) => !/^-?$/.test(cell)).length;
   const index = above.findLastIndex((row) => titleCount(row) > 1);
   const rows = table.rows.slice(index < 0 ? start : index + 1);
   const size = above.at(-1);
@@ -242,14 +238,13 @@ function rowOrder(
   labels: readonly string[],
   body: readonly Row[],
 ): readonly Row[] | undefined {
-  const loose = (name: string): string =>
-    name.toLowerCase().replaceAll(/^[vx](?=\d)|[^\p{L}\d]/gu, '');
-  const key = new Set(titles.map(loose)).size === titles.length ? loose : (name: string) => name;
+  const key =
+    new Set(titles.map(looseName)).size === titles.length ? looseName : (name: string) => name;
   const rows = new Map(labels.map((label, i) => [key(label), body[i]]));
   const found = titles.flatMap((title) => rows.get(key(title)) ?? []);
   if (found.length === titles.length && found.length === body.length) return found;
   const isHollow = body.length > 2 && body.every(({ cells }, i) => roughValue(cells[i + 1]) === 0);
-  const [hasPlainRows, hasPlainColumns] = [labels, titles.map(loose)].map(countsUp);
+  const [hasPlainRows, hasPlainColumns] = [labels, titles.map(looseName)].map(countsUp);
   const isPositional =
     found.length === 0
       ? hasPlainRows || hasPlainColumns || (isHollow && !labels.some(isNumber))
@@ -273,7 +268,6 @@ function entriesOf(
   const { other, zero } = ENTRIES[use];
   const isEntry = (cell: string): boolean =>
     isNumber(cell) || (other?.test(cell) === true && isMatrixEntry(cell));
-  const isZero = (cell: string): boolean => roughValue(cell) === 0 || /^(?:0%|false)$/i.test(cell);
   const writesZeros = rows.some(({ cells }, i) => cells.some((cell, j) => i !== j && isZero(cell)));
   const hasBlanks =
     rows.flatMap(({ cells }) => cells.filter((cell) => zero?.test(cell))).length > 1;
@@ -316,4 +310,25 @@ function entriesOf(
 function hundredth(number: string): string {
   const [digits, exponent = '0'] = number.split(/e/i);
   return `${digits}e${Number(exponent) - 2}`;
+}
+
+function isWord(cell = ''): boolean {
+  return !isMatrixEntry(cell) && !isMissingValue(cell);
+}
+
+function areIndexes(cells: readonly string[]): boolean {
+  return countsUp(cells) && (cells.length > 2 || cells[0] === '0');
+}
+
+function titleCount({ cells }: Row): number {
+  return cells.filter((cell) => !/^-?$/.test(cell)).length;
+}
+
+function isZero(cell: string): boolean {
+  return roughValue(cell) === 0 || /^(?:0%|false)$/i.test(cell);
+}
+
+/** R replaces punctuation in column names, and puts a V or an X before numbers. */
+function looseName(name: string): string {
+  return name.toLowerCase().replaceAll(/^[vx](?=\d)|[^\p{L}\d]/gu, '');
 }

@@ -203,13 +203,17 @@ export function delimitersOf({ content }: Lines): readonly Delimiter[] {
   return [...(fitting.length > 0 ? fitting : open), ...single];
 }
 
-/** Whether the line above the first numbers has one cell for each column. */
-export function hasHeader({ rows, comments }: Table): boolean {
+/** Whether a line above the first numbers has one cell for each column. */
+export function hasHeader({ rows, comments, delimiter }: Table): boolean {
   const index = rows.findIndex(hasNumbers);
   const first = rows[index];
   if (first === undefined) return false;
-  const above = rows[index - 1] ?? comments.findLast(({ line }) => line < first.line);
-  return above?.cells.length === usualWidth(rows.slice(index)) && !/\d,\d/.test(above.text);
+  const comment = comments.findLast(({ line }) => line < first.line);
+  // Most comments are prose, which may happen to split into the right number of cells.
+  const isProse = (delimiter === 'none' ? /\S \S/ : /[,;] /).test(comment?.text ?? '');
+  const above = index > 0 || isProse || comment === undefined ? rows.slice(0, index) : [comment];
+  const width = usualWidth(rows.slice(index));
+  return above.some(({ cells, text }) => cells.length === width && !/\d,\d/.test(text));
 }
 
 function hasNumbers({ cells }: Row): boolean {

@@ -98,14 +98,12 @@ function dependsOnFiles(
   if (sections.length === 0 || fileFieldsOf(data).length === 0) return false;
   const base = copyOf(data);
   inline(base);
-  const affected = (each: unknown): string =>
-    JSON.stringify(AFFECTED.map((field) => valueAt(each, field.split('.'))));
   return sections.some((value) => {
     const before = copyWith(data, name, value);
     return (
       fileFieldsOf(before).length > 0 &&
       inline(before).length === 0 &&
-      affected(before) !== affected(copyWith(base, name, value))
+      affectedText(before) !== affectedText(copyWith(base, name, value))
     );
   });
 }
@@ -120,4 +118,8 @@ function copyOf(value: unknown): unknown {
   return isMapping(value)
     ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copyOf(item)]))
     : value;
+}
+
+function affectedText(each: unknown): string {
+  return JSON.stringify(AFFECTED.map((field) => valueAt(each, field.split('.'))));
 }

@@ -93,10 +93,6 @@ describe('a section that is swept as a whole', () => {
     nodes: '{inputs: [4, 3, 2, 1]}',
     agreement: '{model: sync-graph, f: 0, topology: ring}',
   };
-  const textOf = (sections: Record<string, string>): string =>
-    `experiment: agreement\n${Object.entries(sections)
-      .map((entry) => entry.join(': '))
-      .join('\n')}`;
 
   for (const [name, values] of Object.entries({
     agreement: [
@@ -122,3 +118,9 @@ describe('a section that is swept as a whole', () => {
     });
   }
 });
+
+function textOf(sections: Record<string, string>): string {
+  return `experiment: agreement\n${Object.entries(sections)
+    .map((entry) => entry.join(': '))
+    .join('\n')}`;
+}

@@ -15,7 +15,7 @@ describe('a matrix', () => {
     [13, 0, 70.25],
     [81, 71, 0],
   ];
-  const rows = (delimiter: string, label = (_: number): string => ''): string =>
+  const rows = (delimiter: string, label: (i: number) => string = () => ''): string =>
     numbers.map((row, i) => `${label(i)}${row.join(delimiter)}\n`).join('');
 
   for (const [source, text] of Object.entries({
