@@ -7,7 +7,7 @@ import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
 import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
 import { programIn } from './submission.ts';
-import { killAtExit } from '../runtime/reaper.ts';
+import { killAtExit, killProcessGroup } from '../runtime/reaper.ts';
 import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
 export interface Grade {
@@ -119,13 +119,7 @@ async function runInProcessGroup(
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   killAtExit(child, true);
-  const killGroup = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-    } catch {
-      // Every process of the group has already exited.
-    }
-  };
+  const killGroup = (): void => killProcessGroup(child);
   let isLate = false;
   const timer = setTimeout(() => {
     isLate = true;

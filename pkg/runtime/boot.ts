@@ -25,7 +25,7 @@ export interface NodeExtension {
 interface BootOptions {
   readonly invitation: Invitation;
   readonly log: Log;
-  readonly supervised: boolean;
+  /** A node with an extension is supervised. */
   readonly createExtension: ((node: TcpNode) => NodeExtension) | undefined;
   /** Called with the node's address once it listens. */
   readonly listening: (self: NodeInfo) => void;
@@ -36,8 +36,8 @@ interface BootOptions {
  * @throws {LabError} when it cannot listen, or its parent does not accept it.
  */
 export async function boot(options: BootOptions): Promise<NodeExtension> {
-  const { invitation, log, supervised, createExtension, listening } = options;
-  const node = new TcpNode({ ...invitation, log, supervised: supervised });
+  const { invitation, log, createExtension, listening } = options;
+  const node = new TcpNode({ ...invitation, log, supervised: createExtension !== undefined });
   // This process runs only this node, so modules that its code loads can find the node in a global.
   Reflect.set(
     globalThis,

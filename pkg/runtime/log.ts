@@ -15,16 +15,15 @@ export type Log = (
 ) => void;
 
 /**
- * A log that writes to a stream. `debug` lines are left out unless `options.debug` is set.
+ * A log that writes to a stream. `debug` lines are left out.
  * @param source The name of the process, or a function if the name is known only later, as with port 0.
  */
 export function streamLog(
   source: string | (() => string),
   out: { write(line: string): unknown },
-  options: { readonly debug?: boolean } = {},
 ): Log {
   return (level, event, fields) => {
-    if (level === 'debug' && options.debug !== true) return;
+    if (level === 'debug') return;
     const time = new Date().toISOString();
     const from = typeof source === 'string' ? source : source();
     out.write(`${JSON.stringify({ time, level, source: from, event, ...fields })}\n`);

@@ -39,7 +39,6 @@ export async function runSpawnedNode(
       invitation,
       log: createExtension === undefined ? warningsOnly(log) : log,
       createExtension,
-      supervised: createExtension !== undefined,
       listening: (node) => {
         self = node;
       },

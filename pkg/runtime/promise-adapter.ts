@@ -4,7 +4,6 @@
  */
 import { errorCode, errorText } from '../core/errors.ts';
 import {
-  asError,
   splitCallback,
   splitSecondCallback,
   type ApiAdapter,
@@ -85,6 +84,6 @@ function settle(
   reject: (error: Error) => void,
 ): void {
   if (error === null || error === undefined) resolve(value);
-  else if (error instanceof Error) reject(asError(error));
+  else if (error instanceof Error) reject(error);
   else resolve({ errors: error, values: value, ...(more === undefined ? {} : { bySid: more }) });
 }

@@ -23,6 +23,15 @@ export function killAtExit(child: ChildProcess, isGroup = false): void {
   });
 }
 
+/** Kills a child that leads a process group, with all processes that it has started. */
+export function killProcessGroup({ pid }: ChildProcess): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+  } catch {
+    // Every process of the group has already exited.
+  }
+}
+
 function tellReaper(): void {
   if (reaper === undefined) {
     // In a session of its own, so that it outlives a signal to this process group.
