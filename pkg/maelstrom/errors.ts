@@ -29,8 +29,3 @@ export type ErrorName = keyof typeof ERROR_KINDS;
 export function errorBody(name: ErrorName, text: string): Body {
   return { type: 'error', code: ERROR_KINDS[name].code, text };
 }
-
-/** Unknown codes are indefinite. */
-export function isDefinite(code: number): boolean {
-  return Object.values(ERROR_KINDS).some((kind) => kind.code === code && kind.definite);
-}

@@ -45,3 +45,11 @@ function isOptionalInteger(value: BigJson | undefined): boolean {
 export function isClient(endpoint: string): boolean {
   return endpoint.startsWith('c');
 }
+
+/** Whether a message comes from a client or goes to one. */
+export function involvesClient({ src, dest }: Pick<AnyMessage, 'src' | 'dest'>): boolean {
+  return isClient(src) || isClient(dest);
+}
+
+/** The fields that every body may have, whatever its type. */
+export const HEADER_FIELDS: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);

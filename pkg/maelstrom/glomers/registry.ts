@@ -27,30 +27,24 @@ const DIRECT_WINDOW_MS = 50;
 const BATCHED = { pauseMs: 1250, gatherMs: { minMs: 25, maxMs: 300 }, hubTimeoutMs: 2500 };
 const STAR = { pauseMs: 0, gatherMs: { minMs: 0, maxMs: 0 }, hubTimeoutMs: 1000 };
 
-export const GLOMERS: ReadonlyMap<string, Variants> = new Map<string, Variants>([
-  ['echo', variants({ only: echoNode })],
-  ['txn', variants({ available: txnNode })],
-  ['unique-ids', variants({ only: uniqueIdsNode })],
-  [
-    'broadcast',
-    variants({
-      direct: broadcastNode(directStrategy(DIRECT_WINDOW_MS)),
-      batched: broadcastNode(hubStrategy(BATCHED)),
-      star: broadcastNode(hubStrategy(STAR)),
-      tree: broadcastNode(treeStrategy),
-      topology: broadcastNode(topologyStrategy),
-      flood: broadcastNode(floodStrategy),
-    }),
-  ],
-  ['g-set', variants({ gossip: gSetNode(directStrategy(DIRECT_WINDOW_MS)) })],
-  ['pn-counter', variants({ gossip: counterNode(directStrategy(0)) })],
-  [
-    'kafka',
-    variants({ efficient: efficientKafkaNode, multi: multiKafkaNode, single: singleKafkaNode }),
-  ],
-  ['g-counter', variants({ gossip: counterNode(directStrategy(0)), 'seq-kv': seqKvCounterNode })],
-]);
+const PROGRAMS: Readonly<Record<string, Readonly<Record<string, Program>>>> = {
+  echo: { only: echoNode },
+  txn: { available: txnNode },
+  'unique-ids': { only: uniqueIdsNode },
+  broadcast: {
+    direct: broadcastNode(directStrategy(DIRECT_WINDOW_MS)),
+    batched: broadcastNode(hubStrategy(BATCHED)),
+    star: broadcastNode(hubStrategy(STAR)),
+    tree: broadcastNode(treeStrategy),
+    topology: broadcastNode(topologyStrategy),
+    flood: broadcastNode(floodStrategy),
+  },
+  'g-set': { gossip: gSetNode(directStrategy(DIRECT_WINDOW_MS)) },
+  'pn-counter': { gossip: counterNode(directStrategy(0)) },
+  kafka: { efficient: efficientKafkaNode, multi: multiKafkaNode, single: singleKafkaNode },
+  'g-counter': { gossip: counterNode(directStrategy(0)), 'seq-kv': seqKvCounterNode },
+};
 
-function variants(programs: Readonly<Record<string, Program>>): Variants {
-  return new Map(Object.entries(programs));
-}
+export const GLOMERS: ReadonlyMap<string, Variants> = new Map(
+  Object.entries(PROGRAMS).map(([name, variants]) => [name, new Map(Object.entries(variants))]),
+);

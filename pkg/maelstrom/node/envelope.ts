@@ -4,6 +4,7 @@
  */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import type { Body } from '../message.ts';
+import { isRecord } from '../../core/json.ts';
 
 export interface Envelope {
   readonly kind: string;
@@ -19,13 +20,10 @@ export function envelope(body: Body): Envelope {
  * @returns undefined when it has another shape.
  */
 export function parseEnvelope(message: unknown): Envelope | undefined {
-  if (typeof message !== 'object' || message === null || !('body' in message)) return undefined;
-  const { body } = message;
+  const body = isRecord(message) ? message['body'] : undefined;
   return isPayload(body) && hasType(body) ? envelope(body) : undefined;
 }
 
 function hasType(body: unknown): body is Body {
-  return (
-    typeof body === 'object' && body !== null && 'type' in body && typeof body.type === 'string'
-  );
+  return isRecord(body) && typeof body['type'] === 'string';
 }

@@ -38,7 +38,7 @@ interface RunningNode {
 export class StdioNode {
   readonly #options: StdioNodeOptions;
   readonly #program: Program;
-  #beforeInit: IncomingLine[] = [];
+  readonly #beforeInit: IncomingLine[] = [];
   #running: RunningNode | undefined;
 
   constructor(program: Program, options: StdioNodeOptions) {
@@ -79,9 +79,8 @@ export class StdioNode {
   }
 
   #receive(message: IncomingLine): void {
-    const { src, body } = message;
-    if (body.type === 'init') this.#init(message);
-    else if (this.#running !== undefined) this.#running.transport.deliver(src, { body }, NO_DELAY);
+    if (message.body.type === 'init') this.#init(message);
+    else if (this.#running !== undefined) this.#running.transport.deliver(message);
     else if (this.#beforeInit.length < BEFORE_INIT_MAX) this.#beforeInit.push(message);
   }
 
@@ -91,10 +90,7 @@ export class StdioNode {
     const running = (this.#running ??= this.#start(self, ids));
     const answer = envelope({ type: 'init_ok', in_reply_to: body.msg_id ?? 0 });
     running.transport.send(src, answer, NO_DELAY);
-    for (const early of this.#beforeInit) {
-      running.transport.deliver(early.src, { body: early.body }, NO_DELAY);
-    }
-    this.#beforeInit = [];
+    for (const early of this.#beforeInit.splice(0)) running.transport.deliver(early);
   }
 
   #start(self: NodeId, ids: readonly NodeId[]): RunningNode {
@@ -166,8 +162,8 @@ class StdioTransport implements Transport<Envelope> {
     this.#handlers = handlers;
   }
 
-  deliver(from: NodeId, { body }: { readonly body: Envelope['body'] }, holdMs: Millis): void {
-    this.#handlers?.message(from, { kind: body.type, body }, holdMs);
+  deliver({ src, body }: IncomingLine): void {
+    this.#handlers?.message(src, envelope(body), NO_DELAY);
   }
 
   #flush(): void {

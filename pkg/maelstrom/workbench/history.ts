@@ -41,22 +41,19 @@ export interface HistoryCall {
 
 /** The calls of clients in order of invocation. O(length). */
 export function callsOf(history: OperationHistory): readonly HistoryCall[] {
-  const completions = new Map<number, Op>();
-  const open = new Map<ProcessId, Op>();
+  const calls: { readonly invoke: Op; completion?: Op }[] = [];
+  const open = new Map<ProcessId, (typeof calls)[number]>();
   for (const op of history) {
     if (op.process === 'nemesis') continue;
     if (op.type === 'invoke') {
-      open.set(op.process, op);
+      const call = { invoke: op };
+      calls.push(call);
+      open.set(op.process, call);
     } else {
-      const invoke = open.get(op.process);
-      if (invoke !== undefined) completions.set(invoke.index, op);
+      const call = open.get(op.process);
+      if (call !== undefined) call.completion = op;
       open.delete(op.process);
     }
   }
-  return history
-    .filter(({ type, process }) => type === 'invoke' && process !== 'nemesis')
-    .map((invoke) => {
-      const completion = completions.get(invoke.index);
-      return completion === undefined ? { invoke } : { invoke, completion };
-    });
+  return calls;
 }

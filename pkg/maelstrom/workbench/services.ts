@@ -5,8 +5,7 @@
 import { jsonText, type BigJson, canonicalJson } from '../json.ts';
 import { errorBody } from '../errors.ts';
 import type { AnyBody, Body } from '../message.ts';
-import { invariant } from '../../core/errors.ts';
-import type { Random } from '../../core/random.ts';
+import { type Random, pick } from '../../core/random.ts';
 import type { Network } from './network/network.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
 
@@ -35,15 +34,14 @@ export function startServices(
     const service = create(random.fork(name));
     network.register(name, (envelope) => {
       const { src, body } = envelope.message;
-      if (isReply(body)) {
-        onReply(envelope);
-        return;
-      }
+      if (isReply(body)) return onReply(envelope);
       // The sender does not exist, or no longer does, so the reply has no recipient.
       if (!network.hasEndpoint(src)) return;
-      const { type, ...rest } = service.handle(src, body);
       const { msg_id: msgId } = body;
-      const reply = msgId === undefined ? { type, ...rest } : { type, ...rest, in_reply_to: msgId };
+      const reply = {
+        ...service.handle(src, body),
+        ...(msgId !== undefined && { in_reply_to: msgId }),
+      };
       network.send({ src: name, dest: src, body: reply });
     });
   }
@@ -147,7 +145,7 @@ class LastWriteWinsKv implements WorkbenchService {
   readonly #random: Random;
   readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
     clock: 0,
-    entries: new Map<string, { readonly time: number; readonly value: BigJson }>(),
+    entries: new Map(),
   }));
 
   constructor(random: Random) {
@@ -155,8 +153,8 @@ class LastWriteWinsKv implements WorkbenchService {
   }
 
   handle(_src: string, request: AnyBody): Body {
-    this.#merge(this.#randomReplica(), this.#randomReplica());
-    const replica = this.#randomReplica();
+    this.#merge(pick(this.#replicas, this.#random), pick(this.#replicas, this.#random));
+    const replica = pick(this.#replicas, this.#random);
     const lookUp = (key: string): BigJson | undefined => replica.entries.get(key)?.value;
     const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
     if (written !== undefined) {
@@ -164,12 +162,6 @@ class LastWriteWinsKv implements WorkbenchService {
       replica.clock++;
     }
     return reply;
-  }
-
-  #randomReplica(): Replica {
-    const replica = this.#replicas[this.#random.integer(REPLICAS)];
-    invariant(replica !== undefined, 'the random index is that of a replica');
-    return replica;
   }
 
   /** Merges one replica into another. Of two writes with the same time, the source's wins. */

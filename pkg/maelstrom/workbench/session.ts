@@ -103,14 +103,9 @@ export class Session {
   /** Starts all nodes, and then the operations, when all nodes are ready. */
   start(): void {
     const { nodes } = this.#options.settings;
-    let waiting = nodes.length;
     for (const node of nodes) this.#launch(node);
-    for (const node of nodes) {
-      this.#request(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
-        waiting--;
-        if (waiting === 0) this.#setUp();
-      });
-    }
+    const ready = afterCalls(nodes.length, () => this.#setUp());
+    for (const node of nodes) this.#sendInit(node, ready);
   }
 
   /** Handles a line that a node has written to stdout. */
@@ -152,31 +147,22 @@ export class Session {
       this.#runMainPhase();
       return;
     }
-    let waiting = settings.nodes.length;
-    for (const node of settings.nodes) {
-      this.#sendSetup(node, body, () => {
-        waiting--;
-        if (waiting === 0) this.#runMainPhase();
-      });
-    }
+    const ready = afterCalls(settings.nodes.length, () => this.#runMainPhase());
+    for (const node of settings.nodes) this.#sendSetup(node, body, ready);
   }
 
   #runMainPhase(): void {
-    const { timeLimitMs } = this.#options.settings;
+    const { timeLimitMs, recoveryMs } = this.#options.settings;
     const { final, main } = this.#plan;
     this.#enter('running');
     this.#nemesis.start();
     this.scheduler.after(timeLimitMs, () => this.#nemesis.freeze());
     this.#workers.runMainPhase(main, this.scheduler.now + timeLimitMs, () => {
       this.#nemesis.stop();
-      if (final === undefined) this.#end({ kind: 'completed' });
-      else this.#recover(() => this.#runFinalPhase(final));
+      if (final === undefined) return this.#end({ kind: 'completed' });
+      this.#enter('recovering');
+      this.scheduler.after(recoveryMs, () => this.#runFinalPhase(final));
     });
-  }
-
-  #recover(then: () => void): void {
-    this.#enter('recovering');
-    this.scheduler.after(this.#options.settings.recoveryMs, then);
   }
 
   #runFinalPhase(final: NonNullable<WorkloadPlan['final']>): void {
@@ -207,10 +193,15 @@ export class Session {
   #relaunch(node: string): void {
     const { settings, workload } = this.#options;
     this.#launch(node);
-    this.#request(node, INIT, this.#initBody(node), INIT_TIMEOUT_MS, () => {
+    this.#sendInit(node, () => {
       const body = workload.setup?.(settings);
       if (body !== undefined) this.#sendSetup(node, body, () => {});
     });
+  }
+
+  #sendInit(node: string, then: () => void): void {
+    const body = { type: 'init', node_id: node, node_ids: this.#options.settings.nodes };
+    this.#request(node, INIT, body, INIT_TIMEOUT_MS, then);
   }
 
   #sendSetup(node: string, body: Body, then: () => void): void {
@@ -231,17 +222,10 @@ export class Session {
     client.request({ dest: node, body, timeoutMs }, (answer) => {
       client.close();
       if (this.#outcome !== undefined || this.#incarnations.get(node) !== incarnation) return;
-      const reason = describeSetupFailure(rpc, answer, {
-        timeoutMs,
-        unfinished: this.#unfinished(node),
-      });
+      const reason = describeSetupFailure(rpc, answer, timeoutMs, this.#unfinished(node));
       if (reason === undefined) then();
       else this.#end({ kind: 'broken', node, reason: `${node} ${reason}` });
     });
-  }
-
-  #initBody(node: string): Body {
-    return { type: 'init', node_id: node, node_ids: this.#options.settings.nodes };
   }
 
   #openClient(): RpcClient {
@@ -299,6 +283,14 @@ export class Session {
   }
 }
 
+/** Returns a function that calls `then` when it is called for the `count`th time. */
+function afterCalls(count: number, then: () => void): () => void {
+  let left = count;
+  return () => {
+    if (--left === 0) then();
+  };
+}
+
 /**
  * Explains why the reply to `init` or to the setup request is missing or invalid; undefined if it is valid.
  * @param unfinished The output of the node after its last complete line.
@@ -306,7 +298,8 @@ export class Session {
 function describeSetupFailure(
   rpc: RpcDefinition,
   answer: RpcAnswer,
-  { timeoutMs, unfinished }: { readonly timeoutMs: number; readonly unfinished: string },
+  timeoutMs: number,
+  unfinished: string,
 ): string | undefined {
   if ('failure' in answer) {
     const timeout = `did not answer ${rpc.type} within ${timeoutMs} ms`;

@@ -5,7 +5,13 @@ import type { BigJson } from '../../json.ts';
 export type KafkaEntry = readonly [offset: number, message: BigJson];
 
 /** The most entries of one log in a reply. The next poll continues after them. */
-export const POLL_ENTRIES_MAX = 500;
+const POLL_ENTRIES_MAX = 500;
+
+/** The messages of a log from an offset on, with their offsets. */
+export function kafkaEntriesFrom(messages: readonly BigJson[], offset = 0): KafkaEntry[] {
+  const first = Math.max(0, offset);
+  return messages.slice(first, first + POLL_ENTRIES_MAX).map((message, i) => [first + i, message]);
+}
 
 export class KafkaLog {
   readonly #messages: BigJson[] = [];
@@ -32,9 +38,7 @@ export class KafkaLog {
 
   /** The entries from an offset on, up to the first gap. */
   readFrom(offset: number): KafkaEntry[] {
-    const first = Math.max(0, offset);
-    const messages = this.#messages.slice(first, first + POLL_ENTRIES_MAX);
-    return messages.map((message, index) => [first + index, message]);
+    return kafkaEntriesFrom(this.#messages, offset);
   }
 }
 

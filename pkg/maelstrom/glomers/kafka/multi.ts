@@ -12,7 +12,7 @@ import type { Answer } from '../../node/pending-requests.ts';
 import type { Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
 import { KeyValue, isMissing, isOutdated } from '../../node/services.ts';
-import { POLL_ENTRIES_MAX, type KafkaEntry } from './log.ts';
+import { kafkaEntriesFrom } from './log.ts';
 import { asKeys, asOffsets, asSend } from './requests.ts';
 
 /** The most messages in one log. */
@@ -45,7 +45,7 @@ export function multiKafkaNode(node: Node): void {
     const offsets = asOffsets(body);
     forEachKey([...offsets.keys()], readLog, (logs, failure) => {
       const msgs = [...logs].map(
-        ([key, log]) => [key, entriesFrom(log, offsets.get(key))] as const,
+        ([key, log]) => [key, kafkaEntriesFrom(messagesOf(log), offsets.get(key))] as const,
       );
       if (failure !== undefined) refuseAsIndefinite(node, request, failure);
       else node.reply(request, { type: 'poll_ok', msgs: Object.fromEntries(msgs) });
@@ -106,14 +106,6 @@ function refuseAsIndefinite(node: Node, request: Request, failure: Answer): void
   node.refuse(request, new RpcError('crash', `lin-kv: ${reason}`));
 }
 
-/** The messages of a log from an offset on, with their offsets. */
-function entriesFrom(log: BigJson | undefined, offset = 0): KafkaEntry[] {
-  const first = Math.max(0, offset);
-  return messagesOf(log)
-    .slice(first, first + POLL_ENTRIES_MAX)
-    .map((message, index) => [first + index, message]);
-}
-
 function messagesOf(log: BigJson | undefined): readonly BigJson[] {
   if (log === undefined) return [];
   asArray(log, 'log', LOG_MAX);
@@ -140,12 +132,9 @@ class Cell {
   }
 
   /** @param done Called with the value; undefined if the key does not exist. */
-  read(done: (value: BigJson | undefined, failure?: Answer) => void): void {
+  read(done: ValueCallback): void {
     this.#store.read(this.#key, (answer) => {
-      if (!answer.ok && !isMissing(answer)) {
-        done(undefined, answer);
-        return;
-      }
+      if (!answer.ok && !isMissing(answer)) return done(undefined, answer);
       this.#cached = answer.ok ? answer.body['value'] : undefined;
       done(this.#cached);
     });
@@ -158,15 +147,12 @@ class Cell {
    */
   update(
     change: (value: BigJson | undefined) => BigJson | undefined,
-    done: (value: BigJson | undefined, failure?: Answer) => void,
+    done: ValueCallback,
     attempt = 1,
   ): void {
     const from = this.#cached;
     const to = change(from);
-    if (to === undefined) {
-      done(from);
-      return;
-    }
+    if (to === undefined) return done(from);
     this.#store.cas(this.#key, from, to, (answer) => {
       if (answer.ok) {
         this.#cached = to;

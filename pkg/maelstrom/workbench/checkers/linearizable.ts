@@ -8,15 +8,18 @@ import { callsOf, type HistoryCall, type OperationHistory, type Op } from '../hi
 import { worstValidity, type CheckResult } from '../verdict.ts';
 import { searchRegister, type RegisterCall } from './register-search.ts';
 import { Numbering } from './numbering.ts';
-import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, textOrJson } from './values.ts';
+import { jsonKeyOf, jsonListOf, opToJson, textOrJson } from './values.ts';
+import { groupBy } from '../group-by.ts';
+import { itemAt } from '../../../core/item-at.ts';
 
 /** The most concurrent operations that a failure lists. */
 const LISTED_MAX = 10;
 
 /** The results by key, and the keys that failed. */
 export function checkLinearizable(history: OperationHistory): CheckResult {
-  const results = [...callsByKey(history).values()].map(
-    ({ key, calls }) => [key, checkRegister(calls)] as const,
+  const byKey = groupBy(callsOf(history), (call) => jsonKeyOf(keyOf(call)));
+  const results = [...byKey.values()].map(
+    (calls) => [keyOf(calls[0]), checkRegister(calls.filter(isInformative))] as const,
   );
   const failed = results.filter(([, result]) => result['valid?'] === false);
   return {
@@ -26,25 +29,13 @@ export function checkLinearizable(history: OperationHistory): CheckResult {
   };
 }
 
-interface KeyCalls {
-  readonly key: BigJson;
-  readonly calls: HistoryCall[];
+function keyOf({ invoke }: HistoryCall): BigJson {
+  return jsonListOf(invoke.value)[0] ?? null;
 }
 
-/**
- * The calls of each key, without those that certainly did not happen, and without reads of unknown result.
- */
-function callsByKey(history: OperationHistory): ReadonlyMap<ValueKey, KeyCalls> {
-  const byKey = new Map<ValueKey, KeyCalls>();
-  for (const call of callsOf(history)) {
-    const { invoke, completion } = call;
-    const [key = null] = jsonListOf(invoke.value);
-    const entry = byKey.get(jsonKeyOf(key)) ?? { key, calls: [] };
-    byKey.set(jsonKeyOf(key), entry);
-    const isInformative = invoke.f !== 'read' || completion?.type === 'ok';
-    if (completion?.type !== 'fail' && isInformative) entry.calls.push(call);
-  }
-  return byKey;
+/** False for calls that certainly did not happen, and for reads with an unknown result. */
+function isInformative({ invoke, completion }: HistoryCall): boolean {
+  return invoke.f === 'read' ? completion?.type === 'ok' : completion?.type !== 'fail';
 }
 
 function checkRegister(calls: readonly HistoryCall[]): CheckResult {
@@ -61,11 +52,11 @@ function checkRegister(calls: readonly HistoryCall[]): CheckResult {
     case 'gave-up':
       return { 'valid?': 'unknown', ...count, error: `gave up after ${verdict.steps} steps` };
     case 'impossible': {
-      const op = finalOp(calls[verdict.call]);
+      const { invoke, completion: op = invoke } = itemAt(calls, verdict.call);
       return {
         'valid?': false,
         ...count,
-        op: opOrNull(op),
+        op: opToJson(op),
         'previous-ok': opOrNull(previousOk(calls, op)),
         'could-hold': verdict.possible.map((number) => values.valueOf(number)),
         concurrent: verdict.open.slice(0, LISTED_MAX).map((i) => opOrNull(calls[i]?.invoke)),
@@ -90,15 +81,11 @@ function registerCall({ invoke, completion }: HistoryCall, values: Numbering): R
   }
 }
 
-function finalOp(call: HistoryCall | undefined): Op | undefined {
-  return call?.completion ?? call?.invoke;
-}
-
 /** The last operation that completed with `ok` before this one. */
-function previousOk(calls: readonly HistoryCall[], op: Op | undefined): Op | undefined {
+function previousOk(calls: readonly HistoryCall[], op: Op): Op | undefined {
   return calls
     .flatMap(({ completion }) => (completion?.type === 'ok' ? [completion] : []))
-    .filter(({ index }) => index < (op?.index ?? 0))
+    .filter(({ index }) => index < op.index)
     .toSorted((a, b) => a.index - b.index)
     .at(-1);
 }

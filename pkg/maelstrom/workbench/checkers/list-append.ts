@@ -10,7 +10,6 @@ import {
   lostUpdates,
   unexpectedSteps,
   type AnomalyCase,
-  transactionName,
   readCase,
 } from './transactions/non-cycle-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
@@ -20,7 +19,8 @@ import {
   writersIn,
   type MicroOp,
   type Transaction,
-  KeyValueIndex,
+  successfulReadsIn,
+  indexBySteps,
 } from './transactions/transaction.ts';
 import { type BigJson, jsonText } from '../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
@@ -46,36 +46,12 @@ export function checkListAppend(
     ['dirty-update', dirtyUpdates(transactions, versions.values())],
     ['lost-update', lostUpdates(transactions)],
   ]);
-  return transactionResult(
-    transactions,
-    {
-      cases,
-      graph: listGraph(transactions, versions),
-      explain: explainListEdge,
-      unknownIfIncomplete: true,
-    },
-    options,
-  );
+  const graph = listGraph(transactions, versions);
+  const findings = { cases, graph, explain: explainListEdge, unknownIfIncomplete: true };
+  return transactionResult(transactions, findings, options);
 }
 
 // Anomalies of lists that can be detected without a graph. Source: `elle.list-append`.
-
-/** One read by a successful transaction. */
-interface Read {
-  readonly transaction: Transaction;
-  readonly microOp: MicroOp;
-  readonly list: readonly BigJson[];
-}
-
-function readsIn(transactions: readonly Transaction[]): readonly Read[] {
-  return transactions
-    .filter(({ type }) => type === 'ok')
-    .flatMap((transaction) =>
-      transaction.microOps
-        .filter(({ isRead }) => isRead)
-        .map((microOp) => ({ transaction, microOp, list: jsonListOf(microOp.value) })),
-    );
-}
 
 /** G1a: reads of an element of a failed transaction; garbage: reads of an element that was never appended. */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
@@ -85,15 +61,15 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   const writers = writersIn(transactions);
   const aborted: AnomalyCase[] = [];
   const garbage: AnomalyCase[] = [];
-  for (const { transaction, microOp, list } of readsIn(transactions)) {
-    const { key } = microOp;
-    for (const element of list) {
+  for (const [transaction, microOp] of successfulReadsIn(transactions)) {
+    const { key, value } = microOp;
+    for (const element of jsonListOf(value)) {
       const writer = writers.get(key, element);
-      const saw = `${transactionName(transaction)} read ${nilOrJson(element)} in key ${nilOrJson(key)}`;
+      const saw = `${transaction.name} read ${nilOrJson(element)} in key ${nilOrJson(key)}`;
       if (writer === undefined) {
         garbage.push(readCase(transaction, microOp, `${saw}, which nobody appended`, { element }));
       } else if (writer.type === 'fail') {
-        const explanation = `${saw}, which ${transactionName(writer)} appended, and ${transactionName(writer)} failed`;
+        const explanation = `${saw}, which ${writer.name} appended, and ${writer.name} failed`;
         aborted.push(
           readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) }),
         );
@@ -106,14 +82,14 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
 /** G1b: reads of an intermediate state of another transaction. */
 function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
-  return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
-    const element = list.at(-1);
+  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
+    const element = jsonListOf(microOp.value).at(-1);
     if (element === undefined) return [];
     const writer = intermediate.get(microOp.key, element);
     if (writer === undefined || writer === transaction) return [];
     const explanation =
-      `${transactionName(transaction)} read key ${nilOrJson(microOp.key)} as ${transactionName(writer)} had it in the middle: ` +
-      `it ends with ${nilOrJson(element)}, and ${transactionName(writer)} appended more`;
+      `${transaction.name} read key ${nilOrJson(microOp.key)} as ${writer.name} had it in the middle: ` +
+      `it ends with ${nilOrJson(element)}, and ${writer.name} appended more`;
     return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
   });
 }
@@ -135,7 +111,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         const list = jsonListOf(microOp.value);
         if (before !== undefined && !matchesExpected(list, before)) {
           const explanation =
-            `${transactionName(transaction)} read key ${nilOrJson(microOp.key)} = ${nilOrJson(list)}, ` +
+            `${transaction.name} read key ${nilOrJson(microOp.key)} = ${nilOrJson(list)}, ` +
             `but by its own steps before it should ${before.whole ? 'be' : 'end with'} ${nilOrJson(before.list)}`;
           return [readCase(transaction, microOp, explanation, { expected: before.list })];
         }
@@ -162,27 +138,28 @@ function matchesExpected(
 
 /** Reads of an element that the same transaction appends only later. */
 function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
-  return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
-    const seen = new Set(list.map(jsonKeyOf));
+  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
+    const seen = new Set(jsonListOf(microOp.value).map(jsonKeyOf));
     const later = transaction.microOps.slice(transaction.microOps.indexOf(microOp) + 1);
     const append = later.find(
       ({ isRead, key, value }) =>
         !isRead && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
     );
     if (append === undefined) return [];
-    const explanation = `${transactionName(transaction)} read its own append of ${nilOrJson(append.value)} to key ${nilOrJson(append.key)} before it made it`;
+    const explanation = `${transaction.name} read its own append of ${nilOrJson(append.value)} to key ${nilOrJson(append.key)} before it made it`;
     return [readCase(transaction, microOp, explanation, { element: append.value })];
   });
 }
 
 /** Elements that occur twice in one list, although they were appended once. */
 function duplicateElements(transactions: readonly Transaction[]): readonly AnomalyCase[] {
-  return readsIn(transactions).flatMap(({ transaction, microOp, list }) => {
+  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
+    const list = jsonListOf(microOp.value);
     const duplicate = list.find(
       (element, i) => list.findIndex((e) => jsonKeyOf(e) === jsonKeyOf(element)) < i,
     );
     if (duplicate === undefined) return [];
-    const explanation = `${transactionName(transaction)} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, though it was appended once`;
+    const explanation = `${transaction.name} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, though it was appended once`;
     return [readCase(transaction, microOp, explanation, { duplicates: [duplicate] })];
   });
 }
@@ -212,8 +189,8 @@ function dirtyUpdates(
       if (writer.type === 'fail') failed ??= { writer, element };
       else if (failed !== undefined) {
         const explanation =
-          `${transactionName(writer)} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after the ` +
-          `${nilOrJson(failed.element)} of ${transactionName(failed.writer)}, which failed`;
+          `${writer.name} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after the ` +
+          `${nilOrJson(failed.element)} of ${failed.writer.name}, which failed`;
         const txns = [opToJson(failed.writer.op), opToJson(writer.op)];
         cases.push({ details: { key, values: [failed.element, element], txns }, explanation });
         failed = undefined;
@@ -235,7 +212,7 @@ function listGraph(
 ): DependencyGraph {
   const possible = transactions.filter(({ type }) => type !== 'fail');
   const writers = writersIn(possible);
-  const readers = readersIn(possible);
+  const readers = indexBySteps(possible, statesReadBy);
   const graph = new DependencyGraph(transactions.length);
   for (const { number, microOps } of possible) {
     for (const { isRead, key, value } of microOps) {
@@ -274,19 +251,13 @@ function explainListEdge(
   return `${from} appended ${nilOrJson(value)} to key ${nilOrJson(key)} before ${to} appended ${nilOrJson(next)}`;
 }
 
-/** Indexes transactions by the list states that they read, each identified by its key and last element. */
-function readersIn(transactions: readonly Transaction[]): KeyValueIndex<readonly Transaction[]> {
-  const readers = new KeyValueIndex<readonly Transaction[]>();
-  for (const transaction of transactions) {
-    // The reads of an indefinite transaction are unknown.
-    if (transaction.type !== 'ok') continue;
-    for (const { isRead, key, value } of transaction.microOps) {
-      if (!isRead) continue;
-      const last = jsonListOf(value).at(-1) ?? INITIAL;
-      readers.set(key, last, [...(readers.get(key, last) ?? []), transaction]);
-    }
-  }
-  return readers;
+/** The list states that a transaction read, each identified by its key and last element. */
+function statesReadBy({ type, microOps }: Transaction): readonly Pick<MicroOp, 'key' | 'value'>[] {
+  // The reads of an indefinite transaction are unknown.
+  if (type !== 'ok') return [];
+  return microOps
+    .filter(({ isRead }) => isRead)
+    .map(({ key, value }) => ({ key, value: jsonListOf(value).at(-1) ?? INITIAL }));
 }
 
 /** The element appended directly before. An element that was never read comes after all that were read. */

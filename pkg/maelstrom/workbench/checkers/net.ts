@@ -2,7 +2,7 @@
  * Network statistics: the messages of clients and of servers, in total and per operation. Source: Maelstrom,
  * `net/checker.clj`.
  */
-import { isClient } from '../../message.ts';
+import { involvesClient } from '../../message.ts';
 import type { OperationHistory } from '../history.ts';
 import type { JournalEvent } from '../journal.ts';
 import { type CheckResult, float32 } from '../verdict.ts';
@@ -25,8 +25,7 @@ export class NetCounter {
   /** Drops are not counted: a dropped message has a send event and no receive event. */
   observe({ kind, id, message }: JournalEvent): void {
     if (kind === 'drop') return;
-    const ofClient = isClient(message.src) || isClient(message.dest);
-    const traffic = ofClient ? this.#clients : this.#servers;
+    const traffic = involvesClient(message) ? this.#clients : this.#servers;
     if (kind === 'send') traffic.sends += 1;
     else traffic.receives += 1;
     if (this.#isNew(id)) traffic.messages += 1;

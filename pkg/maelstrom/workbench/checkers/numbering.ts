@@ -13,6 +13,11 @@ export class Numbering {
     return this.#values.push(value) - 1;
   }
 
+  /** The values by their numbers. */
+  get values(): readonly BigJson[] {
+    return this.#values;
+  }
+
   valueOf(number: number): BigJson {
     return this.#values[number] ?? null;
   }

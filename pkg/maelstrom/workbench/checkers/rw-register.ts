@@ -11,7 +11,6 @@ import {
   lostUpdates,
   unexpectedSteps,
   type AnomalyCase,
-  transactionName,
   readCase,
 } from './transactions/non-cycle-anomalies.ts';
 import { transactionResult, type TransactionCheckOptions } from './transactions/report.ts';
@@ -21,12 +20,14 @@ import {
   writersIn,
   type MicroOp,
   type Transaction,
-  KeyValueIndex,
+  successfulReadsIn,
+  indexBySteps,
 } from './transactions/transaction.ts';
 import type { BigJson } from '../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { cyclicComponents } from './transactions/components.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
+import { Numbering } from './numbering.ts';
 
 /**
  * Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. Elle has no rule against
@@ -47,16 +48,9 @@ export function checkRwRegister(
     ['lost-update', lostUpdates(transactions)],
     ['cyclic-versions', cyclicVersions(versions)],
   ]);
-  const result = transactionResult(
-    transactions,
-    {
-      cases,
-      graph: registerGraph(transactions, versions),
-      explain: explainRegisterEdge,
-      unknownIfIncomplete: false,
-    },
-    options,
-  );
+  const graph = registerGraph(transactions, versions);
+  const findings = { cases, graph, explain: explainRegisterEdge, unknownIfIncomplete: false };
+  const result = transactionResult(transactions, findings, options);
   const [first] = garbage;
   if (first === undefined) return result;
   const reads = garbage.length === 1 ? 'A read' : `${garbage.length} reads`;
@@ -68,18 +62,6 @@ export function checkRwRegister(
 
 // Anomalies of registers that can be detected without a graph. Source: `elle.rw-register`.
 
-function readsIn(
-  transactions: readonly Transaction[],
-): readonly (readonly [Transaction, MicroOp])[] {
-  return transactions
-    .filter(({ type }) => type === 'ok')
-    .flatMap((transaction) =>
-      transaction.microOps
-        .filter(({ isRead }) => isRead)
-        .map((microOp) => [transaction, microOp] as const),
-    );
-}
-
 /** G1a: reads of a value of a failed transaction; garbage: reads of a value that no transaction wrote. */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   readonly aborted: readonly AnomalyCase[];
@@ -88,15 +70,15 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   const writers = writersIn(transactions);
   const aborted: AnomalyCase[] = [];
   const garbage: AnomalyCase[] = [];
-  for (const [transaction, microOp] of readsIn(transactions)) {
+  for (const [transaction, microOp] of successfulReadsIn(transactions)) {
     const { key, value } = microOp;
     if (value === null) continue;
     const writer = writers.get(key, value);
-    const saw = `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}`;
+    const saw = `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}`;
     if (writer === undefined) {
       garbage.push(readCase(transaction, microOp, `${saw}, which nobody wrote`));
     } else if (writer.type === 'fail') {
-      const explanation = `${saw}, which ${transactionName(writer)} wrote, and ${transactionName(writer)} failed`;
+      const explanation = `${saw}, which ${writer.name} wrote, and ${writer.name} failed`;
       aborted.push(readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) }));
     }
   }
@@ -106,13 +88,13 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
 /** G1b: reads of a value that its own transaction has overwritten. */
 function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
-  return readsIn(transactions).flatMap(([transaction, microOp]) => {
+  return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
     const { key, value } = microOp;
     const writer = intermediate.get(key, value);
     if (writer === undefined || writer === transaction) return [];
     const explanation =
-      `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
-      `which ${transactionName(writer)} wrote and then wrote over`;
+      `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
+      `which ${writer.name} wrote and then wrote over`;
     return [readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) })];
   });
 }
@@ -128,7 +110,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         const before = expected.get(jsonKeyOf(key)) ?? null;
         if (isRead && before !== null && jsonKeyOf(before) !== jsonKeyOf(value)) {
           const explanation =
-            `${transactionName(transaction)} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
+            `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
             `but by its own steps before it should be ${nilOrJson(before)}`;
           return [readCase(transaction, microOp, explanation, { expected: before })];
         }
@@ -195,12 +177,12 @@ function registerVersionsIn(transactions: readonly Transaction[]): readonly Regi
 /** Collects the order between the values of one key. */
 class VersionGraph {
   readonly #key: BigJson;
-  readonly #values: BigJson[] = [null];
-  readonly #numbers = new Map<ValueKey, number>([[jsonKeyOf(null), 0]]);
-  readonly #next: Set<number>[] = [new Set()];
+  readonly #numbering = new Numbering();
+  readonly #next: Set<number>[] = [];
 
   constructor(key: BigJson) {
     this.#key = key;
+    this.#numberOf(null);
   }
 
   order(before: BigJson, after: BigJson): void {
@@ -209,19 +191,18 @@ class VersionGraph {
   }
 
   versions(): RegisterVersions {
-    const found = cyclicComponents(this.#values.length, (value) => this.#next[value] ?? []);
-    const cyclic = found.map((component) => component.map((value) => this.#values[value] ?? null));
+    const { values } = this.#numbering;
+    const found = cyclicComponents(values.length, (value) => this.#next[value] ?? []);
+    const cyclic = found.map((component) => component.map((value) => values[value] ?? null));
     // An order with a cycle is useless, but nil still comes before all values.
-    const next = found.length === 0 ? this.#next : [this.#next[0] ?? new Set<number>()];
-    return { key: this.#key, values: this.#values, next, cyclic };
+    const next = found.length === 0 ? this.#next : this.#next.slice(0, 1);
+    return { key: this.#key, values, next, cyclic };
   }
 
   #numberOf(value: BigJson): number {
-    const known = this.#numbers.get(jsonKeyOf(value));
-    if (known !== undefined) return known;
-    this.#numbers.set(jsonKeyOf(value), this.#values.length);
-    this.#next.push(new Set());
-    return this.#values.push(value) - 1;
+    const number = this.#numbering.numberOf(value);
+    this.#next[number] ??= new Set();
+    return number;
   }
 }
 
@@ -235,8 +216,6 @@ function cyclicVersions(versions: readonly RegisterVersions[]): readonly Anomaly
   );
 }
 
-type TransactionIndex = KeyValueIndex<readonly Transaction[]>;
-
 /**
  * The dependencies between transactions over registers. Source: `elle.rw-register`.
  * Transactions that certainly failed get no edges. Writes of transactions with an unknown result count if
@@ -247,16 +226,15 @@ function registerGraph(
   versions: readonly RegisterVersions[],
 ): DependencyGraph {
   const possible = transactions.filter(({ type }) => type !== 'fail');
-  const readers = indexByKeyValue(possible, externalReads);
-  const writers = indexByKeyValue(possible, externalWrites);
+  const readers = indexBySteps(possible, externalReads);
+  const writers = indexBySteps(possible, externalWrites);
   const graph = new DependencyGraph(transactions.length);
+  const link = (reason: EdgeReason, from: Transaction[] = [], to: Transaction[] = []): void => {
+    for (const a of from) for (const b of to) graph.link(a.number, b.number, reason);
+  };
   for (const { key, values, next } of versions) {
     for (const value of values) {
-      linkAll(graph, [writers.get(key, value), readers.get(key, value)], {
-        relation: 'wr',
-        key,
-        value,
-      });
+      link({ relation: 'wr', key, value }, writers.get(key, value), readers.get(key, value));
     }
     for (const [number, followers] of next.entries()) {
       const value = values[number] ?? null;
@@ -264,8 +242,8 @@ function registerGraph(
         const after = values[follower] ?? null;
         const reason = { key, value, next: after };
         const overwriting = writers.get(key, after);
-        linkAll(graph, [writers.get(key, value), overwriting], { relation: 'ww', ...reason });
-        linkAll(graph, [readers.get(key, value), overwriting], { relation: 'rw', ...reason });
+        link({ relation: 'ww', ...reason }, writers.get(key, value), overwriting);
+        link({ relation: 'rw', ...reason }, readers.get(key, value), overwriting);
       }
     }
   }
@@ -282,30 +260,4 @@ function explainRegisterEdge(
     return `${from} wrote key ${nilOrJson(key)} = ${nilOrJson(value)}, which ${to} read`;
   const verb = relation === 'ww' ? 'wrote' : 'read';
   return `${from} ${verb} key ${nilOrJson(key)} = ${nilOrJson(value)}, which came before the ${nilOrJson(next)} that ${to} wrote`;
-}
-
-function indexByKeyValue(
-  transactions: readonly Transaction[],
-  microOpsOf: (transaction: Transaction) => readonly MicroOp[],
-): TransactionIndex {
-  const index: TransactionIndex = new KeyValueIndex();
-  for (const transaction of transactions) {
-    for (const { key, value } of microOpsOf(transaction)) {
-      index.set(key, value, [...(index.get(key, value) ?? []), transaction]);
-    }
-  }
-  return index;
-}
-
-function linkAll(
-  graph: DependencyGraph,
-  [from = [], to = []]: readonly [
-    readonly Transaction[] | undefined,
-    readonly Transaction[] | undefined,
-  ],
-  reason: EdgeReason & { readonly key: BigJson },
-): void {
-  for (const a of from) {
-    for (const b of to) graph.link(a.number, b.number, reason);
-  }
 }

@@ -2,7 +2,7 @@
  * The checker of broadcast and g-set: whether elements stay in a set after they were added. Source:
  * `jepsen.checker/set-full` 0.3.7, including its quirks.
  */
-import { jsonText, type BigJson } from '../../json.ts';
+import type { BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult, Validity } from '../verdict.ts';
 import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from './values.ts';
@@ -11,8 +11,6 @@ import { itemAt } from '../../../core/item-at.ts';
 interface SetFullOptions {
   /** The function that adds an element. The other function is `read`. */
   readonly add: 'broadcast' | 'add';
-  /** Finds duplicate elements in reads. Jepsen intends to, but never finds any, as it tests `multiplicity < 1`. */
-  readonly duplicates?: true;
 }
 
 /** The most stale elements that the result lists, the slowest first. */
@@ -61,7 +59,6 @@ class SetFullChecker {
    * descend. The stack is at most as long as the number of overlapping reads, and so of clients.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
-  readonly #duplicated = new Map<ValueKey, { readonly value: BigJson; times: number }>();
   #reads = 0;
 
   constructor(options: SetFullOptions) {
@@ -96,8 +93,9 @@ class SetFullChecker {
     // In the order in which Maelstrom prints them, as scripts count lines.
     return {
       'worst-stale': worstStale.map(staleToJson),
-      'duplicated-count': this.#duplicated.size,
-      'valid?': this.#validity(stable.length, lost.length),
+      // Jepsen intends to find duplicate elements in reads, but never does, because it tests `multiplicity < 1`.
+      'duplicated-count': 0,
+      'valid?': validityOf(stable.length, lost.length),
       'lost-count': lost.length,
       lost: valuesOf(lost),
       'stable-count': stable.length,
@@ -108,15 +106,8 @@ class SetFullChecker {
       'attempt-count': results.length,
       ...(lostLatencies === undefined ? {} : { 'lost-latencies': lostLatencies }),
       'never-read': valuesOf(neverRead),
-      duplicated: Object.fromEntries(
-        [...this.#duplicated.values()].map(({ value, times }) => [jsonText(value), times]),
-      ),
+      duplicated: {},
     };
-  }
-
-  #validity(stable: number, lost: number): Validity {
-    if (lost > 0 || this.#duplicated.size > 0) return false;
-    return stable === 0 ? 'unknown' : true;
   }
 
   #invokeAdd({ value }: Op): void {
@@ -137,9 +128,7 @@ class SetFullChecker {
   #completeRead(op: Op): void {
     const invoke = this.#pendingReads.get(op.process);
     if (invoke === undefined) return;
-    const values = jsonListOf(op.value);
-    for (const value of values) this.#markPresent(value, invoke, op);
-    if (this.#options.duplicates === true) this.#countDuplicates(values);
+    for (const value of jsonListOf(op.value)) this.#markPresent(value, invoke, op);
     this.#reads += 1;
     while ((this.#latest.at(-1)?.invoke.index ?? Infinity) < invoke.index) this.#latest.pop();
     this.#latest.push({ read: this.#reads, invoke });
@@ -161,17 +150,6 @@ class SetFullChecker {
     return laterOp(lastAbsent, lacking?.invoke);
   }
 
-  #countDuplicates(values: readonly BigJson[]): void {
-    const times = new Map<ValueKey, number>();
-    for (const value of values) {
-      const key = jsonKeyOf(value);
-      const count = (times.get(key) ?? 0) + 1;
-      times.set(key, count);
-      const known = this.#duplicated.get(key)?.times ?? 1;
-      if (count > known) this.#duplicated.set(key, { value, times: count });
-    }
-  }
-
   #resultOf(element: Element): ElementResult {
     const { known, lastPresent } = element;
     const lastAbsent = this.#lastAbsent(element);
@@ -185,6 +163,11 @@ class SetFullChecker {
     }
     return { ...result, outcome: 'never-read', latencyMs: 0 };
   }
+}
+
+function validityOf(stable: number, lost: number): Validity {
+  if (lost > 0) return false;
+  return stable === 0 ? 'unknown' : true;
 }
 
 function staleToJson({ element: { value, known }, lastAbsent, latencyMs }: ElementResult): BigJson {

@@ -2,7 +2,8 @@
 import type { BigJson } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
-import { compareValues, jsonKeyOf, type ValueKey, textOrJson } from './values.ts';
+import { compareValues, jsonKeyOf, textOrJson } from './values.ts';
+import { groupBy } from '../group-by.ts';
 
 /** The most duplicates that the result lists, the most frequent first. */
 const LISTED_MAX = 48;
@@ -11,13 +12,9 @@ const LISTED_MAX = 48;
 export function checkUniqueIds(history: OperationHistory): CheckResult {
   const generates = history.filter(({ f }) => f === 'generate');
   const ids = generates.filter(({ type }) => type === 'ok').map(({ value }) => value);
-  const counts = new Map<ValueKey, { readonly id: BigJson; times: number }>();
-  for (const id of ids) {
-    const entry = counts.get(jsonKeyOf(id));
-    if (entry === undefined) counts.set(jsonKeyOf(id), { id, times: 1 });
-    else entry.times += 1;
-  }
-  const duplicates = [...counts.values()].filter(({ times }) => times > 1);
+  const duplicates = [...groupBy(ids, jsonKeyOf).values()]
+    .filter((copies) => copies.length > 1)
+    .map((copies) => ({ id: copies[0], times: copies.length }));
   const listed = duplicates
     .toSorted((a, b) => b.times - a.times)
     .slice(0, LISTED_MAX)

@@ -2,7 +2,7 @@
  * The error of a request that got no valid reply. It is thrown into the program of the operation that sent the request.
  */
 import type { BigJson } from '../../json.ts';
-import { ERROR_KINDS, isDefinite } from '../../errors.ts';
+import { ERROR_KINDS } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';
 import { fieldText } from './fields.ts';
 
@@ -29,9 +29,12 @@ export class RequestFailure extends Error {
   /** @param body A body of type `error`. */
   static fromErrorReply(body: AnyBody): RequestFailure {
     const { code, text } = body;
-    const known = Object.entries(ERROR_KINDS).find(([, kind]) => kind.code === code);
-    const definite = typeof code === 'number' && isDefinite(code);
-    return new RequestFailure([known?.[0] ?? 'unknown', code ?? null, text ?? ''], { definite });
+    const [name = 'unknown', kind] =
+      Object.entries(ERROR_KINDS).find(([, known]) => known.code === code) ?? [];
+    // Unknown codes are indefinite.
+    return new RequestFailure([name, code ?? null, text ?? ''], {
+      definite: kind?.definite ?? false,
+    });
   }
 
   /** The reply violates the protocol, so it is unknown what the node has done. */

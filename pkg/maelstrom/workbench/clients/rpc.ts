@@ -2,7 +2,7 @@
  * Defines the requests of clients to nodes, and validates the replies. A field that is not listed is an error, as in
  * Maelstrom (`client.clj`).
  */
-import type { AnyBody } from '../../message.ts';
+import { type AnyBody, HEADER_FIELDS } from '../../message.ts';
 import { isInteger } from '../../json.ts';
 import { fieldText, type FieldType } from './fields.ts';
 
@@ -14,9 +14,6 @@ export interface RpcDefinition {
   /** The reply may have any other fields. */
   readonly open?: true;
 }
-
-/** Fields that every reply may have. */
-const HEADER_FIELDS = new Set(['type', 'msg_id', 'in_reply_to']);
 
 /** Returns what is wrong with a reply that is not an error, as a sentence; undefined if the reply is valid. */
 export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undefined {

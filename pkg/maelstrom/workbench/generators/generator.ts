@@ -1,5 +1,5 @@
 /** Generators of operations, and their combinators. Source: Jepsen's generators, as far as the workloads need them. */
-import type { Random } from '../../../core/random.ts';
+import { type Random, pick } from '../../../core/random.ts';
 import type { Op } from '../history.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
@@ -18,7 +18,7 @@ export type NextAction = Invocation | { readonly waitUntilMs: number } | undefin
 
 export interface Generator {
   next(thread: WorkerThread): NextAction;
-  /** Called forevery start and end of a client operation. */
+  /** Called for every start and end of a client operation. */
   observe?(op: Op): void;
 }
 
@@ -29,7 +29,7 @@ export function repeat(invocation: () => Invocation): Generator {
 
 /** Chooses one of several operations each time, independently and with equal probability. */
 export function mix(invocations: readonly (() => Invocation)[], random: Random): Generator {
-  return { next: () => invocations[random.integer(invocations.length)]?.() };
+  return { next: () => pick(invocations, random)() };
 }
 
 /** The same operation once per thread. */

@@ -28,8 +28,7 @@ const FINAL_POLL_EVERY_MS = 200;
 
 export function kafkaPlan(options: LogGeneratorOptions, random: Random): WorkloadPlan {
   const logs = new LogProgress();
-  const main = new LogOperations(options, random, logs);
-  return { main, final: new FinalPolls(logs) };
+  return { main: new LogOperations(options, random, logs), final: new FinalPolls(logs) };
 }
 
 /** For each log, the highest known offset and the highest polled offset. */
@@ -41,8 +40,8 @@ class LogProgress {
   observe({ type, f, value }: Op): void {
     if (type !== 'ok') return;
     if (f === 'send') {
-      const [key, [offset]] = parseSend(value);
-      raise(this.known, key, offset);
+      const [key, pair] = asArray(value, 'send', 2);
+      raise(this.known, String(key), offsetOf(pair));
     } else if (f === 'poll') {
       for (const [key, offset] of highestOffsets(value)) {
         raise(this.known, key, offset);
@@ -64,12 +63,8 @@ class LogOperations implements Generator {
   readonly #logs: LogProgress;
   readonly #crashAtMs = new Map<number, number>();
 
-  constructor(
-    { keyCount, maxWritesPerKey }: LogGeneratorOptions,
-    random: Random,
-    logs: LogProgress,
-  ) {
-    this.#keys = new ActiveKeys(keyCount, maxWritesPerKey, random);
+  constructor(options: LogGeneratorOptions, random: Random, logs: LogProgress) {
+    this.#keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
     this.#random = random;
     this.#logs = logs;
   }
@@ -170,11 +165,6 @@ export function highestOffsets(value: BigJson): ReadonlyMap<string, Integer> {
     for (const pair of asArray(pairs ?? [], key, Infinity)) raise(highest, key, offsetOf(pair));
   }
   return highest;
-}
-
-function parseSend(value: BigJson): readonly [string, readonly [Integer]] {
-  const [key, pair] = asArray(value, 'send', 2);
-  return [String(key), [offsetOf(pair)]];
 }
 
 function offsetOf(pair: unknown): Integer {

@@ -5,7 +5,7 @@
  * `nemesis/combined.clj`.
  */
 import type { BigJson } from '../../json.ts';
-import type { Random } from '../../../core/random.ts';
+import { type Random, pick } from '../../../core/random.ts';
 import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
 import { type Grudges, PARTITION_KINDS, partitionGrudges, oneWayGrudges } from './grudges.ts';
@@ -88,7 +88,7 @@ export class Nemesis {
     const { nodes, network, control } = this.#options;
     switch (fault) {
       case 'partition': {
-        const kind = oneOf(PARTITION_KINDS, random);
+        const kind = pick(PARTITION_KINDS, random);
         return [kind, this.#cut(fault, partitionGrudges(kind, nodes, random))];
       }
       case 'one-way':
@@ -112,7 +112,7 @@ export class Nemesis {
   }
 
   #applyToTargets(fault: FaultName, random: Random, apply: (node: string) => void): BigJson {
-    const target = oneOf(NEMESIS_TARGETS, random);
+    const target = pick(NEMESIS_TARGETS, random);
     const nodes = chooseTargets(target, this.#options.nodes, random);
     for (const node of nodes) apply(node);
     this.#targets.set(fault, nodes);
@@ -144,10 +144,6 @@ export class Nemesis {
     }
     observe(`stop-${fault}`, targets.length === 0 ? null : targets);
   }
-}
-
-function oneOf<Choice>(choices: readonly [Choice, ...Choice[]], random: Random): Choice {
-  return choices[random.integer(choices.length)] ?? choices[0];
 }
 
 export const NEMESIS_TARGETS = [

@@ -37,14 +37,9 @@ export class MessageRecorder {
     this.#store({ kind: 'drop', id, time: toNanoseconds(ms), message, reason }, envelope);
   }
 
-  /** The stored events, in order: all events if none was `evicted`. Long lists in them are shortened. */
+  /** The stored events, in order: all events, unless the run was long. Long lists in them are shortened. */
   journal(): MessageJournal {
     return this.#events.events();
-  }
-
-  /** The number of events that were counted but are no longer stored. */
-  get evicted(): number {
-    return this.#events.evicted;
   }
 
   /** The number of messages sent. */
@@ -87,7 +82,6 @@ const BYTES_PER_CHARACTER = 3;
 interface Page {
   readonly bytes: Uint8Array;
   used: number;
-  events: number;
 }
 
 /**
@@ -99,15 +93,9 @@ class EventLog {
   readonly #limits: EventLogLimits;
   readonly #pages: Page[] = [];
   readonly #encoder = new TextEncoder();
-  /** The number of events that are no longer stored. */
-  #evicted = 0;
 
   constructor(limits = LIMITS) {
     this.#limits = limits;
-  }
-
-  get evicted(): number {
-    return this.#evicted;
   }
 
   /** @param message The message as JSON, shortened for storage. */
@@ -117,7 +105,6 @@ class EventLog {
     const line = `{"kind":"${kind}","id":${id},"time":${time},${reason}"message":${message}}\n`;
     const page = this.#pageFor(line.length * BYTES_PER_CHARACTER);
     page.used += this.#encoder.encodeInto(line, page.bytes.subarray(page.used)).written;
-    page.events += 1;
   }
 
   /** All stored events, in order. The events of one message share its object. O(length). */
@@ -143,11 +130,8 @@ class EventLog {
     const { pageBytes, first, last } = this.#limits;
     const current = this.#pages.at(-1);
     if (current !== undefined && current.used + bytes <= current.bytes.length) return current;
-    if (this.#pages.length === first + last) {
-      const [dropped] = this.#pages.splice(first, 1);
-      this.#evicted += dropped?.events ?? 0;
-    }
-    const page = { bytes: new Uint8Array(Math.max(pageBytes, bytes)), used: 0, events: 0 };
+    if (this.#pages.length === first + last) this.#pages.splice(first, 1);
+    const page = { bytes: new Uint8Array(Math.max(pageBytes, bytes)), used: 0 };
     this.#pages.push(page);
     return page;
   }

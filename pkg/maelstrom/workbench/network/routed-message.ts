@@ -1,6 +1,6 @@
 /** A message in transit in the network of a run, and its shortened form for storage. */
 import { jsonText, type BigJson } from '../../json.ts';
-import { type AnyMessage, isClient } from '../../message.ts';
+import { type AnyMessage, involvesClient } from '../../message.ts';
 
 /** The original line of a message that a node has written. */
 export interface SourceLine {
@@ -72,8 +72,8 @@ function omitIfLong(value: BigJson | undefined): BigJson {
 
 /** @returns the message itself if no list is too long. */
 function truncateLists(message: AnyMessage): AnyMessage {
-  const { src, dest, body } = message;
-  const max = isClient(src) || isClient(dest) ? LIST_MAX.clients : LIST_MAX.servers;
+  const { body } = message;
+  const max = involvesClient(message) ? LIST_MAX.clients : LIST_MAX.servers;
   if (!Object.values(body).some((value) => isLonger(value, max))) return message;
   const entries = Object.entries(body).map(([key, value]) => [
     key,

@@ -4,10 +4,10 @@
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { spawn, type ChildProcess } from 'node:child_process';
 import type { RoutedMessage } from '../network/routed-message.ts';
 import type { NodePort } from '../session-events.ts';
 import { NodeProcess } from './node-process.ts';
+import { Watchdog } from '../../../runtime/watchdog.ts';
 
 interface NodeProcessesOptions {
   /** The canonical path of the program. */
@@ -25,7 +25,8 @@ export class NodeProcesses implements NodePort {
   readonly #processes = new Map<string, NodeProcess>();
   /** Open log files by node. */
   readonly #files = new Map<string, number>();
-  readonly #reaper = new Reaper();
+  /** Kills the process groups of the nodes if the runner is killed. Their input ends too, but they may ignore that. */
+  readonly #watchdog = new Watchdog({ signal: 'KILL' });
   /** Nodes with messages to be written. */
   readonly #pending = new Set<NodeProcess>();
 
@@ -44,7 +45,7 @@ export class NodeProcesses implements NodePort {
       onDiagnostics: (chunk) => this.#log(node, chunk),
       onDiagnosticLine: (line) => onDiagnosticLine(node, line),
       onFailure: (reason) => onFailure(node, reason),
-      onGroup: (group, exists) => (exists ? this.#reaper.add(group) : this.#reaper.remove(group)),
+      watchdog: this.#watchdog,
     });
     this.#processes.set(node, started);
   }
@@ -82,7 +83,7 @@ export class NodeProcesses implements NodePort {
   async end(): Promise<void> {
     for (const running of this.#processes.values()) running.kill();
     await Promise.all([...this.#processes.values()].map(({ closed }) => closed));
-    this.#reaper.quit();
+    await this.#watchdog.dismiss();
     for (const file of this.#files.values()) closeSync(file);
     this.#files.clear();
   }
@@ -91,60 +92,5 @@ export class NodeProcesses implements NodePort {
     const file = this.#files.get(node);
     // Synchronous, so that a node that floods its log is slowed down instead of filling the memory.
     if (file !== undefined) writeSync(file, chunk);
-  }
-}
-
-/**
- * Tracks the process groups by the lines of its input: `add 12`, `gone 12`. If the input ends without `quit`, it kills
- * the remaining groups.
- */
-const REAPER_SCRIPT = `
-groups=' '
-while read -r word group; do
-  case $word in
-    add) groups="$groups$group " ;;
-    gone) groups="\${groups%% $group *} \${groups#* $group }" ;;
-    quit) exit 0 ;;
-  esac
-done
-for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done
-`;
-
-/**
- * Kills the process groups of nodes when the runner has ended, even if it was killed. This is a shell that waits for
- * the end of its standard input. The input of the nodes ends too, but they may ignore that.
- */
-class Reaper {
-  readonly #shell: ChildProcess;
-
-  constructor() {
-    this.#shell = spawn('/bin/sh', ['-c', REAPER_SCRIPT], {
-      // A separate process group, so that Ctrl-C in the terminal does not reach it.
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    });
-    // Without the shell the run continues. Nodes still get the end of their input.
-    this.#shell.on('error', () => undefined);
-    this.#shell.stdin?.on('error', () => undefined);
-    this.#shell.unref();
-  }
-
-  /** @param group The id of a process group. */
-  add(group: number): void {
-    this.#write(`add ${group}`);
-  }
-
-  remove(group: number): void {
-    this.#write(`gone ${group}`);
-  }
-
-  /** Ends the shell without killing anything. */
-  quit(): void {
-    this.#write('quit');
-    this.#shell.stdin?.end();
-  }
-
-  #write(line: string): void {
-    this.#shell.stdin?.write(`${line}\n`);
   }
 }

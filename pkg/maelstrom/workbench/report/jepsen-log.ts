@@ -31,8 +31,7 @@ export function jepsenLogLine(op: Op, options: JepsenLogOptions): string {
   const { process, time } = op;
   const thread =
     process === 'nemesis' ? 'jepsen nemesis' : `jepsen worker ${process % options.concurrency}`;
-  const entry = { thread, logger: 'jepsen.util', message: historyTextLine(op) };
-  return formatEntry(entry, time, options);
+  return formatEntry(thread, 'jepsen.util', historyTextLine(op), time, options);
 }
 
 /** The end of the log: the results and the verdict. */
@@ -42,21 +41,13 @@ export function jepsenLogEnd(
   options: JepsenLogOptions,
 ): string {
   const message = `${printResults(results)}\n\n${JEPSEN_VERDICTS.get(results['valid?']) ?? ''}`;
-  return formatEntry(
-    { thread: 'jepsen test runner', logger: 'jepsen.core', message },
-    time,
-    options,
-  );
-}
-
-interface Entry {
-  readonly thread: string;
-  readonly logger: string;
-  readonly message: string;
+  return formatEntry('jepsen test runner', 'jepsen.core', message, time, options);
 }
 
 function formatEntry(
-  { thread, logger, message }: Entry,
+  thread: string,
+  logger: string,
+  message: string,
   time: number,
   options: JepsenLogOptions,
 ): string {

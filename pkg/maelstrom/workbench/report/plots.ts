@@ -3,6 +3,7 @@ import { figureFile } from '../../../report/draw/figure.ts';
 import type { Band, LinesFigure, Role, Series } from '../../../report/page.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
 import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
+import { groupBy } from '../group-by.ts';
 
 const ROLES = { ok: 'correct', info: 'goal', fail: 'faulty' } as const satisfies Readonly<
   Record<string, Role>
@@ -81,12 +82,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
 /** The faults, drawn behind the curves. */
 function bandOf(phase: FaultPhase): Band {
   const { fault, from, until } = phase;
-  return {
-    text: fault,
-    role: bandRoleOf(phase),
-    from: from / 1e9,
-    until: until / 1e9,
-  };
+  return { text: fault, role: bandRoleOf(phase), from: from / 1e9, until: until / 1e9 };
 }
 
 function pointOf({ invoke, completion }: HistoryCall): readonly Point[] {
@@ -106,8 +102,7 @@ function pointOf({ invoke, completion }: HistoryCall): readonly Point[] {
 function groupByFunction(
   points: readonly Point[],
 ): readonly (readonly [f: string, readonly Point[]])[] {
-  const names = [...new Set(points.map(({ f }) => f))].toSorted();
-  return names.map((name) => [name, points.filter(({ f }) => f === name)] as const);
+  return [...groupBy(points, ({ f }) => f)].toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /** The colour shows the result, and the shape of the mark the function. */
@@ -132,17 +127,15 @@ function rawSeries(points: readonly Point[]): readonly Series[] {
 
 function quantileSeries(points: readonly Point[], windowS: number): readonly Series[] {
   return groupByFunction(points).flatMap(([f, all], group) => {
-    const windows = windowsOf(all, windowS, ({ began }) => began);
+    const windows = groupBy(all, ({ began }) => Math.floor(began / windowS));
     const last = Math.max(-1, ...windows.keys());
     return QUANTILES.map((q, i): Series => {
       // A window without operations is a gap.
       const heights = Array.from({ length: last + 1 }, (_, window) => {
-        const sorted = windows
-          .get(window)
-          ?.map(({ latencyMs }) => latencyMs)
-          .toSorted((a, b) => a - b);
-        const at = Math.min((sorted?.length ?? 0) - 1, Math.floor(q * (sorted?.length ?? 0)));
-        return [(window + 0.5) * windowS, sorted?.[at] ?? null] as const;
+        const inside = windows.get(window) ?? [];
+        const sorted = inside.map(({ latencyMs }) => latencyMs).toSorted((a, b) => a - b);
+        const at = Math.min(sorted.length - 1, Math.floor(q * sorted.length));
+        return [(window + 0.5) * windowS, sorted[at] ?? null] as const;
       });
       const variant = group * QUANTILES.length + i;
       return { name: `${f} ${q}`, role: 'compared', variant, points: heights };
@@ -155,7 +148,7 @@ function rateSeries(points: readonly Point[], windowS: number): readonly Series[
     TYPES.flatMap((type): readonly Series[] => {
       const some = all.filter((point) => point.type === type);
       if (some.length === 0) return [];
-      const windows = windowsOf(some, windowS, ({ ended }) => ended);
+      const windows = groupBy(some, ({ ended }) => Math.floor(ended / windowS));
       const last = Math.max(...windows.keys());
       const rates = Array.from({ length: last + 1 }, (_, i) => {
         return [(i + 0.5) * windowS, (windows.get(i)?.length ?? 0) / windowS] as const;
@@ -163,19 +156,4 @@ function rateSeries(points: readonly Point[], windowS: number): readonly Series[
       return [{ name: `${f} ${type}`, role: ROLES[type], variant, points: rates }];
     }),
   );
-}
-
-function windowsOf(
-  points: readonly Point[],
-  windowS: number,
-  timeOf: (point: Point) => number,
-): ReadonlyMap<number, readonly Point[]> {
-  const windows = new Map<number, Point[]>();
-  for (const point of points.toSorted((a, b) => timeOf(a) - timeOf(b))) {
-    const window = Math.floor(timeOf(point) / windowS);
-    const inside = windows.get(window) ?? [];
-    inside.push(point);
-    windows.set(window, inside);
-  }
-  return windows;
 }

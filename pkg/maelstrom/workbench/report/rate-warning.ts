@@ -15,14 +15,9 @@ export function lowRateWarning(
   history: OperationHistory,
   { rate, concurrency }: Pick<TestSettings, 'rate' | 'concurrency'>,
 ): string | undefined {
-  let [count, first, last] = [0, 0, 0];
-  for (const { type, final, time } of history) {
-    if (type !== 'invoke' || final === true) continue;
-    if (count === 0) first = time;
-    count += 1;
-    last = time;
-  }
-  const seconds = (last - first) / NS_PER_S;
+  const started = history.filter(({ type, final }) => type === 'invoke' && final !== true);
+  const count = started.length;
+  const seconds = ((started.at(-1)?.time ?? 0) - (started[0]?.time ?? 0)) / NS_PER_S;
   if (rate * seconds < EXPECTED_MIN || count >= SHARE_MIN * rate * seconds) return undefined;
   return (
     `Only ${Math.round(count / seconds)} of the requested ${rate} operations per second were started: each of the ` +

@@ -42,23 +42,10 @@ export function writeTestReport(folder: string, run: FinishedRun): void {
   write('results.json', jsonText(results, 2));
   write('test.json', jsonText(run.options, 2));
   write('what-went-wrong.txt', whatWentWrong(run));
-  const writeHistory = (
-    name: string,
-    print: (op: Op) => string,
-    noteOf: (note: string) => string,
-  ): void => writeLines(join(folder, name), history, print, noteOf);
-  writeHistory('history.edn', historyEdnLine, (note) => printEdnLine({ note }));
-  writeHistory(
-    'history.jsonl',
-    (op) => jsonText(opToJson(op)),
-    (note) => jsonText({ note }),
-  );
-  writeHistoryText(folder, history);
-  writeHistory(
-    'jepsen.log',
-    (op) => jepsenLogLine(op, run.log),
-    (note) => note,
-  );
+  writeLines(join(folder, 'history.edn'), history, historyEdnLine, ednNote);
+  writeLines(join(folder, 'history.jsonl'), history, (op) => jsonText(opToJson(op)), jsonNote);
+  writeLines(join(folder, 'history.txt'), history, historyTextLine);
+  writeLines(join(folder, 'jepsen.log'), history, (op) => jepsenLogLine(op, run.log));
   const end = history.at(-1)?.time ?? 0;
   appendFileSync(join(folder, 'jepsen.log'), `${jepsenLogEnd(results, end, run.log)}\n`);
   write('messages.svg', messagesSvg(journal, faultPhasesOf(history)));
@@ -76,15 +63,15 @@ function whatWentWrong({ workload, history, journal, results }: FinishedRun): st
     : 'The checkers could not decide: see results.edn.';
 }
 
-function writeHistoryText(folder: string, history: OperationHistory): void {
-  writeLines(join(folder, 'history.txt'), history, historyTextLine, (note) => note);
-}
+const ednNote = (note: string): string => printEdnLine({ note });
+const jsonNote = (note: string): string => jsonText({ note });
 
+/** @param noteOf Formats the last line of a truncated file. */
 function writeLines(
   path: string,
   history: OperationHistory,
   lineOf: (op: Op) => string,
-  noteOf: (note: string) => string,
+  noteOf = (note: string): string => note,
 ): void {
   const file = openSync(path, 'w');
   try {
@@ -118,7 +105,7 @@ function writeFailedKeys(folder: string, { workload, history, results }: Finishe
     const path = join(folder, 'independent', safeName(key));
     mkdirSync(path, { recursive: true });
     writeFileSync(join(path, 'results.edn'), `${printEdn(jsonObjectOf(byKey)[key] ?? null)}\n`);
-    writeHistoryText(path, ops);
+    writeLines(join(path, 'history.txt'), ops, historyTextLine);
     writeFileSync(join(path, 'timeline.html'), timelineHtml(`key ${key} by process`, ops));
   }
 }

@@ -35,7 +35,7 @@ export const echoWorkload: Workload = {
   plan: (_settings, random) => ({
     main: repeat(() => ({ f: 'echo', value: `Please echo ${random.integer(TEXTS)}` })),
   }),
-  check: (history) => checkEcho(history),
+  check: checkEcho,
 };
 
 /** `unique-ids`: nodes generate ids that are unique in the whole cluster. */
@@ -49,7 +49,7 @@ export const uniqueIdsWorkload: Workload = {
     generate: () => singleRequest({ type: 'generate' }, (reply) => replyField(reply, 'id')),
   }),
   plan: () => ({ main: repeat(() => ({ f: 'generate', value: null })) }),
-  check: (history) => checkUniqueIds(history),
+  check: checkUniqueIds,
 };
 
 /** `broadcast`: every value that one node receives must reach all. */
@@ -83,11 +83,7 @@ export const broadcastWorkload: Workload = {
     broadcast: (value) => singleRequest({ type: 'broadcast', message: value }, () => value),
     read: () => singleRequest({ type: 'read' }, (reply) => replyField(reply, 'messages')),
   }),
-  plan: (_settings, random) => {
-    let next = 0;
-    const add = (): Invocation => ({ f: 'broadcast', value: next++ });
-    return addAndRead(add, random);
-  },
+  plan: (_settings, random) => addAndRead(distinctValues('broadcast'), random),
   check: (history) => checkSetFull(history, { add: 'broadcast' }),
 };
 
@@ -110,11 +106,7 @@ export const gSetWorkload: Workload = {
     add: (value) => singleRequest({ type: 'add', element: value }, () => value),
     read: () => singleRequest({ type: 'read' }, (reply) => replyField(reply, 'value')),
   }),
-  plan: (_settings, random) => {
-    let next = 0;
-    const add = (): Invocation => ({ f: 'add', value: next++ });
-    return addAndRead(add, random);
-  },
+  plan: (_settings, random) => addAndRead(distinctValues('add'), random),
   check: (history) => checkSetFull(history, { add: 'add' }),
 };
 
@@ -155,8 +147,14 @@ function counterWorkload(options: { name: string; doc: string; lowest: number })
       const add = (): Invocation => ({ f: 'add', value: lowest + random.integer(deltas) });
       return addAndRead(add, random);
     },
-    check: (history) => checkCounter(history),
+    check: checkCounter,
   };
+}
+
+/** Makes operations with the values 0, 1, 2, and so on. */
+function distinctValues(f: string): () => Invocation {
+  let next = 0;
+  return () => ({ f, value: next++ });
 }
 
 /** Generates adds and reads in equal shares, and after recovery one final read per thread. */

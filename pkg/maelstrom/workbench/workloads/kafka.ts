@@ -19,6 +19,7 @@ import type {
 import { asArray, asString } from '../../../wire/schema.ts';
 import { checkKafka } from '../checkers/kafka.ts';
 import { highestOffsets, kafkaPlan } from '../generators/kafka.ts';
+import { jsonListOf } from '../checkers/values.ts';
 
 const offsets = mapField(integerField);
 
@@ -56,8 +57,8 @@ export const kafkaWorkload: Workload = {
   idempotent: ['assign', 'poll'],
   reusable: false,
   client: () => new KafkaClient(),
-  plan: ({ keyCount, maxWritesPerKey }, random) => kafkaPlan({ keyCount, maxWritesPerKey }, random),
-  check: (history) => checkKafka(history),
+  plan: kafkaPlan,
+  check: checkKafka,
 };
 
 /** Polls the logs assigned to it. After a crash, its replacement starts without any state. */
@@ -107,7 +108,7 @@ class KafkaClient implements WorkloadClient {
 }
 
 function* send(value: BigJson): OperationProgram {
-  const [key = null, msg = null]: readonly BigJson[] = Array.isArray(value) ? value : [];
+  const [key = null, msg = null] = jsonListOf(value);
   const reply = yield { type: 'send', key, msg };
   return completeOk([key, [replyField(reply, 'offset'), msg]]);
 }

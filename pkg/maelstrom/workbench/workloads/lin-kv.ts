@@ -5,6 +5,7 @@ import { registerGenerator } from '../generators/registers.ts';
 import type { BigJson } from '../../json.ts';
 import { replyField, completeOk, statelessClient } from './operations.ts';
 import type { OperationProgram, Workload } from './workload.ts';
+import { jsonListOf } from '../checkers/values.ts';
 
 const TIMEOUT_MIN_MS = 1000;
 
@@ -46,7 +47,7 @@ export const linKvWorkload: Workload = {
   },
   client: statelessClient({ read, write, cas }),
   plan: ({ nodes }, random) => ({ main: registerGenerator(nodes.length, random) }),
-  check: (history) => checkLinearizable(history),
+  check: checkLinearizable,
 };
 
 function* read(value: BigJson): OperationProgram {
@@ -68,6 +69,6 @@ function* cas(value: BigJson): OperationProgram {
 }
 
 function pairOf(value: BigJson): readonly [BigJson, BigJson] {
-  const [first = null, second = null]: readonly BigJson[] = Array.isArray(value) ? value : [];
+  const [first = null, second = null] = jsonListOf(value);
   return [first, second];
 }

@@ -7,9 +7,6 @@ import { checkListAppend } from '../checkers/list-append.ts';
 import { checkRwRegister } from '../checkers/rw-register.ts';
 import { repeat } from '../generators/generator.ts';
 import { transactionSource } from '../generators/transactions.ts';
-import type { OperationHistory } from '../history.ts';
-import type { TransactionCheckOptions } from '../checkers/transactions/report.ts';
-import type { CheckResult } from '../verdict.ts';
 
 export const listAppendWorkload = txnWorkload({
   name: 'txn-list-append',
@@ -33,10 +30,10 @@ interface TxnWorkloadOptions {
   readonly name: string;
   readonly doc: string;
   readonly write: 'append' | 'w';
-  readonly check: (history: OperationHistory, options: TransactionCheckOptions) => CheckResult;
+  readonly check: Workload['check'];
 }
 
-function txnWorkload({ name, doc, write: verb, check }: TxnWorkloadOptions): Workload {
+function txnWorkload({ name, doc, write, check }: TxnWorkloadOptions): Workload {
   const body = { txn: listField(tupleField(anyField, anyField, anyField)) };
   return {
     name,
@@ -50,12 +47,10 @@ function txnWorkload({ name, doc, write: verb, check }: TxnWorkloadOptions): Wor
           doublesToIntegers(replyField(reply, 'txn')),
         ),
     }),
-    plan: ({ keyCount, maxTxnLength, maxWritesPerKey }, random) => ({
-      main: repeat(
-        transactionSource({ keyCount, maxTxnLength, maxWritesPerKey, write: verb }, random),
-      ),
+    plan: (settings, random) => ({
+      main: repeat(transactionSource({ ...settings, write }, random)),
     }),
-    check: (history, { consistencyModels }) => check(history, { consistencyModels }),
+    check,
   };
 }
 

@@ -1,8 +1,9 @@
 /** The errors of the workload `kafka` that concern whole logs. Source: `jepsen.tests.kafka`. */
-import type { Integer, BigJson, BigJsonObject } from '../../../json.ts';
+import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
 import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
+import { groupBy } from '../../group-by.ts';
 
 /** Different messages at the same offset. */
 export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
@@ -16,17 +17,15 @@ export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJso
 /** The same message at different offsets. */
 export function duplicateMessages(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
   return [...orders].flatMap(({ key, slots }) => {
-    const offsets = new Map<ValueKey, { readonly value: BigJson; readonly at: Integer[] }>();
-    for (const { offset, messages } of slots) {
-      for (const value of messages) {
-        const entry = offsets.get(jsonKeyOf(value)) ?? { value, at: [] };
-        entry.at.push(offset);
-        offsets.set(jsonKeyOf(value), entry);
-      }
-    }
-    return [...offsets.values()]
-      .filter(({ at }) => at.length > 1)
-      .map(({ value, at }) => ({ key, value, count: at.length, offsets: at }));
+    const entries = slots.flatMap(({ offset, messages }) =>
+      messages.map((value) => ({ offset, value })),
+    );
+    return [...groupBy(entries, ({ value }) => jsonKeyOf(value)).values()]
+      .filter((copies) => copies.length > 1)
+      .map((copies) => {
+        const offsets = copies.map(({ offset }) => offset);
+        return { key, value: copies[0].value, count: copies.length, offsets };
+      });
   });
 }
 
@@ -105,15 +104,11 @@ const LISTED_MAX = 32;
 
 /** Acknowledged messages that no poll has returned by the end; undefined if there are none. */
 export function unseenMessages({ sends, wasRead }: LogOps): BigJsonObject | undefined {
-  const unseen = new Map<string, BigJson[]>();
-  for (const { op, key, message } of sends) {
-    if (op.type !== 'ok' || wasRead(key, message)) continue;
-    const messages = unseen.get(key) ?? [];
-    messages.push(message);
-    unseen.set(key, messages);
-  }
-  if (unseen.size === 0) return undefined;
-  const keys = [...unseen].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const unseen = sends.filter(({ op, key, message }) => op.type === 'ok' && !wasRead(key, message));
+  if (unseen.length === 0) return undefined;
+  const keys = [...groupBy(unseen, ({ key }) => key)]
+    .map(([key, group]) => [key, group.map(({ message }) => message)] as const)
+    .toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
     unseen: Object.fromEntries(keys.map(([key, messages]) => [key, messages.length])),
     messages: Object.fromEntries(

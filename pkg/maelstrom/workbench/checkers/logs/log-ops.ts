@@ -1,6 +1,6 @@
 /** The sends and polls of a history, prepared for the checks of logs. Source: `jepsen.tests.kafka`. */
 import { isInteger, type Integer, type BigJson } from '../../../json.ts';
-import type { OperationHistory, Op, ProcessId } from '../../history.ts';
+import type { OperationHistory, Op } from '../../history.ts';
 import {
   jsonKeyOf,
   jsonListOf,
@@ -9,6 +9,7 @@ import {
   type ValueKey,
   textOrJson,
 } from '../values.ts';
+import { groupBy } from '../../group-by.ts';
 
 /** A completed `send`. The offset is known only if it was acknowledged. */
 export interface LogSend {
@@ -107,12 +108,6 @@ export function pollExcerpt({ op, logs }: Poll, key: string, message: BigJson): 
 
 /** The operations of each process, in order. */
 export function opsByProcess(history: OperationHistory): readonly (readonly Op[])[] {
-  const processes = new Map<ProcessId, Op[]>();
-  for (const op of history) {
-    if (op.process === 'nemesis') continue;
-    const ops = processes.get(op.process) ?? [];
-    ops.push(op);
-    processes.set(op.process, ops);
-  }
-  return [...processes.values()];
+  const clients = history.filter(({ process }) => process !== 'nemesis');
+  return [...groupBy(clients, ({ process }) => process).values()];
 }

@@ -27,17 +27,15 @@ export type Anomaly =
   | 'duplicate-elements'
   | 'cyclic-versions';
 
+type CycleFamily = CycleType | 'G1' | 'G2';
+
 /** What models forbid: anomalies, or families of them. */
-export type AnomalyFamily =
-  Anomaly | `G1${'' | '-process' | '-realtime'}` | `G2${'' | '-process' | '-realtime'}`;
+export type AnomalyFamily = Anomaly | `${CycleFamily}${(typeof ORDERS)[number]}`;
 
 const ORDERS = ['', '-process', '-realtime'] as const;
 
 /** Each anomaly with the more general ones of which it is a special case. */
-const BASE_IMPLICATIONS: readonly (readonly [
-  CycleType | 'G1' | 'G2',
-  readonly (CycleType | 'G1' | 'G2')[],
-])[] = [
+const BASE_IMPLICATIONS: readonly (readonly [CycleFamily, readonly CycleFamily[]])[] = [
   ['G0', ['G1c']],
   ['G1c', ['G1']],
   ['G-single', ['G-nonadjacent']],
@@ -47,10 +45,7 @@ const BASE_IMPLICATIONS: readonly (readonly [
   ['G2', []],
 ];
 
-const IMPLIES: ReadonlyMap<AnomalyFamily, readonly AnomalyFamily[]> = new Map<
-  AnomalyFamily,
-  readonly AnomalyFamily[]
->([
+const IMPLIES = new Map<AnomalyFamily, readonly AnomalyFamily[]>([
   ...BASE_IMPLICATIONS.flatMap(([name, implied]) =>
     ORDERS.map((order, i): readonly [AnomalyFamily, readonly AnomalyFamily[]] => {
       const next = ORDERS[i + 1];

@@ -114,12 +114,8 @@ function shortestCycle(
   for (const node of componentOf.keys()) {
     for (const anchor of stepsFrom(graph, node, spec, componentOf)) {
       if (anchor.reason.relation !== spec.anchor) continue;
-      const search = cycleThrough(graph, anchor, {
-        spec,
-        componentOf,
-        lengthMax: best?.length,
-        edges,
-      });
+      const lengthMax = best?.length ?? Infinity;
+      const search = cycleThrough(graph, anchor, { spec, componentOf, lengthMax, edges });
       edges -= search.edges;
       if (search.cycle !== undefined) best = search.cycle;
       if (best?.length === 2) return best;
@@ -169,11 +165,11 @@ function cycleThrough(
     readonly spec: CycleSpec;
     readonly componentOf: ReadonlyMap<number, number>;
     /** Only shorter cycles are of interest. */
-    readonly lengthMax: number | undefined;
+    readonly lengthMax: number;
     readonly edges: number;
   },
 ): { readonly cycle: readonly CycleStep[] | undefined; readonly edges: number } {
-  const { spec, componentOf, lengthMax = Infinity } = options;
+  const { spec, componentOf, lengthMax } = options;
   const first = stateAfter(undefined, anchor);
   const seen = new Set([stateKeyOf(first)]);
   let layer: readonly SearchState[] = [first];

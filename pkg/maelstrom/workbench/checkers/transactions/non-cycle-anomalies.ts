@@ -29,7 +29,7 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Anom
     .map(({ key, value, by }) => ({
       details: { key, value, txns: by.map(({ op }) => opToJson(op)) },
       explanation:
-        `${by.map(transactionName).join(' and ')} all read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
+        `${by.map(({ name }) => name).join(' and ')} all read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
         `the key: only one of the updates can have built on the other`,
     }));
 }
@@ -69,12 +69,12 @@ export function unexpectedSteps(transactions: readonly Transaction[]): readonly 
       const answer =
         answered[at] === undefined ? 'no answer' : `the answer ${nilOrJson(answered[at])}`;
       const explanation =
-        `step ${at + 1} of ${transactionName(transaction)}, ${nilOrJson(requested[at] ?? null)}, has ${answer}: ` +
+        `step ${at + 1} of ${transaction.name}, ${nilOrJson(requested[at] ?? null)}, has ${answer}: ` +
         'answer with the same steps, and only the null of each read replaced';
       return [{ details, explanation }];
     }
     if (answered.length === requested.length) return [];
-    const explanation = `${transactionName(transaction)} has ${requested.length} steps, and its answer ${answered.length}`;
+    const explanation = `${transaction.name} has ${requested.length} steps, and its answer ${answered.length}`;
     return [{ details, explanation }];
   });
 }
@@ -94,9 +94,4 @@ export function readCase(
     details: { op: opToJson(transaction.op), mop: ['r', key, value], ...more },
     explanation,
   };
-}
-
-/** The name of a transaction in texts: its position in the history. */
-export function transactionName({ op }: Transaction): string {
-  return `T${op.index}`;
 }

@@ -2,15 +2,17 @@
  * The result of a check of transactions: anomalies by name, with a description of each cycle. Also adds process
  * order and real-time order to the graph.
  */
-import type { BigJson, BigJsonObject } from '../../../json.ts';
+import type { BigJson } from '../../../json.ts';
 import type { CheckResult } from '../../verdict.ts';
 import { opToJson } from '../values.ts';
 import type { Anomaly } from './anomalies.ts';
 import { findCycles, type FoundCycle } from './cycles.ts';
 import type { DependencyGraph, EdgeReason } from './dependency-graph.ts';
-import { transactionName, type AnomalyCase } from './non-cycle-anomalies.ts';
+import type { AnomalyCase } from './non-cycle-anomalies.ts';
 import { isForbidden, violatedModels } from './models.ts';
 import type { Transaction } from './transaction.ts';
+import { groupBy } from '../../group-by.ts';
+import { itemAt } from '../../../../core/item-at.ts';
 
 export interface TransactionCheckOptions {
   /** Names from `CONSISTENCY_MODELS`. All of them are required. */
@@ -41,14 +43,15 @@ export function transactionResult(
   else if (forbidden('G2-item-process') || forbidden('G0-process'))
     linkProcesses(graph, transactions);
   const { cycles, gaveUp } = findCycles(graph, forbidden);
-  const anomalies = new Map<Anomaly, AnomalyCase[]>();
-  for (const { type, steps } of cycles) {
-    const list = anomalies.get(type) ?? [];
-    list.push(cycleCase({ type, steps }, transactions, explain));
-    anomalies.set(type, list);
+  const anomalies = new Map<Anomaly, readonly AnomalyCase[]>();
+  for (const [type, found] of groupBy(cycles, (cycle) => cycle.type)) {
+    anomalies.set(
+      type,
+      found.map((cycle) => cycleCase(cycle, transactions, explain)),
+    );
   }
   for (const [type, found] of cases) {
-    if (found.length > 0 && forbidden(type)) anomalies.set(type, [...found]);
+    if (found.length > 0 && forbidden(type)) anomalies.set(type, found);
   }
   const types = [...anomalies.keys()].toSorted();
   const isIncomplete = unknownIfIncomplete && gaveUp.length > 0;
@@ -57,25 +60,15 @@ export function transactionResult(
   return {
     'valid?': types.length > 0 ? false : 'unknown',
     'anomaly-types': [...types, ...(isIncomplete ? ['cycle-search-timeout'] : [])],
-    anomalies: anomaliesToJson(types, anomalies),
+    anomalies: Object.fromEntries(types.map((type) => [type, casesToJson(anomalies.get(type))])),
     ...(isIncomplete ? { 'searches-given-up': [...gaveUp] } : {}),
     not,
     'also-not': alsoNot,
   };
 }
 
-function anomaliesToJson(
-  types: readonly Anomaly[],
-  anomalies: ReadonlyMap<Anomaly, readonly AnomalyCase[]>,
-): BigJsonObject {
-  return Object.fromEntries(
-    types.map((type) => [
-      type,
-      (anomalies.get(type) ?? [])
-        .slice(0, CASES_MAX)
-        .map(({ details, explanation }): BigJson => ({ explanation, ...details })),
-    ]),
-  );
+function casesToJson(cases: readonly AnomalyCase[] = []): BigJson {
+  return cases.slice(0, CASES_MAX).map(({ details, explanation }) => ({ explanation, ...details }));
 }
 
 function cycleCase(
@@ -83,18 +76,14 @@ function cycleCase(
   transactions: readonly Transaction[],
   explain: Findings['explain'],
 ): AnomalyCase {
-  const members = steps.flatMap(({ from }) => transactions[from] ?? []);
-  const name = (number: number): string => {
-    const transaction = transactions[number];
-    return transaction === undefined ? `T${number}` : transactionName(transaction);
-  };
+  const members = steps.map(({ from }) => itemAt(transactions, from));
   const sentences = steps.map((step, i) => {
-    const [from, to] = [name(step.from), name(step.to)];
+    const [from, to] = [itemAt(transactions, step.from).name, itemAt(transactions, step.to).name];
     const start = i > 0 && i === steps.length - 1 ? 'but then ' : '';
     return `${start}${from} comes before ${to}, because ${explainEdge(step.reason, from, to, explain)}`;
   });
   return {
-    explanation: `${sentences.join('; ')}: no order of ${members.map(transactionName).join(', ')} fits`,
+    explanation: `${sentences.join('; ')}: no order of ${members.map(({ name }) => name).join(', ')} fits`,
     details: {
       type,
       cycle: members.map(({ op }) => opToJson(op)),

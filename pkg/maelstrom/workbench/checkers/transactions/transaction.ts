@@ -14,6 +14,8 @@ export interface MicroOp {
 export interface Transaction {
   /** The number of the transaction, from 0, in order of invocation. */
   readonly number: number;
+  /** Its name in explanations, which gives its position in the history: `T12`. */
+  readonly name: string;
   /** `fail`: it certainly did not happen. `info`: unknown. */
   readonly type: 'ok' | 'fail' | 'info';
   /** Its completion, or its invocation if there is none. */
@@ -37,7 +39,7 @@ export function transactionsOf(history: OperationHistory): readonly Transaction[
       const requested = jsonListOf(invoke.value);
       const microOps = requested.map((step, i) => parseMicroOp(step, answers[i]));
       const [invoked, completed] = [invoke.index, completion?.index];
-      return { number, type, op, invoked, completed, requested, microOps };
+      return { number, name: `T${op.index}`, type, op, invoked, completed, requested, microOps };
     });
 }
 
@@ -65,6 +67,33 @@ export class KeyValueIndex<T> {
   all(): readonly T[] {
     return [...this.#keys.values()].flatMap((values) => [...values.values()]);
   }
+}
+
+/** The reads of successful transactions. What other transactions read is unknown. */
+export function successfulReadsIn(
+  transactions: readonly Transaction[],
+): readonly (readonly [Transaction, MicroOp])[] {
+  return transactions
+    .filter(({ type }) => type === 'ok')
+    .flatMap((transaction) =>
+      transaction.microOps
+        .filter(({ isRead }) => isRead)
+        .map((microOp) => [transaction, microOp] as const),
+    );
+}
+
+/** Indexes transactions by the keys and values of the steps that `stepsOf` selects. */
+export function indexBySteps(
+  transactions: readonly Transaction[],
+  stepsOf: (transaction: Transaction) => readonly Pick<MicroOp, 'key' | 'value'>[],
+): KeyValueIndex<Transaction[]> {
+  const index = new KeyValueIndex<Transaction[]>();
+  for (const transaction of transactions) {
+    for (const { key, value } of stepsOf(transaction)) {
+      index.set(key, value, [...(index.get(key, value) ?? []), transaction]);
+    }
+  }
+  return index;
 }
 
 /** The writer of each value. */

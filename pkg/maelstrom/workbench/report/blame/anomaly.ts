@@ -3,27 +3,10 @@ import type { BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
-/** The clearest and worst first. Cycles come after errors that a single read shows. */
-const SEVERITY = [
-  'unexpected-steps',
-  'garbage-read',
-  'duplicate-elements',
-  'internal',
-  'future-read',
-  'G1a',
-  'G1b',
-  'incompatible-order',
-  'dirty-update',
-  'G0',
-  'G1c',
-  'cyclic-versions',
-  'lost-update',
-  'G-single',
-  'G-nonadjacent',
-  'G2-item',
-];
-
-/** What the names mean, for readers who do not know the papers. */
+/**
+ * What the names mean, for readers who do not know the papers. The clearest and worst come first, so cycles come after
+ * errors that a single read shows.
+ */
 const MEANINGS: Readonly<Record<string, string>> = {
   'unexpected-steps': 'an answer with other steps than were asked for',
   'garbage-read': 'a read of what nobody wrote',
@@ -42,6 +25,8 @@ const MEANINGS: Readonly<Record<string, string>> = {
   'G-nonadjacent': 'a long fork',
   'G2-item': 'write skew',
 };
+
+const SEVERITY = Object.keys(MEANINGS);
 
 export function explainAnomaly({ history, results }: BlameContext): Explanation | undefined {
   const anomalies = jsonObjectOf(results['anomalies']);

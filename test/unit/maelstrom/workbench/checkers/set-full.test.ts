@@ -98,22 +98,6 @@ describe('set-full', () => {
     });
   }
 
-  it('sees duplicates when asked to, with the greatest multiplicity of a read', () => {
-    const history = historyOf(
-      sequence([
-        [0, 'broadcast', 7],
-        [1, 'read', null, [7, 7, 7]],
-        [1, 'read', null, [7, 7]],
-      ]),
-    );
-    const result = checkSetFull(history, { ...BROADCAST, duplicates: true });
-    expect(result).to.deep.include({
-      'valid?': false,
-      'duplicated-count': 1,
-      duplicated: { '7': 3 },
-    });
-  });
-
   it('quotes the eight stalest, the worst first', () => {
     const adds = sequence(Array.from({ length: 10 }, (_, i) => [0, 'broadcast', i] as const));
     const reads = sequence([

@@ -178,7 +178,7 @@ describe('the recorder', () => {
       recorder.record('send', id, new RoutedMessage(id, message));
     }
     expect(recorder.journal().map(({ id }) => id)).to.deep.equal([0, 1, 7, 8, 9]);
-    expect([recorder.messages, recorder.evicted]).to.deep.equal([10, 5]);
+    expect(recorder.messages).to.equal(10);
     expect(recorder.statistics(4)['servers']).to.deep.include({
       'msg-count': 10,
       'msgs-per-op': 2.5,
