@@ -11,10 +11,10 @@ import { isCallable } from '../wire/values/callable.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { deserialize, serialize } from '../wire/values/serialize.ts';
 import { withSecretOption } from './manual-start.ts';
-import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
+import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { EXIT } from './exit-codes.ts';
-import { commandText } from './invocation.ts';
+import { stringOption } from './option-types.ts';
 
 /** By default, the secret file is in the working directory. */
 const SECRET_FOLDER = './';
@@ -35,58 +35,46 @@ export function isBareNodeCommand(argv: readonly string[]): boolean {
   );
 }
 
-export function runBareNode(argv: readonly string[]): Promise<number> {
-  const script = commandText('node');
-  return withExitCode(script, async () => {
-    const args = await withSecretOption(createParser(argv, script))
-      .option('ip', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Where to listen; 127.0.0.1 unless it is given',
-      })
-      .option('port', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Where to listen; 0 takes a free port',
-      })
-      .option('config', {
-        type: 'string',
-        requiresArg: true,
-        describe:
-          'The node, serialized (util.serialize): {"ip":"127.0.0.1","port":7001}, and more of it, ' +
+export const runBareNode = defineCommand('node', async (argv, script) => {
+  const args = await withSecretOption(createParser(argv, script))
+    .options({
+      ip: stringOption('Where to listen; 127.0.0.1 unless it is given'),
+      port: stringOption('Where to listen; 0 takes a free port'),
+      config: stringOption(
+        'The node, serialized (util.serialize): {"ip":"127.0.0.1","port":7001}, and more of it, ' +
           'for example its onStart',
-      })
-      .usage('$0 --ip 127.0.0.1 --port 7001\n\nOne node with services, for programs to use.')
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const text = args.config === undefined ? undefined : normalizeConfig(args.config);
-    const config = nodeConfigOf({ ...args, config: text });
-    const secret = readSecret(args.secretFile, SECRET_FOLDER);
-    const interrupt = listenForInterrupt();
-    const distribution = createDistribution({
-      ...config,
-      secret,
-      // Deserialized again, so that its code can refer to the node as `distribution`.
-      onStart: (server) => {
-        const { onStart } = asRecord(distribution.util.deserialize(text ?? '{}'), '--config');
-        return isCallable(onStart) ? onStart(server) : undefined;
-      },
-    });
-    // The process hosts only this node, so the node can be a global.
-    Reflect.set(globalThis, 'distribution', distribution);
-    const server = await distribution.node.start();
-    const { ip, port } = server.address;
-    process.stdout.write(`listening on ${ip}:${port}\n`);
-    await new Promise<void>((resolve) => {
-      const end = (): void => server.close(resolve);
-      void distribution.node.ended.then(resolve);
-      if (interrupt.signal.aborted) end();
-      else interrupt.signal.addEventListener('abort', end);
-    });
-    interrupt.dispose();
-    return EXIT.pass;
+      ),
+    })
+    .usage('$0 --ip 127.0.0.1 --port 7001\n\nOne node with services, for programs to use.')
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const text = args.config === undefined ? undefined : normalizeConfig(args.config);
+  const config = nodeConfigOf({ ...args, config: text });
+  const secret = readSecret(args.secretFile, SECRET_FOLDER);
+  const interrupt = listenForInterrupt();
+  const distribution = createDistribution({
+    ...config,
+    secret,
+    // Deserialized again, so that its code can refer to the node as `distribution`.
+    onStart: (server) => {
+      const { onStart } = asRecord(distribution.util.deserialize(text ?? '{}'), '--config');
+      return isCallable(onStart) ? onStart(server) : undefined;
+    },
   });
-}
+  // The process hosts only this node, so the node can be a global.
+  Reflect.set(globalThis, 'distribution', distribution);
+  const server = await distribution.node.start();
+  const { ip, port } = server.address;
+  process.stdout.write(`listening on ${ip}:${port}\n`);
+  await new Promise<void>((resolve) => {
+    const end = (): void => server.close(resolve);
+    void distribution.node.ended.then(resolve);
+    if (interrupt.signal.aborted) end();
+    else interrupt.signal.addEventListener('abort', end);
+  });
+  interrupt.dispose();
+  return EXIT.pass;
+});
 
 function nodeConfigOf(args: {
   readonly ip: string | undefined;

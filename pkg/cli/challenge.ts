@@ -27,7 +27,7 @@ import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
 import { minimalYaml } from '../lab/search/minimal-yaml.ts';
 import { packageFile } from '../runtime/files.ts';
-import { withExitCode, UsageError } from './command.ts';
+import { UsageError, defineCommand } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { GLOMERS_CHALLENGES } from './maelstrom/challenges.ts';
@@ -39,84 +39,70 @@ import { createStatusLine } from './view/status-line.ts';
 import { errorCode, errorText } from '../core/errors.ts';
 import { languageOf, programIn, sourceOf } from '../challenge/submission.ts';
 import { withTemporaryFolder } from '../lab/temporary-folder.ts';
+import { flagOption, numberOption, stringOption } from './option-types.ts';
 
 const WIDTH = 79;
 
-export function main(argv: readonly string[]): Promise<number> {
-  const script = commandText('challenge');
-  return withExitCode(script, async () => {
-    // `--hint` without a number shows one hint more than the default.
-    const typed = argv.map((arg, i) =>
-      arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
+export const main = defineCommand('challenge', async (argv, script) => {
+  // `--hint` without a number shows one hint more than the default.
+  const typed = argv.map((arg, i) =>
+    arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
+  );
+  const args = await createParser(typed, script, 2)
+    .option('start', stringOption('Write a program to begin with: .mjs, .ts or .py'))
+    .option('hint', {
+      type: 'number',
+      default: 1,
+      describe: 'How many hints to show; without a number, 2',
+    })
+    .option('seed', numberOption('The first seed, to repeat the same runs'))
+    .option('json', flagOption('Print only a line of JSON for each world'))
+    .usage(
+      '$0 [NAME] [FILE]\n\nLists the challenges, shows the task of one, or checks your program. NAME may be a folder.',
+    )
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const [name, program] = args._.map(String);
+  const hints = demandWholeNumber('--hint', args.hint);
+  const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
+  if (args.start !== undefined && args._.length !== 1) {
+    throw new UsageError(
+      `--start needs one challenge, for example: ${script} hello --start mine.mjs`,
     );
-    const args = await createParser(typed, script, 2)
-      .option('start', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Write a program to begin with: .mjs, .ts or .py',
-      })
-      .option('hint', {
-        type: 'number',
-        default: 1,
-        describe: 'How many hints to show; without a number, 2',
-      })
-      .option('seed', {
-        type: 'number',
-        requiresArg: true,
-        describe: 'The first seed, to repeat the same runs',
-      })
-      .option('json', {
-        type: 'boolean',
-        default: false,
-        describe: 'Print only a line of JSON for each world',
-      })
-      .usage(
-        '$0 [NAME] [FILE]\n\nLists the challenges, shows the task of one, or checks your program. NAME may be a folder.',
-      )
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const [name, program] = args._.map(String);
-    const hints = demandWholeNumber('--hint', args.hint);
-    const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
-    if (args.start !== undefined && args._.length !== 1) {
-      throw new UsageError(
-        `--start needs one challenge, for example: ${script} hello --start mine.mjs`,
+  }
+  if (name === undefined) return listChallenges(script);
+  const challenge = await loadChallengeByName(name);
+  const command = `${script} ${shellWord(name)}`;
+  if (program === undefined) return showTask(challenge, command, args.start);
+  if (!existsSync(program)) {
+    throw new UsageError(
+      `there is no file ${program}; name your program, or write one with --start`,
+    );
+  }
+  const options = {
+    json: args.json,
+    hints,
+    repeatCommand: `${command} ${shellWord(program)} --seed ${seed}`,
+  };
+  return withTemporaryFolder(async (scratch) => {
+    try {
+      const { path, file } = programIn(program, challenge, scratch);
+      return await checkProgram(
+        { challenge, program: path, seed },
+        { ...options, file, isUnpacked: path.startsWith(scratch) },
       );
+    } catch (error) {
+      if (errorCode(error) !== 'ERR_SUBMISSION') throw error;
+      const result = {
+        world: Object.keys(challenge.worlds)[0],
+        verdict: 'unknown',
+        reason: errorText(error),
+      };
+      print(args.json ? JSON.stringify(result) : verdictText('unknown', result.reason));
+      return EXIT.unknown;
     }
-    if (name === undefined) return listChallenges(script);
-    const challenge = await loadChallengeByName(name);
-    const command = `${script} ${shellWord(name)}`;
-    if (program === undefined) return showTask(challenge, command, args.start);
-    if (!existsSync(program)) {
-      throw new UsageError(
-        `there is no file ${program}; name your program, or write one with --start`,
-      );
-    }
-    const options = {
-      json: args.json,
-      hints,
-      repeatCommand: `${command} ${shellWord(program)} --seed ${seed}`,
-    };
-    return withTemporaryFolder(async (scratch) => {
-      try {
-        const { path, file } = programIn(program, challenge, scratch);
-        return await checkProgram(
-          { challenge, program: path, seed },
-          { ...options, file, isUnpacked: path.startsWith(scratch) },
-        );
-      } catch (error) {
-        if (errorCode(error) !== 'ERR_SUBMISSION') throw error;
-        const result = {
-          world: Object.keys(challenge.worlds)[0],
-          verdict: 'unknown',
-          reason: errorText(error),
-        };
-        print(args.json ? JSON.stringify(result) : verdictText('unknown', result.reason));
-        return EXIT.unknown;
-      }
-    });
   });
-}
+});
 
 export function demandWholeNumber(option: string, value: number): number {
   if (Number.isInteger(value) && value >= 0 && value <= 1e15) return value;

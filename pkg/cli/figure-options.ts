@@ -5,6 +5,7 @@ import { FONT_PX } from '../report/draw/text.ts';
 import type { Axis, Figure } from '../report/page.ts';
 import { UsageError } from './command.ts';
 import type { PlotChoice } from './sweep/plots.ts';
+import { stringOption } from './option-types.ts';
 
 export interface FigureArguments extends PlotChoice {
   readonly figure?: number | undefined;
@@ -19,8 +20,7 @@ export interface FigureArguments extends PlotChoice {
 const GROUP = 'With --to svg:';
 const SCALES = ['linear', 'log'] as const;
 
-const text = (describe: string) =>
-  ({ type: 'string', requiresArg: true, group: GROUP, describe }) as const;
+const text = (describe: string) => ({ ...stringOption(describe), group: GROUP });
 
 const texts = (describe: string) => ({ ...text(describe), array: true, nargs: 1 }) as const;
 

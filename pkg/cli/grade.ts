@@ -10,101 +10,89 @@ import { shellWord } from '../lab/launch/shell.ts';
 import { RunFolder } from '../lab/run-folder.ts';
 import { drawSeed } from '../lab/run.ts';
 import { loadChallengeByName, demandWholeNumber } from './challenge.ts';
-import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
+import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { labelledLine } from './view/verdict-lines.ts';
 import { printable } from './view/printable.ts';
+import { numberOption, stringOption } from './option-types.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
 /** Files that `submissions/*` matches but that are not submissions. */
 const IGNORED = new Set(['murmuration.py', '__pycache__']);
 
-export function main(argv: readonly string[]): Promise<number> {
-  const script = commandText('grade');
-  return withExitCode(script, async () => {
-    const args = await createParser(argv, script, Infinity)
-      .option('seed', {
-        type: 'number',
-        requiresArg: true,
-        describe: 'The first seed, the same for all submissions',
-      })
-      .option('limit', {
-        type: 'number',
-        default: 180,
-        requiresArg: true,
-        describe: 'Seconds after which a submission is stopped',
-      })
-      .option('out', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'The folder for grades.csv and grades.json',
-      })
-      .usage(
-        '$0 NAME submissions/*\n\nGives each submission a point for each world of the challenge that it passes.',
-      )
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const [name, ...paths] = args._.map(String);
-    const programs = onePerStudent(paths.filter((path) => !IGNORED.has(basename(path))));
-    if (name === undefined || programs.length === 0) {
-      throw new UsageError(`name a challenge and its submissions: ${script} rounds submissions/*`);
-    }
-    const missing = programs.find((path) => !existsSync(path));
-    if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
-    if (!(args.limit > 0 && args.limit <= 86_400))
-      throw new UsageError('--limit needs seconds, above 0 and up to 86400');
-    if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
-      throw new UsageError(`--out ${args.out} holds grades already; choose another folder`);
-    }
-    const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
-    const challenge = await loadChallengeByName(name);
-    validateChallenge(challenge);
-    const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;
-    process.stdout.write(
-      `${challenge.title}: ${count(programs.length, 'submission')}, seed ${seed}\n\n`,
-    );
+export const main = defineCommand('grade', async (argv, script) => {
+  const args = await createParser(argv, script, Infinity)
+    .option('seed', numberOption('The first seed, the same for all submissions'))
+    .option('limit', {
+      ...numberOption('Seconds after which a submission is stopped'),
+      default: 180,
+    })
+    .option('out', stringOption('The folder for grades.csv and grades.json'))
+    .usage(
+      '$0 NAME submissions/*\n\nGives each submission a point for each world of the challenge that it passes.',
+    )
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const [name, ...paths] = args._.map(String);
+  const programs = onePerStudent(paths.filter((path) => !IGNORED.has(basename(path))));
+  if (name === undefined || programs.length === 0) {
+    throw new UsageError(`name a challenge and its submissions: ${script} rounds submissions/*`);
+  }
+  const missing = programs.find((path) => !existsSync(path));
+  if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
+  if (!(args.limit > 0 && args.limit <= 86_400))
+    throw new UsageError('--limit needs seconds, above 0 and up to 86400');
+  if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
+    throw new UsageError(`--out ${args.out} holds grades already; choose another folder`);
+  }
+  const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
+  const challenge = await loadChallengeByName(name);
+  validateChallenge(challenge);
+  const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;
+  process.stdout.write(
+    `${challenge.title}: ${count(programs.length, 'submission')}, seed ${seed}\n\n`,
+  );
 
-    const width = Math.max(...programs.map(({ length }) => length));
-    const grades: Grade[] = [];
-    const { signal, dispose } = listenForInterrupt();
-    try {
-      // One at a time, so that no submission slows down another.
-      for (const program of programs) {
-        if (signal.aborted) break;
-        const grade = await gradeAttempt({ challenge, program, seed }, args.limit, signal);
-        grades.push(grade);
-        const waiting = programs
-          .slice(grades.length)
-          .map((other) => notGraded({ challenge, program: other, seed }));
-        writeGrades(folder, { challenge: challenge.name, seed }, [...grades, ...waiting]);
-        const { verdict, points, of, reason, file } = grade;
-        const which = file === '' || file === basename(program) ? '' : `${file}: `;
-        process.stdout.write(
-          printable(
-            `  ${program.padEnd(width)}  ${verdict.padEnd(7)}  ${points} of ${of}  ${which}${reason}\n`,
-          ),
-        );
-      }
-    } finally {
-      dispose();
+  const width = Math.max(...programs.map(({ length }) => length));
+  const grades: Grade[] = [];
+  const { signal, dispose } = listenForInterrupt();
+  try {
+    // One at a time, so that no submission slows down another.
+    for (const program of programs) {
+      if (signal.aborted) break;
+      const grade = await gradeAttempt({ challenge, program, seed }, args.limit, signal);
+      grades.push(grade);
+      const waiting = programs
+        .slice(grades.length)
+        .map((other) => notGraded({ challenge, program: other, seed }));
+      writeGrades(folder, { challenge: challenge.name, seed }, [...grades, ...waiting]);
+      const { verdict, points, of, reason, file } = grade;
+      const which = file === '' || file === basename(program) ? '' : `${file}: `;
+      process.stdout.write(
+        printable(
+          `  ${program.padEnd(width)}  ${verdict.padEnd(7)}  ${points} of ${of}  ${which}${reason}\n`,
+        ),
+      );
     }
-    const left = programs.slice(grades.length);
-    if (left.length > 0)
-      process.stdout.write(printable(`\nInterrupted. Not graded: ${left.join(', ')}\n`));
-    const tables = labelledLine('results', `${displayPath(folder)}: grades.csv, grades.json`);
-    const again = labelledLine(
-      'explain one',
-      `${commandText('challenge')} ${shellWord(name)} FILE --seed ${seed}`,
-    );
-    process.stdout.write(`\n${tables}\n${again}\n`);
-    return signal.aborted || grades.some(({ verdict }) => verdict === 'unknown')
-      ? EXIT.unknown
-      : EXIT.pass;
-  });
-}
+  } finally {
+    dispose();
+  }
+  const left = programs.slice(grades.length);
+  if (left.length > 0)
+    process.stdout.write(printable(`\nInterrupted. Not graded: ${left.join(', ')}\n`));
+  const tables = labelledLine('results', `${displayPath(folder)}: grades.csv, grades.json`);
+  const again = labelledLine(
+    'explain one',
+    `${commandText('challenge')} ${shellWord(name)} FILE --seed ${seed}`,
+  );
+  process.stdout.write(`\n${tables}\n${again}\n`);
+  return signal.aborted || grades.some(({ verdict }) => verdict === 'unknown')
+    ? EXIT.unknown
+    : EXIT.pass;
+});
 
 const MOODLE_NOTE = /_assignsubmission_(?:onlinetext|comments)/;
 

@@ -25,16 +25,11 @@ export function catalogueText(name: CatalogueName, json: boolean): string {
   if (json) return `${JSON.stringify(entries, undefined, 2)}\n`;
   const names = widest(entries.map((entry) => entry.name));
   const kinds = widest(entries.map(({ kind }) => kind));
-  return entries
-    .map((entry) =>
-      [
-        entry.name.padEnd(names),
-        ...(kinds === 0 ? [] : [entry.kind.padEnd(kinds)]),
-        entry.doc,
-      ].join('  '),
-    )
-    .map((line) => `${line}\n`)
-    .join('');
+  const lines = entries.map((entry) => {
+    const kind = kinds === 0 ? '' : `${entry.kind.padEnd(kinds)}  `;
+    return `${entry.name.padEnd(names)}  ${kind}${entry.doc}\n`;
+  });
+  return lines.join('');
 }
 
 function widest(texts: readonly string[]): number {

@@ -45,6 +45,7 @@ interface AnnounceOptions {
 export class LiveView {
   /** The URL of the page. Its path is secret, as it grants the right to inject faults. */
   readonly url: string;
+  readonly #secretPath: string;
   readonly #server: PageServer;
   readonly #plan: RunPlan;
   readonly #resolved: ExperimentConfig;
@@ -59,7 +60,8 @@ export class LiveView {
 
   private constructor(server: PageServer, secret: string, plan: RunPlan) {
     this.#server = server;
-    this.url = `${server.origin}/${secret}/`;
+    this.#secretPath = `/${secret}/`;
+    this.url = `${server.origin}${this.#secretPath}`;
     this.#plan = plan;
     this.#resolved = resolvedOf(plan);
   }
@@ -67,14 +69,7 @@ export class LiveView {
   static async open(config: ExperimentConfig, seed: number): Promise<LiveView> {
     const plan = await resolveRun(config, seed, { disturbed: true });
     const secret = randomBytes(16).toString('hex');
-    const handle = (path: string, request: IncomingMessage, response: ServerResponse): void =>
-      view.#route(
-        path.slice(`/${secret}/`.length),
-        path.startsWith(`/${secret}/`),
-        request,
-        response,
-      );
-    const server = await servePages(handle);
+    const server = await servePages((...request) => view.#route(...request));
     const view = new LiveView(server, secret, plan);
     return view;
   }
@@ -169,13 +164,9 @@ export class LiveView {
     return { ...page, about: page.about.slice(0, -1) };
   }
 
-  #route(
-    path: string,
-    isAllowed: boolean,
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): void {
-    if (!isAllowed)
+  #route(url: string, request: IncomingMessage, response: ServerResponse): void {
+    const path = url.slice(this.#secretPath.length);
+    if (!url.startsWith(this.#secretPath))
       sendError(response, 404, 'this address is incomplete; copy all of it from the terminal');
     else if (request.method === 'POST' && path === 'faults')
       void this.#injectFault(request, response);

@@ -4,6 +4,7 @@ import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { planRun } from '../lab/planner.ts';
+import { stringOption } from './option-types.ts';
 
 interface SecretArguments {
   readonly secretFile: string | undefined;
@@ -11,12 +12,11 @@ interface SecretArguments {
 
 export function withSecretOption<T>(argv: Argv<T>): Argv<T & SecretArguments> {
   return argv.option('secretFile', {
-    alias: 'secret-file',
-    type: 'string',
-    requiresArg: true,
-    describe:
+    ...stringOption(
       'File with the secret that all processes of the run share (default: .murmuration-secret ' +
-      'beside the experiment; created if missing)',
+        'beside the experiment; created if missing)',
+    ),
+    alias: 'secret-file',
   });
 }
 
@@ -36,15 +36,10 @@ export function demandTcp({ engine }: ExperimentConfig, file: string): void {
  */
 export function demandFixedPort({ master }: ExperimentConfig, file: string): void {
   if (master.port !== 0) return;
-  throw new ConfigError(file, [
-    {
-      path: 'master.port',
-      value: '0',
-      message:
-        'processes started by hand must know the port of the master: set one, for example ' +
-        `--set master.port=7000, or let ${commandText('run')} --print-scripts choose one`,
-    },
-  ]);
+  const message =
+    'processes started by hand must know the port of the master: set one, for example ' +
+    `--set master.port=7000, or let ${commandText('run')} --print-scripts choose one`;
+  throw new ConfigError(file, [{ path: 'master.port', value: '0', message }]);
 }
 
 /**

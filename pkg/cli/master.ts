@@ -2,7 +2,7 @@
 import { readSecret } from '../lab/launch/secret.ts';
 import { tcpEngine } from '../lab/tcp-engine.ts';
 import { RunFolder } from '../lab/run-folder.ts';
-import { withExitCode } from './command.ts';
+import { defineCommand } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { runAndReport } from './run-and-report.ts';
 import {
@@ -16,38 +16,35 @@ import { commandText } from './invocation.ts';
 import { demandFixedPort, demandTcp, withSecretOption, demandNoSignals } from './manual-start.ts';
 import { errorText } from '../core/errors.ts';
 
-export function main(argv: readonly string[]): Promise<number> {
-  const script = commandText('master');
-  return withExitCode(script, async () => {
-    const args = await withSecretOption(
-      withOutputOptions(withExperimentOptions(createParser(argv, script))),
+export const main = defineCommand('master', async (argv, script) => {
+  const args = await withSecretOption(
+    withOutputOptions(withExperimentOptions(createParser(argv, script))),
+  )
+    .usage(
+      '$0 --config config.yaml\n\nWaits for the nodes of an experiment, runs it with them, ' +
+        'and checks whether the outcome is what theory guarantees.\nStart the nodes with: ' +
+        `${commandText('node')} --config config.yaml --id n1`,
     )
-      .usage(
-        '$0 --config config.yaml\n\nWaits for the nodes of an experiment, runs it with them, ' +
-          'and checks whether the outcome is what theory guarantees.\nStart the nodes with: ' +
-          `${commandText('node')} --config config.yaml --id n1`,
-      )
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const config = loadSingleExperiment(args);
-    demandTcp(config, args.config);
-    demandFixedPort(config, args.config);
-    demandNoSignals(config, args.config);
-    warnIfUnencrypted(config);
-    const secret = readSecret(args.secretFile, args.config);
-    // A master that finds its port taken must not take `runs/latest` from the one that has it.
-    const folder = RunFolder.create(args.out, config.name, {
-      source: args.config,
-      isLatest: false,
-    });
-    const onListening = (): void => {
-      try {
-        if (args.out === undefined) folder.markLatest();
-      } catch (error) {
-        process.stderr.write(`${errorText(error)}\n`);
-      }
-    };
-    const engine = tcpEngine({ start: { by: 'hand' }, secret, onListening });
-    return runAndReport({ ...args, config, folder, engine });
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const config = loadSingleExperiment(args);
+  demandTcp(config, args.config);
+  demandFixedPort(config, args.config);
+  demandNoSignals(config, args.config);
+  warnIfUnencrypted(config);
+  const secret = readSecret(args.secretFile, args.config);
+  // A master that finds its port taken must not take `runs/latest` from the one that has it.
+  const folder = RunFolder.create(args.out, config.name, {
+    source: args.config,
+    isLatest: false,
   });
-}
+  const onListening = (): void => {
+    try {
+      if (args.out === undefined) folder.markLatest();
+    } catch (error) {
+      process.stderr.write(`${errorText(error)}\n`);
+    }
+  };
+  const engine = tcpEngine({ start: { by: 'hand' }, secret, onListening });
+  return runAndReport({ ...args, config, folder, engine });
+});

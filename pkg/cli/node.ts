@@ -6,73 +6,69 @@ import { streamLog, warningsOnly } from '../runtime/log.ts';
 import { joinRun } from '../lab/node/by-hand.ts';
 import { runBareNode, isBareNodeCommand } from './bare-node.ts';
 import { demandFixedPort, demandTcp, withSecretOption } from './manual-start.ts';
-import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
+import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import { loadSingleExperiment, withExperimentOptions } from './experiment-options.ts';
 import { nodeLine } from './view/node-lines.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 import { settingsForMaster } from '../lab/control/settings.ts';
+import { stringOption } from './option-types.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
   return isBareNodeCommand(argv) ? runBareNode(argv) : runExperimentNode(argv);
 }
 
-function runExperimentNode(argv: readonly string[]): Promise<number> {
-  const script = commandText('node');
+const runExperimentNode = defineCommand('node', async (argv, script) => {
   const { stdout, stderr } = process;
-  return withExitCode(script, async () => {
-    const args = await withSecretOption(withExperimentOptions(createParser(argv, script)))
-      .option('id', {
-        type: 'string',
-        demandOption: 'say which node this is: --id n1',
-        requiresArg: true,
-        describe: 'Which node of the experiment this is',
-      })
-      .usage(
-        '$0 --config config.yaml --id n3\n\nOne node of an experiment; the master runs elsewhere: ' +
-          `${commandText('master')} --config config.yaml\n\n` +
-          'Or one node with services and nothing else, for programs: $0 --ip 127.0.0.1 --port 7001',
-      )
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const config = loadSingleExperiment(args);
-    demandTcp(config, args.config);
-    demandFixedPort(config, args.config);
-    const places = nodePlaces(config);
-    const place = places.find(({ id }) => id === args.id);
-    if (place === undefined || !isNodeId(args.id)) {
-      const known = places.map(({ id }) => id).join(', ');
-      throw new UsageError(`--id ${args.id}: there is no such node; the nodes are ${known}`);
-    }
-    const secret = readSecret(args.secretFile, args.config);
-    const { frameBytesMax, queueBytesMax } = config.network;
-    const interrupt = listenForInterrupt();
-    stdout.write(`${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`);
-    const end = await joinRun({
-      ...place,
-      master: config.master,
-      security: config.security.mode,
-      secret,
-      joinMs: config.master.joinMs,
-      limits: { frameBytesMax, queueBytesMax },
-      settings: settingsForMaster(config, [
-        ...(args.set ?? []),
-        ...(args.seed === undefined ? [] : ['seed']),
-      ]),
-      log: warningsOnly(streamLog(place.id, stderr)),
-      observe: (fact) => {
-        const line = nodeLine(place.id, fact);
-        if (line !== undefined) stdout.write(`${line}\n`);
-      },
-      signal: interrupt.signal,
-    });
-    interrupt.dispose();
-    if (end.kind === 'done') {
-      stdout.write(`${place.id} has finished; the master shows the result\n`);
-      return EXIT.pass;
-    }
-    stderr.write(`${place.id}: ${end.why}\n`);
-    return EXIT.unknown;
+  const args = await withSecretOption(withExperimentOptions(createParser(argv, script)))
+    .option('id', {
+      ...stringOption('Which node of the experiment this is'),
+      demandOption: 'say which node this is: --id n1',
+    })
+    .usage(
+      '$0 --config config.yaml --id n3\n\nOne node of an experiment; the master runs elsewhere: ' +
+        `${commandText('master')} --config config.yaml\n\n` +
+        'Or one node with services and nothing else, for programs: $0 --ip 127.0.0.1 --port 7001',
+    )
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const config = loadSingleExperiment(args);
+  demandTcp(config, args.config);
+  demandFixedPort(config, args.config);
+  const places = nodePlaces(config);
+  const place = places.find(({ id }) => id === args.id);
+  if (place === undefined || !isNodeId(args.id)) {
+    const known = places.map(({ id }) => id).join(', ');
+    throw new UsageError(`--id ${args.id}: there is no such node; the nodes are ${known}`);
+  }
+  const secret = readSecret(args.secretFile, args.config);
+  const { frameBytesMax, queueBytesMax } = config.network;
+  const interrupt = listenForInterrupt();
+  stdout.write(`${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`);
+  const end = await joinRun({
+    ...place,
+    master: config.master,
+    security: config.security.mode,
+    secret,
+    joinMs: config.master.joinMs,
+    limits: { frameBytesMax, queueBytesMax },
+    settings: settingsForMaster(config, [
+      ...(args.set ?? []),
+      ...(args.seed === undefined ? [] : ['seed']),
+    ]),
+    log: warningsOnly(streamLog(place.id, stderr)),
+    observe: (fact) => {
+      const line = nodeLine(place.id, fact);
+      if (line !== undefined) stdout.write(`${line}\n`);
+    },
+    signal: interrupt.signal,
   });
-}
+  interrupt.dispose();
+  if (end.kind === 'done') {
+    stdout.write(`${place.id} has finished; the master shows the result\n`);
+    return EXIT.pass;
+  }
+  stderr.write(`${place.id}: ${end.why}\n`);
+  return EXIT.unknown;
+});

@@ -17,7 +17,7 @@ import { playSceneOf, type PlayLaunch } from '../lab/play/scene.ts';
 import { StoredRun } from '../lab/stored/stored-run.ts';
 import { packageFile } from '../runtime/files.ts';
 import { consentPage } from './consent-page.ts';
-import { withExitCode, listenForInterrupt, UsageError } from './command.ts';
+import { listenForInterrupt, UsageError, defineCommand } from './command.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText, displayPath } from './invocation.ts';
 import { sendError, sendPage, servePages } from './page-server.ts';
@@ -25,65 +25,56 @@ import { openInBrowser } from './open-browser.ts';
 import { isHelpOrVersion, createParser } from './parser.ts';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';
 import { planRun } from '../lab/planner.ts';
+import { flagOption, numberOption } from './option-types.ts';
 
 /** The seed of experiments that set none. It must equal `PLAYGROUND_SEED` in `web/simulate.ts`. */
 const DEFAULT_SEED = 1;
 
-/** @param argv The arguments after the name of the command. @returns the exit code. */
-export function main(argv: readonly string[]): Promise<number> {
-  const script = commandText('play');
-  return withExitCode(script, async () => {
-    const args = await createParser(argv, script, 1)
-      .usage(
-        '$0 [RUN or FILE]\n\nOpens the playground in the browser: watch an experiment, let more nodes fail, and ' +
-          'look at each step. RUN is a run folder, FILE an experiment, such as the shrunk.yaml of a search.',
-      )
-      .option('port', {
-        type: 'number',
-        requiresArg: true,
-        default: 0,
-        describe: 'Listen on this port of 127.0.0.1 (0: any free one)',
-      })
-      .option('open', {
-        type: 'boolean',
-        default: false,
-        describe: 'Open it in the browser',
-      })
-      .parseAsync();
-    if (isHelpOrVersion(args)) return EXIT.pass;
-    const { port } = args;
-    if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-      throw new UsageError('--port takes a number from 0 to 65535');
-    }
-    const [given] = args._;
-    const experiment = given === undefined ? undefined : readExperiment(String(given));
-    // The file may come from a stranger, so its code must not run before the user agrees.
-    let html =
-      experiment === undefined || experiment.code.length === 0
-        ? await playgroundHtml(experiment)
-        : undefined;
-    const action = `/run/${randomUUID()}`;
-    const server = await servePages((path, { method }, response) => {
-      if (path === action && method === 'POST' && experiment !== undefined) {
-        void onConsent(experiment, response, (made) => {
-          html = made;
-        });
-      } else if (path !== '/') sendError(response, 404, 'the playground is at /');
-      else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
-    }, port);
-    const url = `${server.origin}/`;
-    const { signal, dispose } = listenForInterrupt();
-    process.stdout.write(`${url}\nPress Ctrl-C to stop the playground.\n`);
-    const failure = args.open ? await openInBrowser(url) : undefined;
-    if (failure !== undefined) {
-      process.stderr.write(`No browser could be opened (${failure}). Open the address above.\n`);
-    }
-    await waitForAbort(signal);
-    dispose();
-    server.close();
-    return EXIT.pass;
-  });
-}
+export const main = defineCommand('play', async (argv, script) => {
+  const args = await createParser(argv, script, 1)
+    .usage(
+      '$0 [RUN or FILE]\n\nOpens the playground in the browser: watch an experiment, let more nodes fail, and ' +
+        'look at each step. RUN is a run folder, FILE an experiment, such as the shrunk.yaml of a search.',
+    )
+    .option('port', {
+      ...numberOption('Listen on this port of 127.0.0.1 (0: any free one)'),
+      default: 0,
+    })
+    .option('open', flagOption('Open it in the browser'))
+    .parseAsync();
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const { port } = args;
+  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw new UsageError('--port takes a number from 0 to 65535');
+  }
+  const [given] = args._;
+  const experiment = given === undefined ? undefined : readExperiment(String(given));
+  // The file may come from a stranger, so its code must not run before the user agrees.
+  let html =
+    experiment === undefined || experiment.code.length === 0
+      ? await playgroundHtml(experiment)
+      : undefined;
+  const action = `/run/${randomUUID()}`;
+  const server = await servePages((path, { method }, response) => {
+    if (path === action && method === 'POST' && experiment !== undefined) {
+      void onConsent(experiment, response, (made) => {
+        html = made;
+      });
+    } else if (path !== '/') sendError(response, 404, 'the playground is at /');
+    else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
+  }, port);
+  const url = `${server.origin}/`;
+  const { signal, dispose } = listenForInterrupt();
+  process.stdout.write(`${url}\nPress Ctrl-C to stop the playground.\n`);
+  const failure = args.open ? await openInBrowser(url) : undefined;
+  if (failure !== undefined) {
+    process.stderr.write(`No browser could be opened (${failure}). Open the address above.\n`);
+  }
+  await waitForAbort(signal);
+  dispose();
+  server.close();
+  return EXIT.pass;
+});
 
 function waitForAbort(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
@@ -124,11 +115,7 @@ function readExperiment(path: string): ExperimentSource {
 async function playgroundHtml(experiment: ExperimentSource | undefined): Promise<string> {
   const opened = experiment === undefined ? {} : await pageDataOf(experiment);
   const page = brotliDecompressSync(readFileSync(packageFile('#lib/play.html.br'))).toString();
-  return withData(page, { ...opened, run: `${commandText('run')} --config` });
-}
-
-/** Embeds data in the page. */
-function withData(page: string, data: object): string {
+  const data = { ...opened, run: `${commandText('run')} --config` };
   const packed = gzipSync(JSON.stringify(data)).toString('base64');
   return page.replace('id="data">', () => `id="data">${packed}`);
 }

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import { UNSHARDED, parseShard, type Shard } from '../lab/shard.ts';
 import { UsageError } from './command.ts';
+import { numberOption, stringOption } from './option-types.ts';
 
 export interface ShardArguments {
   readonly shard: string | undefined;
@@ -11,22 +12,18 @@ export interface ShardArguments {
 
 export function withShardOptions<T>(argv: Argv<T>): Argv<T & ShardArguments> {
   return argv
-    .option('shard', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Do one part of a sweep or search: --shard 3/8 does the third of eight',
-    })
+    .option(
+      'shard',
+      stringOption('Do one part of a sweep or search: --shard 3/8 does the third of eight'),
+    )
     .option('merge', {
-      type: 'string',
+      ...stringOption('Make the complete result from the folders of all parts: --merge part-*'),
       array: true,
-      requiresArg: true,
-      describe: 'Make the complete result from the folders of all parts: --merge part-*',
     })
-    .option('jobs', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'How many processor cores a sweep or search may use (default: all)',
-    });
+    .option(
+      'jobs',
+      numberOption('How many processor cores a sweep or search may use (default: all)'),
+    );
 }
 
 /**

@@ -90,16 +90,10 @@ function coverageRows(covered: Coverage, seed: number): readonly (readonly [stri
     ...(crashes === 0 ? [] : [count(crashes, 'crash', 'crashes')]),
     ...(restarts === 0 ? [] : [count(restarts, 'restart')]),
   ];
+  const order = 'at any time, but each node gets its own in the order of their atMs';
   return [
     ['size', `${joinWords(size)}${seeded}`],
-    ...(requests > 1
-      ? [
-          [
-            'requests',
-            'at any time, but each node gets its own in the order of their atMs',
-          ] as const,
-        ]
-      : []),
+    ...(requests > 1 ? [['requests', order] as const] : []),
     ['messages', links.join(', ')],
     ['deaths', deaths.length === 0 ? 'none' : `up to ${joinWords(deaths)}, at any moment`],
     ['checked', checks.join(', ')],

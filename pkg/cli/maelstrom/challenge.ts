@@ -11,22 +11,21 @@ import { GLOMERS_CHALLENGES, type GlomersChallenge } from './challenges.ts';
 import { parseOptions, TEST_OPTIONS, positionalArgumentNotes, splitArguments } from './options.ts';
 import { suggest } from '../../config/suggest.ts';
 import { runAndStoreTest, problemLines } from './perform.ts';
-import { testSettingsOf } from './settings.ts';
+import { parseTestSettings } from './settings.ts';
 import { displayPath } from '../invocation.ts';
+import { flagOption, stringOption } from '../option-types.ts';
+
+const IDS = GLOMERS_CHALLENGES.map(({ id }) => id);
 
 const USAGE = `$0 <number>|all [--bin <program>] [-- arguments of the program]
 
 Runs a challenge with its official options; without --bin, it runs the solution of this project.
-Numbers: ${GLOMERS_CHALLENGES.map(({ id }) => id).join(', ')}`;
+Numbers: ${IDS.join(', ')}`;
 
 const OPTIONS = {
-  bin: {
-    type: 'string',
-    requiresArg: true,
-    describe: 'Your program (default: the solution of this project)',
-  },
+  bin: stringOption('Your program (default: the solution of this project)'),
   seed: TEST_OPTIONS.seed,
-  json: { type: 'boolean', default: false, describe: 'Print the table as JSON on stdout' },
+  json: flagOption('Print the table as JSON on stdout'),
 } as const;
 
 /** A criterion with its result. `holds` is absent if the challenge sets no limit. */
@@ -84,10 +83,9 @@ function chooseChallenges(number: string): readonly GlomersChallenge[] {
   if (number === 'all') return GLOMERS_CHALLENGES;
   const found = GLOMERS_CHALLENGES.find(({ id }) => id === number);
   if (found !== undefined) return [found];
-  const ids = GLOMERS_CHALLENGES.map(({ id }) => id);
   const what = number === '' ? 'say which challenge' : `there is no challenge ${number}`;
-  const hint = number === '' ? '' : suggest(number, ids);
-  throw new UsageError(`${what}${hint} (known: ${ids.join(', ')}, all)`);
+  const hint = number === '' ? '' : suggest(number, IDS);
+  throw new UsageError(`${what}${hint} (known: ${IDS.join(', ')}, all)`);
 }
 
 async function runChallenge(
@@ -102,13 +100,10 @@ async function runChallenge(
   for (const line of challenge.runs) {
     if (options.signal.aborted) break;
     const seed = options.seed === undefined ? [] : ['--seed', String(options.seed)];
-    const parsed = await parseOptions([...line.split(' '), ...seed], 'challenge', {
-      spec: TEST_OPTIONS,
-      usage: '',
-    });
+    const test = await parseTestSettings([...line.split(' '), ...seed], 'challenge');
     options.screen.write(`challenge ${challenge.id}, ${challenge.title}: test ${line}\n`);
     const stored = await runAndStoreTest({
-      ...testSettingsOf(parsed),
+      ...test,
       bin: path,
       args,
       out: undefined,

@@ -4,6 +4,7 @@
  */
 import type { BigJson } from '../../maelstrom/json.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
+import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
 
 /** A condition on the results of a run. */
 interface Criterion {
@@ -198,9 +199,5 @@ function informational(name: string, path: readonly string[], wanted: string): C
 
 /** The value at a path; null when there is none. */
 function valueAt(value: BigJson, path: readonly string[]): BigJson {
-  const [key, ...rest] = path;
-  if (key === undefined) return value;
-  if (typeof value !== 'object' || value === null) return null;
-  const entry = Object.entries(value).find(([name]) => name === key);
-  return entry === undefined ? null : valueAt(entry[1], rest);
+  return path.reduce<BigJson>((inner, key) => jsonObjectOf(inner)[key] ?? null, value);
 }

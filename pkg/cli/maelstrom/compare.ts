@@ -3,9 +3,6 @@
  * the runner with processes (`stdio`) and in virtual time (`virtual`), and the lab over TCP (`tcp`) and simulated
  * (`sim`). All four run the same program and count messages alike.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { runVirtual, SILENT_OBSERVER } from '../../maelstrom/virtual-nodes.ts';
 import { judgeTest } from '../../maelstrom/workbench/results.ts';
@@ -14,20 +11,19 @@ import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import { broadcastWorkload } from '../../maelstrom/workbench/workloads/basic.ts';
 import { packageFile } from '../../runtime/files.ts';
-import { listenForInterrupt, UsageError } from '../command.ts';
+import { listenForInterrupt } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { isHelpOrVersion } from '../parser.ts';
 import { plainTable } from '../view/table.ts';
 import { parseOptions, TEST_OPTIONS } from './options.ts';
-import { suggest } from '../../config/suggest.ts';
-import { testSettingsOf } from './settings.ts';
-import type { BroadcastMeasures } from '../../kinds/broadcast/measures.ts';
+import { parseTestSettings, parseChoice } from './settings.ts';
 import { invariant } from '../../core/errors.ts';
 import { loadConfig } from '../../config/load.ts';
 import { engineFor } from '../../lab/engine-for.ts';
 import { runExperiment } from '../../lab/run.ts';
 import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
 import type { BigJson } from '../../maelstrom/json.ts';
+import { withTemporaryFolder } from '../../lab/temporary-folder.ts';
 
 const WORLDS = ['stdio', 'virtual', 'tcp', 'sim'] as const;
 type World = (typeof WORLDS)[number];
@@ -77,17 +73,12 @@ interface Comparison {
 export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
   if (isHelpOrVersion(args)) return EXIT.pass;
-  const worlds = parseChoices('worlds', args.worlds, WORLDS);
-  const variants = parseChoices('variants', args.variants, [
-    ...(GLOMERS.get('broadcast')?.keys() ?? []),
-  ]);
+  const worlds = args.worlds.split(',').map((name) => parseChoice('worlds', name, WORLDS));
+  const known = [...(GLOMERS.get('broadcast')?.keys() ?? [])];
+  const variants = args.variants.split(',').map((name) => parseChoice('variants', name, known));
   const forwarded = FORWARDED_OPTIONS.flatMap((name) => [`--${name}`, String(args[name])]);
-  const testArgs = await parseOptions(['-w', 'broadcast', ...forwarded], script, {
-    spec: TEST_OPTIONS,
-    usage: '',
-  });
-  const { settings } = testSettingsOf(testArgs);
-  const interrupt = listenForInterrupt();
+  const { settings } = await parseTestSettings(['-w', 'broadcast', ...forwarded], script);
+  const { signal, dispose } = listenForInterrupt();
   const table = plainTable([
     'variant',
     'world',
@@ -100,36 +91,20 @@ export async function compareCommand(argv: readonly string[], script: string): P
   try {
     for (const variant of variants) {
       for (const world of worlds) {
-        if (interrupt.signal.aborted) break;
+        if (signal.aborted) break;
         process.stdout.write(`${variant}, ${world}\n`);
-        const figures = await MEASURE_BY_WORLD[world]({
-          settings,
-          variant,
-          signal: interrupt.signal,
-        });
+        const figures = await MEASURE_BY_WORLD[world]({ settings, variant, signal });
         lost += figures.lost;
         const { messagesPerOp, medianMs, maxMs } = figures;
         table.push([variant, world, messagesPerOp.toFixed(3), medianMs, maxMs, figures.lost]);
       }
     }
   } finally {
-    interrupt.dispose();
+    dispose();
   }
   process.stdout.write(`${table.toString()}\n`);
-  if (interrupt.signal.aborted) return EXIT.unknown;
+  if (signal.aborted) return EXIT.unknown;
   return lost === 0 ? EXIT.pass : EXIT.fail;
-}
-
-function parseChoices<Name extends string>(
-  option: string,
-  list: string,
-  known: readonly Name[],
-): readonly Name[] {
-  return list.split(',').map((name) => {
-    const found = known.find((other) => other === name);
-    if (found !== undefined) return found;
-    throw new UsageError(`--${option} ${name}${suggest(name, known)} (known: ${known.join(', ')})`);
-  });
 }
 
 const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promise<Figures>>> = {
@@ -146,9 +121,8 @@ const MEASURE_BY_WORLD: Readonly<Record<World, (comparison: Comparison) => Promi
 const ignore = (): void => {};
 
 async function measureProcesses({ settings, variant, signal }: Comparison): Promise<Figures> {
-  const logs = mkdtempSync(join(tmpdir(), 'compare-'));
-  try {
-    const { results } = await runTest({
+  const { results } = await withTemporaryFolder((logs) =>
+    runTest({
       settings,
       workload: broadcastWorkload,
       bin: packageFile('#cmd/glomers/broadcast.js'),
@@ -158,73 +132,47 @@ async function measureProcesses({ settings, variant, signal }: Comparison): Prom
       onDiagnosticLine: ignore,
       onSession: ignore,
       signal,
-    });
-    return figuresOf(results);
-  } finally {
-    rmSync(logs, { recursive: true, force: true });
-  }
-}
-
-async function measureLab(
-  engine: 'tcp' | 'sim',
-  { settings, variant, signal }: Comparison,
-): Promise<Figures> {
-  const { nodes, rate, timeLimitMs: loadMs, latency, seed } = settings;
-  const parameters = { nodes: nodes.length, variant, rate, loadMs, delayMs: latency.mean };
-  const measures = await runBroadcastExperiment({ engine, ...parameters, seed, signal });
-  const { messagesPerOp, stableLatencies, lost, neverRead } = measures;
-  return {
-    messagesPerOp,
-    medianMs: stableLatencies['0.5'] ?? NaN,
-    maxMs: stableLatencies['1'] ?? NaN,
-    lost: lost + neverRead,
-  };
-}
-
-interface LabRunOptions {
-  readonly engine: 'tcp' | 'sim';
-  readonly nodes: number;
-  readonly variant: string;
-  readonly rate: number;
-  readonly loadMs: number;
-  readonly delayMs: number;
-  readonly seed: number;
-  readonly signal: AbortSignal;
+    }),
+  );
+  return figuresOf(results);
 }
 
 /**
  * Runs a broadcast experiment only for its measures, without a run folder or a view.
  * @throws {ConfigError} when the options do not make a valid experiment.
  */
-async function runBroadcastExperiment(run: LabRunOptions): Promise<BroadcastMeasures> {
-  const { engine, nodes, variant, rate, loadMs, delayMs, seed, signal } = run;
+async function measureLab(
+  engine: 'tcp' | 'sim',
+  { settings, variant, signal }: Comparison,
+): Promise<Figures> {
+  const { nodes, rate, timeLimitMs: loadMs, latency, seed } = settings;
   const text = JSON.stringify({
     experiment: 'broadcast',
     engine,
-    nodes: { count: nodes },
+    nodes: { count: nodes.length },
     broadcast: { variant, rate, loadMs },
-    network: { delayMs },
+    network: { delayMs: latency.mean },
     master: { joinMs: 120_000, runMs: loadMs + 60_000 },
   });
   const config = loadConfig({ file: 'broadcast', text });
-  const logFolder = mkdtempSync(join(tmpdir(), 'broadcast-'));
-  try {
-    const { result } = await runExperiment({
+  const { result } = await withTemporaryFolder(async (logs) =>
+    runExperiment({
       config,
       seed,
-      engine: await engineFor(config, logFolder),
-      observe: () => {},
+      engine: await engineFor(config, logs),
+      observe: ignore,
       signal,
-      log: () => {},
-    });
-    invariant(
-      result.experiment === 'broadcast',
-      'a broadcast experiment returns a broadcast result',
-    );
-    return result.measures;
-  } finally {
-    rmSync(logFolder, { recursive: true, force: true });
-  }
+      log: ignore,
+    }),
+  );
+  invariant(result.experiment === 'broadcast', 'a broadcast experiment returns a broadcast result');
+  const { messagesPerOp, stableLatencies, lost, neverRead } = result.measures;
+  return {
+    messagesPerOp,
+    medianMs: stableLatencies['0.5'] ?? NaN,
+    maxMs: stableLatencies['1'] ?? NaN,
+    lost: lost + neverRead,
+  };
 }
 
 function figuresOf({ net, workload }: CheckResult): Figures {

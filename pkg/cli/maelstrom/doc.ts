@@ -10,13 +10,10 @@ import { parseOptions } from './options.ts';
 export async function docCommand(argv: readonly string[], script: string): Promise<number> {
   const usage = '$0\n\nPrints the protocol and the workloads.';
   const args = await parseOptions(argv, script, { spec: {}, usage });
-  if (!isHelpOrVersion(args)) process.stdout.write(`${documentText()}\n`);
+  if (isHelpOrVersion(args)) return EXIT.pass;
+  const markdown = [...protocolSection(), ...WORKLOADS.flatMap(workloadSection)].join('\n');
+  process.stdout.write(`${markdown}\n`);
   return EXIT.pass;
-}
-
-/** The whole document, as Markdown. */
-function documentText(): string {
-  return [...protocolSection(), ...WORKLOADS.flatMap(workloadSection)].join('\n');
 }
 
 function protocolSection(): readonly string[] {

@@ -10,85 +10,84 @@ import { WORKLOADS } from '../../maelstrom/workbench/workloads/registry.ts';
 import { createParser, UnknownArgumentError } from '../parser.ts';
 import { UsageError } from '../command.ts';
 import { suggest } from '../../config/suggest.ts';
-
-const TEXT = { type: 'string', requiresArg: true } as const;
-const NUMBER = { type: 'number', requiresArg: true } as const;
-
-const text = <const More extends Options>(describe: string, more: More) => ({
-  ...TEXT,
-  describe,
-  ...more,
-});
-const number = <const More extends Options>(describe: string, more: More) => ({
-  ...NUMBER,
-  describe,
-  ...more,
-});
-const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const;
+import { stringOption, numberOption, flagOption } from '../option-types.ts';
 
 export const TEST_OPTIONS = {
-  workload: text(`What the nodes must do: ${WORKLOADS.map(({ name }) => name).join(', ')}`, {
+  workload: {
+    ...stringOption(`What the nodes must do: ${WORKLOADS.map(({ name }) => name).join(', ')}`),
     alias: 'w',
     default: 'lin-kv',
-  }),
-  bin: text('Your program; write its arguments after --', {}),
-  'node-count': number('Number of nodes, called n0, n1, ...', {}),
-  node: text('Name of a node (repeatable)', { alias: 'n', array: true, nargs: 1 }),
-  nodes: text('Names of the nodes, separated by commas (default: n1,n2,n3,n4,n5)', {}),
-  'nodes-file': text('A file with one node name per line', {}),
-  concurrency: text('Number of workers; 2n means twice the nodes (default: 1n; lin-kv: 2n)', {}),
-  'time-limit': number('Length of the main phase, in seconds', { default: 60 }),
-  rate: number('Operations per second of all workers together', { default: 5 }),
-  latency: number('Mean latency between servers, in ms', { default: 0 }),
-  'latency-dist': text('How latencies are distributed', {
+  },
+  bin: stringOption('Your program; write its arguments after --'),
+  'node-count': numberOption('Number of nodes, called n0, n1, ...'),
+  node: { ...stringOption('Name of a node (repeatable)'), alias: 'n', array: true, nargs: 1 },
+  nodes: stringOption('Names of the nodes, separated by commas (default: n1,n2,n3,n4,n5)'),
+  'nodes-file': stringOption('A file with one node name per line'),
+  concurrency: stringOption(
+    'Number of workers; 2n means twice the nodes (default: 1n; lin-kv: 2n)',
+  ),
+  'time-limit': { ...numberOption('Length of the main phase, in seconds'), default: 60 },
+  rate: { ...numberOption('Operations per second of all workers together'), default: 5 },
+  latency: { ...numberOption('Mean latency between servers, in ms'), default: 0 },
+  'latency-dist': {
+    ...stringOption('How latencies are distributed'),
     choices: LATENCY_DISTRIBUTIONS,
     default: 'constant',
-  }),
-  nemesis: text(`Faults, separated by commas: ${FAULTS.join(', ')}`, {}),
-  'nemesis-interval': number('Mean time between two actions of one fault, in seconds', {
+  },
+  nemesis: stringOption(`Faults, separated by commas: ${FAULTS.join(', ')}`),
+  'nemesis-interval': {
+    ...numberOption('Mean time between two actions of one fault, in seconds'),
     default: 10,
-  }),
-  'recovery-time': number('Time from the end of all faults to the final reads, in seconds', {
+  },
+  'recovery-time': {
+    ...numberOption('Time from the end of all faults to the final reads, in seconds'),
     default: 10,
-  }),
-  topology: text('Neighbours proposed to the nodes', {
+  },
+  topology: {
+    ...stringOption('Neighbours proposed to the nodes'),
     choices: MAELSTROM_TOPOLOGIES,
     default: 'grid',
-  }),
-  availability: text('Share of operations that must succeed: total, or a number from 0 to 1', {}),
-  'consistency-models': text(
-    'Consistency models that transactions must satisfy, separated by commas',
-    {
-      default: 'strict-serializable',
-    },
+  },
+  availability: stringOption(
+    'Share of operations that must succeed: total, or a number from 0 to 1',
   ),
-  'key-count': number('Keys in use at a time, for transactions and logs', { default: 10 }),
-  'max-txn-length': number('Largest number of operations in a transaction', { default: 4 }),
-  'max-writes-per-key': number('Writes to a key before it is replaced', { default: 16 }),
-  'log-stderr': flag('Show what nodes write to stderr'),
-  'log-net-send': flag('Show every message that is sent'),
-  'log-net-recv': flag('Show every message that is received'),
-  'test-count': number('Number of runs, one after the other, until one is not valid', {
+  'consistency-models': {
+    ...stringOption('Consistency models that transactions must satisfy, separated by commas'),
+    default: 'strict-serializable',
+  },
+  'key-count': { ...numberOption('Keys in use at a time, for transactions and logs'), default: 10 },
+  'max-txn-length': {
+    ...numberOption('Largest number of operations in a transaction'),
+    default: 4,
+  },
+  'max-writes-per-key': { ...numberOption('Writes to a key before it is replaced'), default: 16 },
+  'log-stderr': flagOption('Show what nodes write to stderr'),
+  'log-net-send': flagOption('Show every message that is sent'),
+  'log-net-recv': flagOption('Show every message that is received'),
+  'test-count': {
+    ...numberOption('Number of runs, one after the other, until one is not valid'),
     default: 1,
-  }),
-  engine: text("sim: in virtual time, for programs that use runNode from 'murmuration/maelstrom'", {
+  },
+  engine: {
+    ...stringOption(
+      "sim: in virtual time, for programs that use runNode from 'murmuration/maelstrom'",
+    ),
     choices: ['processes', 'sim'] as const,
     default: 'processes',
-  }),
-  runs: number('The same as --test-count; with --engine sim, only the last run is stored', {}),
-  'logging-json': flag('Write jepsen.log as JSON'),
-  'leave-db-running': { ...flag('No effect here'), hidden: true },
-  'no-ssh': { ...flag('No effect here'), hidden: true },
-  'strict-host-key-checking': { ...flag('No effect here'), hidden: true },
-  username: text('No effect here', { hidden: true }),
-  password: text('No effect here', { hidden: true }),
-  'ssh-private-key': text('No effect here', { hidden: true }),
-  seed: number(
+  },
+  runs: numberOption('The same as --test-count; with --engine sim, only the last run is stored'),
+  'logging-json': flagOption('Write jepsen.log as JSON'),
+  'leave-db-running': { ...flagOption('No effect here'), hidden: true },
+  'no-ssh': { ...flagOption('No effect here'), hidden: true },
+  'strict-host-key-checking': { ...flagOption('No effect here'), hidden: true },
+  username: { ...stringOption('No effect here'), hidden: true },
+  password: { ...stringOption('No effect here'), hidden: true },
+  'ssh-private-key': { ...stringOption('No effect here'), hidden: true },
+  seed: numberOption(
     'Random seed: the same number repeats all random choices (default: a new one, printed)',
-    {},
   ),
-  out: text('Folder of the run (default: store/<workload>/<time>, linked as store/latest)', {}),
-  json: flag('Print the results as JSON on stdout, and the progress on stderr'),
+  out: stringOption('Folder of the run (default: store/<workload>/<time>, linked as store/latest)'),
+  json: flagOption('Print the results as JSON on stdout, and the progress on stderr'),
 } as const satisfies Readonly<Record<string, Options>>;
 
 /** Options of Maelstrom that are accepted but have no effect, each with the reason. */

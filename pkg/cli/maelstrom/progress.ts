@@ -65,14 +65,9 @@ export class SessionProgress implements SessionObserver {
 
   /** Prints a line that is not redrawn. */
   print(line: string): void {
-    const text = `${this.#clock()} ${line}\n`;
-    if (this.#update === undefined) {
-      this.#options.out.write(text);
-      return;
-    }
-    this.#update.clear();
-    this.#options.out.write(text);
-    this.#tick();
+    this.#update?.clear();
+    this.#options.out.write(`${this.#clock()} ${line}\n`);
+    if (this.#update !== undefined) this.#tick();
   }
 
   /** May be called more than once. */

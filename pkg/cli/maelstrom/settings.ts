@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { randomInt } from 'node:crypto';
 import { errorText } from '../../core/errors.ts';
 import { CONSISTENCY_MODELS } from '../../maelstrom/workbench/checkers/transactions/models.ts';
-import { FAULTS, type FaultName } from '../../maelstrom/workbench/nemesis/nemesis.ts';
+import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
 import { SERVICES } from '../../maelstrom/workbench/services.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
 import { WORKLOADS, findWorkload } from '../../maelstrom/workbench/workloads/registry.ts';
 import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
 import { UsageError } from '../command.ts';
-import type { parseOptions, TEST_OPTIONS } from './options.ts';
+import { parseOptions, TEST_OPTIONS } from './options.ts';
 import { suggest } from '../../config/suggest.ts';
 
 type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
@@ -36,35 +36,52 @@ export function testSettingsOf(args: TestArguments): {
       args.concurrency ?? (workload.name === 'lin-kv' ? '2n' : '1n'),
       nodes,
     ),
-    timeLimitMs: MS_PER_SECOND * numberOption('time-limit', args['time-limit'], 0.1, 1e6),
-    rate: numberOption('rate', args.rate, 0, 1e6),
+    timeLimitMs: MS_PER_SECOND * numberIn('time-limit', args['time-limit'], 0.1, 1e6),
+    rate: numberIn('rate', args.rate, 0, 1e6),
     latency: {
-      mean: numberOption('latency', args.latency, 0, 1e6),
+      mean: numberIn('latency', args.latency, 0, 1e6),
       distribution: args['latency-dist'],
     },
-    nemesis: faultsOf(args.nemesis),
+    nemesis: splitList(args.nemesis ?? '').map((name) => parseChoice('nemesis', name, FAULTS)),
     nemesisIntervalMs:
-      MS_PER_SECOND * numberOption('nemesis-interval', args['nemesis-interval'], 1e-3, 1e6),
-    recoveryMs: MS_PER_SECOND * numberOption('recovery-time', args['recovery-time'], 0, 1e6),
+      MS_PER_SECOND * numberIn('nemesis-interval', args['nemesis-interval'], 1e-3, 1e6),
+    recoveryMs: MS_PER_SECOND * numberIn('recovery-time', args['recovery-time'], 0, 1e6),
     topology: args.topology,
     availability: availabilityOf(args.availability),
     consistencyModels: modelsOf(args['consistency-models']),
-    keyCount: integerOption('key-count', args['key-count'], 1, KEYS_MAX),
-    maxTxnLength: integerOption('max-txn-length', args['max-txn-length'], 1, 1000),
-    maxWritesPerKey: integerOption(
-      'max-writes-per-key',
-      args['max-writes-per-key'],
-      1,
-      INTEGER_MAX,
-    ),
+    keyCount: integerIn('key-count', args['key-count'], 1, KEYS_MAX),
+    maxTxnLength: integerIn('max-txn-length', args['max-txn-length'], 1, 1000),
+    maxWritesPerKey: integerIn('max-writes-per-key', args['max-writes-per-key'], 1, INTEGER_MAX),
     seed:
       args.seed === undefined
         ? randomInt(1, 1_000_000)
-        : integerOption('seed', args.seed, -INTEGER_MAX, INTEGER_MAX),
+        : integerIn('seed', args.seed, -INTEGER_MAX, INTEGER_MAX),
   };
   const objection = workload.validate?.(settings);
   if (objection !== undefined) throw new UsageError(objection);
   return { settings, workload };
+}
+
+/** The settings that `test` would have with these options. */
+export async function parseTestSettings(
+  argv: readonly string[],
+  script: string,
+): Promise<ReturnType<typeof testSettingsOf>> {
+  return testSettingsOf(await parseOptions(argv, script, { spec: TEST_OPTIONS, usage: '' }));
+}
+
+/**
+ * Parses one of the names that an option accepts.
+ * @throws {UsageError} with the nearest name.
+ */
+export function parseChoice<Name extends string>(
+  option: string,
+  name: string,
+  known: readonly Name[],
+): Name {
+  const found = known.find((other) => other === name);
+  if (found !== undefined) return found;
+  throw new UsageError(`--${option} ${name}${suggest(name, known)} (known: ${known.join(', ')})`);
 }
 
 function workloadOf(name: string): Workload {
@@ -96,10 +113,7 @@ function nodesOf(args: TestArguments): readonly string[] {
 function nodeNamesOf(args: TestArguments): readonly string[] {
   const { 'node-count': count, 'nodes-file': file } = args;
   if (count !== undefined) {
-    return Array.from(
-      { length: integerOption('node-count', count, 1, NODES_MAX) },
-      (_, i) => `n${i}`,
-    );
+    return Array.from({ length: integerIn('node-count', count, 1, NODES_MAX) }, (_, i) => `n${i}`);
   }
   const given = [
     ...(file === undefined ? [] : readNodesFile(file)),
@@ -130,23 +144,14 @@ function concurrencyOf(text: string, nodes: readonly string[]): number {
   );
 }
 
-function faultsOf(text: string | undefined): readonly FaultName[] {
-  return splitList(text ?? '').map((name) => {
-    const fault = FAULTS.find((known) => known === name);
-    if (fault !== undefined) return fault;
-    throw new UsageError(`--nemesis ${name}${suggest(name, FAULTS)} (known: ${FAULTS.join(', ')})`);
-  });
-}
-
 /** Rejects unknown models: they would forbid nothing, so every history would be valid. */
 function modelsOf(text: string): readonly string[] {
   const models = splitList(text);
-  const known = `(known: ${CONSISTENCY_MODELS.join(', ')})`;
-  if (models.length === 0) throw new UsageError(`--consistency-models names no model ${known}`);
-  const wrong = models.find((name) => !CONSISTENCY_MODELS.includes(name));
-  if (wrong === undefined) return models;
-  const hint = suggest(wrong, CONSISTENCY_MODELS);
-  throw new UsageError(`--consistency-models ${wrong}${hint} ${known}`);
+  if (models.length > 0)
+    return models.map((name) => parseChoice('consistency-models', name, CONSISTENCY_MODELS));
+  throw new UsageError(
+    `--consistency-models names no model (known: ${CONSISTENCY_MODELS.join(', ')})`,
+  );
 }
 
 function availabilityOf(text: string | undefined): TestSettings['availability'] {
@@ -160,12 +165,12 @@ function splitList(text: string): readonly string[] {
   return [...new Set(text.split(',').map((item) => item.trim()))].filter((item) => item !== '');
 }
 
-export function integerOption(name: string, value: number, min: number, max: number): number {
+export function integerIn(name: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw new UsageError(`--${name} ${value}: expected a whole number from ${min} to ${max}`);
 }
 
-function numberOption(name: string, value: number, min: number, max: number): number {
+function numberIn(name: string, value: number, min: number, max: number): number {
   if (value >= min && value <= max) return value;
   throw new UsageError(`--${name} ${value}: expected a number from ${min} to ${max}`);
 }

@@ -137,9 +137,9 @@ async function sweepInFolder(
         runsFile.add(run);
         runs.push(run);
         const seconds = (performance.now() - start) / 1000;
-        line.show(
-          progressLine({ done: runs.length, fresh: runs.length - earlier.length, total, seconds }),
-        );
+        // The time left is estimated at the speed of this session, without the runs of earlier ones.
+        const left = (seconds / (runs.length - earlier.length)) * (total - runs.length);
+        line.show(`${runs.length} of ${total} runs, about ${durationText(left)} left`);
       },
       tcpEngineFor: ({ cell, seed: own }) => {
         const logFolder = folder.freshLogs(`cell-${cell}-seed-${own}`);
@@ -211,19 +211,6 @@ function heading(
   const what = `${count(cells.length, 'combination')}, ${count(repeat, 'run')} of each`;
   const part = shard.of === 1 ? '' : `; part ${shardText(shard)} has ${total} runs`;
   return `${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}`;
-}
-
-/** The runs done, and the time left at the speed of this session. */
-function progressLine(state: {
-  readonly done: number;
-  readonly fresh: number;
-  readonly total: number;
-  readonly seconds: number;
-}): string {
-  const { done, fresh, total, seconds } = state;
-  const left =
-    fresh === 0 ? '' : `, about ${durationText((seconds / fresh) * (total - done))} left`;
-  return `${done} of ${total} runs${left}`;
 }
 
 function durationText(seconds: number): string {

@@ -195,6 +195,7 @@ export function layOut(
     panels.set(name, own);
     own.push(cell);
   }
+  const isCut = curve !== undefined && labels.length > PLOTTED_CURVES_MAX;
   return {
     panels: [...panels].map(([name, own]) => ({
       name,
@@ -207,16 +208,12 @@ export function layOut(
         }))
         .filter((one) => one.cells.length > 0),
     })),
-    omission:
-      curve === undefined || labels.length <= PLOTTED_CURVES_MAX
-        ? undefined
-        : ` (${PLOTTED_CURVES_MAX} of ${labels.length} curves)`,
-    remarks:
-      curve === undefined || labels.length <= PLOTTED_CURVES_MAX
-        ? []
-        : [
-            `Only the first ${PLOTTED_CURVES_MAX} of the ${labels.length} values of ${curve.path} are drawn; sweep.csv has them all.`,
-          ],
+    omission: isCut ? ` (${PLOTTED_CURVES_MAX} of ${labels.length} curves)` : undefined,
+    remarks: isCut
+      ? [
+          `Only the first ${PLOTTED_CURVES_MAX} of the ${labels.length} values of ${curve.path} are drawn; sweep.csv has them all.`,
+        ]
+      : [],
   };
 }
 

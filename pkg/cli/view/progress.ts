@@ -1,10 +1,9 @@
 /** Shows the progress of a run: redrawn in place on a terminal, and line by line in files and pipes. */
 import { createLogUpdate } from 'log-update';
-import type { RunLines, RunPicture } from '../../experiment/kind.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
 import { canRedraw, fitText, knownWidth } from './terminal.ts';
-import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { printable, printableData } from './printable.ts';
 import { runHeading } from '../../experiment/view/text.ts';
 
@@ -48,7 +47,7 @@ function hasUserText(event: RunEvent): boolean {
 }
 
 function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressView {
-  const lines = linesOf(config, seed);
+  const lines = kindOf(config).view.lines(config, seed);
   out.write(`${runHeading(config.name, lines.description)}\n`);
   return {
     observe: (event) => {
@@ -58,16 +57,8 @@ function lineByLineView({ config, seed, out }: ProgressViewOptions): ProgressVie
   };
 }
 
-function linesOf<K extends KindName>(config: ExperimentConfig<K>, seed: number): RunLines {
-  return kindOf<K>(config).view.lines(config, seed);
-}
-
-function pictureOf<K extends KindName>(config: ExperimentConfig<K>, seed: number): RunPicture {
-  return kindOf<K>(config).view.picture(config, seed);
-}
-
 function redrawnView({ config, seed, out }: ProgressViewOptions): ProgressView {
-  const picture = pictureOf(config, seed);
+  const picture = kindOf(config).view.picture(config, seed);
   const update = createLogUpdate(out);
   const draw = (): void => update(picture.draw(out.columns));
   const timer = setInterval(draw, REDRAW_MS);

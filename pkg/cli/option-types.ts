@@ -1,0 +1,10 @@
+/** The three kinds of command-line options, as yargs defines them. Spread the result to add a default or choices. */
+
+export const stringOption = (describe: string) =>
+  ({ type: 'string', requiresArg: true, describe }) as const;
+
+export const numberOption = (describe: string) =>
+  ({ type: 'number', requiresArg: true, describe }) as const;
+
+export const flagOption = (describe: string) =>
+  ({ type: 'boolean', default: false, describe }) as const;
