@@ -16,39 +16,27 @@ const PROCESSES_MAX = 8;
 
 /** The calls of all peers. */
 export class DuplicateFilter {
-  readonly #peers = new Map<NodeId, PeerCallWindows>();
-
-  /** @returns the same as `CallWindow.accept`. */
-  accept(from: NodeId, epoch: number, id: number): boolean {
-    let peer = this.#peers.get(from);
-    if (peer === undefined) {
-      peer = new PeerCallWindows();
-      this.#peers.set(from, peer);
-    }
-    return peer.accept(epoch, id);
-  }
-
-  /** A peer will make no more calls. */
-  forget(from: NodeId): void {
-    this.#peers.delete(from);
-  }
-}
-
-/** The calls of one peer, from all its processes. */
-export class PeerCallWindows {
-  readonly #processes = new Map<number, CallWindow>();
+  /** By peer, and by the epoch of its process. */
+  readonly #peers = new Map<NodeId, Map<number, CallWindow>>();
 
   /**
    * @param epoch Identifies the process.
    * @returns the same as `CallWindow.accept`.
    */
-  accept(epoch: number, id: number): boolean {
-    let window = this.#processes.get(epoch);
+  accept(from: NodeId, epoch: number, id: number): boolean {
+    let window = this.#peers.get(from)?.get(epoch);
     if (window === undefined) {
       window = new CallWindow();
-      setBounded(this.#processes, [epoch, window], PROCESSES_MAX);
+      const processes = this.#peers.get(from) ?? new Map<number, CallWindow>();
+      setBounded(processes, [epoch, window], PROCESSES_MAX);
+      this.#peers.set(from, processes);
     }
     return window.accept(id);
+  }
+
+  /** A peer will make no more calls. */
+  forget(from: NodeId): void {
+    this.#peers.delete(from);
   }
 }
 

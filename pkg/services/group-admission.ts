@@ -6,11 +6,9 @@ import { callEach } from './call-each.ts';
 import { type Reply, tryOrReply } from './method.ts';
 import { LabError, errorCode, errorText } from '../core/errors.ts';
 import { millis } from '../core/ids.ts';
-import type { ArgumentBundler } from './argument-bundler.ts';
 import { asNodeInfo, sidOf, type NodeInfo } from './node-info.ts';
-import type { ServicePorts } from './ports.ts';
-import type { Spawner } from './spawner.ts';
-import { type RelayContext, broadcastUpdate } from './group-services.ts';
+import { broadcastUpdate } from './group-services.ts';
+import type { GroupContext } from './built-in.ts';
 
 /** How long `spawn` waits for members that may refuse the new node. */
 const ADMISSION_MS = millis(1000);
@@ -19,23 +17,17 @@ const ADMISSION_MS = millis(1000);
 const NEXT_BOOT_MS = millis(500);
 const TOGETHER_MAX = 128;
 
-export interface GroupStatusContext extends RelayContext {
-  readonly ports: ServicePorts;
-  readonly spawner: Spawner;
-  readonly bundler: ArgumentBundler;
-}
-
 interface Arrival {
   readonly node: NodeInfo;
   readonly reply: Reply;
 }
 
 export class GroupAdmission {
-  readonly #context: GroupStatusContext;
+  readonly #context: GroupContext;
   readonly #waiting: Arrival[] = [];
   #booting = 0;
 
-  constructor(context: GroupStatusContext) {
+  constructor(context: GroupContext) {
     this.#context = context;
   }
 
@@ -112,7 +104,7 @@ export class GroupAdmission {
 }
 
 /** Removes the node from the group on all reachable nodes, and stops it. */
-function discardNode(context: GroupStatusContext, node: NodeInfo, then: () => void): void {
+function discardNode(context: GroupContext, node: NodeInfo, then: () => void): void {
   const { gid, groups, process, ports } = context;
   const group = groups.has(gid) ? groups.get(gid) : {};
   const rem = { service: 'groups', method: 'rem' };

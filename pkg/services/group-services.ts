@@ -1,23 +1,13 @@
 /** The services of a group: each calls all of its members. */
 import { callEach } from './call-each.ts';
-import { type Groups, ALL } from './groups.ts';
+import { ALL } from './groups.ts';
 import { type Methods, type Reply, type Method, tryOrReply } from './method.ts';
-import type { ServiceProcess } from './service-process.ts';
 import { LabError } from '../core/errors.ts';
 import { asString } from '../wire/schema.ts';
-import type { PeriodicTasks } from './periodic.ts';
-import type { GroupRumors } from './rumors/rumors.ts';
 import type { Millis } from '../core/ids.ts';
 import type { CallTarget } from './message.ts';
-import type { UpdateLog } from './update-log.ts';
 import { asCallRequest, type CallRequest } from './call-request.ts';
-
-/** What every service of a group needs. */
-export interface GroupContext {
-  readonly gid: string;
-  readonly groups: Groups;
-  readonly process: ServiceProcess;
-}
+import type { GroupContext } from './built-in.ts';
 
 /** `<gid>.comm`: calls a method on every node of a group, and collects the answers. */
 export function groupComm(context: GroupContext): Methods {
@@ -39,19 +29,8 @@ export function callAll(
   callEach(process, { group: groups.getNonEmpty(gid), ...call }, reply);
 }
 
-interface GroupGossipContext extends GroupContext {
-  readonly rumors: GroupRumors;
-  readonly periodic: PeriodicTasks;
-}
-
 /** `<gid>.gossip`: spreads a message in a group by gossip, and runs functions periodically. */
-export function groupGossip({
-  gid,
-  groups,
-  process,
-  rumors,
-  periodic,
-}: GroupGossipContext): Methods {
+export function groupGossip({ gid, groups, process, rumors, periodic }: GroupContext): Methods {
   const at: Method = ([ms, rpc], reply) => {
     groups.demandMembers(gid);
     reply(null, periodic.start(ms, rpc));
@@ -81,16 +60,12 @@ export function groupGossip({
   };
 }
 
-export interface RelayContext extends GroupContext {
-  readonly updateLog: UpdateLog;
-}
-
 /** How often an update is sent at most. It is repeated only if the clocks of machines differ. */
 const UPDATE_ATTEMPTS_MAX = 3;
 
 /** Methods of a group that call the method of the same name on each of its nodes. */
 export function relayMethods(
-  context: RelayContext,
+  context: GroupContext,
   service: string,
   methods: readonly string[],
 ): Methods {
@@ -119,7 +94,7 @@ interface UpdateRequest {
  * @throws {LabError} what `callAll` throws.
  */
 export function broadcastUpdate(
-  context: RelayContext,
+  context: GroupContext,
   update: UpdateRequest,
   reply: Reply,
   attempts = UPDATE_ATTEMPTS_MAX,

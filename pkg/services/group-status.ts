@@ -2,14 +2,15 @@
 import { callEach } from './call-each.ts';
 import type { Methods, Reply } from './method.ts';
 import { sidOf, type NodeInfo } from './node-info.ts';
-import { GroupAdmission, type GroupStatusContext } from './group-admission.ts';
+import { GroupAdmission } from './group-admission.ts';
 import { callAll } from './group-services.ts';
+import type { GroupContext } from './built-in.ts';
 
 /** The values that are summed over the nodes of a group. */
 const SUMMED_KEYS: readonly unknown[] = ['counts', 'heapTotal', 'heapUsed'];
 
 /** `<gid>.status`: the status of a group as one system; starts a node in it, and stops all its nodes. */
-export function groupStatus(context: GroupStatusContext): Methods {
+export function groupStatus(context: GroupContext): Methods {
   const admission = new GroupAdmission(context);
   return {
     get: ([key], reply) => {
@@ -29,7 +30,7 @@ function sum(values: unknown): number {
 }
 
 /** Stops all other nodes of the group, and this one when they have answered. */
-function stopGroup({ gid, groups, process, ports }: GroupStatusContext, reply: Reply): void {
+function stopGroup({ gid, groups, process, ports }: GroupContext, reply: Reply): void {
   const { self, keyOf } = ports;
   const isOther = ([, node]: readonly [string, NodeInfo]): boolean => keyOf(node) !== keyOf(self);
   const others = Object.entries(groups.getNonEmpty(gid)).filter(isOther);

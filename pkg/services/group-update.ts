@@ -35,12 +35,8 @@ export function asSummaries(value: unknown): readonly UpdateSummary[] {
   return asArray(value, 'notes', Infinity).map((summary) => summarySchema(summary, 'note'));
 }
 
-function asUpdate(value: unknown): GroupUpdate {
-  return updateSchema(value, 'note');
-}
-
 export function asUpdates(value: unknown): readonly GroupUpdate[] {
-  return asArray(value, 'notes', Infinity).map(asUpdate);
+  return asArray(value, 'notes', Infinity).map((update) => updateSchema(update, 'note'));
 }
 
 export function isRemoval({ method }: GroupUpdate): boolean {

@@ -1,13 +1,14 @@
 /** `local.groups`: the groups and their nodes, as this node sees them. */
 import { LabError } from '../core/errors.ts';
 import { asOneOf, asRecord, asString } from '../wire/schema.ts';
-import { type Group, type Groups, GID_MAX } from './groups.ts';
+import { type Group, GID_MAX } from './groups.ts';
 import { asNodeInfo } from './node-info.ts';
 import type { Methods } from './method.ts';
 import { isCallable } from '../wire/values/callable.ts';
 import { asFanOut, type GroupGossipConfig } from './rumors/fan-out.ts';
 import { GROUP_GOSSIP_MODES } from './rumors/message.ts';
 import type { UnknownRecord } from '../core/json.ts';
+import type { BuiltInParts } from './built-in.ts';
 
 /** The configuration of a group's services. */
 export interface GroupConfig extends GroupGossipConfig {
@@ -20,18 +21,8 @@ export type Template = (config: GroupConfig) => object;
 /** The templates of the node that sent the group to this one, by service name. */
 export type Templates = Readonly<Record<string, Template>>;
 
-interface LocalGroupsOptions {
-  readonly groups: Groups;
-  /** Called when a group was created, to create its services. */
-  readonly createGroupServices: (config: GroupConfig, templates: Templates) => void;
-  readonly removeGroupServices: (gid: string) => void;
-}
-
-export function localGroups({
-  groups,
-  createGroupServices,
-  removeGroupServices,
-}: LocalGroupsOptions): Methods {
+export function localGroups(parts: BuiltInParts): Methods {
+  const { groups, createGroupServices, removeGroupServices } = parts;
   return {
     get: ([gid], reply) => reply(null, groups.get(asGid(gid))),
     put: ([config, nodes], reply) => {

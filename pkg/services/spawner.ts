@@ -119,14 +119,8 @@ export class Spawner {
 
   /** This node is stopping, so the queued requests fail. */
   #failQueued(): void {
-    for (const { request, reply } of this.#queue.splice(0)) {
-      reply(
-        spawnError(
-          request.node,
-          'it was not its turn yet, and the node that was to start it is ending',
-        ),
-      );
-    }
+    const reason = 'it was not its turn yet, and the node that was to start it is ending';
+    for (const { request, reply } of this.#queue.splice(0)) reply(spawnError(request.node, reason));
   }
 
   #startNext(): void {

@@ -3,20 +3,10 @@ import { LabError } from '../core/errors.ts';
 import { asString } from '../wire/schema.ts';
 import type { Methods } from './method.ts';
 import { nidOf, sidOf } from './node-info.ts';
-import type { ServicePorts } from './ports.ts';
-import type { ServiceProcess } from './service-process.ts';
-import type { Spawner } from './spawner.ts';
-
-interface LocalStatusOptions {
-  readonly ports: ServicePorts;
-  readonly spawner: Spawner;
-  readonly process: ServiceProcess;
-  /** Additional values that others may request, by key: for example the round of an experiment. */
-  readonly exposed: ReadonlyMap<string, () => unknown>;
-}
+import type { BuiltInParts } from './built-in.ts';
 
 /** `local.status`: the identity and resource usage of this node. Also starts other nodes, and stops this one. */
-export function localStatus({ ports, spawner, process, exposed }: LocalStatusOptions): Methods {
+export function localStatus({ ports, spawner, process, exposed }: BuiltInParts): Methods {
   const { self, digest } = ports;
   const [nid, sid] = [nidOf(self, digest), sidOf(self, digest)];
   const builtIn: Readonly<Record<string, () => unknown>> = {

@@ -331,12 +331,8 @@ export class UpdateLog implements UpdateObserver {
   }
 
   #call(node: NodeInfo, method: string, args: readonly unknown[], reply: Reply): void {
-    const call = {
-      node,
-      target: { service: INTERNAL_RPC.service, method },
-      args,
-      timeoutMs: SYNC_TIMEOUT_MS,
-    };
+    const target = { service: INTERNAL_RPC.service, method };
+    const call = { node, target, args, timeoutMs: SYNC_TIMEOUT_MS };
     tryOrReply(reply, () => this.#process.call(call, reply));
   }
 

@@ -1,9 +1,11 @@
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { CallWindow, PeerCallWindows } from '../../../pkg/services/duplicate-filter.ts';
+import { CallWindow, DuplicateFilter } from '../../../pkg/services/duplicate-filter.ts';
+import { nodeId } from '../../../pkg/core/ids.ts';
 
 const WINDOW = 1024;
+const PEER = nodeId('n1');
 
 describe('calls that were taken', () => {
   it('takes each once, in any order and with any duplicates within the window', () => {
@@ -72,7 +74,7 @@ describe('calls that were taken', () => {
   });
 
   it('takes each once although frames of a process that is gone come late', () => {
-    const served = new PeerCallWindows();
+    const served = new DuplicateFilter();
     const calls = [
       [11, 1],
       [11, 2],
@@ -82,7 +84,7 @@ describe('calls that were taken', () => {
       [11, 3],
       [22, 2],
     ] as const;
-    expect(calls.map(([epoch, id]) => served.accept(epoch, id))).to.deep.equal([
+    expect(calls.map(([epoch, id]) => served.accept(PEER, epoch, id))).to.deep.equal([
       true,
       true,
       true,
@@ -94,9 +96,9 @@ describe('calls that were taken', () => {
   });
 
   it('forgets processes of long ago, and no others', () => {
-    const served = new PeerCallWindows();
-    for (let epoch = 1; epoch <= 9; epoch++) served.accept(epoch, 1);
-    expect(served.accept(2, 1), 'the eighth before').to.equal(false);
-    expect(served.accept(1, 1), 'the ninth before').to.equal(true);
+    const served = new DuplicateFilter();
+    for (let epoch = 1; epoch <= 9; epoch++) served.accept(PEER, epoch, 1);
+    expect(served.accept(PEER, 2, 1), 'the eighth before').to.equal(false);
+    expect(served.accept(PEER, 1, 1), 'the ninth before').to.equal(true);
   });
 });
