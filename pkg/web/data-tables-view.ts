@@ -1,12 +1,12 @@
 /** The collapsible data tables below a figure. They are rendered only while they are open. */
 import { tableHtml, type DataTable } from '../report/draw/data-tables.ts';
-import { element } from './dom.ts';
+import { element, scrollRegion } from './dom.ts';
 
 /** Updates are debounced, so that the tables are not rebuilt during a pan or zoom. */
 const DEBOUNCE_MS = 200;
 
 export class DataTablesView {
-  readonly #body = element('div', { class: 'scroll', tabindex: '0', role: 'region' });
+  readonly #body: HTMLElement;
   readonly element: HTMLDetailsElement;
   readonly #tables: () => readonly DataTable[];
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -14,7 +14,7 @@ export class DataTablesView {
   /** @param name The name of the figure, for screen readers. */
   constructor(name: string, tables: () => readonly DataTable[]) {
     this.#tables = tables;
-    this.#body.setAttribute('aria-label', `Numbers: ${name}`);
+    this.#body = scrollRegion(`Numbers: ${name}`);
     this.element = element('details', {}, element('summary', {}, 'Numbers'), this.#body);
     this.element.addEventListener('toggle', () => this.#render());
   }

@@ -38,3 +38,15 @@ export function button(text: string, onClick: () => void, name?: string): HTMLBu
   created.addEventListener('click', onClick);
   return created;
 }
+
+/** A container for wide content, which can be scrolled with the keyboard. */
+export function scrollRegion(name: string): HTMLElement {
+  return element('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': name });
+}
+
+/** Lets the browser save a text as a file. */
+export function download(name: string, text: string, type: string): void {
+  const url = URL.createObjectURL(new Blob([text], { type }));
+  element('a', { href: url, download: name }).click();
+  URL.revokeObjectURL(url);
+}

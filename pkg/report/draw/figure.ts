@@ -9,7 +9,7 @@ import {
   type FileStyle,
 } from './drawing.ts';
 import { graphFigureDrawing } from './graph.ts';
-import { linesDrawing } from './lines.ts';
+import { linesDrawing, type LinesOptions } from './lines.ts';
 import { messagesDrawing } from './messages.ts';
 import { sequenceDrawing } from './sequence.ts';
 import { spansDrawing } from './spans.ts';
@@ -18,11 +18,13 @@ import { treesDrawing } from './trees.ts';
 /** Every kind of figure but tables, which are HTML. */
 export type ChartFigure = Exclude<Figure, TableFigure>;
 
-/** Draws a figure in its initial state. */
-function drawingOf(figure: ChartFigure, width: number): Drawing {
+/** What a reader can change in a page. */
+type ChartState = Pick<LinesOptions, 'chosen' | 'now'>;
+
+function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): Drawing {
   switch (figure.kind) {
     case 'lines':
-      return linesDrawing(figure, width);
+      return linesDrawing(figure, width, state);
     case 'messages':
       return messagesDrawing(figure, width);
     case 'sequence':
@@ -32,13 +34,13 @@ function drawingOf(figure: ChartFigure, width: number): Drawing {
     case 'graph':
       return graphFigureDrawing(figure, width);
     case 'spans':
-      return spansDrawing(figure, width);
+      return spansDrawing(figure, width, state.now);
   }
 }
 
 /** An inline `<svg>` for a page that declares the colours (`paletteCss`). */
-export function figureSvg(figure: ChartFigure, width: number): string {
-  return svgElement(drawingOf(figure, width), figure.title);
+export function figureSvg(figure: ChartFigure, width: number, state?: ChartState): string {
+  return svgElement(drawingOf(figure, width, state), figure.title);
 }
 
 export interface FileOptions extends FileStyle {

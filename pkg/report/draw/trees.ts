@@ -7,6 +7,7 @@ import { shapeSvg } from './styles.ts';
 import { paint } from './palette.ts';
 import { linearScale } from './scale.ts';
 import { textWidth, timeText, timeUnit } from './text.ts';
+import { joinWords, shortList } from '../../core/wording.ts';
 
 const ROW_MAX_PX = 19;
 /** Rows get labels only if they are at least this tall. */
@@ -15,17 +16,8 @@ const HEIGHT_MAX_PX = 1000;
 
 const INK = paint('ink');
 
-interface TreesOptions {
-  /** The index of the tree to draw. Default: `chosen` of the figure. */
-  readonly chosen?: number | undefined;
-}
-
-export function treesDrawing(
-  { nodes, trees, chosen }: TreesFigure,
-  width: number,
-  options: TreesOptions = {},
-): Drawing {
-  const tree = trees[options.chosen ?? chosen] ?? trees[0];
+export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: number): Drawing {
+  const tree = trees[chosen] ?? trees[0];
   if (tree === undefined) return { width, height: 0, body: '' };
   const { root, edges } = tree;
   const rows = [{ node: root, from: root, afterMs: 0 }].concat(
@@ -74,10 +66,6 @@ export function treesDrawing(
 }
 
 /** `n1, n2 and n3`; a list longer than `max` is truncated. */
-function listText(names: readonly string[], max = 8): string {
-  if (names.length > max) {
-    return `${names.slice(0, max).join(', ')} and ${names.length - max} more`;
-  }
-  const last = names.at(-1) ?? '';
-  return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;
+function listText(names: readonly string[], max: number): string {
+  return names.length > max ? shortList(names, max, max) : joinWords(names);
 }

@@ -19,12 +19,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
     x: { name: 'time', unit: 'ms' },
     y: { name: unit, ...(curves === undefined ? {} : { fromZero: true, counted: true }) },
     series: curves?.map((curve) => curveOf(curve, endMs)) ?? seriesOf(nodes, endMs),
-    bands: (messages?.bands ?? []).map(({ from, until, role, text }) => ({
-      from,
-      until,
-      role,
-      text,
-    })),
+    bands: messages?.bands ?? [],
   };
 }
 

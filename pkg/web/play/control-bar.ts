@@ -30,16 +30,16 @@ export class ControlBar {
     // Keeps the keyboard focus on the same control.
     const focused = document.activeElement?.getAttribute('data-field');
     this.element.replaceChildren(
-      ...controls.flatMap((control) => this.#elementsOf(control)),
+      ...controls.map((control) => this.#elementOf(control)),
       this.#rejection,
     );
     if (focused === null || focused === undefined) return;
     this.element.querySelector<HTMLElement>(`[data-field="${CSS.escape(focused)}"]`)?.focus();
   }
 
-  #elementsOf(control: Control): readonly HTMLElement[] {
+  #elementOf(control: Control): HTMLElement {
     const { field, name, value, choices, counts } = control;
-    if (counts !== undefined) return [this.#counter(control, counts)];
+    if (counts !== undefined) return this.#counter(control, counts);
     const select = element('select', { 'data-field': field });
     for (const choice of choices) {
       const option = element('option', { value: choice.value }, choice.text);
@@ -49,7 +49,7 @@ export class ControlBar {
     select.value = value;
     select.title = choices.find((choice) => choice.value === value)?.doc ?? '';
     select.addEventListener('change', () => this.#onChange(field, select.value));
-    return [element('label', {}, element('span', {}, name), select)];
+    return element('label', {}, element('span', {}, name), select);
   }
 
   /** One more faulty node can make an algorithm fail, so such counts have their own buttons. */

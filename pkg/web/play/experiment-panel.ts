@@ -3,7 +3,7 @@
  */
 import type { ConfigIssue } from '../../core/errors.ts';
 import type { PlayLaunch } from '../../lab/play/scene.ts';
-import { button, element } from '../dom.ts';
+import { button, element, download } from '../dom.ts';
 import { encodeFragment } from './share-link.ts';
 
 /** The command of an installed package. */
@@ -75,7 +75,7 @@ export class ExperimentPanel {
       { class: 'bar' },
       button('open a file', () => file.click()),
       file,
-      button('save', () => this.#save()),
+      button('save', () => download(SAVED_FILE, this.text, 'text/yaml')),
       button('copy a link', () => void this.#copyLink()),
       this.#status,
     );
@@ -85,12 +85,6 @@ export class ExperimentPanel {
     if (file === undefined) return;
     this.text = await file.text();
     this.#onChange();
-  }
-
-  #save(): void {
-    const url = URL.createObjectURL(new Blob([this.text], { type: 'text/yaml' }));
-    element('a', { href: url, download: SAVED_FILE }).click();
-    URL.revokeObjectURL(url);
   }
 
   async #copyLink(): Promise<void> {
@@ -123,12 +117,12 @@ class Editor {
   #errorLines = new Set<number>();
   #timer = 0;
 
-  /** @param onInput Called with the new text when typing pauses. */
-  constructor(onInput: (text: string) => void) {
+  /** @param onInput Called when typing pauses. */
+  constructor(onInput: () => void) {
     this.#area.addEventListener('input', () => {
       this.#renderLineNumbers();
       clearTimeout(this.#timer);
-      this.#timer = window.setTimeout(() => onInput(this.text), DEBOUNCE_MS);
+      this.#timer = window.setTimeout(onInput, DEBOUNCE_MS);
     });
     this.#area.addEventListener('scroll', () => {
       this.#gutter.scrollTop = this.#area.scrollTop;

@@ -8,7 +8,7 @@ const SLIDER_STEPS = 1000;
 
 interface PlayerEvents {
   /** Called when playback or the reader changes the time. */
-  readonly onTimeChange: (atMs: number) => void;
+  readonly onTimeChange: () => void;
   readonly onStep: (by: 1 | -1) => void;
 }
 
@@ -95,7 +95,7 @@ export class Player {
   #toggle(): void {
     if (this.#lastFrameAt !== undefined) {
       this.stop();
-      this.#events.onTimeChange(this.#atMs);
+      this.#events.onTimeChange();
       return;
     }
     if (this.#atMs >= this.#endMs) this.#seek(0);
@@ -117,7 +117,7 @@ export class Player {
   #seek(atMs: number): void {
     this.#isTimeChosen = true;
     this.#show(atMs);
-    this.#events.onTimeChange(atMs);
+    this.#events.onTimeChange();
   }
 
   #step(by: 1 | -1): void {
