@@ -5,9 +5,11 @@ import type { Json } from '../../pkg/core/json.ts';
 import { decode, encode } from '../../pkg/wire/codec.ts';
 import { isCallable, type Callable } from '../../pkg/wire/values/callable.ts';
 import type { FunctionPort } from '../../pkg/wire/values/functions.ts';
-import { pack } from '../../pkg/wire/values/pack.ts';
 import { deserialize, serialize } from '../../pkg/wire/values/serialize.ts';
 import { unpack } from '../../pkg/wire/values/unpack.ts';
+import { packCopy } from '../../pkg/wire/values/pack.ts';
+import { isPlain } from '../../pkg/wire/values/plain-copier.ts';
+import type { ValueOptions } from '../../pkg/wire/values/options.ts';
 
 /** Turns any source that Function.prototype.toString gives into a function, in the global scope. */
 export function compile(source: string): Callable {
@@ -53,6 +55,11 @@ export function stubs(): FunctionPort & { readonly known: Map<Callable, Json> } 
       throw new Error('no such stub');
     },
   };
+}
+
+/** Like `packCopy`, but returns a value that is already plain without copying it. */
+export function pack(value: unknown, options: ValueOptions = {}): Json {
+  return isPlain(value) ? value : packCopy(value, options);
 }
 
 /** Through text. */

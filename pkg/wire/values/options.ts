@@ -1,4 +1,4 @@
-/** The options of `pack` and `unpack`. */
+/** The options of `packCopy` and `unpack`. */
 import type { FunctionPort } from './functions.ts';
 
 export interface ValueOptions {

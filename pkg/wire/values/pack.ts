@@ -8,7 +8,7 @@
  * docs/services.md lists what is preserved and what is lost.
  */
 import type { Json } from '../../core/json.ts';
-import { PlainCopier, isPlain } from './plain-copier.ts';
+import { PlainCopier } from './plain-copier.ts';
 import type { ValueOptions } from './options.ts';
 import {
   assembleParts,
@@ -33,11 +33,6 @@ export function packCopy(value: unknown, options: ValueOptions = {}): Json {
   const copy = copier.copy(value);
   if (copy !== undefined) return copy;
   return new Packer({ ...options, entriesOf: (object) => copier.entriesOf(object) }).pack(value);
-}
-
-/** Like `packCopy`, but returns a value that is already plain without copying it. */
-export function pack(value: unknown, options: ValueOptions = {}): Json {
-  return isPlain(value) ? value : packCopy(value, options);
 }
 
 /** One object within the value, split into its parts. */

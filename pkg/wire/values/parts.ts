@@ -1,5 +1,5 @@
 /**
- * One level of a rich value: its kind, and the values directly inside it. `pack` and `canonicalText` split
+ * One level of a rich value: its kind, and the values directly inside it. `packCopy` and `canonicalText` split
  * values with `partsOf`, and build plain data with `assembleParts`.
  *
  * | kind        | content of its marker                              |

@@ -1,5 +1,5 @@
 /**
- * Converts untrusted plain data to rich values: the inverse of `pack`.
+ * Converts untrusted plain data to rich values: the inverse of `packCopy`.
  *
  * Data without a marker is returned as it is. Memory is allocated for the data received, never for a size that the
  * sender claims, and only the functions of the port are called. Containers are created empty and filled afterwards,
@@ -108,7 +108,7 @@ class Unpacker {
       case 'object':
         return this.#objectShell({}, asPairs(content, path), path);
       case 'bare':
-        return this.#objectShell(createBareObject(), asPairs(content, path), path);
+        return this.#objectShell(Object.create(null), asPairs(content, path), path);
       case 'error':
         return this.#errorShell(asPairs(content, path), path);
       default:
@@ -232,9 +232,4 @@ function unpackDate(content: unknown, path: ValuePath): Date {
   if (content === null) return new Date(NaN);
   if (typeof content !== 'number') throw badValueError(path, 'a date is a number of milliseconds');
   return new Date(content);
-}
-
-function createBareObject(): Record<string, unknown> {
-  const bare: Record<string, unknown> = Object.create(null);
-  return bare;
 }

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { expect } from 'chai';
 import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
-import { pack } from '../../../../pkg/wire/values/pack.ts';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
-import { copyOf, failure, sent } from '../../../support/values.ts';
+import { copyOf, failure, sent, pack } from '../../../support/values.ts';
 import { expectTold, type Fact } from '../../../support/facts.ts';
 
 /** Both ways, and equal to the last bit. */

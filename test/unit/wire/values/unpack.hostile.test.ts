@@ -4,11 +4,11 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { LabError } from '../../../../pkg/core/errors.ts';
 import type { FunctionPort } from '../../../../pkg/wire/values/functions.ts';
-import { pack } from '../../../../pkg/wire/values/pack.ts';
 import { deserialize, serialize } from '../../../../pkg/wire/values/serialize.ts';
 import { unpack } from '../../../../pkg/wire/values/unpack.ts';
 import { tries } from '../../../support/effort.ts';
 import { expectTold } from '../../../support/facts.ts';
+import { pack } from '../../../support/values.ts';
 
 /** Allows everything and can do nothing. */
 const HELPLESS: FunctionPort = {
