@@ -1,5 +1,5 @@
 /** The difference of two JSON values as a JSON Patch (RFC 6902), with the operations `add`, `remove` and `replace`. */
-import { isRecord, setField, type Json, type JsonObject } from './json.ts';
+import { isRecord, setField, type Json, type JsonObject, isArray } from './json.ts';
 
 export type Operation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: Json }
@@ -8,7 +8,7 @@ export type Operation =
 /** The operations that turn `before` into `after`. Parts that both share are not visited. */
 export function diff(before: Json, after: Json, path = ''): readonly Operation[] {
   if (before === after) return [];
-  if (isList(before) && isList(after)) return diffLists(before, after, path);
+  if (isArray(before) && isArray(after)) return diffLists(before, after, path);
   if (isRecord(before) && isRecord(after)) return diffObjects(before, after, path);
   return [{ op: 'replace', path, value: after }];
 }
@@ -67,7 +67,7 @@ type Container = Json[] | Record<string, Json>;
  * @returns undefined if the patch is malformed, or does not fit.
  */
 export function applyPatch(before: Json, patch: Json): Json | undefined {
-  if (!isList(patch)) return undefined;
+  if (!isArray(patch)) return undefined;
   const root: Container = { '': before };
   const copies = new Set<unknown>([root]);
   for (const operation of patch) {
@@ -110,8 +110,4 @@ function change(parent: Container, key: string, op: unknown, value: Json | undef
 
 function isContainer(value: unknown): value is Container {
   return typeof value === 'object' && value !== null;
-}
-
-function isList(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
 }

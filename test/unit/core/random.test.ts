@@ -9,7 +9,9 @@ const draw = (random: Random, count: number): number[] =>
 describe('Random', () => {
   it('gives the published sequence of xoshiro128** 1.1', () => {
     // Reference: xoshiro128starstar.c (prng.di.unimi.it); the same vector stands in rand_xoshiro.
-    expect(draw(Random.fromState([1, 2, 3, 4]), 10)).to.deep.equal([
+    const random = Random.fromSeed(0);
+    random.restore(Int32Array.of(1, 2, 3, 4), 0);
+    expect(draw(random, 10)).to.deep.equal([
       11520, 0, 5927040, 70819200, 2031721883, 1637235492, 1287239034, 3734860849, 3729100597,
       4258142804,
     ]);
