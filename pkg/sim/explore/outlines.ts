@@ -1,7 +1,7 @@
 /** Interns outlines. An outline is what one process has recorded on a path; equal ones get the same number. */
-import { invariant } from '../../core/errors.ts';
 import type { Fact } from '../../core/process.ts';
 import type { StepOutcome } from './local-space.ts';
+import { Interner } from './interner.ts';
 
 /** What a process has recorded, and how it ended if it has. */
 export interface Outline {
@@ -14,15 +14,16 @@ export interface Outline {
 export const EMPTY_OUTLINE = 0;
 
 export class OutlineTable {
-  readonly #known: Outline[] = [{ facts: [] }];
-  readonly #numbers = new Map<string, number>();
+  readonly #known = new Interner<Outline>();
   /** A cache of results, with outline and outcome combined into one number as the key. */
   readonly #extensions = new Map<number, number>();
 
+  constructor() {
+    this.#known.numberOf({ facts: [] });
+  }
+
   get(number: number): Outline {
-    const outline = this.#known[number];
-    invariant(outline !== undefined, `there is no outline ${number}`);
-    return outline;
+    return this.#known.get(number);
   }
 
   /** The outline after a step. */
@@ -31,24 +32,13 @@ export class OutlineTable {
     const key = outline * OUTCOMES_MAX + number;
     let extended = this.#extensions.get(key);
     if (extended === undefined) {
-      extended = this.#intern({
+      extended = this.#known.numberOf({
         facts: [...this.get(outline).facts, ...facts],
         ...(afterSends === undefined ? {} : { afterSends }),
       });
       this.#extensions.set(key, extended);
     }
     return extended;
-  }
-
-  #intern(outline: Outline): number {
-    const key = JSON.stringify(outline);
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.#known.length;
-      this.#known.push(outline);
-      this.#numbers.set(key, number);
-    }
-    return number;
   }
 }
 

@@ -7,6 +7,7 @@ import { invariant } from '../../core/errors.ts';
 import { millis, type Millis } from '../../core/ids.ts';
 import { START } from './messages.ts';
 import { itemAt } from '../../core/item-at.ts';
+import { Interner } from './interner.ts';
 
 type Change =
   | {
@@ -134,18 +135,13 @@ const FIRST_TIMER = START - 1;
 
 /** Numbers the timers by their names, as events. */
 export class TimerTable {
-  readonly #names: string[] = [];
-  readonly #events = new Map<string, number>();
+  readonly #names = new Interner<string>();
 
   nameOf(event: number): string {
-    const name = this.#names[FIRST_TIMER - event];
-    invariant(name !== undefined, `there is no timer ${event}`);
-    return name;
+    return this.#names.get(FIRST_TIMER - event);
   }
 
   eventOf(name: string): number {
-    const event = this.#events.get(name) ?? FIRST_TIMER - (this.#names.push(name) - 1);
-    this.#events.set(name, event);
-    return event;
+    return FIRST_TIMER - this.#names.numberFor(name, () => name);
   }
 }
