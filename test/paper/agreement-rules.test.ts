@@ -18,8 +18,9 @@ import {
 } from '../../pkg/algorithms/agreement/bounds/resilience.ts';
 import { nextValue, trimOf } from '../../pkg/algorithms/agreement/rules.ts';
 import {
-  staysInEveryRange,
   worstRound,
+  nextValueByView,
+  scenariosOf,
 } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import type { NextValue } from '../../pkg/algorithms/agreement/bounds/worst-round.ts';
 import {
@@ -239,4 +240,18 @@ function ratios(given: AgreementSetting, m: number): string[] {
     [low, high] = [nextLow!, nextHigh!];
   }
   return seen;
+}
+
+/** Whether every possible next value lies in the range of every possible view. */
+function staysInEveryRange(given: AgreementSetting, next: NextValue, crashing = given.f): boolean {
+  const cached = nextValueByView(next);
+  return scenariosOf(given, crashing).every(({ views }) => {
+    const results = views.map(cached);
+    return views.every(({ zeros, ones }) =>
+      results.every(
+        (value) =>
+          (zeros > 0 || compare(value, ONE) === 0) && (ones > 0 || compare(value, ZERO) === 0),
+      ),
+    );
+  });
 }

@@ -44,7 +44,7 @@ interface Protocol {
    * @returns undefined when the message is malformed. The process checks whether a value is a usable number,
    *   since a liar may send NaN in a well-formed message.
    */
-  parse(body: unknown): AgreementMessage | undefined;
+  readonly parse: (body: unknown) => AgreementMessage | undefined;
   create<V>(options: RoundOptions<V>): Explorable<AgreementMessage>;
 }
 

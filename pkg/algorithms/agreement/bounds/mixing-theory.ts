@@ -5,7 +5,7 @@
  * changes p·x. The values converge to it unless the nodes that reach all others are periodic. They do so at the rate rho,
  * the second largest modulus of an eigenvalue (Xiao and Boyd 2004).
  */
-import { indicesBelow, type Graph } from '../../topology/graph.ts';
+import { indicesBelow, type Graph, inNeighbours } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
@@ -31,9 +31,7 @@ function distancesFrom(first: number, graph: Graph): ReadonlyMap<number, number>
 
 /** A group of nodes that all influence each other, and hear nobody else: by their distances from one of them. */
 function rootsOf(heard: Graph): ReadonlyMap<number, number> {
-  const speaks = heard.map((): number[] => []);
-  for (const [node, senders] of heard.entries())
-    for (const sender of senders) speaks[sender]?.push(node);
+  const speaks = inNeighbours(heard);
   // The last node that no earlier one influences is heard only by those that it influences itself.
   const influenced = new Set<number>();
   let root = 0;

@@ -4,6 +4,7 @@ import { ALGORITHMS } from '../models/registry.ts';
 import type { Model, AgreementSetting, StopKind, AgreementPlan } from '../plan.ts';
 import type { Resilience } from '../models/algorithm.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import { count } from '../../../core/wording.ts';
 
 /**
  * Whether n nodes tolerate f faults. Without faults the condition always holds.
@@ -22,7 +23,7 @@ export function checkResilience(setting: AgreementSetting, stop: StopKind): Resi
   return {
     holds,
     rule,
-    condition: `${nodes} at most ${most === 1 ? '1 fault' : `${most} faults`} in ${scope} (${rule})`,
+    condition: `${nodes} at most ${count(most, 'fault')} in ${scope} (${rule})`,
   };
 }
 

@@ -10,6 +10,7 @@ import { rational } from '../arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from '../plan.ts';
 import { ONE, ZERO, compare, sub } from '../../../core/rational.ts';
 import type { Rational } from '../../../core/rational.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface BitCounts {
@@ -62,7 +63,7 @@ export function worstRound(
   next: NextValue,
   crashing = setting.f,
 ): WorstRound {
-  const cached = memoize(next);
+  const cached = nextValueByView(next);
   let worst: Omit<WorstRound, 'valid'> = { factor: ZERO };
   let valid = true;
   for (const scenario of scenariosOf(setting, crashing)) {
@@ -80,34 +81,13 @@ export function worstRound(
   return { ...worst, valid };
 }
 
-/** Whether every possible next value lies in the range of every possible view. */
-export function staysInEveryRange(
-  setting: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
-  next: NextValue,
-  crashing = setting.f,
-): boolean {
-  const cached = memoize(next);
-  return scenariosOf(setting, crashing).every(({ views }) => {
-    const results = views.map(cached);
-    return views.every(({ zeros, ones }) =>
-      results.every(
-        (value) =>
-          (zeros > 0 || compare(value, ONE) === 0) && (ones > 0 || compare(value, ZERO) === 0),
-      ),
-    );
-  });
-}
-
-function memoize(next: NextValue): (held: NodeView) => Rational {
+/** Turns a rule into a function of a node's view, which computes each result only once. */
+export function nextValueByView(next: NextValue): (held: NodeView) => Rational {
   const cache = new Map<string, Rational>();
-  return (held) => {
-    const key = `${held.own},${held.zeros},${held.ones}`;
-    const known = cache.get(key);
-    if (known !== undefined) return known;
-    const value = next([...copies(1, held.ones), ...copies(0, held.zeros)], held.own);
-    cache.set(key, value);
-    return value;
-  };
+  return ({ own, zeros, ones }) =>
+    getOrInsert(cache, `${own},${zeros},${ones}`, () =>
+      next([...copies(1, ones), ...copies(0, zeros)], own),
+    );
 }
 
 /** Candidate pairs of distinct nodes, among them the pair whose next values differ most. */
@@ -146,7 +126,7 @@ function extremes(steps: readonly NodeOutcome[]): Partial<Record<'low' | 'high',
 
 type ScenarioSource = (n: number, f: number, crashing: number) => Scenario[];
 
-function scenariosOf(
+export function scenariosOf(
   { model, n, f, mixed }: Pick<AgreementSetting, 'model' | 'n' | 'f' | 'mixed'>,
   crashing: number,
 ): readonly Scenario[] {

@@ -18,7 +18,8 @@ import { tryParse, messages, type TypeOf } from '../../../wire/schema.ts';
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundProcess, type RoundOptions } from './round-process.ts';
 import { valueOfRound } from './value-message.ts';
-import type { AgreementFact } from '../facts.ts';
+import type { VoterOptions } from './reliable-broadcast.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** ECHO: the sender's value in `round`, or one that t + 1 nodes have echoed. ECHO2: n - t nodes have echoed it. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
@@ -76,7 +77,7 @@ export class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
       const own = this.history[round];
       // The fact `round` already contains the node's own value.
       if (kind === 'echo2' || own === undefined || !this.arithmetic.equals(own, voted)) {
-        this.addEffect({ kind: 'emit', fact: { kind, round, value } satisfies AgreementFact });
+        this.emit({ kind, round, value });
       }
       this.sendTo(this.peers, Object.freeze({ kind, round, value }));
     }
@@ -143,14 +144,7 @@ export class EchoRound<V> {
   #started = false;
   #sentEcho2 = false;
 
-  /** @param options.key Equal for equal values. */
-  constructor(options: {
-    readonly self: NodeId;
-    readonly n: number;
-    readonly t: number;
-    readonly key: (value: V) => string;
-  }) {
-    const { self, n, t, key } = options;
+  constructor({ self, n, t, key }: VoterOptions<V>) {
     this.#self = self;
     this.#quorum = n - t;
     this.#amplifyThreshold = t + 1;
@@ -160,12 +154,7 @@ export class EchoRound<V> {
   /** An independent round with the same state. */
   copy(): EchoRound<V> {
     const t = this.#amplifyThreshold - 1;
-    const other = new EchoRound<V>({
-      self: this.#self,
-      n: this.#quorum + t,
-      t,
-      key: this.#key,
-    });
+    const other = new EchoRound<V>({ self: this.#self, n: this.#quorum + t, t, key: this.#key });
     for (const [key, { value, echo, echo2 }] of this.#support) {
       other.#support.set(key, { value, echo: new Set(echo), echo2: new Set(echo2) });
     }
@@ -238,12 +227,7 @@ export class EchoRound<V> {
 
   #supportOf(value: V): Support<V> {
     const key = this.#key(value);
-    let support = this.#support.get(key);
-    if (support === undefined) {
-      support = { value, echo: new Set(), echo2: new Set() };
-      this.#support.set(key, support);
-    }
-    return support;
+    return getOrInsert(this.#support, key, () => ({ value, echo: new Set(), echo2: new Set() }));
   }
 }
 

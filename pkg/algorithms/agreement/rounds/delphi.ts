@@ -32,7 +32,8 @@ import {
 } from './delphi-grid.ts';
 import { EchoRound, type EchoVote } from './binary.ts';
 import { aValue } from './value-message.ts';
-import type { AgreementFact } from '../facts.ts';
+import type { VoterOptions } from './reliable-broadcast.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** More checkpoints than honest nodes ever name in one message. */
 const CHECKPOINTS_MAX = 100_000;
@@ -106,10 +107,7 @@ export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
     const listed = [...weights].map(
       ([checkpoint, weight]) => [checkpoint, toText(weight)] as const,
     );
-    this.addEffect({
-      kind: 'emit',
-      fact: { kind: 'weights', round: this.round + 1, weights: listed } satisfies AgreementFact,
-    });
+    this.emit({ kind: 'weights', round: this.round + 1, weights: listed });
     const output = this.#grid.output(weights);
     return [[this.self, output === undefined ? own : nearestValue(this.arithmetic, output)]];
   }
@@ -131,14 +129,10 @@ export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
   }
 
   #roundState(round: number): BundleRound {
-    let state = this.#rounds.get(round);
-    if (state === undefined) {
+    return getOrInsert(this.#rounds, round, () => {
       const { n, f } = this.setting;
-      const { supported } = this.#grid;
-      state = new BundleRound({ self: this.self, n, t: f, supported });
-      this.#rounds.set(round, state);
-    }
-    return state;
+      return new BundleRound({ self: this.self, n, t: f, supported: this.#grid.supported });
+    });
   }
 }
 
@@ -174,14 +168,13 @@ export class BundleRound {
     echo2: new Map<NodeId, Set<Checkpoint>>(),
   };
 
-  /** @param options.supported How many checkpoints one honest node supports with its input. */
-  constructor(options: {
-    readonly self: NodeId;
-    readonly n: number;
-    readonly t: number;
-    readonly supported: number;
-  }) {
-    const { self, n, t, supported } = options;
+  /** @param supported How many checkpoints one honest node supports with its input. */
+  constructor({
+    self,
+    n,
+    t,
+    supported,
+  }: Omit<VoterOptions<Rational>, 'key'> & { readonly supported: number }) {
     this.#rest = new EchoRound<Rational>({ self, n, t, key: toText });
     this.#mentionsMax = { echo: n * supported, echo2: n * n * supported };
   }
@@ -199,8 +192,7 @@ export class BundleRound {
 
   /** @returns undefined when the sender names more checkpoints than an honest node would. */
   receive(from: NodeId, { kind, values, restBut }: Bundle): readonly Bundle[] | undefined {
-    const names = this.#mentionsBySender[kind].get(from) ?? new Set();
-    this.#mentionsBySender[kind].set(from, names);
+    const names = getOrInsert(this.#mentionsBySender[kind], from, () => new Set());
     const mentioned = [...values.map(([checkpoint]) => checkpoint), ...(restBut ?? [])];
     const fresh = new Set(mentioned.filter((checkpoint) => !names.has(checkpoint)));
     if (names.size + fresh.size > this.#mentionsMax[kind]) return undefined;
@@ -249,12 +241,7 @@ export class BundleRound {
   }
 
   #stateOf(checkpoint: Checkpoint): EchoRound<Rational> {
-    let state = this.#named.get(checkpoint);
-    if (state === undefined) {
-      state = this.#rest.copy();
-      this.#named.set(checkpoint, state);
-    }
-    return state;
+    return getOrInsert(this.#named, checkpoint, () => this.#rest.copy());
   }
 
   /** Combines the votes on the rest and on the named checkpoints into at most one message of each kind. */

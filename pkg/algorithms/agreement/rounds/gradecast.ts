@@ -28,7 +28,7 @@ import {
 import { zeroCounters, type ReceivedValue } from '../inbox.ts';
 import { RoundProcess, type RoundOptions } from './round-process.ts';
 import { aValue, valueOfRound } from './value-message.ts';
-import type { AgreementFact } from '../facts.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** A node, and the value that the sender attributes to it. */
 const quote = pair(asNodeId, aValue);
@@ -111,10 +111,7 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
       this.#messagesByStep.delete(this.#step);
       this.#phase += 1;
       // Values of nodes known to be faulty are not quoted, so their casts fail everywhere.
-      const quotes =
-        this.#phase === 1
-          ? this.#quotesWithSupport(tally, 1)
-          : this.#quotesWithSupport(tally, this.#quorum);
+      const quotes = this.#quotesWithSupport(tally, this.#phase === 1 ? 1 : this.#quorum);
       const kind = this.#phase === 1 ? 'heard' : 'vote';
       this.#sendPhase({ kind, round: this.round, quotes }, now);
     }
@@ -127,10 +124,7 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     const bySender = this.#messagesOf(this.#step);
     const from = this.peers.filter((peer) => !bySender.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.addEffect({
-      kind: 'emit',
-      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
-    });
+    this.emit({ kind: 'missing', round: this.round, from });
     for (const peer of from) this.#silent.add(peer);
   }
 
@@ -224,22 +218,14 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
       if (value !== undefined && count > this.setting.f) heard.push([id, value]);
       if (count < this.#quorum && !this.#caught.has(id)) {
         this.#caught.add(id);
-        this.addEffect({
-          kind: 'emit',
-          fact: { kind: 'caught', round: this.round, liar: id } satisfies AgreementFact,
-        });
+        this.emit({ kind: 'caught', round: this.round, liar: id });
       }
     }
     return heard;
   }
 
   #messagesOf(step: number): Map<NodeId, GradecastMessage> {
-    let bySender = this.#messagesByStep.get(step);
-    if (bySender === undefined) {
-      bySender = new Map<NodeId, GradecastMessage>();
-      this.#messagesByStep.set(step, bySender);
-    }
-    return bySender;
+    return getOrInsert(this.#messagesByStep, step, () => new Map());
   }
 }
 
@@ -259,11 +245,7 @@ class GradecastTally<V> {
   }
 
   add(origin: NodeId, value: V): void {
-    let supports = this.#supportByOrigin.get(origin);
-    if (supports === undefined) {
-      supports = new Map<string, { readonly value: V; count: number }>();
-      this.#supportByOrigin.set(origin, supports);
-    }
+    const supports = getOrInsert(this.#supportByOrigin, origin, () => new Map());
     const key = this.#key(value);
     const support = supports.get(key);
     if (support === undefined) supports.set(key, { value, count: 1 });

@@ -12,6 +12,7 @@
  * marker remains of a broadcast.
  */
 import type { NodeId } from '../../../core/ids.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** A message of one broadcast. `V` must have exactly one `key` for each value. */
 export interface BroadcastStep<V> {
@@ -29,6 +30,16 @@ export interface BroadcastStep<V> {
 export interface BroadcastProgress<V> {
   readonly send: readonly BroadcastStep<V>[];
   readonly delivered: BroadcastStep<V> | undefined;
+}
+
+/** A node that counts votes for values. */
+export interface VoterOptions<V> {
+  readonly self: NodeId;
+  readonly n: number;
+  /** The most nodes that lie. Nothing is guaranteed unless n > 3t. */
+  readonly t: number;
+  /** Equal for equal values. */
+  readonly key: (value: V) => string;
 }
 
 interface Instance<V> {
@@ -49,14 +60,7 @@ export class ReliableBroadcast<V> {
   /** The state of each broadcast, by `round:origin`; `over` after delivery. */
   readonly #instances = new Map<string, Instance<V> | 'over'>();
 
-  /** @param options.t The most nodes that lie. Nothing is guaranteed unless n > 3t. */
-  constructor(options: {
-    readonly self: NodeId;
-    readonly n: number;
-    readonly t: number;
-    readonly key: (value: V) => string;
-  }) {
-    const { self, n, t, key } = options;
+  constructor({ self, n, t, key }: VoterOptions<V>) {
     this.#self = self;
     this.#key = key;
     // Two sets of this size share a correct node, so no two values can get as many echoes.
@@ -129,17 +133,12 @@ export class ReliableBroadcast<V> {
   }
 
   #instanceOf(name: string): Instance<V> | 'over' {
-    let instance = this.#instances.get(name);
-    if (instance === undefined) {
-      instance = {
-        echoes: new Votes(this.#key),
-        readies: new Votes(this.#key),
-        echoed: false,
-        readied: false,
-      };
-      this.#instances.set(name, instance);
-    }
-    return instance;
+    return getOrInsert(this.#instances, name, () => ({
+      echoes: new Votes(this.#key),
+      readies: new Votes(this.#key),
+      echoed: false,
+      readied: false,
+    }));
   }
 }
 

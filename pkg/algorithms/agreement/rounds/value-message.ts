@@ -25,11 +25,7 @@ export const aValue = that(
 /** The fields of a message that carries a value. The values of round 0 are the inputs. */
 export const valueOfRound = { round: asInteger, value: aValue };
 
-const valueMessage = messages({
-  value: valueOfRound,
-  halted: valueOfRound,
-  again: valueOfRound,
-});
+const valueMessage = messages({ value: valueOfRound, halted: valueOfRound, again: valueOfRound });
 export type ValueMessage = TypeOf<typeof valueMessage>;
 export const parseValueMessage = tryParse(valueMessage);
 

@@ -7,18 +7,13 @@
  * it in place of the messages that the node no longer sends.
  */
 
-import { type Millis, type NodeId, compareNodeIds, millis } from '../../../core/ids.ts';
+import { type Millis, type NodeId, compareNodeIds, millis, idSetOf } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { Inbox, type ReceivedValue } from '../inbox.ts';
 import { RoundProcess, type RoundOptions } from './round-process.ts';
 import type { ValueMessage } from './value-message.ts';
 import { quorumOf } from '../rules.ts';
 import { ALGORITHMS } from '../models/registry.ts';
-import type { AgreementFact } from '../facts.ts';
-import { memoizeWeakly } from '../../../core/memoize.ts';
-
-/** All nodes of a simulation share one plan, and on a complete graph one set. */
-const setOf = memoizeWeakly((ids: readonly NodeId[]): ReadonlySet<NodeId> => new Set(ids));
 
 export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
   protected readonly inbox: Inbox<V>;
@@ -30,7 +25,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
   constructor(options: RoundOptions<V>) {
     super(options);
     this.inbox = new Inbox<V>(options.plan.maxRounds);
-    this.#senderSet = setOf(this.plan.speaksTo === undefined ? this.plan.ids : this.senders);
+    this.#senderSet = idSetOf(this.plan.speaksTo === undefined ? this.plan.ids : this.senders);
   }
 
   /** Called once the value of the current round has been sent. */
@@ -130,13 +125,14 @@ export class AsyncValueProcess<V> extends ValueProcess<V> {
   }
 
   protected override startTimer(): void {
-    this.#armResend();
+    const afterMs = this.plan.resendMs;
+    if (afterMs !== undefined) this.addEffect({ kind: 'setTimer', timer: RESEND_TIMER, afterMs });
   }
 
   protected override onTimer(timer: string, _now: Millis): void {
     if (timer !== RESEND_TIMER) return;
     for (const peer of this.peers) if (!this.inbox.has(peer)) this.requestValue(peer);
-    this.#armResend();
+    this.startTimer();
   }
 
   protected override clearTimers(): void {
@@ -153,11 +149,6 @@ export class AsyncValueProcess<V> extends ValueProcess<V> {
         round,
         this.valuesToJson(heard.toSorted(([a], [b]) => compareNodeIds(a, b))),
       ]);
-  }
-
-  #armResend(): void {
-    const afterMs = this.plan.resendMs;
-    if (afterMs !== undefined) this.addEffect({ kind: 'setTimer', timer: RESEND_TIMER, afterMs });
   }
 }
 
@@ -207,10 +198,7 @@ export class SyncValueProcess<V> extends ValueProcess<V> {
     this.#deadlinePassed = true;
     const from = this.senders.filter((peer) => !this.inbox.has(peer) && !this.#silent.has(peer));
     if (from.length === 0) return;
-    this.addEffect({
-      kind: 'emit',
-      fact: { kind: 'missing', round: this.round, from } satisfies AgreementFact,
-    });
+    this.emit({ kind: 'missing', round: this.round, from });
     if (this.plan.resendMs === undefined) for (const peer of from) this.#silent.add(peer);
   }
 

@@ -27,6 +27,7 @@ import {
   asNodeId,
 } from '../../../wire/schema.ts';
 import { valueOfRound } from './value-message.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
   readonly #broadcast: ReliableBroadcast<V>;
@@ -139,12 +140,7 @@ export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
 }
 
 function entriesOfRound<T>(map: Map<number, Map<NodeId, T>>, round: number): Map<NodeId, T> {
-  let values = map.get(round);
-  if (values === undefined) {
-    values = new Map<NodeId, T>();
-    map.set(round, values);
-  }
-  return values;
+  return getOrInsert(map, round, () => new Map());
 }
 
 /** Entries by round and node as plain data, for a fingerprint. */
