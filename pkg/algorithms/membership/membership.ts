@@ -97,13 +97,8 @@ export class Membership implements Process<MembershipMessage> {
   readonly #suspectProber: SuspectProber;
   readonly #random: Random;
 
-  constructor({
-    self,
-    info,
-    incarnation,
-    random,
-    settings = MEMBERSHIP_DEFAULTS,
-  }: MembershipOptions) {
+  constructor(options: MembershipOptions) {
+    const { self, info, incarnation, random, settings = MEMBERSHIP_DEFAULTS } = options;
     const [effects, news, suspicions] = [this.#effects, this.#news, this.#suspicions];
     this.#random = random.fork('membership');
     const members = new MemberTable(self, { state: 'alive', incarnation, info, since: 0 });
@@ -113,13 +108,9 @@ export class Membership implements Process<MembershipMessage> {
     const composer = new MessageComposer({ ...shared, random: random.fork('sync') });
     const view = new MembershipView({ ...shared, composer, random: random.fork('push') });
     const prober = new Prober({ ...shared, composer, view, random: random.fork('helpers') });
-    this.#viewSync = new ViewSync({ ...shared, composer, prober, random: random.fork('exchange') });
-    this.#suspectProber = new SuspectProber({
-      ...shared,
-      composer,
-      prober,
-      random: random.fork('inquiry'),
-    });
+    const parts = { ...shared, composer, prober };
+    this.#viewSync = new ViewSync({ ...parts, random: random.fork('exchange') });
+    this.#suspectProber = new SuspectProber({ ...parts, random: random.fork('inquiry') });
     this.#members = members;
     this.#health = health;
     this.#composer = composer;

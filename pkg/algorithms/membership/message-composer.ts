@@ -1,31 +1,19 @@
 /** Composes and sends messages: a header, this node's claim about itself, and piggybacked updates about others. */
 import type { NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { Member, MemberTable } from './members.ts';
+import type { Member } from './members.ts';
 import {
   SYNC_UPDATES_MAX,
   type MessageHeader,
   type MemberStatus,
   type MemberUpdate,
 } from './message.ts';
-import { transmitLimit, type NewsQueue } from './news-queue.ts';
-import type { MembershipSettings } from './settings.ts';
-import type { Suspicion } from './suspicion.ts';
-
-interface ComposerParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
-  readonly news: NewsQueue;
-  readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
-  readonly random: Random;
-}
+import { transmitLimit } from './news-queue.ts';
+import type { MembershipContext } from './context.ts';
 
 export class MessageComposer {
-  readonly #parts: ComposerParts;
+  readonly #parts: MembershipContext;
 
-  constructor(parts: ComposerParts) {
+  constructor(parts: MembershipContext) {
     this.#parts = parts;
   }
 
@@ -64,11 +52,8 @@ export class MessageComposer {
     const { members, random } = this.#parts;
     const { ids } = members;
     const fits = ids.length <= SYNC_UPDATES_MAX;
-    this.#sendWithUpdates(
-      to,
-      { kind },
-      fits ? ids : random.shuffle(ids).slice(0, SYNC_UPDATES_MAX),
-    );
+    const about = fits ? ids : random.shuffle(ids).slice(0, SYNC_UPDATES_MAX);
+    this.#sendWithUpdates(to, { kind }, about);
   }
 
   #sendWithUpdates(to: NodeId, header: MessageHeader, about: readonly NodeId[]): void {

@@ -4,15 +4,10 @@
  * connection was closed are checked at once, with one ping and no helpers.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
 import type { MembershipView } from './view.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { ProbeOrder } from './probe-order.ts';
-import type { LocalHealth } from './local-health.ts';
-import type { MemberTable } from './members.ts';
 import { Relays } from './relays.ts';
-import type { MembershipSettings } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
+import type { MembershipContext } from './context.ts';
 
 /** Fires at the end of a protocol period. */
 export const PERIOD_TIMER = 'period';
@@ -21,15 +16,9 @@ export const DIRECT_TIMER = 'direct';
 /** The timer of a check is `check:` and the member's id. */
 export const CHECK_TIMER = 'check:';
 
-interface ProberParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
-  readonly probeOrder: ProbeOrder;
-  readonly health: LocalHealth;
+interface ProberParts extends MembershipContext {
   readonly view: MembershipView;
   readonly composer: MessageComposer;
-  readonly random: Random;
 }
 
 export class Prober {

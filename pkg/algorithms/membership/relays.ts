@@ -4,10 +4,8 @@
  * latest `RELAYS_MAX` requests.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { MemberTable } from './members.ts';
-import type { MembershipSettings } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
+import type { MembershipContext } from './context.ts';
 
 /** The timer of a relayed probe is `nack:` and the sequence number of its ping. */
 export const NACK_TIMER = 'nack:';
@@ -20,10 +18,7 @@ interface Relay {
   readonly sequence: number;
 }
 
-interface RelaysParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
+interface RelaysParts extends MembershipContext {
   readonly composer: MessageComposer;
 }
 

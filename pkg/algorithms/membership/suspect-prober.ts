@@ -7,25 +7,16 @@
  * an additional ping does so.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { MemberTable } from './members.ts';
 import type { Prober } from './prober.ts';
-import type { MembershipSettings } from './settings.ts';
-import type { Suspicion } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
+import type { MembershipContext } from './context.ts';
 
 /** The timer for pings to suspects. */
 export const INQUIRY_TIMER = 'inquiry';
 
-interface SuspectProberParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
-  readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
+interface SuspectProberParts extends MembershipContext {
   readonly composer: MessageComposer;
   readonly prober: Prober;
-  readonly random: Random;
 }
 
 export class SuspectProber {

@@ -6,27 +6,17 @@
  * forgotten.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { MemberTable } from './members.ts';
-import type { NewsQueue } from './news-queue.ts';
 import type { Prober } from './prober.ts';
-import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
-import type { Suspicion } from './suspicion.ts';
+import { INTRODUCTIONS_MAX } from './settings.ts';
 import type { MessageComposer } from './message-composer.ts';
+import type { MembershipContext } from './context.ts';
 
 /** The timer of `sweep`. */
 export const SWEEP_TIMER = 'sweep';
 
-interface ViewSyncParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
-  readonly news: NewsQueue;
-  readonly suspicions: ReadonlyMap<NodeId, Suspicion>;
+interface ViewSyncParts extends MembershipContext {
   readonly composer: MessageComposer;
   readonly prober: Prober;
-  readonly random: Random;
 }
 
 export class ViewSync {

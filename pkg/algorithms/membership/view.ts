@@ -3,13 +3,7 @@
  * suspicions that are not refuted in time.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
-import type { MembershipEffects } from './effects.ts';
-import type { ProbeOrder } from './probe-order.ts';
-import type { LocalHealth } from './local-health.ts';
-import type { MemberTable } from './members.ts';
 import type { MemberStatus, MemberUpdate } from './message.ts';
-import type { NewsQueue } from './news-queue.ts';
 import {
   deadClaim,
   applyClaim,
@@ -18,9 +12,10 @@ import {
   suspectClaim,
   type ClaimReaction,
 } from './claims.ts';
-import { INTRODUCTIONS_MAX, type MembershipSettings } from './settings.ts';
+import { INTRODUCTIONS_MAX } from './settings.ts';
 import { Suspicion, type SuspicionTimes } from './suspicion.ts';
 import type { MessageComposer } from './message-composer.ts';
+import type { MembershipContext } from './context.ts';
 
 /** The timer that pushes changes without waiting for a probe. */
 export const PUSH_TIMER = 'push';
@@ -39,16 +34,8 @@ const PUSH_MS_EACH = 2;
  */
 const PUSH_CONTACTS = 2;
 
-interface MembershipViewParts {
-  readonly effects: MembershipEffects;
-  readonly settings: MembershipSettings;
-  readonly members: MemberTable;
-  readonly news: NewsQueue;
-  readonly probeOrder: ProbeOrder;
-  readonly health: LocalHealth;
-  readonly suspicions: Map<NodeId, Suspicion>;
+interface MembershipViewParts extends MembershipContext {
   readonly composer: MessageComposer;
-  readonly random: Random;
 }
 
 export class MembershipView {
@@ -111,13 +98,8 @@ export class MembershipView {
     const { members } = this.#parts;
     const known = members.get(id);
     if (known === undefined || !isLiving(known)) return;
-    this.applyUpdate({
-      id,
-      ...suspectClaim(known),
-      info: known.info,
-      ageMs: 0,
-      by: [members.self],
-    });
+    const claim = suspectClaim(known);
+    this.applyUpdate({ id, ...claim, info: known.info, ageMs: 0, by: [members.self] });
   }
 
   /**
