@@ -3,6 +3,7 @@
  * majorization (Gansner, Koren and North, "Graph Drawing by Stress Majorization", 2004, section 2.3).
  */
 import type { Edge } from './spec.ts';
+import { hopsFrom, undirectedGraph } from './graph.ts';
 
 /** Measured from the top left corner. */
 export type Position = readonly [x: number, y: number];
@@ -32,17 +33,8 @@ export function relax(start: readonly Position[], edges: readonly Edge[]): reado
 
 /** Nodes without a path between them count as one hop further apart than any others. */
 function hopsBetween(n: number, edges: readonly Edge[]): readonly (readonly number[])[] {
-  const neighbours = Array.from({ length: n }, (): number[] => []);
-  for (const [from, to] of edges) {
-    neighbours[from]?.push(to);
-    neighbours[to]?.push(from);
-  }
-  const reached = neighbours.map((_, source) => {
-    const hops = new Map([[source, 0]]);
-    for (const [node, distance] of hops)
-      for (const next of neighbours[node] ?? []) if (!hops.has(next)) hops.set(next, distance + 1);
-    return hops;
-  });
-  const far = 1 + Math.max(...reached.map((hops) => Math.max(...hops.values())));
-  return reached.map((hops) => neighbours.map((_, node) => hops.get(node) ?? far));
+  const graph = undirectedGraph(n, edges);
+  const distances = graph.map((_, from) => hopsFrom(graph, from));
+  const far = 1 + Math.max(...distances.map((row) => Math.max(...row.filter(Number.isFinite))));
+  return distances.map((row) => row.map((hops) => Math.min(hops, far)));
 }

@@ -17,6 +17,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import { RunningMedian } from './delays.ts';
 import type { ReliableSettings } from './settings.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 type ReceiptSettings = Pick<ReliableSettings, 'askMs' | 'askMsMax' | 'asksMax'>;
 
@@ -203,12 +204,11 @@ export class AckTracker {
 
   #silentPeer(peer: NodeId): SilentPeer {
     const silentPeers = (this.#silentPeers ??= new Map<NodeId, SilentPeer>());
-    let silent = silentPeers.get(peer);
-    if (silent === undefined) {
-      silent = { unacked: new Set<RumorId>(), nextRequestAt: 0, waitMs: this.#settings.askMs };
-      silentPeers.set(peer, silent);
-    }
-    return silent;
+    return getOrInsert(silentPeers, peer, () => ({
+      unacked: new Set<RumorId>(),
+      nextRequestAt: 0,
+      waitMs: this.#settings.askMs,
+    }));
   }
 
   /**

@@ -13,6 +13,7 @@ import { AckTracker } from './ack-tracker.ts';
 import type { Repair } from './repair.ts';
 import type { ReliableContext } from './context.ts';
 import type { StoredRumor } from './store.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** How often the origin checks, within `askMs`, whether a request for acks is due. */
 const CHECKS_PER_ASK = 4;
@@ -138,9 +139,7 @@ class IdBatches {
 
   add(peer: NodeId, name: RumorName): void {
     const byPeer = (this.#byPeer ??= new Map<NodeId, RumorName[]>());
-    const names = byPeer.get(peer);
-    if (names === undefined) byPeer.set(peer, [name]);
-    else names.push(name);
+    getOrInsert(byPeer, peer, () => []).push(name);
   }
 
   /** Removes and returns the ids for one receiver. */

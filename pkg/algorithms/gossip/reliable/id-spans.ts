@@ -5,6 +5,7 @@
  */
 import { badShape, asArray } from '../../../wire/schema.ts';
 import { COUNTER_MAX, isOrigin, type RumorName } from '../rumor.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 export interface IdSpan {
   readonly origin: string;
@@ -19,9 +20,7 @@ export const IDS_MAX = 65_536;
 export function spansOf(names: Iterable<RumorName>): IdSpan[] {
   const byOrigin = new Map<string, number[]>();
   for (const { origin, counter } of names) {
-    const counters = byOrigin.get(origin);
-    if (counters === undefined) byOrigin.set(origin, [counter]);
-    else counters.push(counter);
+    getOrInsert(byOrigin, origin, () => []).push(counter);
   }
   return Array.from(byOrigin, ([origin, counters]) => ({ origin, runs: runsOf(counters) }));
 }

@@ -1,4 +1,5 @@
 /** A map with a bounded number of entries, which drops the least recently used one. */
+import { dropOldest } from '../../../core/maps.ts';
 export class LruMap<V> {
   readonly #entries = new Map<string, V>();
   readonly #sizeMax: number;
@@ -6,10 +7,6 @@ export class LruMap<V> {
 
   constructor(sizeMax: number) {
     this.#sizeMax = sizeMax;
-  }
-
-  get size(): number {
-    return this.#entries.size;
   }
 
   /** Looks up a key, and marks it as recently used. O(1). */
@@ -32,11 +29,7 @@ export class LruMap<V> {
   add(key: string, value: V): void {
     this.#entries.set(key, value);
     this.#latest = key;
-    if (this.#entries.size <= this.#sizeMax) return;
-    for (const oldest of this.#entries.keys()) {
-      this.#entries.delete(oldest);
-      break;
-    }
+    dropOldest(this.#entries, this.#sizeMax);
   }
 
   entries(): Iterable<readonly [key: string, value: V]> {

@@ -16,17 +16,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import { rumorId, type RumorId, type RumorName } from '../rumor.ts';
 import { DelayEstimate } from './delays.ts';
 import type { ReliableSettings } from './settings.ts';
-
-type MissingSettings = Pick<
-  ReliableSettings,
-  | 'graftMs'
-  | 'graftAgainMs'
-  | 'graftMsMax'
-  | 'graftsMax'
-  | 'announcersMax'
-  | 'missingMax'
-  | 'horizonMs'
->;
+import { getOrInsert } from '../../../core/maps.ts';
 
 interface MissingRumor {
   readonly name: RumorName;
@@ -78,7 +68,7 @@ const AMBIGUOUS = -1;
 const GRAFTED_MAX = 64;
 
 export class MissingRumors {
-  readonly #settings: MissingSettings;
+  readonly #settings: ReliableSettings;
   readonly #rumors = new Map<RumorId, MissingRumor>();
   /** The time of the first announcement of each rumor that came by request before it was pushed. */
   #grafted: Map<RumorId, number> | undefined;
@@ -86,7 +76,7 @@ export class MissingRumors {
   readonly #lag: DelayEstimate;
   readonly #replyDelay: DelayEstimate;
 
-  constructor(settings: MissingSettings) {
+  constructor(settings: ReliableSettings) {
     const { graftMs, graftAgainMs, graftMsMax: maxMs } = settings;
     this.#settings = settings;
     this.#lag = new DelayEstimate({ minMs: graftMs, maxMs, halvedMs: LAG_HALF_LIFE_MS });
@@ -185,7 +175,8 @@ export class MissingRumors {
         rumor.requestedAt = now;
         rumor.requestTimes ??= new Map<NodeId, number>();
         rumor.requestTimes.set(to, rumor.requestTimes.has(to) ? AMBIGUOUS : now);
-        addRequest(requests, to, rumor);
+        const { name, adopt } = rumor;
+        getOrInsert(requests, `${to} ${adopt}`, () => ({ to, names: [], adopt })).names.push(name);
       }
       rumor.dueAt = now + this.#waitMs(rumor, now);
     }
@@ -229,12 +220,4 @@ function withAnnouncer(
   if (first) return [by, ...announcers.filter((id) => id !== by)].slice(0, sizeMax);
   if (announcers.length >= sizeMax || announcers.includes(by)) return announcers;
   return [...announcers, by];
-}
-
-function addRequest(requests: Map<string, RepairRequest>, to: NodeId, rumor: MissingRumor): void {
-  const { name, adopt } = rumor;
-  const key = `${to} ${adopt}`;
-  const known = requests.get(key);
-  if (known === undefined) requests.set(key, { to, names: [name], adopt });
-  else known.names.push(name);
 }

@@ -34,9 +34,8 @@ export interface Reach {
 
 /** O(n^2 fanOut) time, O(n fanOut) memory. */
 export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach {
-  const targets = Math.min(fanOut, n - 1);
   const fresh = Array.from({ length: n + 1 }, (_, informed) =>
-    informed === 0 ? new Float64Array(1) : newlyInformed({ n, informed, targets, loss }),
+    informed === 0 ? new Float64Array(1) : newlyInformed({ n, fanOut, loss }, informed),
   );
   const nodes = new Float64Array(n + 1);
   let byInformed = new Float64Array(n + 1);
@@ -66,17 +65,8 @@ export function reachOf(nodes: Probabilities): Reach {
 }
 
 /** The distribution of the number of newly informed nodes after one sender, when `informed` nodes know the rumor. */
-function newlyInformed({
-  n,
-  informed,
-  targets,
-  loss,
-}: {
-  readonly n: number;
-  readonly informed: number;
-  readonly targets: number;
-  readonly loss: number;
-}): Probabilities {
+function newlyInformed({ n, fanOut, loss }: InfectAndDieModel, informed: number): Probabilities {
+  const targets = Math.min(fanOut, n - 1);
   const most = Math.min(targets, n - informed);
   // How many of the drawn nodes do not know the rumor yet.
   let drawn = new Float64Array(most + 1);

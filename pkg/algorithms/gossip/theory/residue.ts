@@ -63,13 +63,12 @@ function outcomesOf(
   { kind, k, feedback }: PushMongeringModel['stop'],
   uninformedShare: number,
   loss: number,
-) {
+): Outcomes {
   const heard = uninformedShare * (1 - loss);
   const struck = kind === 'counter' ? 1 : 1 / k;
-  const outcomes: Outcomes = feedback
+  const { gain, trade, strike } = feedback
     ? { gain: heard, trade: 0, strike: (1 - uninformedShare) * (1 - loss) ** 2 * struck }
     : { gain: heard * (1 - struck), trade: heard * struck, strike: (1 - heard) * struck };
-  const { gain, trade, strike } = outcomes;
   const sum = gain + trade + strike;
   return { gain: gain / sum, trade: trade / sum, strike: strike / sum };
 }
