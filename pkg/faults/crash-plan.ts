@@ -23,10 +23,7 @@ export function drawCrashPlan(options: {
 }): CrashPoint[] {
   const { candidates, budget, probability, random } = options;
   return candidates
-    .map((node) => ({
-      node,
-      afterSends: random.fork(`crash:${node}`).geometric(probability),
-    }))
+    .map((node) => ({ node, afterSends: random.fork(`crash:${node}`).geometric(probability) }))
     .filter(({ afterSends }) => Number.isSafeInteger(afterSends))
     .toSorted((a, b) => a.afterSends - b.afterSends || compareNodeIds(a.node, b.node))
     .slice(0, Math.max(0, budget))

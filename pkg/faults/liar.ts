@@ -10,7 +10,6 @@
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { isSameJson, type JsonObject } from '../core/json.ts';
 import type { Effect, Event, Process } from '../core/process.ts';
-import type { Random } from '../core/random.ts';
 import type {
   LiarStrategy,
   AdversaryContext,
@@ -27,16 +26,12 @@ import type { Lens } from './lens.ts';
  */
 export type Rush = 'at-once' | 'in-round' | 'last';
 
-interface LiarOptions<M, V> {
-  readonly self: NodeId;
+interface LiarOptions<M, V> extends Pick<
+  AdversaryContext<M, V>,
+  'self' | 'lens' | 'correct' | 'liars' | 'random'
+> {
   readonly strategy: LiarStrategy;
-  readonly lens: Lens<M, V>;
-  /** The nodes that follow the protocol. Liars know each other. */
-  readonly correct: readonly NodeId[];
-  /** The lying nodes, including this one. */
-  readonly liars: readonly NodeId[];
   readonly rush: Rush;
-  readonly random: Random;
   /** The range of the correct nodes' inputs. */
   readonly inputs?: { readonly min: V; readonly max: V } | undefined;
   readonly sides?: Sides | undefined;
@@ -70,26 +65,14 @@ export class LyingProcess<M, V> implements Process<M> {
   #lies = 0;
 
   constructor(honest: Process<M>, options: LiarOptions<M, V>) {
-    const { self, strategy, lens, correct, liars, rush, random, inputs, sides } = options;
+    const { strategy, lens, correct, rush, inputs, sides } = options;
     const { lastRound = DEFAULT_LAST_ROUND, value = 0 } = options;
     this.#honest = honest;
     this.#lens = lens;
     this.#rush = rush;
     const knowledge = new Knowledge(correct, lens.numbers);
     this.#knowledge = knowledge;
-    const context: AdversaryContext<M, V> = {
-      self,
-      lens,
-      knowledge,
-      correct,
-      liars,
-      inputs,
-      sides,
-      lastRound,
-      value,
-      random,
-    };
-    this.#behaviour = strategy.create(context);
+    this.#behaviour = strategy.create({ ...options, knowledge, inputs, sides, lastRound, value });
   }
 
   view(): JsonObject {

@@ -11,7 +11,7 @@
  * from the rest.
  */
 import type { CrashPoint } from '../../core/crash-point.ts';
-import type { NodeId } from '../../core/ids.ts';
+import { placesOf, type NodeId } from '../../core/ids.ts';
 import type { CrashLadder } from './adversary.ts';
 
 export const crashLadderEntry: CrashLadder = {
@@ -33,7 +33,7 @@ export function planCrashLadder(options: {
   readonly rungs: readonly number[];
 }): CrashPoint[] {
   const { ids, ranked, rungs } = options;
-  const sendOrder = new Map(ids.map((id, index) => [id, index]));
+  const sendOrder = placesOf(ids);
   let taken = 0;
   return rungs.flatMap((count, round) => {
     const crashing = ranked.slice(taken, taken + count);

@@ -1,7 +1,7 @@
 /** Faulty nodes that leave messages out or hold them back. */
-import type { LiarStrategy, AddressedMessage, LiarBehaviour } from './adversary.ts';
+import type { LiarStrategy, LiarBehaviour, AdversaryContext } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Lens } from '../lens.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 /** Sends nothing, which looks like a crash. */
 export const silent: LiarStrategy = {
@@ -60,32 +60,25 @@ export const ownSide: LiarStrategy = {
 export const lateBurst: LiarStrategy = {
   kind: 'liar',
   doc: 'holds back its messages to a node until that node is in a later round',
-  create: ({ lens }) => new LateBurst(lens),
+  create: holdBack,
 };
 
-class LateBurst<M, V> implements LiarBehaviour<M> {
-  readonly #lens: Lens<M, V>;
+function holdBack<M, V>({ lens }: AdversaryContext<M, V>): LiarBehaviour<M> {
   /** For each receiver, the messages of the honest half that are not due yet. */
-  readonly #waiting = new Map<NodeId, M[]>();
-
-  constructor(lens: Lens<M, V>) {
-    this.#lens = lens;
-  }
-
-  send(to: NodeId, body: M): readonly M[] {
-    const waiting = this.#waiting.get(to);
-    if (waiting === undefined) this.#waiting.set(to, [body]);
-    else waiting.push(body);
-    return [];
-  }
-
-  receive(from: NodeId, body: M): readonly AddressedMessage<M>[] {
-    const open = this.#lens.read(body)?.round ?? 0;
-    const waiting = this.#waiting.get(from) ?? [];
-    const due = waiting.filter((late) => this.#lens.roundOf(late) < open);
-    if (due.length === 0) return [];
-    const rest = waiting.filter((late) => this.#lens.roundOf(late) >= open);
-    this.#waiting.set(from, rest);
-    return due.map((late) => ({ to: from, body: late }));
-  }
+  const held = new Map<NodeId, M[]>();
+  return {
+    send(to, body) {
+      getOrInsert(held, to, () => []).push(body);
+      return [];
+    },
+    receive(from, body) {
+      const open = lens.read(body)?.round ?? 0;
+      const waiting = held.get(from) ?? [];
+      const due = waiting.filter((late) => lens.roundOf(late) < open);
+      if (due.length === 0) return [];
+      const rest = waiting.filter((late) => lens.roundOf(late) >= open);
+      held.set(from, rest);
+      return due.map((late) => ({ to: from, body: late }));
+    },
+  };
 }

@@ -3,11 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import { float, rational } from '../../../../pkg/algorithms/agreement/arithmetic.ts';
 import { add, compare, fraction, toText } from '../../../../pkg/core/rational.ts';
-import {
-  CRASHES_NAMES,
-  LIAR_NAMES,
-  SCHEDULER_NAMES,
-} from '../../../../pkg/faults/adversaries/names.ts';
+import { LIAR_NAMES, SCHEDULER_NAMES } from '../../../../pkg/faults/adversaries/names.ts';
 import { ADVERSARIES, LIARS, SCHEDULERS } from '../../../../pkg/faults/adversaries/registry.ts';
 import { ids } from '../../../support/fakes.ts';
 import { liar, n, told, value } from '../../../support/agreement/liars.ts';
@@ -16,7 +12,7 @@ describe('ADVERSARIES', () => {
   it('holds exactly the names that the configuration accepts, each with a line of help', () => {
     expect(Object.keys(LIARS)).to.deep.equal([...LIAR_NAMES]);
     expect(Object.keys(SCHEDULERS)).to.deep.equal([...SCHEDULER_NAMES]);
-    const names = [...LIAR_NAMES, ...SCHEDULER_NAMES, ...CRASHES_NAMES];
+    const names = [...LIAR_NAMES, ...SCHEDULER_NAMES, 'crash-ladder'];
     expect(ADVERSARIES.map(([name]) => name)).to.deep.equal(names);
     for (const [, { doc }] of ADVERSARIES) expect(doc).to.match(/^\w.{10,100}$/);
   });
