@@ -123,7 +123,9 @@ export function reportSweep(
   const totals = parts.map((part) => part.totals).reduce(addTotals, NO_RUNS);
   const failed = totals.tally.fail > 0;
   const isComplete = runs.length === countRuns({ cells, repeat, seed, shard });
-  const gaps = failed || !isComplete ? [] : gapsOfSweep(parts);
+  const isJudged = isComplete && !failed;
+  const gaps = isJudged ? gapsOfSweep(parts) : [];
+  const configs = cells.map((cell) => cell.config);
   // A part may have no run of some combination.
   const passed = parts.every(
     (part) => part.row.runs === 0 || verdictOfRuns(part.totals) === 'pass',
@@ -143,18 +145,14 @@ export function reportSweep(
     verdict: failed ? 'fail' : isComplete && passed && gaps.length === 0 ? 'pass' : 'unknown',
     totals,
     gaps,
-    untried:
-      failed || !isComplete
-        ? []
-        : untriedIn(
-            totals,
-            cells.map((cell) => cell.config),
-          ),
+    untried: isJudged ? untriedIn(totals, configs) : [],
     ...(drawn.size > 0 && { drawn: [...drawn] }),
     cells: parts.map(({ row }) => row),
-    skipped: skipped.map(({ cell, values, problem }) => {
-      return { cell, values: byPath(values), problem };
-    }),
+    skipped: skipped.map(({ cell, values, problem }) => ({
+      cell,
+      values: byPath(values),
+      problem,
+    })),
     config,
   };
 }
