@@ -6,7 +6,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';
-import { LabError, errorCode, errorText } from '../core/errors.ts';
+import { LabError, errorCode } from '../core/errors.ts';
+import { cannotWriteInFolder } from './run-folder.ts';
 
 interface Claim {
   readonly pid: number;
@@ -72,8 +73,7 @@ function append(path: string, token: string): void {
   try {
     appendFileSync(path, `${process.pid} ${token}\n`);
   } catch (error) {
-    const message = `cannot write ${path}: ${errorText(error)}`;
-    throw new LabError('ERR_RUN_FOLDER', message, { cause: error });
+    throw cannotWriteInFolder(path, error);
   }
 }
 

@@ -55,13 +55,8 @@ export class RunFolder {
       if (out === undefined && isLatest) folder.markLatest();
       return folder;
     } catch (error) {
-      throw new LabError(
-        'ERR_RUN_FOLDER',
-        `cannot use the run folder ${wanted}: ${errorText(error)}`,
-        {
-          cause: error,
-        },
-      );
+      const message = `cannot use the run folder ${wanted}: ${errorText(error)}`;
+      throw new LabError('ERR_RUN_FOLDER', message, { cause: error });
     }
   }
 
@@ -85,7 +80,7 @@ export class RunFolder {
       rmSync(path, { recursive: true, force: true });
       mkdirSync(path);
     } catch (error) {
-      throw cannotWrite(path, error);
+      throw cannotWriteInFolder(path, error);
     }
     return path;
   }
@@ -101,7 +96,12 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeFile(name: string, text: string): void {
-    writeAtomically(join(this.path, name), text);
+    const file = join(this.path, name);
+    try {
+      replaceFile(file, text);
+    } catch (error) {
+      throw cannotWriteInFolder(file, error);
+    }
   }
 
   /** Appends a protocol's log entry to the log of its node. The trace has it too, so a failed write loses nothing. */
@@ -115,7 +115,7 @@ export class RunFolder {
 
   /** @throws {LabError} `ERR_RUN_FOLDER`. */
   writeResult(result: Result): void {
-    writeAtomically(join(this.path, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+    this.writeFile('result.json', `${JSON.stringify(result, null, 2)}\n`);
   }
 }
 
@@ -157,15 +157,7 @@ function assertNoResults(path: string, holds: OutputKind): void {
   throw new Error(`it holds the results of ${what}; name another folder, or remove this one`);
 }
 
-function writeAtomically(file: string, text: string): void {
-  try {
-    replaceFile(file, text);
-  } catch (error) {
-    throw cannotWrite(file, error);
-  }
-}
-
-function cannotWrite(path: string, cause: unknown): LabError {
+export function cannotWriteInFolder(path: string, cause: unknown): LabError {
   return new LabError('ERR_RUN_FOLDER', `cannot write ${path}: ${errorText(cause)}`, { cause });
 }
 

@@ -8,6 +8,7 @@ import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { randomFaultsOf } from '../experiment/random-faults.ts';
 import { WINDOW_MS } from '../experiment/schema/sections/random-faults.ts';
 import { differingCode, type CodeDigests } from './code/code-version.ts';
+import { shortList } from '../core/wording.ts';
 
 /** An experiment, and the content of the code that it names. Its tables are part of `config`. */
 export interface ExperimentVersion {
@@ -39,13 +40,10 @@ export function differenceOf(stored: StoredVersion, now: ExperimentVersion): str
       : [withoutPaths(before), withoutPaths(now.config)];
   const fields = differingFields(comparableForm(a), comparableForm(b));
   const code = stored.code === undefined ? undefined : differingCode(stored.code, now.code);
-  const more = fields.length > LISTED_MAX ? ` and ${fields.length - LISTED_MAX} more` : '';
   const clauses = [
-    ...(fields.length === 0
-      ? []
-      : [`the experiment differs in ${fields.slice(0, LISTED_MAX).join(', ')}${more}`]),
-    ...(code === undefined ? [] : [`the code differs in ${code}`]),
-  ];
+    fields.length > 0 && `the experiment differs in ${shortList(fields, LISTED_MAX, LISTED_MAX)}`,
+    code !== undefined && `the code differs in ${code}`,
+  ].filter((clause) => clause !== false);
   return clauses.length === 0 ? undefined : clauses.join(', and ');
 }
 

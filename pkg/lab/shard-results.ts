@@ -1,6 +1,7 @@
 /** Collects the parts of a sweep or search from their folders, and checks that each is there once and finished. */
 import { LabError } from '../core/errors.ts';
 import { shardText, type Shard } from './shard.ts';
+import { groupBy } from '../core/maps.ts';
 
 export interface ShardResult {
   readonly shard: Shard;
@@ -73,10 +74,6 @@ function groupFolders<T extends ShardResult>(
   found: readonly FolderPart<T>[],
   keyOf: (found: FolderPart<T>) => number,
 ): ReadonlyMap<number, readonly string[]> {
-  const groups = new Map<number, string[]>();
-  for (const one of found) {
-    const key = keyOf(one);
-    groups.set(key, [...(groups.get(key) ?? []), one.folder]);
-  }
-  return groups;
+  const groups = [...groupBy(found, keyOf)];
+  return new Map(groups.map(([key, parts]) => [key, parts.map(({ folder }) => folder)]));
 }

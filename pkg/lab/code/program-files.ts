@@ -32,13 +32,10 @@ export function programFiles(command: readonly string[]): readonly string[] {
     isFolder(path) ? codeIn(path) : isFile(path) ? [path] : [],
   );
   const found = new Set(named.length > 0 ? named : unnamedFiles(command));
+  const roots = paths.map((path) => dirname(path));
   for (const file of found) {
     if (found.size >= FILES_MAX) break;
-    for (const other of importsOf(
-      file,
-      paths.map((path) => dirname(path)),
-    ))
-      found.add(other);
+    for (const other of importsOf(file, roots)) found.add(other);
   }
   return [...found];
 }

@@ -1,42 +1,35 @@
 /** Says what one run has exercised, and what many have. */
-import { count, formatInteger, joinWords } from '../../core/wording.ts';
+import { count, formatInteger, joinWords, capitalize, wasOrWere } from '../../core/wording.ts';
 import type { Exercised } from '../../experiment/common-result.ts';
 import { FAULT_KIND_INFO, FAULT_KINDS } from './fault-kinds.ts';
 import type { Gap } from './gaps.ts';
 import { runCount, type Totals } from './tally.ts';
 import type { TableFigure } from '../../report/page.ts';
+import { groupBy } from '../../core/maps.ts';
 
 /** `Tested with 2 partitions. Planned, but without effect: 1 partition.` Undefined for a run without faults. */
 export function exercisedSentence({ faults }: Exercised): string | undefined {
-  const parts: Record<'tested' | 'idle' | 'missed', string[]> = {
-    tested: [],
-    idle: [],
-    missed: [],
-  };
+  const [tested, idle, missed]: [string[], string[], string[]] = [[], [], []];
   for (const kind of FAULT_KINDS) {
     const { planned = 0, began = 0, effective = 0 } = faults[kind] ?? {};
     const { one, many } = FAULT_KIND_INFO[kind];
     const add = (part: string[], number: number): void => {
       // Without a number, a kind can stand in one part only.
-      if (number === 0 || (one === undefined && part !== parts.tested && effective > 0)) return;
+      if (number === 0 || (one === undefined && part !== tested && effective > 0)) return;
       part.push(one === undefined ? many : count(number, one, many));
     };
-    add(parts.tested, effective);
-    if (kind !== 'restart') add(parts.idle, began - effective);
-    add(parts.missed, planned - began);
+    add(tested, effective);
+    if (kind !== 'restart') add(idle, began - effective);
+    add(missed, planned - began);
   }
-  const { tested, idle, missed } = parts;
   const unfinished = (faults.restart?.began ?? 0) - (faults.restart?.effective ?? 0);
   const sentences = [
-    ...(tested.length === 0 ? [] : [`Tested with ${joinWords(tested)}.`]),
-    ...(idle.length === 0 ? [] : [`Planned, but without effect: ${joinWords(idle)}.`]),
-    ...(unfinished === 0
-      ? []
-      : [
-          `${count(unfinished, 'restart')} outlasted the run, or overlapped another crash or restart.`,
-        ]),
-    ...(missed.length === 0 ? [] : [`Planned, but never began: ${joinWords(missed)}.`]),
-  ];
+    tested.length > 0 && `Tested with ${joinWords(tested)}.`,
+    idle.length > 0 && `Planned, but without effect: ${joinWords(idle)}.`,
+    unfinished !== 0 &&
+      `${count(unfinished, 'restart')} outlasted the run, or overlapped another crash or restart.`,
+    missed.length > 0 && `Planned, but never began: ${joinWords(missed)}.`,
+  ].filter((sentence) => sentence !== false);
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
@@ -61,14 +54,12 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
     const idle = isIdleTold ? `; ${lack} in ${formatInteger(began - effective)} more` : '';
     return [[FAULT_KIND_INFO[kind].many, `${share(effective)}${idle}`]];
   });
-  const checksByRuns = new Map<number, readonly string[]>();
-  for (const [name, made] of Object.entries(exercised.checks))
-    checksByRuns.set(made, [...(checksByRuns.get(made) ?? []), name]);
+  const checksByRuns = groupBy(Object.entries(exercised.checks), ([, made]) => made);
   const checks = [...checksByRuns]
     .toSorted(([a], [b]) => b - a)
-    .map(([made, names]): TestedRow => [
+    .map(([made, same]): TestedRow => [
       `checked ${made === runs ? 'in every run' : made === 0 ? 'in no run' : share(made)}`,
-      names.join(', '),
+      same.map(([name]) => name).join(', '),
     ]);
   const rows = [
     ...faults,
@@ -95,10 +86,7 @@ export function totalsRows(totals: Totals): readonly TestedRow[] {
 
 /** `No run had partitions. They began, but ...` */
 export function gapLine({ what, advice }: Gap): string {
-  const capitalized = what.startsWith('faults.')
-    ? what
-    : what.charAt(0).toUpperCase() + what.slice(1);
-  return `${capitalized}. ${advice}`;
+  return `${what.startsWith('faults.') ? what : capitalize(what)}. ${advice}`;
 }
 
 interface Circumstances {
@@ -125,7 +113,7 @@ export function passedSentence(
   const some = `${formatInteger(tally.pass)} of ${count(runs, 'run')}${scope} ${passed}`;
   if (open > 0) return `${none}, but ${open} of ${runs} could not be judged.`;
   if (missing > 0)
-    return `${vacuous === 0 ? all : some}, and ${missing} ${missing === 1 ? 'was' : 'were'} not tried.`;
+    return `${vacuous === 0 ? all : some}, and ${missing} ${wasOrWere(missing)} not tried.`;
   if (
     check !== undefined &&
     runs > 0 &&

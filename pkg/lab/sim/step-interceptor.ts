@@ -31,13 +31,7 @@ export function interceptSteps(
       const view = (): JsonObject => process.view();
       return {
         step: (event, now) =>
-          watch({
-            node: self,
-            atMs: time(),
-            event,
-            take: () => process.step(event, now),
-            view,
-          }),
+          watch({ node: self, atMs: time(), event, take: () => process.step(event, now), view }),
         view,
       };
     },

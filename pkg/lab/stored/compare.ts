@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { LabError } from '../../core/errors.ts';
 import { isSameCode } from '../../experiment/user-code/bundle.ts';
 import { validate } from '../../config/validate.ts';
-import type { Metrics } from '../../experiment/search/kind-search.ts';
 import { figuresOfStored } from './judge.ts';
 import type { StoredRun } from './stored-run.ts';
 import { isRecord } from '../../core/json.ts';
@@ -53,7 +52,10 @@ export function compareRuns(a: StoredRun, b: StoredRun): Comparison {
       verdict,
       ...Object.fromEntries(checks.map((check) => [check.name, check.verdict])),
     })),
-    figures: both((run) => ({ ...figuresIfAny(run), ...run.result.timing })),
+    figures: both((run) => ({
+      ...(run.level !== 'off' && figuresOfStored(run)),
+      ...run.result.timing,
+    })),
   };
 }
 
@@ -74,8 +76,4 @@ function flatten(value: unknown, path: string): (readonly [string, unknown])[] {
   return Object.entries(value).flatMap(([name, field]) =>
     flatten(field, path === '' ? name : `${path}.${name}`),
   );
-}
-
-function figuresIfAny(run: StoredRun): Metrics {
-  return run.level === 'off' ? {} : figuresOfStored(run);
 }

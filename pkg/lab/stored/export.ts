@@ -11,6 +11,7 @@ import { shivizLines } from './shiviz.ts';
 import type { StoredRun } from './stored-run.ts';
 import { rowsOf } from './tables.ts';
 import { traceEvents } from './trace-events.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 /** The files of a run that an export must never overwrite. */
 const OWN_FILES = ['config.yaml', 'result.json', 'trace.jsonl'];
@@ -27,12 +28,9 @@ export function exportTables(run: StoredRun, out = run.folder): readonly string[
     makeFolder(out);
     try {
       for (const { table, cells } of rowsOf(run.records(), run.result)) {
-        let file = files.get(table);
-        if (file === undefined) {
-          file = new LineFile(join(out, `${table}.csv`));
-          files.set(table, file);
-          file.add(csvLine(Object.keys(cells)));
-        }
+        const isNew = !files.has(table);
+        const file = getOrInsert(files, table, () => new LineFile(join(out, `${table}.csv`)));
+        if (isNew) file.add(csvLine(Object.keys(cells)));
         file.add(csvLine(Object.values(cells).map((cell) => cell ?? '')));
       }
       for (const file of files.values()) file.finish();

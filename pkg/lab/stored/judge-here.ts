@@ -3,10 +3,9 @@ import { pageOf } from '../page.ts';
 import type { Page } from '../../report/page.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import { exercisedReportOf, reportOf, summaryOf } from '../result.ts';
-import type { RunSetup } from '../../experiment/plan.ts';
 import type { Metrics } from '../../experiment/search/kind-search.ts';
 import type { StoredRun } from './stored-run.ts';
-import type { ExperimentPlan, KindName, Result } from '../../experiment/experiment.ts';
+import type { Result } from '../../experiment/experiment.ts';
 
 /** Judges a run by its trace, and rebuilds its result. */
 export function judgeHere(run: StoredRun): Result {
@@ -27,14 +26,8 @@ export function pageHere(run: StoredRun): Page {
 
 /** The numbers by which runs of its kind are compared. */
 export function figuresHere(run: StoredRun): Metrics {
-  return computeFigures(run.setup(), run);
-}
-
-function computeFigures<K extends KindName>(
-  setup: Pick<RunSetup<ExperimentPlan<K>>, 'plan' | 'trace'>,
-  run: StoredRun,
-): Metrics {
-  const reader = kindOf<K>(setup.plan).search.createReader(setup);
+  const setup = run.setup();
+  const reader = kindOf(setup.plan).search.createReader(setup);
   for (const record of run.records()) reader.observe(record);
   return reader.metrics();
 }

@@ -9,6 +9,7 @@ import { MASTER, type NodeId } from '../../core/ids.ts';
 import { bodyOf, copiesSent, copyReceived, UnmatchedCopies } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordText } from './record-text.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 const HEAD = String.raw`(?<time>\S+) (?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)`;
 
@@ -41,7 +42,7 @@ class ShivizLog {
   readonly #sent = new UnmatchedCopies<VectorClock>();
 
   *add(record: TraceRecord): Generator<string> {
-    const host = this.#hostOf(record.node);
+    const host = getOrInsert(this.#hosts, record.node, () => ({ clock: {}, waiting: [] }));
     host.waiting.push(record);
     this.#blocked.add(host);
     yield* this.flush(record.at - LATE_MS);
@@ -60,15 +61,6 @@ class ShivizLog {
       first.waiting.shift();
       yield this.#line(record, first, undefined);
     }
-  }
-
-  #hostOf(id: NodeId): Host {
-    let host = this.#hosts.get(id);
-    if (host === undefined) {
-      host = { clock: {}, waiting: [] };
-      this.#hosts.set(id, host);
-    }
-    return host;
   }
 
   /** One node's events may unblock those of others. */

@@ -2,21 +2,20 @@
  * The trace as tidy tables: one line per message, per round and node, per rumor and node, and per other event. A table
  * exists only if the run has rows for it.
  */
-import { fromText, toNumber } from '../../core/rational.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { MessageReader } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordedMs } from '../../trace/recorder.ts';
 import type { Result } from '../../experiment/experiment.ts';
+import { MESSAGE_FACTS } from '../../trace/facts.ts';
+import { numberOf } from '../../core/rounding.ts';
 
 interface ExportRow {
   readonly table: string;
   /** By column. All rows of a table have the same columns in the same order. */
   readonly cells: Readonly<Record<string, unknown>>;
 }
-
-const MESSAGE_KINDS: ReadonlySet<string> = new Set(['send', 'drop', 'receive']);
 
 /** The records of a node's value at the start of a round, or after a cycle of averaging. */
 const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
@@ -43,7 +42,7 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
     if (ROUND_KINDS.has(kind)) {
       const round = record['round'] ?? record['cycle'];
       add('rounds', { round, node, fate: fates.get(node), at_ms: at, ...valuesOf(record) });
-    } else if (!rumors.observe(record) && !MESSAGE_KINDS.has(kind)) {
+    } else if (!rumors.observe(record) && !MESSAGE_FACTS.has(kind)) {
       const { node: _node, seq: _seq, at: _at, kind: _kind, ...data } = record;
       if (kind !== 'run') add('events', { node, at_ms: at, kind, data });
     }
@@ -110,6 +109,5 @@ function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
 
 /** Converts an exact fraction, which is a string in the trace, to a number. */
 function plainValue(value: unknown): unknown {
-  const fraction = typeof value === 'string' ? fromText(value) : undefined;
-  return fraction === undefined ? value : toNumber(fraction);
+  return numberOf(value) ?? value;
 }

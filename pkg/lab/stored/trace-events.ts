@@ -5,7 +5,6 @@
  *
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
  */
-import { fromText, toNumber } from '../../core/rational.ts';
 import { quote } from '../../core/wording.ts';
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -13,6 +12,7 @@ import { MessageReader } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import { recordText } from './record-text.ts';
 import { Timeline } from '../../trace/timeline.ts';
+import { numberOf } from '../../core/rounding.ts';
 
 const [ROUNDS, STEPS, FAULTS] = [1, 2, 3];
 
@@ -176,11 +176,7 @@ function micros(ms: number): number {
 /** One counter for a number, or one for each coordinate of a point. */
 function countersOf(value: Json | undefined): Readonly<Record<string, number>> | undefined {
   const parts: readonly unknown[] = Array.isArray(value) ? value : [value];
-  const numbers = parts.flatMap((part) => {
-    if (typeof part === 'number') return part;
-    const exact = typeof part === 'string' ? fromText(part) : undefined;
-    return exact === undefined ? [] : toNumber(exact);
-  });
+  const numbers = parts.flatMap((part) => numberOf(part) ?? []);
   if (numbers.length < parts.length) return undefined;
   const nameOf = (index: number): string => (parts.length === 1 ? 'value' : `x${index + 1}`);
   return Object.fromEntries(numbers.map((number, index) => [nameOf(index), number]));
