@@ -5,8 +5,8 @@ import type { ConfigRule } from '../../experiment/schema/rules/rule.ts';
 import { checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
 import { type BroadcastExperiment, OPERATIONS_MAX } from './schema.ts';
 
-/** A little more than the run waits after the final reads (`kind.ts`). */
-const SPARE_MS = 2000;
+/** The run ends at the latest this long after the final reads. */
+export const FINAL_READS_MS = 2000;
 
 export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
   {
@@ -38,7 +38,7 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
     doc: '`loadMs`, `recoveryMs` and 2 s are within `master.runMs`.',
     reads: ['broadcast', 'master.runMs'],
     check({ broadcast, master }, refuse) {
-      const durationMs = broadcast.loadMs + broadcast.recoveryMs + SPARE_MS;
+      const durationMs = broadcast.loadMs + broadcast.recoveryMs + FINAL_READS_MS;
       if (durationMs < master.runMs) return;
       refuse('master.runMs', `the client requests take ${durationMs} ms; give the run more time`);
     },

@@ -2,25 +2,18 @@
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import {
-  timeIsOver,
-  type Conclusion,
-  type MonitorCommand,
-  type RunMonitor,
-} from '../../experiment/run-monitor.ts';
+import { timeIsOver, type Conclusion, type RunMonitor } from '../../experiment/run-monitor.ts';
 import { FaultBudget } from '../../checkers/fault-budget.ts';
 
 export class BroadcastMonitor implements RunMonitor {
   readonly awaited = 'to answer its clients';
   readonly endsAt: Millis;
   readonly budget = FaultBudget.UNLIMITED;
-  readonly #plan: BroadcastPlan;
   /** The number of unanswered operations, by node. */
   readonly #unanswered: Map<NodeId, number>;
   readonly #unfinished: Set<NodeId>;
 
   constructor(plan: BroadcastPlan) {
-    this.#plan = plan;
     this.endsAt = plan.forMs;
     this.#unanswered = new Map(plan.ids.map((id) => [id, countOperations(plan, id)] as const));
     this.#unfinished = new Set(plan.ids);
@@ -32,7 +25,7 @@ export class BroadcastMonitor implements RunMonitor {
 
   get conclusion(): Conclusion {
     if (this.#unfinished.size === 0) return { cause: 'all requests had been answered' };
-    return timeIsOver(this.#plan.forMs);
+    return timeIsOver(this.endsAt);
   }
 
   observe({ node, kind }: TraceRecord): undefined {
@@ -43,9 +36,8 @@ export class BroadcastMonitor implements RunMonitor {
     if (left === 1) this.#unfinished.delete(node);
   }
 
-  nodeDied(id: NodeId, forNow: boolean): MonitorCommand | undefined {
+  nodeDied(id: NodeId, forNow: boolean): undefined {
     if (!forNow) this.#stopAwaiting(id);
-    return undefined;
   }
 
   /** Requests planned for the downtime are skipped, so the run ends at the planned time. */

@@ -2,13 +2,13 @@
  * Presents a broadcast run: progress lines, a summary, and figures of which values nodes lack when read, and for
  * how long.
  */
-import { count } from '../../core/wording.ts';
+import { count, wasOrWere } from '../../core/wording.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import type { BroadcastConfig } from './schema.ts';
 import { LineProgressView } from '../../experiment/view/line-progress.ts';
 import { duration } from '../../core/rounding.ts';
 import type { BroadcastResult } from './result.ts';
-import { hangingIndent, formatSignificant } from '../../experiment/view/text.ts';
+import { formatSignificant } from '../../experiment/view/text.ts';
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { Figure, LinesFigure, TableFigure } from '../../report/page.ts';
@@ -25,6 +25,8 @@ import {
   unreadNodes,
 } from './measures.ts';
 import type { KindView } from '../../experiment/kind.ts';
+import { titledLines } from '../outcome-text.ts';
+import { verdictOfCheck } from '../../checkers/check.ts';
 
 /** The approximate number of progress lines about answers. */
 const PROGRESS_LINES = 10;
@@ -62,7 +64,7 @@ export function broadcastProgress(config: BroadcastConfig, seed: number): LinePr
 function broadcastSummary({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');
-  if (checks.find(({ name }) => name === 'nothing-lost')?.verdict === 'pass') {
+  if (verdictOfCheck(checks, 'nothing-lost') === 'pass') {
     return `All ${values} reached every surviving node; reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
   if (checks.some(({ code }) => code === 'no-survivors')) return 'No node survived';
@@ -70,10 +72,6 @@ function broadcastSummary({ measures, checks }: BroadcastResult): string {
   if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
   if (lost + neverRead === broadcasts) return 'No value reached every surviving node';
   return `Of ${values}, ${lost + neverRead} did not reach every surviving node`;
-}
-
-function neverReadText(values: number): string {
-  return `${values} ${values === 1 ? 'was' : 'were'} never read`;
 }
 
 /** The summary lines: Maelstrom's statistics in words. */
@@ -91,9 +89,12 @@ export function broadcastOutcome({ measures }: BroadcastResult, width: number): 
         ? 'No value reached all nodes.'
         : `Time from a broadcast to the last read that lacked its value, by quantile: ${quantiles.join(', ')}`,
     ],
-    ['lost', `${count(lost, 'value')} reached only some nodes, and ${neverReadText(neverRead)}.`],
+    [
+      'lost',
+      `${count(lost, 'value')} reached only some nodes, and ${neverRead} ${wasOrWere(neverRead)} never read.`,
+    ],
   ] as const;
-  return lines.flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(10)}`, text, width));
+  return titledLines(lines, width);
 }
 
 function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]): readonly Figure[] {
@@ -148,12 +149,7 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
     y: { name: 'missing values', counted: true, fromZero: true },
     series: [{ name: 'answers', role: 'correct', scattered: true, points: shown }],
     bands: bandsOf(history.timeline, indicesById(history.plan.ids)).map(
-      ({ from, until, role, text }) => ({
-        from,
-        until,
-        role,
-        text,
-      }),
+      ({ nodes: _nodes, ...band }) => band,
     ),
   };
 }

@@ -1,5 +1,9 @@
 /** The rules that span several fields of an experiment on clock synchronization. */
-import { requiredPeriodMs, roundBounds } from '../../algorithms/clocks/bounds.ts';
+import {
+  requiredPeriodMs,
+  roundBounds,
+  type ClockSetting,
+} from '../../algorithms/clocks/bounds.ts';
 import { count } from '../../core/wording.ts';
 import { liarIds, nodeCount, nodeIds } from '../../experiment/schema/nodes.ts';
 import { checkFaultBudget } from '../../experiment/schema/rules/faults.ts';
@@ -61,10 +65,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       );
     },
   },
-  {
-    reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars'],
-    check: checkFaultBudget,
-  },
+  { reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
     doc: 'There is no `network.loss`, `network.reorder`, exponential `network.delayMs` or `faults.schedule`: nodes must know how long messages take.',
     reads: ['network.loss', 'network.reorder', 'network.delayMs', 'faults.schedule'],
@@ -134,15 +135,13 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-type Setting = ReturnType<typeof clockSetting>;
-
 /** No bound can be computed then. One rule reports it, and those on time skip their check. */
 function hasUnboundedDelays({ network: { delayMs } }: ClocksExperiment): boolean {
   return typeof delayMs === 'object' && 'mean' in delayMs;
 }
 
 /** The setting with the spread of the honest nodes' initial clocks, or with its upper bound if they are drawn. */
-function worstSetting(experiment: ClocksExperiment): Setting {
+function worstSetting(experiment: ClocksExperiment): ClockSetting {
   const { offsetsMs } = experiment.clocks;
   if ('uniform' in offsetsMs) {
     return clockSetting(experiment, offsetsMs.uniform.max - offsetsMs.uniform.min);
@@ -154,7 +153,7 @@ function worstSetting(experiment: ClocksExperiment): Setting {
 }
 
 /** Clocks drift further in a longer period, so this iterates to a fixed point. Undefined if there is none. */
-function shortestPeriod(setting: Setting): number | undefined {
+function shortestPeriod(setting: ClockSetting): number | undefined {
   let { periodMs } = setting;
   let needed = requiredPeriodMs(setting);
   while (needed > periodMs && needed <= TIME_MS_MAX) {

@@ -9,6 +9,7 @@
  */
 import type { Point } from '../../algorithms/vectors/point.ts';
 import { fraction, gcd, type Rational } from '../../core/rational.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 export type HullProof =
   | {
@@ -65,7 +66,9 @@ class Tableau {
       return [...normalized.slice(0, -1), ...artificial, ...normalized.slice(-1)];
     });
     this.#objective = this.#columns().map((column) =>
-      this.#isArtificial(column) ? 0n : this.#rows.reduce((sum, row) => sum + at(row, column), 0n),
+      this.#isArtificial(column)
+        ? 0n
+        : this.#rows.reduce((sum, row) => sum + itemAt(row, column), 0n),
     );
   }
 
@@ -75,7 +78,7 @@ class Tableau {
     if (entering < 0) return false;
     let leaving = -1;
     for (const [i, row] of this.#rows.entries()) {
-      if (at(row, entering) <= 0n) continue;
+      if (itemAt(row, entering) <= 0n) continue;
       if (leaving < 0 || this.#leavesBefore(i, leaving, entering)) leaving = i;
     }
     // The objective is bounded below by 0, so some row bounds the entering variable.
@@ -84,15 +87,17 @@ class Tableau {
   }
 
   proof(): HullProof {
-    if (at(this.#objective, this.#rhsColumn) === 0n) {
+    if (itemAt(this.#objective, this.#rhsColumn) === 0n) {
       const weights = Array.from({ length: this.#pointCount }, (_, j) => {
         const row = this.#rows[this.#basis.indexOf(j)];
-        return row === undefined ? fraction(0n) : fraction(at(row, this.#rhsColumn), this.#scale);
+        return row === undefined
+          ? fraction(0n)
+          : fraction(itemAt(row, this.#rhsColumn), this.#scale);
       });
       return { inside: true, weights };
     }
     const dual = this.#signs.map(
-      (sign, i) => sign * (at(this.#objective, this.#pointCount + i) + this.#scale),
+      (sign, i) => sign * (itemAt(this.#objective, this.#pointCount + i) + this.#scale),
     );
     // The coordinate equations were scaled by `unit`; the last equation, for the sum of the weights, was not.
     const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
@@ -116,30 +121,24 @@ class Tableau {
   /** The ratio test: whether row i bounds the entering variable more tightly than row k. Bland's rule breaks ties. */
   #leavesBefore(i: number, k: number, entering: number): boolean {
     const [one = [], other = []] = [this.#rows[i], this.#rows[k]];
-    const left = at(one, this.#rhsColumn) * at(other, entering);
-    const right = at(other, this.#rhsColumn) * at(one, entering);
-    return left < right || (left === right && at(this.#basis, i) < at(this.#basis, k));
+    const left = itemAt(one, this.#rhsColumn) * itemAt(other, entering);
+    const right = itemAt(other, this.#rhsColumn) * itemAt(one, entering);
+    return left < right || (left === right && itemAt(this.#basis, i) < itemAt(this.#basis, k));
   }
 
   #pivot(leaving: number, entering: number): void {
     const row = this.#rows[leaving] ?? [];
-    const pivot = at(row, entering);
+    const pivot = itemAt(row, entering);
     for (const other of [...this.#rows, this.#objective]) {
       if (other === row) continue;
-      const share = at(other, entering);
+      const share = itemAt(other, entering);
       for (const [j, entry] of other.entries()) {
-        other[j] = (entry * pivot - share * at(row, j)) / this.#scale;
+        other[j] = (entry * pivot - share * itemAt(row, j)) / this.#scale;
       }
     }
     this.#scale = pivot;
     this.#basis[leaving] = entering;
   }
-}
-
-function at<T extends bigint | number>(list: readonly T[], index: number): T {
-  const item = list[index];
-  if (item === undefined) throw new RangeError(`a tableau has no entry ${index}`);
-  return item;
 }
 
 function scaled(value: Rational | undefined, unit: bigint): bigint {

@@ -28,6 +28,7 @@ import { reductionsWith } from '../../experiment/search/reductions.ts';
 import { VectorsHistory } from './history.ts';
 import { exactValue } from '../../algorithms/agreement/spread.ts';
 import { addCrashes, addFaulty } from '../../experiment/search/fault-settings.ts';
+import { isSameJson } from '../../core/json.ts';
 
 declare module '../../experiment/experiment.ts' {
   interface KindTypes {
@@ -167,14 +168,10 @@ function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
     const origin = point.map(() => 0);
     const whole = point.map((value) => Math.round(toNumber(exactValue('rational', value))));
     for (const simple of [origin, whole]) {
-      if (isSame(simple, point)) break;
+      if (isSameJson(simple, point)) break;
       yield { ...config, vectors: { ...section, inputs: inputs.with(index, simple) } };
     }
   }
-}
-
-function isSame(a: PointJson, b: PointJson): boolean {
-  return a.every((value, index) => value === b[index]);
 }
 
 /** A larger epsilon needs fewer rounds. */

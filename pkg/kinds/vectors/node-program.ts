@@ -8,7 +8,6 @@ import {
   VectorNode,
 } from '../../algorithms/vectors/vector-node.ts';
 import { type VectorsPlan, dimensionOf } from '../../algorithms/vectors/plan.ts';
-import { badShape } from '../../wire/schema.ts';
 import type { RunSetup } from '../../experiment/plan.ts';
 import { type NodeProgram, roundStatus } from '../../experiment/node-program.ts';
 import { ZERO, add, fromNumber, sub, toNumber } from '../../core/rational.ts';
@@ -27,18 +26,15 @@ import type { Random } from '../../core/random.ts';
 import type { AdversaryPlan } from '../../faults/adversaries/plan.ts';
 import { LIARS } from '../../faults/adversaries/registry.ts';
 import { LyingProcess } from '../../faults/liar.ts';
+import { strictParser } from '../strict-parser.ts';
 
 export function vectorsProgram({ plan, adversary = {} }: RunSetup<VectorsPlan>): NodeProgram {
   return {
-    parse: (body) => {
-      const message = parsePointMessage(body);
-      if (message !== undefined) return message;
-      throw badShape(body, 'vectors', 'a message {kind: point, round, point}');
-    },
+    parse: strictParser('vectors', 'a message {kind: point, round, point}', parsePointMessage),
     process: (self, { random }) => {
       const honest = new VectorNode(self, plan);
       if (!plan.liars.includes(self)) return honest;
-      return lyingProcess(honest, { self, plan, adversary, random: random.fork(`liar:${self}`) });
+      return lyingProcess(honest, self, plan, adversary, random.fork(`liar:${self}`));
     },
     status: () => roundStatus(),
   };
@@ -78,16 +74,11 @@ function pointLens(dimension: number): Lens<PointMessage, Point> {
 /** Wraps an honest process so that it lies by the adversary's strategy. */
 function lyingProcess(
   honest: Process<PointMessage>,
-  options: {
-    readonly self: NodeId;
-    readonly plan: VectorsPlan;
-    readonly adversary: AdversaryPlan;
-    /** The liar's own random stream. */
-    readonly random: Random;
-  },
+  self: NodeId,
+  plan: VectorsPlan,
+  { strategy = 'silent' }: AdversaryPlan,
+  random: Random,
 ): Process<PointMessage> {
-  const { self, plan, adversary, random } = options;
-  const { strategy = 'silent' } = adversary;
   const dimension = dimensionOf(plan);
   const correct = plan.ids.filter((id) => !plan.liars.includes(id));
   const [min, ...others] = parsePoints(

@@ -100,10 +100,7 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       });
     },
   },
-  {
-    reads: ['nodes', 'vectors.f', 'faults.plan', 'faults.liars'],
-    check: checkFaultBudget,
-  },
+  { reads: ['nodes', 'vectors.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
     // The proven number of rounds is at most `vectors.maxRounds`.
     reads: ['nodes', 'vectors'],

@@ -4,7 +4,7 @@ import { nodeCount, liarIds } from '../../experiment/schema/nodes.ts';
 import type { VectorsConfig } from './schema.ts';
 import { LineProgressView } from '../../experiment/view/line-progress.ts';
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
-import { toNumber, ZERO, fromText, squareRoot } from '../../core/rational.ts';
+import { toNumber, ZERO, squareRoot } from '../../core/rational.ts';
 import { smallestDistance, digitsFor } from '../../core/digits.ts';
 import { type VectorRoundResult, type VectorsResult, roundResults } from './result.ts';
 import {
@@ -14,7 +14,7 @@ import {
   diameterSquared,
   parsePoints,
 } from '../../algorithms/vectors/point.ts';
-import { hangingIndent, formatSignificant } from '../../experiment/view/text.ts';
+import { formatSignificant } from '../../experiment/view/text.ts';
 import { dimensionOf, type VectorsPlan } from '../../algorithms/vectors/plan.ts';
 import type { Area, Figure, LinesFigure, Mark, Role } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -22,7 +22,7 @@ import { declineFigure } from '../../experiment/view/decline-figure.ts';
 import { namesOrCount } from '../../experiment/view/fault-text.ts';
 import { messagesFigure } from '../../experiment/view/messages-figure.ts';
 import { inferMessages } from '../../experiment/view/paired-messages.ts';
-import { formatShort, formatRoundedUp, shortestBetween } from '../../core/rounding.ts';
+import { formatShort, formatRoundedUp, shortestBetween, numberOf } from '../../core/rounding.ts';
 import { samplingNote, sampleOf } from '../../experiment/view/sample.ts';
 import {
   roundEventsOf,
@@ -34,9 +34,8 @@ import { decidedOutsideHull } from './checks.ts';
 import type { KindView } from '../../experiment/kind.ts';
 import { hullArea, type PlanePoint } from './hull-area.ts';
 import { exactValue } from '../../algorithms/agreement/spread.ts';
-
-/** The most nodes that are listed individually. */
-const NODES_SHOWN = 16;
+import { NODES_SHOWN, type TitledText, shareOf, titledLines } from '../outcome-text.ts';
+import { verdictOfCheck } from '../../checkers/check.ts';
 
 /** Digits shown for a coordinate, unless epsilon needs more. */
 const DIGITS = 4;
@@ -69,29 +68,26 @@ function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView 
 /** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
 function vectorsSummary(result: VectorsResult): string {
   const { nodes, checks, outsideHull } = result;
-  const verdictOf = (wanted: string): string | undefined =>
-    checks.find(({ name }) => name === wanted)?.verdict;
   const points = parsePoints(
     nodes.map(({ decision }) => decision),
     nodes[0]?.input.length ?? 0,
   );
   const box = boxOf(points);
   if (box === undefined) return 'No node decided';
-  const isAll = points.length === nodes.length && nodes.length > 1;
-  const who = `${isAll ? 'All' : `${points.length} of`} ${count(nodes.length, 'node')}`;
+  const who = shareOf(points.length, nodes.length);
   const diameter = squareRoot(diameterSquared(points));
   const visible = visibleDistanceIn(result);
   const coordinates = box.low.map((low, i) =>
     shortestBetween(toNumber(low), toNumber(box.high[i] ?? ZERO), visible),
   );
   const point = `(${coordinates.join(', ')})`;
-  const outsiders = verdictOf('validity') === 'fail' ? outsideHull : [];
+  const outsiders = verdictOfCheck(checks, 'validity') === 'fail' ? outsideHull : [];
   const where =
     outsiders.length === 0
       ? ''
       : `; ${namesOrCount(outsiders)} decided outside the convex hull of the honest inputs`;
   if (points.length === 1) return `${who} decided ${point}${where}`;
-  if (verdictOf('epsilon-agreement') !== 'pass') {
+  if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
     const epsilon =
       result.config.experiment === 'vectors'
         ? exactValue('rational', result.config.vectors.epsilon)
@@ -110,35 +106,29 @@ function vectorsOutcome(result: VectorsResult, width: number): string[] {
   const honest = nodes.filter(({ fate }) => fate !== 'byzantine').length;
   const shown = nodes.length <= NODES_SHOWN ? nodes : [];
   const last = rounds.at(-1);
-  return [
-    ...shown.flatMap(({ id, input, decision, fate }) => {
-      const end =
-        decision === null
-          ? { correct: 'did not decide', crashed: 'crashed', byzantine: 'lied' }[fate]
-          : `decided ${pointText(decision, resolution)}`;
-      return hangingIndent(`  ${id.padEnd(8)}  `, `${pointText(input, resolution)}: ${end}`, width);
-    }),
-    ...hangingIndent(
-      '  nodes     ',
-      `${decided} of ${count(honest, 'honest node')} decided.`,
-      width,
-    ),
-    ...(last === undefined
-      ? []
-      : hangingIndent(
-          '  diameter  ',
-          `After ${count(last.round, 'round')}, the points are ${last.diameter === 0 ? 'equal' : `at most ${formatSignificant(last.diameter, 4)} apart`}; ` +
-            `${limitText(result, `at most ${formatSignificant(last.bound, 4)}`)}.`,
-          width,
-        )),
-    ...(outsideHull.length === 0
-      ? []
-      : hangingIndent(
-          '  outside   ',
-          `${outsideHull.join(', ')} decided outside the convex hull of the honest inputs.`,
-          width,
-        )),
-  ];
+  const rows = shown.map(({ id, input, decision, fate }): TitledText => {
+    const end =
+      decision === null
+        ? { correct: 'did not decide', crashed: 'crashed', byzantine: 'lied' }[fate]
+        : `decided ${pointText(decision, resolution)}`;
+    return [id, `${pointText(input, resolution)}: ${end}`];
+  });
+  rows.push(['nodes', `${decided} of ${count(honest, 'honest node')} decided.`]);
+  if (last !== undefined) {
+    const apart =
+      last.diameter === 0 ? 'equal' : `at most ${formatSignificant(last.diameter, 4)} apart`;
+    const limit = limitText(result, `at most ${formatSignificant(last.bound, 4)}`);
+    rows.push([
+      'diameter',
+      `After ${count(last.round, 'round')}, the points are ${apart}; ${limit}.`,
+    ]);
+  }
+  if (outsideHull.length > 0)
+    rows.push([
+      'outside',
+      `${outsideHull.join(', ')} decided outside the convex hull of the honest inputs.`,
+    ]);
+  return titledLines(rows, width);
 }
 
 /** The distance that printed coordinates must resolve: epsilon, or the diameter of the inputs if that is smaller. */
@@ -152,8 +142,7 @@ function visibleDistanceIn({ config, rounds }: VectorsResult): number {
 
 function pointText(point: PointJson, resolution: number): string {
   const coordinates = point.map((json) => {
-    const exact = typeof json === 'string' ? fromText(json) : undefined;
-    const value = exact === undefined ? Number(json) : toNumber(exact);
+    const value = numberOf(json) ?? Number(json);
     return formatSignificant(value, digitsFor(value, resolution, DIGITS));
   });
   return `(${coordinates.join(', ')})`;
@@ -168,7 +157,7 @@ function vectorsFigures(plan: VectorsPlan, records: readonly TraceRecord[]): rea
     ids: plan.ids,
     liars: plan.liars,
     events: roundEventsOf(plan.ids, records, resolution),
-    resolution: resolution,
+    resolution,
     matters: wasValueUsedIn(records),
     inferred: (max) => inferMessages(records, max),
     meaning: 'a point that was used',
@@ -276,10 +265,6 @@ function diameterFigure(plan: VectorsPlan, rounds: readonly VectorRoundResult[])
     measured: rounds.map(({ diameter }) => diameter),
     theory: rounds.map(({ bound }) => (isProven ? bound : undefined)),
     theoryName: 'theory: at most',
-    level: {
-      name: 'epsilon',
-      y: toNumber(exactValue('rational', plan.epsilon)),
-      role: 'goal',
-    },
+    level: { name: 'epsilon', y: toNumber(exactValue('rational', plan.epsilon)), role: 'goal' },
   });
 }
