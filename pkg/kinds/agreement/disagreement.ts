@@ -9,6 +9,7 @@ import { compare, toNumber } from '../../core/rational.ts';
 import { spread } from '../../algorithms/agreement/spread.ts';
 import { agreeingSpreads } from './checks/rounds-table.ts';
 import { whyOracleWaited } from './checks/termination.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 interface Disagreement {
   readonly sentence: string;
@@ -27,9 +28,8 @@ export function explainDisagreement(history: AgreementHistory): Disagreement | u
   return standstill(history, waiting) ?? tooFewRounds(history) ?? splitByLies(history);
 }
 
-function decidedApart({ honest, exact, epsilon }: AgreementHistory): boolean {
-  const values = honest.flatMap(({ decisions: [first] }) => exact(first?.value) ?? []);
-  return compare(spread(values), epsilon) > 0;
+function decidedApart({ sortedDecisions, epsilon }: AgreementHistory): boolean {
+  return compare(spread(sortedDecisions.map(({ exact }) => exact)), epsilon) > 0;
 }
 
 /** In an asynchronous model a node waits for n - f values, however long that takes. */
@@ -61,18 +61,16 @@ function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeId[] {
 }
 
 /** The spread of the nodes that have to agree, in the last two rounds that all of them reached. */
-function lastSpreads(
-  history: AgreementHistory,
-): readonly [before: number, last: number] | undefined {
+function lastSpreads(history: AgreementHistory): readonly [before: number, last: number] {
   const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
   const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));
-  return before === undefined || last === undefined ? undefined : [before, last];
+  return before === undefined || last === undefined ? [0, 0] : [before, last];
 }
 
 /** The values were still converging at the end, so more rounds may be enough. */
 function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors } = history;
-  const [before, last] = lastSpreads(history) ?? [0, 0];
+  const [before, last] = lastSpreads(history);
   if (!survivors.some(({ exhausted }) => exhausted) || before === 0 || last > before * STALLED)
     return undefined;
   const share = Math.round((100 * last) / before);
@@ -101,18 +99,16 @@ function splitByLies(history: AgreementHistory): Disagreement | undefined {
     if (told.length === 0 || held === undefined) continue;
     const mean = told.reduce((sum, one) => sum + one, 0) / told.length;
     const key = formatShort(mean, 2);
-    const group = groups.get(key) ?? { told: mean, held, ids: [] };
-    groups.set(key, group);
-    group.ids.push(id);
+    getOrInsert(groups, key, () => ({ told: mean, held, ids: [] })).ids.push(id);
   }
   const [low, high, ...others] = [...groups.values()].toSorted((a, b) => a.told - b.told);
   if (low === undefined || high === undefined || others.length > 0) return undefined;
   if (low.held >= high.held) return undefined;
-  const [first, second] = [low, high].map(({ told, ids }) => {
-    return `${formatShort(told, 2)} to ${names(ids)}`;
-  });
+  const [first, second] = [low, high].map(
+    ({ told, ids }) => `${formatShort(told, 2)} to ${names(ids)}`,
+  );
   const end = `${formatShort(low.held, 2)} and ${formatShort(high.held, 2)}`;
-  const [before, last] = lastSpreads(history) ?? [0, 0];
+  const [before, last] = lastSpreads(history);
   const verb =
     last > before / STALLED ? 'drive the two groups apart, to' : 'keep the two groups apart, at';
   const isOnlyLies = heardTheSame(history, round);

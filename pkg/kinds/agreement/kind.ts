@@ -66,8 +66,7 @@ export const agreement: Kind<'agreement'> = {
         },
   plan: (config, context) => {
     const plan = agreementPlan(config, context);
-    const adversary = adversaryPlan(config, plan);
-    return adversary === undefined ? { plan } : { plan, adversary };
+    return { plan, adversary: adversaryPlan(config, plan) };
   },
   mapUserCode: (plan, change) =>
     plan.code === undefined ? plan : { ...plan, code: change(plan.code) },

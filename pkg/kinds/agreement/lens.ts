@@ -38,7 +38,8 @@ const LENSES: Readonly<
   'sync-graph': valueLens,
   'async-witness': witnessLens,
   'sync-gradecast': gradecastLens,
-  'async-binary': binaryLens,
+  // Both kinds of echo count as claiming a value, including echoes that repeat those of others.
+  'async-binary': common,
   'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
 };
 
@@ -51,7 +52,6 @@ export function hasLensFeature(model: Model, feature: LensFeature): boolean {
 function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
-    read: (body) => claimOf(arithmetic, body),
     halted: ({ round }, value) => ({ kind: 'halted', round, value: arithmetic.toJson(value) }),
   };
 }
@@ -74,7 +74,6 @@ function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   const { parse, toJson } = arithmetic;
   return {
     ...common(arithmetic),
-    read: (body) => claimOf(arithmetic, body),
     quoted(body) {
       if (body.kind !== 'heard' && body.kind !== 'vote') return undefined;
       const values = body.quotes.flatMap(([id, json]): readonly (readonly [NodeId, V])[] => {
@@ -88,11 +87,6 @@ function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
         ? { ...body, quotes: values.map(([id, value]) => [id, toJson(value)] as const) }
         : body,
   };
-}
-
-/** Both kinds of echo count as claiming a value, including echoes that repeat those of others. */
-function binaryLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
-  return { ...common(arithmetic), read: (body) => claimOf(arithmetic, body) };
 }
 
 /**
@@ -124,8 +118,9 @@ function delphiLens<V>(arithmetic: Arithmetic<V>, grid: DelphiGrid): AgreementLe
   };
 }
 
-function common<V>(arithmetic: Arithmetic<V>): Omit<AgreementLens<V>, 'read'> {
+function common<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
+    read: (body) => claimOf(arithmetic, body),
     write: (body, value) => ('value' in body ? { ...body, value: arithmetic.toJson(value) } : body),
     roundOf: ({ round }) => round,
     atRound: (body, round) => ({ ...body, round }),

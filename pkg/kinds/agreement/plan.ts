@@ -3,12 +3,9 @@ import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { toText } from '../../core/rational.ts';
 import { spreadOf } from '../../algorithms/agreement/spread.ts';
-import type { CrashPoint } from '../../core/crash-point.ts';
 import { invariant } from '../../core/errors.ts';
-import { compareNodeIds, millis, type NodeId } from '../../core/ids.ts';
-import type { Random } from '../../core/random.ts';
+import { compareNodeIds, millis } from '../../core/ids.ts';
 import { planCrashLadder } from '../../faults/adversaries/crash-ladder.ts';
-import type { ScheduledFault } from '../../faults/schedule.ts';
 import { bundle } from '../../experiment/user-code/bundle.ts';
 import { tryRule } from './user-rule-search.ts';
 import { fixedRounds } from './rounds.ts';
@@ -52,12 +49,13 @@ function planOf(
   const rounds =
     agreement.stop === 'rounds' ? plannedRounds(config, Object.values(inputs)) : undefined;
   const liars = liarIds(config);
-  const crashes = planCrashes(config, {
-    ids,
-    schedule,
-    random,
-    ranked: () => rankedByInput({ ids, inputs, arithmetic: agreement.arithmetic }),
-  });
+  const { plan: listed, crash } = config.faults;
+  const faulty = new Set([...liars, ...faultyNodesOf(schedule)]);
+  const honest = { ids, liars, inputs, arithmetic: agreement.arithmetic };
+  const crashes =
+    listed === undefined && crash.ladder !== undefined
+      ? planCrashLadder({ ids, ranked: rankedByInput(honest), rungs: crash.ladder })
+      : listedOrDrawnCrashes(config.faults, { ids, faulty, f: agreement.f, random });
   // Count the nodes that actually fail: several schedule entries may have drawn the same nodes.
   const reason = outsideModel({
     ...config,
@@ -67,7 +65,6 @@ function planOf(
       schedule: withChosenNodes(config.faults.schedule, schedule),
     },
   });
-  const honest = { ids, liars, inputs, arithmetic: agreement.arithmetic };
   // Traces list the fields of a plan in this order.
   const { delta, ...graphFields } =
     MODEL_SUPPORT[agreement.model].planFields?.(config, honest) ?? {};
@@ -93,24 +90,6 @@ function planOf(
     crashes,
     ...(reason === undefined ? {} : { outsideModel: reason }),
   };
-}
-
-function planCrashes(
-  config: AgreementConfig,
-  options: {
-    readonly ids: readonly NodeId[];
-    readonly schedule: readonly ScheduledFault[];
-    readonly random: Random;
-    readonly ranked: () => readonly NodeId[];
-  },
-): readonly CrashPoint[] {
-  const { ids, schedule, random } = options;
-  const { plan, crash } = config.faults;
-  if (plan === undefined && crash.ladder !== undefined) {
-    return planCrashLadder({ ids, ranked: options.ranked(), rungs: crash.ladder });
-  }
-  const faulty = new Set([...liarIds(config), ...faultyNodesOf(schedule)]);
-  return listedOrDrawnCrashes(config.faults, { ids, faulty, f: config.agreement.f, random });
 }
 
 /** R for `stop: rounds`, from the inputs that were drawn. */

@@ -4,6 +4,7 @@ import { LabError, invariant } from '../../core/errors.ts';
 import { findLoopLine, runWithTimeLimit } from '../../user-code/loop-guard.ts';
 import { userCodeTimeouts, TimeLimitError } from '../../user-code/timeouts.ts';
 import { Realm, type ThrownError } from '../../user-code/realm.ts';
+import { dropOldest } from '../../core/maps.ts';
 
 /** The rule did not give a number. The message says where, and for which values. */
 export class RuleError extends LabError {
@@ -43,9 +44,8 @@ export class UserRule {
     const cached = UserRule.#cache.get(code);
     if (cached !== undefined) return cached;
     const rule = new UserRule(code, file);
-    const [oldest] = UserRule.#cache.keys();
-    if (UserRule.#cache.size >= CACHED_MAX && oldest !== undefined) UserRule.#cache.delete(oldest);
     UserRule.#cache.set(code, rule);
+    dropOldest(UserRule.#cache, CACHED_MAX);
     return rule;
   }
 

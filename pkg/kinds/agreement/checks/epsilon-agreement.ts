@@ -11,41 +11,27 @@ import type { AgreementHistory } from './history.ts';
 import { count, names, quote, formatExact } from '../../../core/wording.ts';
 
 export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
-  const { epsilon } = history;
-  const decisions = history.honest.flatMap(({ id, decisions: [decision] }) => {
-    const exact = decision === undefined ? undefined : history.exact(decision.value);
-    return decision === undefined || exact === undefined
-      ? []
-      : [{ id, exact, value: decision.value }];
-  });
-  const sorted = decisions.toSorted((a, b) => compare(a.exact, b.exact));
-  const [first, last] = [sorted[0], sorted.at(-1)];
+  const { epsilon, sortedDecisions: decisions } = history;
+  const [first, last] = [decisions[0], decisions.at(-1)];
   const apart = spread(decisions.map(({ exact }) => exact));
-  const violations =
-    first !== undefined && last !== undefined && compare(apart, epsilon) > 0
-      ? [
-          `${first.id} decided ${quote(first.value)} and ${last.id} decided ${quote(last.value)}. ` +
-            `They differ by ${formatExact(apart)}, and only ${formatExact(epsilon)} is allowed.`,
-        ]
-      : [];
   const waiting = history.survivors.filter((node) => node.decisions.length === 0);
-  const doubts: string[] = [];
-  if (history.incompleteReason !== undefined && waiting.length > 0) {
-    doubts.push(
-      `The decision of ${names(waiting.map(({ id }) => id))} is not known: ${history.incompleteReason}.`,
-    );
-  } else if (decisions.length === 0) {
-    doubts.push('No node decided, so there are no decisions to compare.');
-  }
   // Outside its model a run may have a single honest node, which always agrees with itself.
   const [only, ...others] = history.honest;
-  if (only !== undefined && others.length === 0 && history.plan.outsideModel !== undefined) {
-    doubts.push(`Only ${only.id} is honest, so there are no two decisions to compare.`);
-  }
+  const isAlone =
+    only !== undefined && others.length === 0 && history.plan.outsideModel !== undefined;
   const open = waiting.length === 0 ? '' : ` ${count(waiting.length, 'node')} did not decide.`;
   return conclude({
-    violations,
-    doubts,
+    violations: [
+      compare(apart, epsilon) > 0 &&
+        `${first?.node.id} decided ${quote(first?.value)} and ${last?.node.id} decided ${quote(last?.value)}. ` +
+          `They differ by ${formatExact(apart)}, and only ${formatExact(epsilon)} is allowed.`,
+    ],
+    doubts: [
+      waiting.length > 0 &&
+        history.doubt(`The decision of ${names(waiting.map(({ id }) => id))} is not known`),
+      decisions.length === 0 && 'No node decided, so there are no decisions to compare.',
+      isAlone && `Only ${only.id} is honest, so there are no two decisions to compare.`,
+    ],
     excuse: excuseOf(history),
     confirmed:
       (compare(apart, ZERO) === 0

@@ -2,13 +2,14 @@
  * Explains a violation in a few sentences, from the findings and the trace alone: which decision or message
  * broke what, and how the values that two nodes heard differed.
  */
-import { compare, sub, type Rational } from '../../../core/rational.ts';
+import { compare, sub } from '../../../core/rational.ts';
 import { spread } from '../../../algorithms/agreement/spread.ts';
 import type { Finding } from '../../../checkers/check.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from '../checks/history.ts';
-import { roundsTable } from '../checks/rounds-table.ts';
+import { roundsTable, type RoundRow } from '../checks/rounds-table.ts';
 import { names, quote, formatExact } from '../../../core/wording.ts';
 import { compareNodeIds } from '../../../core/ids.ts';
+import { rangeContains } from '../checks/range.ts';
 
 /** Explains a failed check; without an explanation of its own, by the detail of the finding. */
 export function explainFinding(history: AgreementHistory, finding: Finding): string {
@@ -26,24 +27,17 @@ const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
 
 /** "n2 decided 1 in round 1 although n1 decided 0 in round 1: ..." */
 function explainDecisions(history: AgreementHistory): string | undefined {
-  const decided = history.honest.flatMap((node) => {
-    const [decision] = node.decisions;
-    const exact = decision === undefined ? undefined : history.exact(decision.value);
-    return decision === undefined || exact === undefined ? [] : [{ node, decision, exact }];
-  });
-  const [low, high] = extremes(decided);
+  const decided = history.sortedDecisions;
+  const [low, high] = [decided[0], decided.at(-1)];
   if (low === undefined || high === undefined) return undefined;
-  const first = low.decision.round <= high.decision.round ? low : high;
-  const second = first === low ? high : low;
-  const round = Math.min(low.decision.round, high.decision.round);
-  const epsilon = quote(history.plan.epsilon);
-  return [
-    `${second.node.id} decided ${quote(second.decision.value)} in round ${second.decision.round} ` +
-      `although ${first.node.id} decided ${quote(first.decision.value)} in round ` +
-      `${first.decision.round}: ${formatExact(sub(high.exact, low.exact))} apart with epsilon ${epsilon}`,
-    `; ${lastAgreement(history, low.node, high.node, round)}. `,
-    compareHeard(history, low.node, high.node, round),
-  ].join('');
+  const [first, second] = low.round <= high.round ? [low, high] : [high, low];
+  return (
+    `${second.node.id} decided ${quote(second.value)} in round ${second.round} ` +
+    `although ${first.node.id} decided ${quote(first.value)} in round ${first.round}: ` +
+    `${formatExact(sub(high.exact, low.exact))} apart with epsilon ${quote(history.plan.epsilon)}; ` +
+    `${lastAgreement(history, low.node, high.node, first.round)}. ` +
+    compareHeard(history, low.node, high.node, first.round)
+  );
 }
 
 /** When the values of two nodes were last within epsilon of each other. */
@@ -73,13 +67,12 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
     ({ exhausted, decisions }) => exhausted && decisions.length === 0,
   );
   if (last === undefined || before === undefined || gaveUp.length === 0) return undefined;
-  const [low, high] = extremes([...last.exact].map(([id, exact]) => ({ id, exact })));
-  const [a, b] = [low, high].map((end) => (end ? history.nodes.get(end.id) : undefined));
+  const [a, b] = furthestApart(history, last);
   if (a === undefined || b === undefined || a === b) return undefined;
   return [
     `${names(gaveUp.map(({ id }) => id))} gave up in round ${gaveUp[0]?.lastRound}, the last ` +
       `allowed, without having decided: in round ${last.round} ${a.id} held ` +
-      `${quote(a.heldIn(last.round) ?? null)} and ${b.id} ${quote(b.heldIn(last.round) ?? null)}, ` +
+      `${quote(a.heldIn(last.round))} and ${b.id} ${quote(b.heldIn(last.round))}, ` +
       `${formatExact(last.spread)} apart with epsilon ${quote(history.plan.epsilon)}; their inputs lay ` +
       `${formatExact(before.spread)} apart. `,
     compareHeard(history, a, b, last.round),
@@ -91,23 +84,21 @@ function explainWidening(history: AgreementHistory, finding: Finding): string | 
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
   const row = roundsTable(history).find(({ round }) => round === after);
-  const [low, high] = extremes([...(row?.exact ?? [])].map(([id, exact]) => ({ id, exact })));
-  const [a, b] = [low, high].map((end) => (end ? history.nodes.get(end.id) : undefined));
+  const [a, b] = furthestApart(history, row);
   if (a === undefined || b === undefined) return undefined;
   return (
-    `${detail} In round ${after}, ${a.id} had ${quote(a.heldIn(after) ?? null)} and ${b.id} ` +
-    `${quote(b.heldIn(after) ?? null)}. ${compareHeard(history, a, b, after)}`
+    `${detail} In round ${after}, ${a.id} had ${quote(a.heldIn(after))} and ${b.id} ` +
+    `${quote(b.heldIn(after))}. ${compareHeard(history, a, b, after)}`
   );
 }
 
 /** The first value outside the range of the inputs, and what it was made of. */
 function explainStray(history: AgreementHistory, finding: Finding): string | undefined {
-  const inputs = history.honest.flatMap(({ id }) => history.exact(history.plan.inputs[id]) ?? []);
-  const [low, high] = extremes(inputs.map((exact) => ({ exact })));
-  if (low === undefined || high === undefined) return undefined;
+  const { inputRange } = history;
+  if (inputRange === undefined) return undefined;
   const isStray = (json: unknown): boolean => {
     const exact = history.exact(json);
-    return exact === undefined || compare(exact, low.exact) < 0 || compare(exact, high.exact) > 0;
+    return exact === undefined || !rangeContains(inputRange, exact);
   };
   for (const row of roundsTable(history)) {
     for (const [id, value] of row.values) {
@@ -123,11 +114,13 @@ function explainStray(history: AgreementHistory, finding: Finding): string | und
   return undefined;
 }
 
-function extremes<T extends { readonly exact: Rational }>(
-  items: readonly T[],
-): readonly [low: T | undefined, high: T | undefined] {
-  const sorted = items.toSorted((a, b) => compare(a.exact, b.exact));
-  return [sorted[0], sorted.at(-1)];
+/** The nodes with the lowest and the highest value of a round. */
+function furthestApart(
+  { nodes }: AgreementHistory,
+  row: RoundRow | undefined,
+): readonly (NodeHistory | undefined)[] {
+  const sorted = [...(row?.exact ?? [])].toSorted(([, a], [, b]) => compare(a, b));
+  return [sorted[0], sorted.at(-1)].map((end) => end && nodes.get(end[0]));
 }
 
 /** Compares what two nodes heard in a round, naming senders that told them different values or reached only one. */

@@ -180,7 +180,7 @@ export function drawSchedule(draw: ScheduleDraw): readonly object[] {
   });
 }
 
-type Kind = Exclude<(typeof ACTION_KINDS)[number], 'clock'>;
+type Kind = Exclude<(typeof ACTION_KINDS)[number], 'burn' | 'cut' | 'clock'>;
 
 /** Synchronous models need every message on time; some models need every message. */
 function kindsFor({ model, count }: ScheduleDraw, mayKill: boolean): readonly Kind[] {
@@ -214,8 +214,6 @@ function drawTrigger({ count, random }: ScheduleDraw): object {
 function detailsOf(fault: Exclude<Kind, 'crash' | 'restart'>, random: Random): object {
   switch (fault) {
     case 'pause':
-    case 'burn':
-    case 'cut':
       return {};
     case 'partition':
       return { direction: pick(['both', 'in', 'out'], random) };

@@ -31,6 +31,7 @@ import {
 import { valueResolution } from './resolution.ts';
 import { explainDisagreement } from '../disagreement.ts';
 import { provenSpreads } from '../checks/contraction.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** A smaller share of the inputs' range cannot be seen. */
 const VISIBLE = 1 / 250;
@@ -47,7 +48,10 @@ export function agreementFigures(
 ): readonly Figure[] {
   const history = AgreementHistory.of(plan, records);
   const rows = roundsUntilStop(history);
-  const apart = figureResolution(history);
+  const apart = valueResolution(
+    history.honest.map(({ id }) => plan.inputs[id]),
+    plan,
+  );
   const messages = messagesFigure(records, {
     ids: plan.ids,
     liars: plan.liars,
@@ -61,7 +65,7 @@ export function agreementFigures(
   const heard = heardFigure(history);
   return [
     ...(heard === undefined ? [] : [heard]),
-    ...(rows.length === 0 ? [] : [valuesFigure(history, rows), spreadFigure(history, rows)]),
+    ...(rows.length === 0 ? [] : [valuesFigure(history, rows, apart), spreadFigure(history, rows)]),
     ...neighbourFigures(history),
     ...(messages === undefined ? [] : [messages]),
   ];
@@ -82,7 +86,11 @@ function neighbourFigures({ plan, timeline }: AgreementHistory): readonly Figure
   });
 }
 
-function valuesFigure(history: AgreementHistory, rows: readonly RoundRow[]): LinesFigure {
+function valuesFigure(
+  history: AgreementHistory,
+  rows: readonly RoundRow[],
+  apart: number,
+): LinesFigure {
   const { honest } = history;
   const allowed = allowedRange(history);
   const [low, high] = [toNumber(allowed.low), toNumber(allowed.high)];
@@ -93,7 +101,6 @@ function valuesFigure(history: AgreementHistory, rows: readonly RoundRow[]): Lin
   const nodes = sampleOf(inOrder);
   const rest = rows.length - shown.length;
   const proven = funnel(history, shown, { low, high });
-  const apart = figureResolution(history);
   const lies = lieMarks(history, last, { low, high, apart });
   return {
     kind: 'lines',
@@ -123,17 +130,9 @@ function valuesFigure(history: AgreementHistory, rows: readonly RoundRow[]): Lin
   };
 }
 
-function figureResolution({ plan, honest }: AgreementHistory): number {
-  return valueResolution(
-    honest.map(({ id }) => plan.inputs[id]),
-    plan,
-  );
-}
-
 /** The range of the honest inputs, widened by the validity margin of the algorithm. */
-function allowedRange({ plan, honest, exact }: AgreementHistory): ExactRange {
-  const inputs = honest.flatMap(({ id }) => exact(plan.inputs[id]) ?? []);
-  const range = exactRangeOf(inputs) ?? { low: ZERO, high: ZERO };
+function allowedRange({ plan, inputRange }: AgreementHistory): ExactRange {
+  const range = inputRange ?? { low: ZERO, high: ZERO };
   const margin = validityMargin(plan)?.ofInputs;
   return margin === undefined ? range : widenRange(range, margin);
 }
@@ -224,9 +223,7 @@ function lieMarks(
         const value = nodes.get(from)?.byzantine === true ? numberOf(json) : undefined;
         if (value === undefined) continue;
         const key = `${round} ${from} ${value}`;
-        const lie = sent.get(key);
-        if (lie === undefined) sent.set(key, { round: round - 1, value, from, to: [id] });
-        else lie.to.push(id);
+        getOrInsert(sent, key, () => ({ round: round - 1, value, from, to: [] })).to.push(id);
       }
     }
   }

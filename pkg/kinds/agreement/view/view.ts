@@ -22,6 +22,8 @@ import { phaseLines } from '../../../experiment/view/run-progress.ts';
 import { AGREEMENT_FACTS } from '../../../algorithms/agreement/facts.ts';
 import { namesOrCount } from '../../../experiment/view/fault-text.ts';
 import type { NodeId } from '../../../core/ids.ts';
+import { NODES_SHOWN, shareOf, titledLines } from '../../outcome-text.ts';
+import { verdictOfCheck } from '../../../checkers/check.ts';
 
 /** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
 function agreementSentence(result: AgreementResult): string {
@@ -39,34 +41,34 @@ function agreementSentence(result: AgreementResult): string {
   const decisions = exact(({ decision }) => decision);
   const range = exactRangeOf(decisions);
   if (range === undefined) return undecidedSentence(nodes, rounds, read);
-  const isAll = decisions.length === nodes.length && nodes.length > 1;
-  const who = `${isAll ? 'All' : `${decisions.length} of`} ${count(nodes.length, 'node')}`;
+  const who = shareOf(decisions.length, nodes.length);
   const apart = toNumber(spread(decisions));
   const value = shortestBetween(
     toNumber(range.low),
     toNumber(range.high),
     resultResolution(nodes, config),
   );
-  const verdictOf = (name: string): string | undefined =>
-    checks.find((check) => check.name === name)?.verdict;
   const inputs =
-    verdictOf('validity') === 'fail' ? exactRangeOf(exact(({ input }) => input)) : undefined;
+    verdictOfCheck(checks, 'validity') === 'fail'
+      ? exactRangeOf(exact(({ input }) => input))
+      : undefined;
   const strays =
     inputs !== undefined &&
     (compare(range.low, inputs.low) < 0 || compare(range.high, inputs.high) > 0);
   const where = `${strays ? ', which is outside the range of the honest inputs' : ''}${failuresText(result)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
-  if (verdictOf('epsilon-agreement') !== 'pass') {
+  const within = apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`;
+  if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
     // The check may be open only because some decisions are not known.
     const epsilon =
       config.experiment === 'agreement'
         ? exactValue(config.agreement.arithmetic, config.agreement.epsilon)
         : undefined;
     return compare(spread(decisions), epsilon ?? ZERO) <= 0
-      ? `${who} decided ${value}${apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`}${where}`
+      ? `${who} decided ${value}${within}${where}`
       : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${where}`;
   }
-  return `${who} agreed on ${value}${apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`}${where}`;
+  return `${who} agreed on ${value}${within}${where}`;
 }
 
 /** Describes the spread of the survivors in the last round that all of them reached. */
@@ -115,9 +117,6 @@ function failuresText({ nodes, faults }: AgreementResult): string {
   return parts.length === 0 ? '' : `; ${parts.join(' and ')}`;
 }
 
-/** The most nodes that are listed individually. */
-const NODES_SHOWN = 16;
-
 /** The longest value that is shown in full. */
 const VALUE_CHARS_MAX = 12;
 
@@ -131,14 +130,14 @@ function graphLines({ graph }: AgreementResult, width: number): string[] {
     diameter === null ? 'Some nodes cannot reach all others.' : `Its diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
   const text = `The graph has ${count(edges, 'edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
-  return hangingIndent('  graph     ', text, width);
+  return titledLines([['graph', text]], width);
 }
 
 function nodeLines({ nodes, config }: AgreementResult, width: number): string[] {
   if (nodes.length > NODES_SHOWN) {
     const decided = nodes.filter(({ decision }) => decision !== null).length;
     const text = `${decided} of ${nodes.length} nodes decided. result.json lists all of them.`;
-    return hangingIndent('  nodes     ', text, width);
+    return titledLines([['nodes', text]], width);
   }
   const apart = resultResolution(nodes, config);
   const shown = (json: Json): string => valueText(json, apart);
