@@ -3,9 +3,8 @@
  * all of them. docs/architecture.md lists the steps to add a kind.
  */
 import type { Kind } from '../experiment/kind.ts';
-import type { MonitorContext, RunMonitor } from '../experiment/run-monitor.ts';
 import type { Metric } from '../experiment/search/kind-search.ts';
-import type { Experiment, ExperimentPlan, KindName } from '../experiment/experiment.ts';
+import type { Experiment, KindName } from '../experiment/experiment.ts';
 import * as registry from './registry.ts';
 
 export const KINDS: { readonly [K in KindName]: Kind<K> } = registry;
@@ -36,12 +35,4 @@ export function metricsOf<K extends KindName>(experiment: Experiment<K>): readon
 /** The names of the metrics that this experiment adds to those of its kind. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
   return kindOf<K>(experiment).search.ownMetrics?.(experiment) ?? [];
-}
-
-/** Creates the monitor that decides when a run of this plan is over. */
-export function monitorOf<K extends KindName>(
-  plan: ExperimentPlan<K>,
-  context: MonitorContext,
-): RunMonitor {
-  return kindOf<K>(plan).monitor(plan, context);
 }

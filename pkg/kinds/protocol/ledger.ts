@@ -11,6 +11,7 @@ import type { TraceRecord } from '../../trace/record.ts';
 import type { Timeline } from '../../trace/timeline.ts';
 import { USER_CODE_FACTS } from '../../user-code/facts.ts';
 import type { PlannedRequest, ProtocolPlan } from '../../user-code/plan.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 /** A decision or an answer. */
 export interface LedgerEntry {
@@ -220,8 +221,6 @@ export class Ledger {
   }
 
   #backlogOf(node: NodeId): Backlog {
-    const backlog = this.#backlogs.get(node) ?? { unsent: new Set(), open: new Set() };
-    this.#backlogs.set(node, backlog);
-    return backlog;
+    return getOrInsert(this.#backlogs, node, () => ({ unsent: new Set(), open: new Set() }));
   }
 }

@@ -17,6 +17,7 @@ import { measureViews, type ViewsReport } from './membership-views.ts';
 import { totalReach, type GraphReach } from './graph-coverage.ts';
 import { graphSpreadOf } from './graph-rounds.ts';
 import { isRoundBased } from '../schema.ts';
+import { groupBy } from '../../../core/maps.ts';
 
 /** The median, the 99th percentile and the maximum of several durations. */
 export interface DurationQuantiles {
@@ -169,16 +170,14 @@ function rumorTheory(
 
 function membershipMeasures(history: GossipHistory): MembershipMeasures {
   const detections = detectionsOf(history).filter(({ ms }) => ms < Infinity);
-  const subjects = [...new Set(detections.map(({ subject }) => subject))];
+  const bySubject = groupBy(detections, ({ subject }) => subject);
   const alarms = falseAlarms(history);
   const countAlarms = (wanted: string): number =>
     alarms.filter(({ state }) => state === wanted).length;
   return {
     detectionMs: Object.fromEntries(
-      subjects.flatMap((id) => {
-        const times = durationQuantiles(
-          detections.filter(({ subject }) => subject === id).map(({ ms }) => ms),
-        );
+      [...bySubject].flatMap(([id, own]) => {
+        const times = durationQuantiles(own.map(({ ms }) => ms));
         return times === null ? [] : [[id, times]];
       }),
     ),

@@ -9,6 +9,7 @@ import { MEMBERSHIP_DEFAULTS } from '../../../algorithms/membership/settings.ts'
 import { type Span, WHOLE_RUN, coveredMs, overlaps } from '../../../trace/spans.ts';
 import type { Timeline } from '../../../trace/timeline.ts';
 import type { ViewChange } from './membership-views.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** A node that loses this share of its messages is indistinguishable from a dead one. */
 const SEVERE_LOSS_SHARE = 0.5;
@@ -71,8 +72,9 @@ export class MembershipFaults {
   /** Whether a node was dead, paused, overloaded, badly linked or cut off from `peer`, and so could not do its part. */
   wasInTrouble(id: NodeId, peer: NodeId, span: Span): boolean {
     const { links } = this.#timeline;
-    const severe = this.#severeSpansOf.get(id) ?? links.badSpans([id], [id], this.#isSevere);
-    this.#severeSpansOf.set(id, severe);
+    const severe = getOrInsert(this.#severeSpansOf, id, () =>
+      links.badSpans([id], [id], this.#isSevere),
+    );
     const troubles = [...this.#stallsOf(id), ...severe, ...links.separations(id, peer, this.#ids)];
     return this.#timeline.wasDead(id, span) || this.#failsProbes(troubles, span);
   }

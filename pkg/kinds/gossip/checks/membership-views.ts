@@ -1,6 +1,7 @@
 /** Each node's view of the others over time: the basis of the membership checks. */
 import type { NodeId } from '../../../core/ids.ts';
 import { isGone, type GossipHistory, type MemberFact } from './history.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** How an observer saw a member from `at` on. */
 export interface ViewChange extends MemberFact {
@@ -49,8 +50,7 @@ export function measureViews(history: GossipHistory): ViewsReport {
   const current = new Map<NodeId, string>();
   for (const change of viewChanges(history)) {
     const { observer, id, at } = change;
-    const view = alive.get(observer) ?? new Set<NodeId>([observer]);
-    alive.set(observer, view);
+    const view = getOrInsert(alive, observer, () => new Set([observer]));
     if (isGone(change)) view.delete(id);
     else view.add(id);
     // Until its view is complete for the first time, a node is still discovering its peers.

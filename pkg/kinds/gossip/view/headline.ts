@@ -1,5 +1,5 @@
 /** One line that says what a gossip experiment does. */
-import { count } from '../../../core/wording.ts';
+import { count, joinWords } from '../../../core/wording.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
 import { DEFAULT_FAN_OUT, isRoundBased, type GossipConfig } from '../schema.ts';
 import { type TopologyConfig, edgeOf } from '../../../experiment/schema/sections/topology.ts';
@@ -17,19 +17,13 @@ export function gossipHeadline(config: GossipConfig, seed: number): string {
     ...graphText(gossip?.topology ?? averaging?.topology),
     `seed ${seed}`,
   ];
-  return `${nodeCount(config)} nodes ${listText(parts)} (${how.join(', ')})`;
+  return `${nodeCount(config)} nodes ${joinWords(parts)} (${how.join(', ')})`;
 }
 
 function graphText(topology: TopologyConfig | undefined): readonly string[] {
   if (topology === undefined) return [];
   if (typeof topology === 'string') return [topology];
   return ['kind' in topology ? topology.kind : count(distinctEdges(topology), 'edge')];
-}
-
-function listText(parts: readonly string[]): string {
-  return parts.length < 3
-    ? parts.join(' and ')
-    : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
 }
 
 function unusedFanOut({ mode, fanOut }: NonNullable<GossipConfig['gossip']>): readonly string[] {

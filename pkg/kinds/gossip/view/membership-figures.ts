@@ -14,6 +14,8 @@ import {
 import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
 import { detectionsOf, falseAlarms, noticeCounts } from '../checks/membership.ts';
 import { viewChanges } from '../checks/membership-views.ts';
+import { getOrInsert } from '../../../core/maps.ts';
+import { wasOrWere } from '../../../core/wording.ts';
 
 /** More groups, or more rows in a group, would be hard to compare. */
 const GROUPS_MAX = 24;
@@ -94,8 +96,7 @@ function beliefsOf(
     if (belief === undefined) return;
     open.delete(id);
     const untilMs = Math.min(at, lastsUntil(belief.fromMs));
-    const spans = beliefs.get(id) ?? [];
-    beliefs.set(id, spans);
+    const spans = getOrInsert(beliefs, id, () => []);
     if (untilMs > belief.fromMs) spans.push({ ...belief, untilMs });
   };
   for (const { id, state, at } of members) {
@@ -112,7 +113,7 @@ function titleOf(history: GossipHistory): string {
   const wrong = falseAlarms(history).filter(({ state }) => state === 'dead');
   const victims = [...new Set(wrong.map(({ id }) => id))];
   if (victims.length > 0) {
-    return `${namesOrCount(victims)} ${victims.length === 1 ? 'was' : 'were'} declared dead while ${victims.length === 1 ? 'it was' : 'they were'} running`;
+    return `${namesOrCount(victims)} ${wasOrWere(victims.length)} declared dead while ${victims.length === 1 ? 'it was' : 'they were'} running`;
   }
   const detections = detectionsOf(history);
   const noticed = noticeCounts(history);

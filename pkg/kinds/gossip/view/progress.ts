@@ -19,6 +19,7 @@ import {
 } from '../../../algorithms/gossip/facts.ts';
 import { MASTER_FACTS } from '../../../trace/facts.ts';
 import { MEMBERSHIP_FACTS } from '../../../algorithms/membership/facts.ts';
+import { getOrInsert } from '../../../core/maps.ts';
 
 /** How many other nodes consider a node alive, suspect or dead. */
 interface MemberTally {
@@ -117,9 +118,7 @@ export class GossipProgress extends RunProgress {
   }
 
   #onMember(observer: NodeId, id: NodeId, state: string): void {
-    const view = this.#views.get(observer) ?? new Map<NodeId, string>();
-    view.set(id, state);
-    this.#views.set(observer, view);
+    getOrInsert(this.#views, observer, () => new Map()).set(id, state);
     const tally = this.tallyOf(id);
     if (tally === undefined) return;
     const isDeclaredDead = tally.dead > 0 && tally.alive + tally.suspect === 0;

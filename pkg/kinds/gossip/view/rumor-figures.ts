@@ -7,6 +7,7 @@ import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sam
 import { indicesById, roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { GossipHistory } from '../checks/history.ts';
 import { spreadsOf, type RumorSpread, measureCoverage } from '../checks/rumor-spread.ts';
+import type { NodeId } from '../../../core/ids.ts';
 
 /** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
 const POINTS_MAX = 50_000;
@@ -17,7 +18,7 @@ const STEPS_MAX = 200;
 /** A rumor with its deliveries in order of time, in ms since it started. */
 interface RumorTimeline {
   readonly spread: RumorSpread;
-  readonly heard: readonly (readonly [node: string, from: string, afterMs: number])[];
+  readonly heard: readonly (readonly [node: NodeId, from: NodeId, afterMs: number])[];
 }
 
 export function rumorFigures(history: GossipHistory): readonly Figure[] {
@@ -135,7 +136,6 @@ function treesFigure(
   { timelines, shown, slowest }: Timelines,
 ): TreesFigure {
   const places = indicesById(plan.ids);
-  const placeOf = new Map<string, number>(places);
   return {
     kind: 'trees',
     title: `Rumor ${slowest.spread.id} needed at most ${count(depthOf(slowest), 'hop')}`,
@@ -148,8 +148,8 @@ function treesFigure(
       name: spread.id,
       root: places.get(spread.origin) ?? 0,
       edges: heard.map(([node, from, afterMs]) => [
-        placeOf.get(node) ?? 0,
-        placeOf.get(from) ?? 0,
+        places.get(node) ?? 0,
+        places.get(from) ?? 0,
         afterMs,
       ]),
     })),

@@ -59,10 +59,8 @@ function* exploreModel(
   const { config, limits } = task;
   const onRead = (what: Reading): void => void reads.add(what);
   const own = new OwnChecks(model.plan, guard, onRead, readingsWith(CHANGED, model.reads));
-  const [hasInvariants, hasChecks] = [
-    own.invariants.length > 0,
-    own.checks.length + own.unseen.size > 0,
-  ];
+  const hasInvariants = own.invariants.length > 0;
+  const hasChecks = own.checks.length + own.unseen.size > 0;
   const nodes = new NodeSpace(model, { guard, onRead, hasInvariants, hasChecks });
   const histories = new Histories(model, nodes);
   const idle = new IdleMail(nodes);
@@ -108,13 +106,12 @@ function* exploreModel(
       },
       doubts: [
         ...doubtsAbout(model, nodes),
-        ...when(
-          model.crashes > model.plan.f && judge.checkNames.includes('termination'),
+        model.crashes > model.plan.f &&
+          judge.checkNames.includes('termination') &&
           `Termination was not demanded of runs with more crashes than protocol.f = ${model.plan.f}. To demand it: --set protocol.f=${model.crashes}`,
-        ),
         ...doubtsAboutTimers(config, nodes, hasChecks),
         ...judge.doubts(found.complete && violation === undefined),
-      ],
+      ].filter((doubt) => doubt !== false),
     };
   }
 }
@@ -137,23 +134,18 @@ function coverageOf(config: Task['config'], model: ExploredModel): Omit<Coverage
   };
 }
 
-const when = (holds: boolean, doubt: string): readonly string[] => (holds ? [doubt] : []);
-
 /** What the protocol uses, and no state holds. */
 function doubtsAbout(
   { plan, reads }: ExploredModel,
   { choices, digest }: NodeSpace,
 ): readonly string[] {
+  const realm = Realm.of(plan.code ?? '');
   return [
-    ...when(
-      reads.has('clock'),
+    reads.has('clock') &&
       'The protocol reads the time. Only one reading was tried, in which messages take no time.',
-    ),
-    ...when(
-      choices.hasDrawnFloats,
+    choices.hasDrawnFloats &&
       `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick instead, which is tried in full. Jitter is fine if the number goes straight into one timer, as in node.after(100 + 50 * Math.random(), name).`,
-    ),
-    ...when(choices.isPartial, 'A step makes so many random choices that not all were tried.'),
+    choices.isPartial && 'A step makes so many random choices that not all were tried.',
     ...[...digest.opaque].map(
       (kind) =>
         `A node keeps ${kind}, whose content cannot be compared. Use plain data, methods or ordinary functions.`,
@@ -162,22 +154,18 @@ function doubtsAbout(
       (source) =>
         `A node keeps an arrow function whose "this" can't be read: ${ellipsize(source.replaceAll(/\s+/g, ' '), 80)}. Write const self = this above it, and use self.`,
     ),
-    ...Realm.of(plan.code ?? '')
+    ...realm
       .addedGlobals()
       .map(
         (name) =>
           `The protocol stores ${name}, which all nodes would share. Keep it in node.state.`,
       ),
-    ...when(
-      Realm.of(plan.code ?? '').hasPromises,
+    realm.hasPromises &&
       'The protocol makes promises. A rejection that nobody handles would go unnoticed.',
-    ),
-    ...when(
-      plan.answerMs !== undefined,
+    plan.answerMs !== undefined &&
       'Requests had to be answered, but not in time. To do without the deadline: --set protocol.answerMs=null',
-    ),
-    ...when(plan.sendsMax !== undefined, 'Messages were not counted (protocol.sendsMax).'),
-  ];
+    plan.sendsMax !== undefined && 'Messages were not counted (protocol.sendsMax).',
+  ].filter((doubt) => doubt !== false);
 }
 
 /** Where a clock would make a difference to the timers that the protocol sets. */
@@ -188,17 +176,13 @@ function doubtsAboutTimers(
 ): readonly string[] {
   const { forMs = Infinity } = config.protocol;
   return [
-    ...when(
-      timerUse.overlaps && hasPauses(config),
+    timerUse.overlaps &&
+      hasPauses(config) &&
       "No node was paused. A pause can change the order of a node's timers.",
-    ),
-    ...when(
-      timerUse.spins,
+    timerUse.spins &&
       'A node waits by setting a timer of 0 ms again and again, so in a run no time would pass. Use at least 1 ms.',
-    ),
-    ...when(
-      hasChecks && timerUse.longestMs >= forMs,
+    hasChecks &&
+      timerUse.longestMs >= forMs &&
       `A timer of ${timerUse.longestMs} ms was allowed to fire, but a run ends after ${forMs} ms (protocol.forMs).`,
-    ),
-  ];
+  ].filter((doubt) => doubt !== false);
 }

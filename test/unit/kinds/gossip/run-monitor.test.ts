@@ -2,11 +2,11 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId, type NodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
-import { monitorOf } from '../../../../pkg/kinds/kind-lookup.ts';
 import { GossipMonitor } from '../../../../pkg/kinds/gossip/run-monitor.ts';
 import { gossipConfig } from '../../../support/experiments/config.ts';
 import { expectTold } from '../../../support/facts.ts';
 import { planRun } from '../../../../pkg/lab/planner.ts';
+import { kindOf } from '../../../../pkg/kinds/kind-lookup.ts';
 
 const [N1, N2, N3] = ['n1', 'n2', 'n3'].map(nodeId) as [NodeId, NodeId, NodeId];
 
@@ -14,7 +14,7 @@ const [N1, N2, N3] = ['n1', 'n2', 'n3'].map(nodeId) as [NodeId, NodeId, NodeId];
 function monitor(sections: string): GossipMonitor {
   const text = `experiment: gossip\nnodes: {count: 3, inputs: [1, 2, 3]}\n${sections}\n`;
   const { setup } = planRun(gossipConfig({ file: 'x.yaml', text }), 1);
-  const made = monitorOf(setup.plan, { schedule: [] });
+  const made = kindOf(setup.plan).monitor(setup.plan, { schedule: [] });
   if (!(made instanceof GossipMonitor)) throw new Error('not a gossip monitor');
   return made;
 }

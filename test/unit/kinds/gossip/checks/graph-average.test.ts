@@ -43,7 +43,7 @@ function judge(run: Run): Outcome {
     report,
     graph,
     allowed,
-    doubts: [],
+    doubt: undefined,
     excuse,
   });
 }
