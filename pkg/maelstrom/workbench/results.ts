@@ -11,7 +11,7 @@ import { worstValidity, type CheckResult, type Validity, float32 } from './verdi
 import type { Workload } from './workloads/workload.ts';
 import type { OperationHistory, Op, OpType } from './history.ts';
 import { jsonListOf, opToJson, textOrJson } from './checkers/values.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../core/maps.ts';
 
 /** Runs all checkers on a session that has ended. */
 export function judgeTest(

@@ -9,7 +9,7 @@ import { worstValidity, type CheckResult } from '../verdict.ts';
 import { searchRegister, type RegisterCall } from './register-search.ts';
 import { Numbering } from './numbering.ts';
 import { jsonKeyOf, jsonListOf, opToJson, textOrJson } from './values.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../core/maps.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
 /** The most concurrent operations that a failure lists. */

@@ -3,7 +3,7 @@ import type { BigJson } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { compareValues, jsonKeyOf, textOrJson } from './values.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../core/maps.ts';
 
 /** The most duplicates that the result lists, the most frequent first. */
 const LISTED_MAX = 48;

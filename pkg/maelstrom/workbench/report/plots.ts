@@ -3,7 +3,7 @@ import { figureFile } from '../../../report/draw/figure.ts';
 import type { Band, LinesFigure, Role, Series } from '../../../report/page.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
 import { faultPhasesOf, bandRoleOf, type FaultPhase } from './phases.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../core/maps.ts';
 
 const ROLES = { ok: 'correct', info: 'goal', fail: 'faulty' } as const satisfies Readonly<
   Record<string, Role>

@@ -3,7 +3,7 @@ import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
 import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../../core/maps.ts';
 
 /** Different messages at the same offset. */
 export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJsonObject[] {

@@ -9,7 +9,7 @@ import {
   type ValueKey,
   textOrJson,
 } from '../values.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../../core/maps.ts';
 
 /** A completed `send`. The offset is known only if it was acknowledged. */
 export interface LogSend {

@@ -11,7 +11,7 @@ import type { DependencyGraph, EdgeReason } from './dependency-graph.ts';
 import type { AnomalyCase } from './non-cycle-anomalies.ts';
 import { isForbidden, violatedModels } from './models.ts';
 import type { Transaction } from './transaction.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../../core/maps.ts';
 import { itemAt } from '../../../../core/item-at.ts';
 
 export interface TransactionCheckOptions {
