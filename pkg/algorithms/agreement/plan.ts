@@ -8,6 +8,7 @@ import type { Millis, NodeId } from '../../core/ids.ts';
 import type { ValueJson } from './arithmetic.ts';
 import type { DelphiSpec } from './rounds/delphi-grid.ts';
 import { fromText, type Rational } from '../../core/rational.ts';
+import { memoizeWeakly } from '../../core/memoize.ts';
 
 /** The algorithm, named after its timing and failure model. It determines what a node waits for and trims. */
 export type Model = (typeof MODELS)[number];
@@ -154,9 +155,15 @@ export function receiversOf(self: NodeId, { ids, speaksTo }: PlanTopology): read
   return speaksTo === undefined ? ids.filter((id) => id !== self) : (speaksTo[self] ?? []);
 }
 
-/** The nodes whose values `self` receives, in the order of `ids`. O(n + edges). */
-export function sendersOf(self: NodeId, { ids, speaksTo }: PlanTopology): readonly NodeId[] {
-  return ids.filter((id) =>
-    speaksTo === undefined ? id !== self : speaksTo[id]?.includes(self) === true,
-  );
+/** The nodes whose values `self` receives, in the order of `ids`. */
+export function sendersOf(self: NodeId, plan: PlanTopology): readonly NodeId[] {
+  if (plan.speaksTo === undefined) return plan.ids.filter((id) => id !== self);
+  return sendersByNode(plan).get(self) ?? [];
 }
+
+/** Checks ask for every node in every round, so the graph is only reversed once. */
+const sendersByNode = memoizeWeakly(({ ids, speaksTo }: PlanTopology) => {
+  const senders = new Map(ids.map((id): [NodeId, NodeId[]] => [id, []]));
+  for (const from of ids) for (const to of new Set(speaksTo?.[from])) senders.get(to)?.push(from);
+  return senders;
+});

@@ -2,6 +2,7 @@
 import type { DecimalMark } from '../../experiment/schema/sections/table-reference.ts';
 import { AmbiguousFileError, DataFileError, cellText } from './readings.ts';
 import type { Table } from './rows.ts';
+import { groupBy } from '../../core/maps.ts';
 
 export interface Cell {
   readonly line: number;
@@ -72,9 +73,13 @@ export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMa
     throw new DataFileError(
       `has amounts in ${[...currencies].join(' and ')}; convert them to one currency`,
     );
-  const marked = numbers.filter(({ text }) => /[.,]/.test(text));
-  const [points = [], commas = []] = MARKS.map((mark) =>
-    marked.filter(({ text }) => requiredMark(text) === mark),
+  const marked = groupBy(
+    numbers.filter(({ text }) => /[.,]/.test(text)),
+    ({ text }) => requiredMark(text),
+  );
+  // The open ones have exactly three digits after their only point or comma, as in 1.500.
+  const [points = [], commas = [], open = []] = [...MARKS, undefined].map((mark) =>
+    marked.get(mark),
   );
   if (table.decimal !== undefined) {
     const [wrong] = table.decimal === '.' ? commas : points;
@@ -89,8 +94,6 @@ export function decimalMarkOf(numbers: readonly Cell[], table: Table): DecimalMa
       `line ${odd.line} has ${cellText(odd.text)}, but line ${usual.line} has ${cellText(usual.text)}; use the same decimal mark for all numbers`,
     );
   }
-  // What's left has exactly three digits after its only point or comma, as in 1.500.
-  const open = marked.filter(({ text }) => requiredMark(text) === undefined);
   const findGrouped = (mark: DecimalMark): Cell | undefined =>
     open.find(({ text }) => !text.includes(mark));
   const shown = usual === undefined ? undefined : requiredMark(usual.text);

@@ -2,6 +2,7 @@
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import { isArray } from '../../core/json.ts';
 import { ZERO, fromText, type Rational } from '../../core/rational.ts';
+import { memoizeWeakly } from '../../core/memoize.ts';
 
 type WrittenMatrix = readonly (readonly ValueJson[])[];
 type ExactMatrix = readonly (readonly Rational[])[];
@@ -11,24 +12,20 @@ export function weightOf(written: ValueJson): Rational {
   return fromText(String(written)) ?? ZERO;
 }
 
-/** Validation and planning ask for the same matrix many times, and it may have a million entries. */
-const exactMatrices = new WeakMap<WrittenMatrix, ExactMatrix>();
-
-/** An entry counts as 0 if it's within the rounding error of summing its row, as `1 - sum(others)` often is. */
-export function exactMatrix(matrix: WrittenMatrix): ExactMatrix {
-  const exact =
-    exactMatrices.get(matrix) ??
-    matrix.map((row) => {
-      const sizes = row.map((entry) => Math.abs(approximate(entry)));
-      const terms = sizes.filter((size) => size > 0);
-      const error = Number.EPSILON * terms.length * total(terms);
-      return row.map((entry, j) =>
-        (sizes[j] ?? 0) <= error && !String(entry).includes('/') ? ZERO : weightOf(entry),
-      );
-    });
-  exactMatrices.set(matrix, exact);
-  return exact;
-}
+/**
+ * An entry counts as 0 if it's within the rounding error of summing its row, as `1 - sum(others)` often is.
+ * The result is cached, because validation and planning ask many times, and there may be a million entries.
+ */
+export const exactMatrix = memoizeWeakly((matrix: WrittenMatrix): ExactMatrix =>
+  matrix.map((row) => {
+    const sizes = row.map((entry) => Math.abs(approximate(entry)));
+    const terms = sizes.filter((size) => size > 0);
+    const error = Number.EPSILON * terms.length * total(terms);
+    return row.map((entry, j) =>
+      (sizes[j] ?? 0) <= error && !String(entry).includes('/') ? ZERO : weightOf(entry),
+    );
+  }),
+);
 
 /** With fewer decimals than this, numbers are assumed to be exact. */
 const ROUNDED_DECIMALS_MIN = 2;
