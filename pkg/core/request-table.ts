@@ -4,13 +4,17 @@
  */
 export class RequestTable<Request> {
   readonly #open = new Map<number, Request>();
-  #lastId = 0;
+  #lastId: number;
+
+  constructor(firstId = 1) {
+    this.#lastId = firstId - 1;
+  }
 
   get size(): number {
     return this.#open.size;
   }
 
-  /** Allocates an id, starting at 1. A request that expects no answer need not be opened. */
+  /** Allocates an ID. A request that expects no answer need not be opened. */
   nextId(): number {
     return ++this.#lastId;
   }

@@ -25,9 +25,12 @@ export interface ChannelOwner {
 }
 
 /** The message format of a host. */
-interface MessageFormat<M> {
+export interface MessageFormat<M> {
+  /** Turns a message into the body to be encoded. */
   readonly write: (message: M) => unknown;
   readonly parse: (body: unknown) => M;
+  /** Whether a message may use the reserve of a full queue. See `Outbox.add`. */
+  readonly isEssential?: (message: M) => boolean;
 }
 
 export class Channel<M> implements Transport<M> {
@@ -38,16 +41,14 @@ export class Channel<M> implements Transport<M> {
     receivedBytes: 0,
   };
   readonly #number: number;
-  readonly #parse: (body: unknown) => M;
-  readonly #write: (message: M) => unknown;
+  readonly #format: MessageFormat<M>;
   readonly #owner: ChannelOwner;
   #handlers: TransportHandlers<M> | undefined;
   #paused = false;
 
-  constructor(number: number, { parse, write }: MessageFormat<M>, owner: ChannelOwner) {
+  constructor(number: number, format: MessageFormat<M>, owner: ChannelOwner) {
     this.#number = number;
-    this.#parse = parse;
-    this.#write = write;
+    this.#format = format;
     this.#owner = owner;
   }
 
@@ -57,7 +58,9 @@ export class Channel<M> implements Transport<M> {
   }
 
   send(to: NodeId, body: M, holdMs: Millis): number {
-    const bytes = this.#owner.linkTo(to)?.send(this.#number, holdMs, this.#write(body)) ?? 0;
+    const { write, isEssential } = this.#format;
+    const bytes =
+      this.#owner.linkTo(to)?.send(this.#number, holdMs, write(body), isEssential?.(body)) ?? 0;
     this.counts.sentMessages += 1;
     this.counts.sentBytes += bytes;
     return bytes;
@@ -102,7 +105,7 @@ export class Channel<M> implements Transport<M> {
 
   #parseMessage(body: unknown): M {
     try {
-      return this.#parse(body);
+      return this.#format.parse(body);
     } catch (error) {
       throw new LabError(
         'ERR_BAD_MESSAGE',

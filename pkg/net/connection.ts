@@ -15,6 +15,9 @@ import type { Sockets } from './sockets.ts';
 
 const noop = (): void => {};
 
+/** Without a delay of its own, an accepted socket would take two hours to notice a peer that has lost power. */
+const KEEP_ALIVE_MS = 60_000;
+
 interface ConnectionHandlers {
   /** Throws a `LabError` when the frame violates the protocol. */
   readonly frame: FrameHandler;
@@ -62,7 +65,7 @@ export class Connection implements LinkSocket {
       () => this.#onHandshakeTimeout(handshakeMs),
       handshakeMs,
     ).unref();
-    socket.setNoDelay(true).setKeepAlive(true);
+    socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
     this.#watchForClose(socket);
     if (secure === undefined) this.#startReading(socket);
     else this.#upgradeToTls(socket, secure);

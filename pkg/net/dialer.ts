@@ -6,7 +6,7 @@ import { Connection } from './connection.ts';
 import { FRAME } from './frames.ts';
 import { DialerHandshake, parseRefusal } from './handshake.ts';
 import type { AuthenticatedPeer, ProcessIdentity } from './handshake.ts';
-import type { Address, Sockets } from './sockets.ts';
+import { hasAbandonedAttempt, type Address, type Sockets } from './sockets.ts';
 import type { MeshLimits } from './limits.ts';
 
 /**
@@ -29,6 +29,9 @@ const TRANSIENT_REFUSALS: readonly string[] = [
 
 /** Errors reported by TLS before the handshake. Another attempt would fail in the same way. */
 const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE'];
+
+/** The time for each of a name's addresses starts at Node's default, and grows if an attempt is abandoned. */
+const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
 interface PeerDialerOptions {
   readonly self: ProcessIdentity;
@@ -57,6 +60,7 @@ interface PeerDialerOptions {
 export class PeerDialer {
   readonly #options: PeerDialerOptions;
   #backoffMs: number;
+  #attemptMs = ATTEMPT_MS.first;
   #timer: NodeJS.Timeout | undefined;
   #attempt: Connection | undefined;
   #stopped = false;
@@ -85,7 +89,7 @@ export class PeerDialer {
   dial(): void {
     const { self, session, to, address, sockets, limits } = this.#options;
     const handshake = new DialerHandshake(self, to, session);
-    const socket = sockets.connect(address);
+    const socket = sockets.connect({ ...address, attemptMs: this.#attemptMs });
     const connection = new Connection(
       socket,
       {
@@ -184,7 +188,9 @@ export class PeerDialer {
       this.#giveUp(error);
       return;
     }
-    if (!this.#isTransient(errorCode(error))) {
+    if (hasAbandonedAttempt(error) && this.#attemptMs < ATTEMPT_MS.max) {
+      this.#attemptMs *= ATTEMPT_MS.factor;
+    } else if (!this.#isTransient(errorCode(error))) {
       this.#options.attemptFailed(error ?? new LabError('ERR_HUNG_UP', 'the other side hung up'));
     }
     this.#scheduleRedial(error);

@@ -11,7 +11,7 @@ import { LabError, errorCode, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Transport } from '../host/transport.ts';
 import { Sessions } from './sessions.ts';
-import { Channel, type ChannelCounts } from './channel.ts';
+import { type MessageFormat, Channel, type ChannelCounts } from './channel.ts';
 import type { Connection } from './connection.ts';
 import { PeerDialer, isPreferredDialer } from './dialer.ts';
 import { FRAME } from './frames.ts';
@@ -194,14 +194,13 @@ export class Mesh {
   /**
    * The transport of one host. Both ends of a channel use the same number, from 0 to 7.
    * @param parse Turns a decoded body into a message, or throws: then the link to its sender fails for good.
-   * @param write Turns a message into the body to be encoded. Default: the message itself.
    */
   transport<M>(
     channel: number,
     parse: (body: unknown) => M,
-    write: (message: M) => unknown = (message) => message,
+    options: Omit<MessageFormat<M>, 'parse'> = { write: (message) => message },
   ): Transport<M> {
-    const transport = new Channel(channel, { parse, write }, this.#table);
+    const transport = new Channel(channel, { parse, ...options }, this.#table);
     this.#table.addChannel(channel, transport);
     return transport;
   }

@@ -110,6 +110,8 @@ export class Sessions {
     }
     if (link.error !== undefined) throw new LabError(link.error.code, link.error.message);
     if (link.acceptsSession(session)) return link;
+    // The first process may have lost power. If so, the probe ends its connection before the next attempt.
+    link.probe();
     const state = link.connected ? 'is connected' : 'was last connected';
     throw new ExplainedRefusal(
       'ERR_DUPLICATE_ID',

@@ -12,7 +12,7 @@ import { Buffer } from 'node:buffer';
 import { connect } from 'node:net';
 import type { LookupFunction, Socket, TcpNetConnectOpts } from 'node:net';
 import type { SecurityMode } from './security-mode.ts';
-import { LabError } from '../core/errors.ts';
+import { LabError, errorCode } from '../core/errors.ts';
 import { isLoopback, resolveLocalhost } from '../core/ip.ts';
 
 /** The address of a listening process. */
@@ -21,10 +21,16 @@ export interface Address {
   readonly port: number;
 }
 
+/** Where to connect to. */
+export interface Destination extends Address {
+  /** If the name has several addresses, how long to try each before moving on. Default: Node's. */
+  readonly attemptMs?: number;
+}
+
 /** Creates sockets. */
 export interface Sockets {
   /** The caller must listen to `data` at once. The data is valid during the event only. */
-  readonly connect: (to: Address) => Socket;
+  readonly connect: (to: Destination) => Socket;
   /** Wraps an incoming connection in TLS; absent in modes without TLS. */
   readonly secure?: (socket: Socket) => Socket;
   /** Gives a socket error a code that explains the cause. */
@@ -43,16 +49,29 @@ export const PLAIN_SOCKETS: Sockets = { connect: connectPlain, explainError: (er
  * The socket's `data` events share one buffer: in a mostly idle process, allocating memory for each read would cost
  * more than the read. Node has no such option for accepted sockets.
  */
-function connectPlain(to: Address): Socket {
+function connectPlain(to: Destination): Socket {
   const callback = (bytes: number): boolean => socket.emit('data', readBuffer.subarray(0, bytes));
   const socket = connect({ ...connectOptions(to), onread: { buffer: readBuffer, callback } });
   return socket;
 }
 
-/** Where to connect to. A node named `localhost` listens on 127.0.0.1, even if the system knows the name only as ::1. */
-export function connectOptions({ ip, port }: Address): TcpNetConnectOpts {
-  if (ip !== 'localhost') return { host: ip, port };
-  return { host: ip, port, autoSelectFamily: true, lookup: lookupLocalhost };
+/** A node named `localhost` listens on 127.0.0.1, even if the system knows the name only as ::1. */
+export function connectOptions({ ip, port, attemptMs }: Destination): TcpNetConnectOpts {
+  const options = { host: ip, port, autoSelectFamilyAttemptTimeout: attemptMs };
+  return ip === 'localhost'
+    ? { ...options, autoSelectFamily: true, lookup: lookupLocalhost }
+    : options;
+}
+
+/**
+ * Whether Node gave up on one of a name's addresses. In a busy process, its timer can fire before it sees that the
+ * attempt has succeeded (nodejs/node#54359).
+ */
+export function hasAbandonedAttempt(error: Error | undefined): boolean {
+  const errors: unknown = Reflect.get(Object(error), 'errors');
+  return (
+    Array.isArray(errors) && errors.slice(0, -1).some((each) => errorCode(each) === 'ETIMEDOUT')
+  );
 }
 
 /** 127.0.0.1 first. The system's addresses follow, as the name may also lead to a node that listens on ::1. */

@@ -16,6 +16,7 @@ import {
   MESSAGE_TOO_BIG,
 } from '../services/commands.ts';
 import { ServiceTransport } from './service-transport.ts';
+import { Outages } from './outages.ts';
 
 /** What the peers need from their node. */
 interface PeerTableOptions {
@@ -26,6 +27,8 @@ interface PeerTableOptions {
   /** Undefined until the node listens. */
   readonly mesh: () => Mesh | undefined;
   readonly isClosing: () => boolean;
+  /** Whether any call to the peer is waiting for a response. */
+  readonly isAwaited: (peer: NodeId) => boolean;
   /** Gives a command to the services. */
   readonly command: Host<ServiceMessage>['command'];
   /** Notifies the services that two ids are the same node. */
@@ -43,6 +46,7 @@ export class PeerTable {
   /** The nodes that the mesh knows, with the address at which it dials them. */
   readonly #dialled = new Map<NodeId, NodeInfo>();
   readonly #observers: MeshEvents[] = [];
+  readonly #outages = new Outages((peer) => this.#options.isAwaited(peer));
 
   constructor(options: PeerTableOptions) {
     this.#options = options;
@@ -72,6 +76,7 @@ export class PeerTable {
   /** A peer is dead: calls to it fail. */
   forget(id: NodeId, reason: string): void {
     this.#dialled.delete(id);
+    this.#outages.end(id);
     this.transport.forget(id);
     this.#options.command(PEER_LOST, { peer: id, why: reason });
   }
@@ -81,10 +86,12 @@ export class PeerTable {
     const observers = this.#observers;
     return {
       peerUp: (id) => {
+        this.#outages.end(id);
         this.transport.peerUp(id);
         for (const { peerUp } of observers) peerUp?.(id);
       },
       peerDown: (id, error) => {
+        this.#outages.connectionLost(id);
         this.#queueCalls(id);
         this.#options.command(PEER_CLOSED, { peer: id });
         for (const { peerDown } of observers) peerDown?.(id, error);
@@ -101,7 +108,7 @@ export class PeerTable {
       peerReplacing: (id) => this.#queueCalls(id),
       peerReplaced: (id) => this.#peerReplaced(id),
       dialFailed: (id, error) => {
-        this.#peerUnreachable(id, errorText(error));
+        if (this.#outages.isGoneAfter(id, error)) this.#peerUnreachable(id, errorText(error));
         for (const { dialFailed } of observers) dialFailed?.(id, error);
       },
     };

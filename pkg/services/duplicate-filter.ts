@@ -34,6 +34,11 @@ export class DuplicateFilter {
     return window.accept(id);
   }
 
+  /** Whether this process has made calls, and hasn't been forgotten since. */
+  knows(from: NodeId, epoch: number): boolean {
+    return this.#peers.get(from)?.has(epoch) === true;
+  }
+
   /** A peer will make no more calls. */
   forget(from: NodeId): void {
     this.#peers.delete(from);
@@ -62,8 +67,9 @@ export class CallWindow {
 
   /** Drops the numbers up to `floor`. */
   #raiseFloor(floor: number): void {
+    if (floor === this.#floor + 1) this.#above.delete(floor);
+    else for (const id of this.#above) if (id <= floor) this.#above.delete(id);
     this.#floor = floor;
-    for (const id of this.#above) if (id <= floor) this.#above.delete(id);
     while (this.#above.delete(this.#floor + 1)) this.#floor += 1;
   }
 }

@@ -17,8 +17,17 @@ interface PendingCall {
   readonly reply: Reply;
 }
 
+/** First call numbers stay below this, so that V8 keeps the numbers as small integers. */
+const FIRST_ID_LIMIT = 2 ** 30;
+
 export class PendingCalls {
   readonly #peers = new Map<NodeId, RequestTable<PendingCall>>();
+  readonly #firstId: number;
+
+  /** @param epoch Determines the first call number, so that responses to an earlier process match no call. */
+  constructor(epoch: number) {
+    this.#firstId = 1 + (epoch % FIRST_ID_LIMIT);
+  }
 
   /** The number of calls that wait for an answer. O(peers). */
   get size(): number {
@@ -45,7 +54,7 @@ export class PendingCalls {
     return last;
   }
 
-  /** The number of the next call to a peer, starting at 1. */
+  /** The number of the next call to a peer. */
   nextId(to: NodeId): number {
     return this.#tableOf(to).nextId();
   }
@@ -113,7 +122,7 @@ export class PendingCalls {
   #tableOf(peer: NodeId): RequestTable<PendingCall> {
     let calls = this.#peers.get(peer);
     if (calls === undefined) {
-      calls = new RequestTable();
+      calls = new RequestTable(this.#firstId);
       this.#peers.set(peer, calls);
     }
     return calls;

@@ -5,36 +5,43 @@ import { setBounded } from './bounded-map.ts';
 /** The number of addresses for which the current process is remembered. */
 const ADDRESSES_MAX = 16_384;
 
+/**
+ * Epochs tell processes apart, and membership's incarnations put them in order. Clocks do neither, because a machine
+ * can boot with an earlier time.
+ */
+export interface Generation {
+  readonly epoch: number;
+  /** The highest incarnation that's known for the process or its predecessors. 0 without membership. */
+  readonly incarnation: number;
+}
+
 export class ProcessGenerations {
   readonly #keyOf: KeyOf;
-  /** By node: the latest process, identified by the first incarnation that it has claimed. */
-  readonly #latest = new Map<string, number>();
+  readonly #latest = new Map<string, Generation>();
 
   constructor(keyOf: KeyOf) {
     this.#keyOf = keyOf;
   }
 
-  /** Whether there has been a process at that address. */
-  knows(node: NodeInfo): boolean {
-    return this.#latest.has(this.#keyOf(node));
+  /** Undefined if there has never been a process at that address. */
+  latest(node: NodeInfo): Generation | undefined {
+    return this.#latest.get(this.#keyOf(node));
   }
 
-  /** Whether a later process has replaced the one whose first incarnation is `born`. */
-  isSuperseded(node: NodeInfo, born: number): boolean {
-    return born < (this.#latest.get(this.#keyOf(node)) ?? 0);
+  /** Whether another process at that address has reached this one's incarnation. */
+  isSuperseded(node: NodeInfo, { epoch, incarnation }: Generation): boolean {
+    const latest = this.latest(node);
+    return latest !== undefined && latest.epoch !== epoch && incarnation <= latest.incarnation;
   }
 
   /**
-   * Records a process at an address.
-   * @param born Its first incarnation. If absent, the process has just been started.
-   * @returns whether it replaces an earlier one, and was not known yet.
+   * Records the process that's now at an address.
+   * @returns whether it replaces another one.
    */
-  register(node: NodeInfo, born?: number): boolean {
-    const key = this.#keyOf(node);
-    const before = this.#latest.get(key);
-    const current = born ?? (before ?? 0) + 1;
-    if (before !== undefined && current <= before) return false;
-    setBounded(this.#latest, [key, current], ADDRESSES_MAX);
-    return before !== undefined;
+  register(node: NodeInfo, { epoch, incarnation }: Generation): boolean {
+    const before = this.latest(node);
+    const latest = { epoch, incarnation: Math.max(incarnation, before?.incarnation ?? 0) };
+    setBounded(this.#latest, [this.#keyOf(node), latest], ADDRESSES_MAX);
+    return before !== undefined && before.epoch !== epoch;
   }
 }

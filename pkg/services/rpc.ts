@@ -1,7 +1,8 @@
 /**
  * Remote procedure calls: functions that can be called from any node and run on this one. A stub is serialized
  * without source code, as a reference: the node that created it, and a number. Every stub has a new number, as two
- * closures may have the same source.
+ * closures may have the same source. The number includes the process's epoch, so a stub that outlives its process
+ * can't run a function of the next process at that address.
  */
 import { LabError } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
@@ -18,8 +19,12 @@ import { callUserFunction } from './user-functions.ts';
  */
 export const INTERNAL_RPC: CallTarget = { service: 'rpc of the node', method: 'call' };
 
+/** How far apart the first numbers of two epochs are. The product is still a safe integer. */
+const NUMBERS_PER_EPOCH = 2 ** 20;
+
 interface RpcOptions {
   readonly self: NodeInfo;
+  readonly epoch: number;
   readonly keyOf: KeyOf;
   /** Calls `rpc.call` on the node that created a stub. */
   readonly send: (node: NodeInfo, args: readonly unknown[], reply: Reply) => void;
@@ -37,21 +42,24 @@ export class Rpc {
   readonly #options: RpcOptions;
   readonly #entries = new Map<number, RpcEntry>();
   readonly #references = new WeakMap<Callable, () => Json>();
-  #lastNumber = 0;
+  readonly #base: number;
+  #lastNumber: number;
 
   constructor(options: RpcOptions) {
     this.#options = options;
+    this.#base = (options.epoch + 1) * NUMBERS_PER_EPOCH;
+    this.#lastNumber = this.#base;
   }
 
-  /** The receiving side: the service `rpc`. */
-  get service(): Methods {
+  /** The receiving side. @param isPublic Programs may also count this process's functions from 1. */
+  service(isPublic: boolean): Methods {
     return {
-      call: ([number, args], reply) => {
-        const list: readonly unknown[] = Array.isArray(args) ? args : [];
-        callUserFunction(this.#require(asInteger(number, 'rpc')).fn, undefined, {
-          args: list,
-          reply,
-        });
+      call: ([given, args], reply) => {
+        const number = asInteger(given, 'rpc');
+        const { fn } = this.#require(
+          isPublic && number < NUMBERS_PER_EPOCH ? this.#base + number : number,
+        );
+        callUserFunction(fn, undefined, { args: Array.isArray(args) ? args : [], reply });
       },
     };
   }
@@ -120,6 +128,9 @@ export class Rpc {
   #require(number: number): RpcEntry {
     const entry = this.#entries.get(number);
     if (entry !== undefined) return entry;
-    throw new LabError('ERR_NO_RPC', `this node has no function number ${number} to be called`);
+    throw new LabError(
+      'ERR_NO_RPC',
+      `this node has no function number ${number}; it may have belonged to an earlier process at this address`,
+    );
   }
 }

@@ -4,7 +4,7 @@ import { millis, type Millis } from '../core/ids.ts';
 import { asRecord } from '../wire/schema.ts';
 import { ALL, type Groups } from './groups.ts';
 import { addressText, asNodeInfo, type NodeInfo } from './node-info.ts';
-import type { ProcessGenerations } from './process-generations.ts';
+import type { Generation, ProcessGenerations } from './process-generations.ts';
 import type { UpdateLog } from './update-log.ts';
 import type { LaunchedProcess, ServicePorts } from './ports.ts';
 import { asError, tryOrReply, replyOnce, type Reply } from './method.ts';
@@ -93,7 +93,8 @@ export class Spawner {
       this.#startNext();
     };
     const isFree = this.#vacant.delete(this.#options.ports.keyOf(node));
-    if (node.port === 0 || isFree || !this.#options.generations.knows(node)) enqueue();
+    if (node.port === 0 || isFree || this.#options.generations.latest(node) === undefined)
+      enqueue();
     else this.#awaitVacancy(request, this.#options.process.now + request.bootMs, settle, enqueue);
   }
 
@@ -135,11 +136,13 @@ export class Spawner {
     const { ports, process, rpc, groups, generations } = this.#options;
     let child: LaunchedProcess | undefined;
     let admitted: NodeInfo | undefined;
-    let bornAt: number | undefined;
-    const ready = rpc.register((_, booted, ...more) => {
-      const [born, done] = [more[0], more.at(-1)];
-      bornAt = typeof born === 'number' ? born : undefined;
-      admitted = this.#admit(booted, bornAt, (...settled) => {
+    let epoch: number | undefined;
+    const ready = rpc.register((_, booted, born, ...more) => {
+      const done = more.at(-1);
+      const incarnation = typeof born === 'number' ? born : 0;
+      // A released node sends no epoch, and is known by its first incarnation.
+      epoch = typeof more[0] === 'number' ? more[0] : incarnation || ready;
+      admitted = this.#admit(booted, { epoch, incarnation }, (...settled) => {
         answer(...settled);
         if (isCallable(done)) done(null, true);
       });
@@ -160,9 +163,7 @@ export class Spawner {
     const order = { node, onStart, ready, bootMs, parent: ports.self };
     child = ports.launcher.launch(order, (outcome) => {
       // Another node may have restarted the child in the meantime.
-      const isCurrent =
-        admitted !== undefined && !generations.isSuperseded(admitted, bornAt ?? Infinity);
-      if (admitted !== undefined && isCurrent) {
+      if (admitted !== undefined && generations.latest(admitted)?.epoch === epoch) {
         setBounded(this.#vacant, [ports.keyOf(admitted), true], VACANT_MAX);
         groups.markLost(admitted);
       } else if (admitted === undefined && node.port !== 0) {
@@ -181,12 +182,12 @@ export class Spawner {
    * The node has booted. Its short id depends on its port, and may already be taken.
    * @returns the node, or undefined when it is rejected.
    */
-  #admit(booted: unknown, born: number | undefined, answer: Reply): NodeInfo | undefined {
+  #admit(booted: unknown, generation: Generation, answer: Reply): NodeInfo | undefined {
     const { groups, generations, updateLog } = this.#options;
     try {
       const node = asNodeInfo(booted, 'node');
       groups.add(ALL, node);
-      if (generations.register(node, born)) {
+      if (generations.register(node, generation)) {
         setBounded(this.#successors, [this.#options.ports.keyOf(node), true], VACANT_MAX);
         updateLog.readmitSuccessor(node, (error) => answer(error, node));
       } else {

@@ -12,7 +12,7 @@ function endsOfCalls(lateMs: number): ReadonlyMap<string, number> {
   const timers = new Timers((effect) => {
     if (effect.kind === 'setTimer') pending = { timer: effect.timer, at: now + effect.afterMs };
   });
-  const calls = new PendingCalls();
+  const calls = new PendingCalls(0);
   const deadlines = new CallDeadlines(calls, timers, () => millis(now));
   const endedAt = new Map<string, number>();
   for (const peer of ['silent', 'answering'].map(nodeId)) {

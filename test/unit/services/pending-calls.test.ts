@@ -24,7 +24,7 @@ describe('calls under way', () => {
     return id;
   };
   beforeEach(() => {
-    calls = new PendingCalls();
+    calls = new PendingCalls(0);
     answers = [];
   });
 
