@@ -12,7 +12,7 @@ import { loadSingleExperiment, withExperimentOptions } from './experiment-option
 import { nodeLine } from './view/node-lines.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
-import { settingsForMaster } from '../lab/control/settings.ts';
+import { fieldsForMaster, settingsForMaster } from '../lab/control/settings.ts';
 import { stringOption } from './option-types.ts';
 
 export function main(argv: readonly string[]): Promise<number> {
@@ -57,6 +57,8 @@ const runExperimentNode = defineCommand('node', async (argv, script) => {
       ...(args.set ?? []),
       ...(args.seed === undefined ? [] : ['seed']),
     ]),
+    file: fieldsForMaster(config),
+    warn: (text) => stderr.write(`Warning: ${text}\n`),
     log: warningsOnly(streamLog(place.id, stderr)),
     observe: (fact) => {
       const line = nodeLine(place.id, fact);

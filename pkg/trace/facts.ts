@@ -78,6 +78,8 @@ export const MASTER_FACTS = declareFacts({
   back: { id: asNodeId },
   /** A living node did not answer for a while. */
   unreachable: { id: asNodeId, forMs: asNumber, isBack: optional(asBoolean) },
+  /** The master, and presumably the whole run, stood still until now. */
+  suspended: { forMs: asNumber },
   /** The last record. */
   end: {
     orderly: asBoolean,

@@ -27,7 +27,14 @@ export class DeterminismCheck implements Process<UserMessage> {
     this.#isOver = effects.some((effect) => effect.kind === 'emit' && effect.fact.kind === 'threw');
     if (this.#isOver) return effects;
     const once = effects.filter(isCompared).map((effect) => JSON.stringify(effect));
-    const again = this.#second.step(event, now).map((effect) => JSON.stringify(effect));
+    const repeated = this.#second.step(event, now);
+    // A copy that was stopped in the middle of its step has no effects to compare.
+    const starved = repeated.find(
+      (effect) => effect.kind === 'emit' && effect.fact['starved'] === true,
+    );
+    this.#isOver = starved !== undefined;
+    if (starved !== undefined) return [...effects, starved];
+    const again = repeated.map((effect) => JSON.stringify(effect));
     const at = Array.from({ length: Math.max(once.length, again.length) }, (_, i) => i).find(
       (i) => once[i] !== again[i],
     );

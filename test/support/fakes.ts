@@ -31,9 +31,14 @@ export class FakeClock implements Clock {
     const [next] = this.#timers.toSorted((a, b) => a.at - b.at);
     if (next === undefined) return false;
     this.#timers = this.#timers.filter((other) => other !== next);
-    this.#now = next.at;
+    this.#now = Math.max(this.#now, next.at);
     next.callback();
     return true;
+  }
+
+  /** Lets time pass without running anything, as in a stopped process. `runNext` then runs the overdue callbacks. */
+  suspend(ms: number): void {
+    this.#now += ms;
   }
 
   advance(ms: number): void {

@@ -26,6 +26,9 @@ interface JoinOptions {
   readonly limits: LinkLimits;
   /** The fields that the node's command line sets, and that the master must have too. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** All fields of the node's experiment. If the master's differ, `warn` is called. */
+  readonly file?: Readonly<Record<string, string>>;
+  readonly warn?: (text: string) => void;
   readonly log: Log;
   /** Gets each fact of the node. */
   readonly observe?: (fact: Fact) => void;
@@ -60,6 +63,8 @@ export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
     master,
     byHand: true,
     settings: options.settings,
+    file: options.file,
+    warn: options.warn,
     observe: options.observe,
     joinMs,
     log,

@@ -20,6 +20,7 @@ export interface MasterLinkOptions {
   readonly byHand: boolean;
   /** See `join`. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
+  readonly file?: Readonly<Record<string, string>> | undefined;
 }
 
 interface MasterLinkPort {
@@ -104,8 +105,16 @@ export class MasterLink {
     const ip = WILDCARDS.has(own)
       ? announcedIp(this.#node.mesh.localIpTo(MASTER) ?? own, this.#options.master.ip)
       : own;
-    const { id, version, settings } = this.#options;
-    this.send({ kind: 'join', from: id, ip, port, version, ...(settings && { settings }) });
+    const { id, version, settings, file } = this.#options;
+    this.send({
+      kind: 'join',
+      from: id,
+      ip,
+      port,
+      version,
+      ...(settings && { settings }),
+      ...(file && { file }),
+    });
   }
 }
 

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { parse } from 'yaml';
 import { expect } from 'chai';
 import { after, describe, it } from 'mocha';
 import { crowding } from '../../support/processes/crowding.ts';
@@ -192,6 +193,20 @@ describe('by hand', () => {
     const run = await place({ nodes }, address);
     await expectDone(master(run), ...['n1', 'n2', 'n3'].map((id) => node(run, id)));
     expect(readResult(run.out).verdict).to.equal('pass');
+  });
+
+  it("warns a node whose file differs from the master's experiment, and no other node", async () => {
+    const run = await place();
+    const file = join(run.file, '../other.yaml');
+    const experiment = parse(readFileSync(run.file, 'utf8'));
+    writeFileSync(
+      file,
+      JSON.stringify({ ...experiment, agreement: { ...experiment.agreement, epsilon: 0.25 } }),
+    );
+    const [same, other] = [node(run, 'n1'), node({ ...run, file }, 'n2')];
+    await expectDone(master(run), same, other, node(run, 'n3'));
+    expectTold(other.stderr, 'agreement.epsilon', 0.25);
+    expect(same.stderr).to.equal('');
   });
 
   it('ends a node whose master never comes', async () => {

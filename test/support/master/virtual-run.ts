@@ -15,7 +15,7 @@ import { ScriptedNodes } from './scripted-nodes.ts';
 /** What a test does to a run, so many milliseconds after the master was created. */
 export type Intervention = readonly [
   atMs: number,
-  act: (nodes: ScriptedNodes, master: Master) => void,
+  act: (nodes: ScriptedNodes, master: Master, machine: VirtualMachine) => void,
 ];
 
 export interface VirtualRun extends RunOutcome {
@@ -44,6 +44,31 @@ class VirtualRunClock implements RunClock {
   }
 }
 
+/** The machine that the whole run is on. */
+class VirtualMachine {
+  readonly listeners = new Set<() => void>();
+  readonly #time: FakeClock;
+  #cpuMs = 0;
+
+  constructor(time: FakeClock) {
+    this.#time = time;
+  }
+
+  readonly cpuMs = (): number => this.#cpuMs;
+
+  readonly onContinue = (listener: () => void): (() => void) => {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  };
+
+  /** Nothing runs for this long: after Ctrl-Z, during sleep, or because the master is computing. */
+  stall(ms: number, cause: 'stop' | 'sleep' | 'work'): void {
+    this.#time.suspend(ms);
+    if (cause === 'work') this.#cpuMs += ms;
+    if (cause === 'stop') for (const listener of this.listeners) listener();
+  }
+}
+
 /** Agreement of 2f + 1 nodes, and at least three. It is over when all have decided. */
 export function agreementPlan(f: number, fields: object = {}): RunPlan {
   const count = Math.max(3, 2 * f + 1);
@@ -63,6 +88,7 @@ export async function virtualRun(
 ): Promise<VirtualRun> {
   const clock = new VirtualRunClock();
   const [records, times]: [TraceRecord[], VirtualRun['times']] = [[], {}];
+  const machine = new VirtualMachine(clock.time);
   let nodes!: ScriptedNodes;
   const master = await Master.listen(
     {
@@ -79,10 +105,10 @@ export async function virtualRun(
           times[event.kind] = clock.time.now();
       },
     },
-    { clock, createPort: (events) => (nodes = new ScriptedNodes(clock, events)) },
+    { clock, process: machine, createPort: (events) => (nodes = new ScriptedNodes(clock, events)) },
   );
   const cancels = interventions.map(([atMs, act]) =>
-    clock.after(millis(atMs), () => act(nodes, master)),
+    clock.after(millis(atMs), () => act(nodes, master, machine)),
   );
   const outcome = await drive(master.run(), clock.time);
   times.over = clock.time.now();
@@ -91,6 +117,7 @@ export async function virtualRun(
     .filter(({ kind }) => kind === 'gone' || kind === 'back')
     .map(({ kind, id, planned }) => `${kind} ${id as string}${planned === false ? '!' : ''}`);
   const run = { ...outcome, nodes, records, fates, times };
+  expect(machine.listeners.size, 'signal listeners').to.equal(0);
   await expectTidyEnd(run, clock.time);
   return run;
 }

@@ -10,6 +10,8 @@ import {
   type Intervention,
   type VirtualRun,
 } from '../../../support/master/virtual-run.ts';
+import { Timeline } from '../../../../pkg/trace/timeline.ts';
+import { Random } from '../../../../pkg/core/random.ts';
 
 const [N1, N2, N3] = [nodeId('n1'), nodeId('n2'), nodeId('n3')];
 
@@ -263,6 +265,30 @@ describe('the master in virtual time', () => {
       ).to.equal(outcome);
     });
   }
+
+  describe('with a suspension of the whole run at any moment', () => {
+    for (const [cause, minMs] of [
+      ['stop', 300],
+      ['sleep', 3000],
+      ['work', 300],
+    ] as const) {
+      it(`blames no node, and records ${cause === 'work' ? 'nothing if the master was only busy' : `the length of a ${cause}`}`, async () => {
+        const random = Random.fromSeed(1).fork(cause);
+        await outcomesAt(running.slice(1, -3), async (atMs) => {
+          const ms = minMs + random.integer(100_000);
+          const run = await virtualRun(plan, [
+            began + atMs,
+            (_, __, machine) => machine.stall(ms, cause),
+          ]);
+          expect(run.fates).to.deep.equal([]);
+          const { suspendedMs } = Timeline.of(run.records);
+          if (cause === 'work') expect(suspendedMs).to.equal(0);
+          else expect(suspendedMs).to.be.within(ms, ms + 100);
+          return '';
+        });
+      });
+    }
+  });
 
   describe('with Ctrl-C at any moment', () => {
     const faults = [

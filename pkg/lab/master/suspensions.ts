@@ -1,0 +1,67 @@
+/**
+ * Notices when the whole run stands still, as it does after Ctrl-Z or on a sleeping laptop. The heartbeat can't see
+ * that, because the master stops too, but deadlines and the planned end keep following the clock.
+ */
+import { millis } from '../../core/ids.ts';
+import type { Clock } from '../../host/transport.ts';
+
+const TICK_MS = millis(100);
+
+/** After SIGCONT, we know that the process was stopped, so even a short gap counts. */
+const STOP_MIN_MS = 200;
+
+/** Sleep sends no signal, so it has to be told from a busy master: the gap is long, and uses almost no CPU time. */
+const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
+
+/** What the operating system says about the master's process. */
+export interface ProcessMonitor {
+  readonly cpuMs: () => number;
+  /** Calls the listener whenever the process continues after a stop. Returns a function that removes it. */
+  readonly onContinue: (listener: () => void) => () => void;
+}
+
+export const OWN_PROCESS: ProcessMonitor = {
+  cpuMs: () => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  },
+  onContinue: (listener) => {
+    process.on('SIGCONT', listener);
+    return () => void process.off('SIGCONT', listener);
+  },
+};
+
+/** Reports the length of each suspension when it ends. Returns a function that checks once more and stops watching. */
+export function watchSuspensions(
+  clock: Clock,
+  { cpuMs, onContinue }: ProcessMonitor,
+  report: (ms: number) => void,
+): () => void {
+  let last = { at: clock.now(), cpuMs: cpuMs() };
+  /** Timers run before signal handlers, so a gap is usually seen before its SIGCONT. */
+  let unexplainedMs = 0;
+  const check = (): void => {
+    const now = { at: clock.now(), cpuMs: cpuMs() };
+    const gapMs = now.at - last.at;
+    if (gapMs >= SLEEP.minMs && now.cpuMs - last.cpuMs <= SLEEP.cpuShareMax * gapMs) report(gapMs);
+    else if (gapMs >= TICK_MS) unexplainedMs = gapMs;
+    last = now;
+  };
+  const tick = (): (() => void) =>
+    clock.after(TICK_MS, () => {
+      unexplainedMs = 0;
+      check();
+      cancelTick = tick();
+    });
+  let cancelTick = tick();
+  const removeListener = onContinue(() => {
+    check();
+    if (unexplainedMs >= STOP_MIN_MS) report(unexplainedMs);
+    unexplainedMs = 0;
+  });
+  return () => {
+    check();
+    cancelTick();
+    removeListener();
+  };
+}

@@ -1,0 +1,40 @@
+/** A suspended or slow run is inconclusive, whatever its checks found. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { worstOf, type Finding } from '../../../pkg/checkers/check.ts';
+import { withTimingProblem } from '../../../pkg/checkers/timing.ts';
+import { MASTER, millis } from '../../../pkg/core/ids.ts';
+import { Timeline } from '../../../pkg/trace/timeline.ts';
+import { expectTold } from '../../support/facts.ts';
+
+const PASSED: Finding = { name: 'validity', verdict: 'pass', detail: 'Valid.' };
+const FAILED: Finding = { name: 'detection', verdict: 'fail', detail: 'n3 was late.' };
+const HUNG: Finding = { name: 'no-errors', verdict: 'fail', detail: 'n1 is in a loop.' };
+const SLOW = { kind: 'unreachable', id: 'n1', forMs: 5000, isBack: true };
+const TIMED = { kind: 'end', orderly: true, plannedMs: 9000 };
+
+function timelineOf(...facts: readonly { kind: string }[]): Timeline {
+  return Timeline.of(facts.map((fact, seq) => ({ ...fact, node: MASTER, seq, at: millis(9000) })));
+}
+
+function verdictsIn(timeline: Timeline): string[] {
+  return [PASSED, FAILED, HUNG].map((check) => worstOf(withTimingProblem([check], timeline)));
+}
+
+describe('a run', () => {
+  it('that was suspended neither passes nor fails, and still says what its checks saw', () => {
+    const timeline = timelineOf(...[4000, 2000].map((forMs) => ({ kind: 'suspended', forMs })));
+    expect(verdictsIn(timeline)).to.deep.equal(['unknown', 'unknown', 'unknown']);
+    expectTold(withTimingProblem([FAILED], timeline)[0]!.detail, 'n3', 6);
+  });
+
+  it('of fixed length with a slow node only fails for an error in the code', () => {
+    expect(verdictsIn(timelineOf(SLOW, TIMED))).to.deep.equal(['unknown', 'unknown', 'fail']);
+  });
+
+  it('keeps its verdict if it waited for the slow node, or the node only missed one heartbeat', () => {
+    const missedOne = { ...SLOW, forMs: 3000 };
+    for (const timeline of [timelineOf(SLOW), timelineOf(missedOne, TIMED)])
+      expect(verdictsIn(timeline)).to.deep.equal(['pass', 'fail', 'fail']);
+  });
+});
