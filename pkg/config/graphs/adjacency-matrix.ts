@@ -6,19 +6,25 @@ import { usualWidth, type Row } from '../tables/rows.ts';
 import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
 
 /** Whether nothing but a matrix could be meant. Three weighted edges also form a square of numbers, for example. */
-export function isClearlyMatrix({ entries, hasAllTitles, titles }: Matrix): boolean {
+export function isClearlyMatrix(matrix: Matrix): boolean {
+  const { entries, hasAllTitles, titles } = matrix;
   const values = entries.map((row) => row.map(roughValue));
   const n = values.length;
   if (hasAllTitles) return n > 1;
-  const isHollow = n > 2 && values.every((row, i) => row[i] === 0);
   if (values.every((row) => row.every((value) => value === 0 || value === 1)))
     return n > 2 || titles === undefined;
   const isSymmetric = values.every((row, i) => row.every((value, j) => value === values[j]?.[i]));
-  return isHollow && (n > 3 || isSymmetric || titles !== undefined);
+  return isHollow(matrix) && (n > 3 || isSymmetric || titles !== undefined);
+}
+
+/** Whether the diagonal has at least three entries, which are all 0. */
+export function isHollow({ entries }: Matrix): boolean {
+  return entries.length > 2 && entries.every((row, i) => roughValue(row[i]) === 0);
 }
 
 /** Whether these rows look so much like a matrix, intact or damaged, that they mustn't be taken for edges. */
 export function resemblesMatrix(rows: readonly Row[]): boolean {
+  if (isLabeledTwice(rows) || isSquareOfTwoWords(rows)) return true;
   const body = rows.filter(({ cells }) => cells.slice(1).some(isMatrixEntry));
   const width = usualWidth(body);
   const entries = body.flatMap(({ cells }) => cells.slice(1));
@@ -35,13 +41,13 @@ export function resemblesMatrix(rows: readonly Row[]): boolean {
       )
     );
   const isSquarish = Math.abs(body.length - width) <= 1;
-  // A header or row labels would shift the diagonal by one.
-  const hasZeroDiagonal = [-1, 0, 1].some((shift) => {
+  // A header or row labels would shift the diagonal, and a label can be two words.
+  const hasZeroDiagonal = (width > 4 ? [-1, 0, 1, 2] : [-1, 0, 1]).some((shift) => {
     const zeros = body.filter(({ cells }, i) => isZero(cells[i + shift]));
     return zeros.length >= Math.max(isSquarish ? 2 : 3, Math.min(body.length, width) - 1);
   });
   return (
-    (isSquarish && width > 3) ||
+    (isSquarish && width > 3 && entries.filter(isZero).length >= body.length - 2) ||
     (body.length <= width + 1 && hasZeroDiagonal) ||
     (body.length > 2 && entries.every((cell) => isZero(cell) || roughValue(cell) === 1)) ||
     body.some(({ cells }) => cells.slice(0, 2).some(isUnlikelyName))
@@ -83,6 +89,26 @@ export function graphOfMatrix(
   if (values.some((row) => row.some((value) => value !== 0 && value !== 1)))
     graph.remark('weights ignored (agreement.weights can read them)');
   return graph.finish();
+}
+
+/** Whether the rows are labeled with the names in a header that has no title for the labels. */
+function isLabeledTwice([header, ...body]: readonly Row[]): boolean {
+  const titles = new Set(header?.cells.filter((cell) => !isEntry(cell)));
+  return (
+    body.length > 1 &&
+    titles.size > 2 &&
+    usualWidth(body) === titles.size + 1 &&
+    body.every(
+      ({ cells: [label = '', ...others] }) =>
+        titles.has(label) && !others.some((cell) => titles.has(cell)),
+    )
+  );
+}
+
+/** Such as T and F. */
+function isSquareOfTwoWords(rows: readonly Row[]): boolean {
+  const isSquare = rows.length > 2 && rows.every(({ cells }) => cells.length === rows.length);
+  return isSquare && new Set(rows.flatMap(({ cells }) => cells)).size <= 2;
 }
 
 function isEntry(cell: string): boolean {

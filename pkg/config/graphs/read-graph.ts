@@ -42,5 +42,7 @@ export function graphIn(text: string, file: string, options: GraphOptions): Name
   );
   if (read !== undefined && ignored !== undefined)
     throw new DataFileError(`declares its own format, so ${ignored} doesn't apply; remove it`);
-  return (read ?? readLines)(text.trimEnd(), { ...options, format });
+  return read === undefined
+    ? readLines(text, { ...options, format })
+    : read(text.trimEnd(), options);
 }

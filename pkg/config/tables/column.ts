@@ -22,7 +22,7 @@ import {
   type Row,
   type Table,
 } from './rows.ts';
-import { findSummary, isSummaryTitle } from './summaries.ts';
+import { findSummary, isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Column {
   readonly values: readonly unknown[];
@@ -204,6 +204,7 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
   if (!isHeader)
     return (
       !MISTYPED.test(own) &&
+      !/^\P{L}*\d\P{L}*$/u.test(own) &&
       pairs.every(
         ([cell, below]) => below === '' || UNIT.test(cell) || isNumber(cell) !== isNumber(below),
       )
@@ -274,6 +275,22 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
   const numeric = [...counts.keys()].filter(
     (place) => 2 * (counts[place] ?? 0) >= most && !(place === 0 && table.rowLabels === true),
   );
+  // If the only numbers are IDs, the values are probably in a column that has units or gaps.
+  const body = rows.filter(({ cells }) => isNumber(cells[0]));
+  const meant = [...counts.keys()].find(
+    (place) =>
+      place > 0 &&
+      body.every(
+        ({ cells }) =>
+          /^[-+]?\.?\d/.test(cells[place] ?? '') || isMissingValue(cells[place] || 'absent'),
+      ),
+  );
+  const hasOnlyIds =
+    numeric.join() === '0' && body.length > 1 && countsUp(body.map(({ cells }) => cells[0] ?? ''));
+  if (hasOnlyIds && meant !== undefined)
+    throw new AmbiguousFileError(
+      `line ${body[0]?.line} has ${cellText(body[0]?.cells[meant])} instead of a number in column ${meant + 1}; to use the first column, set {file: ..., column: 1}`,
+    );
   if (numeric.length <= 1) return { place: numeric[0] ?? 0, header };
   const titles = textHeader(rows)?.cells;
   const names = numeric.map(
@@ -373,10 +390,8 @@ function numbersInRow(
   }));
   const values = valuesOf(cells, table);
   const titles = header?.cells.slice(skipped, end) ?? [];
-  if (isSummaryTitle(titles.at(-1) ?? ''))
-    throw new DataFileError(
-      `has a column ${cellText(titles.at(-1))}, which looks like a summary; remove it or rename it`,
-    );
+  const last = titles.at(-1) ?? '';
+  if (isSummaryTitle(last)) throw summaryColumn(last);
   const place = `line ${found.line}${skipped === 0 ? '' : `, after the label ${cellText(name)}`}`;
   return { values, labels: titles.length === cells.length ? [titles] : [], place };
 }

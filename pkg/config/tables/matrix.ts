@@ -20,6 +20,7 @@ import {
   type Row,
   type Table,
 } from './rows.ts';
+import { isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Matrix {
   /** The names of the rows and columns, which are in the same order. Absent if the file has none. */
@@ -113,7 +114,8 @@ function cropped(table: Table): {
   const start = table.rows.findIndex(({ cells }) => cells.length > 1 && cells.some(isMatrixEntry));
   if (start < 0) return { header: undefined, rows: [] };
   const above = table.rows.slice(0, start);
-  const index = above.findLastIndex((row) => titleCount(row) > 1);
+  // MATLAB prints `A =` above a matrix.
+  const index = above.findLastIndex((row) => titleCount(row) > 1 && row.cells.at(-1) !== '=');
   const rows = table.rows.slice(index < 0 ? start : index + 1);
   const size = above.at(-1);
   if (size?.cells.length === 1 && isNumber(size.cells[0]) && Number(size.cells[0]) !== rows.length)
@@ -161,6 +163,7 @@ function squareOf({ header, body, hasLabels }: Parts, table: Table, use: MatrixU
   const isTrimmed =
     use === 'graph' &&
     header !== undefined &&
+    !/^\d+:?$/.test(header.cells[0] ?? '') &&
     hasLabels &&
     body.filter(({ cells }) => cells.length <= n).length > 1 &&
     filledWidth(header.cells) >= n;
@@ -212,6 +215,10 @@ function notSquare(rows: number, columns: number): DataFileError {
 
 function titlesOf(header: Row, columns: number, hasLabels: boolean): readonly string[] {
   const titles = hasLabels && header.cells.length > columns ? header.cells.slice(1) : header.cells;
+  const last = titles.at(-1) ?? '';
+  if (isSummaryTitle(last)) throw summaryColumn(last);
+  if (/^(?:from|source|src),(?:to|target|dst),/i.test(titles.join()))
+    throw new DataFileError('is a list of pairs, but it has to be a square matrix');
   if (titles.length === columns) return distinct(titles, 'column', [header]);
   throw new DataFileError(
     `line ${header.line} has ${count(titles.length, 'title')} for ${count(columns, 'column')}; ` +

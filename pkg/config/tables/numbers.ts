@@ -23,7 +23,7 @@ const PLAIN: Readonly<Record<DecimalMark, RegExp>> = {
 const CURRENCY = /(?<=^[+-]?)\p{Sc}\s?|\s?\p{Sc}$/u;
 
 /** How programs write a missing value. That includes spreadsheet errors, such as `#DIV/0!`. */
-const MISSING = /^(?:nan|na|#?n\/a|#[A-Z/0]+[!?]|null|none|nil|missing|-+|\?)?$/i;
+const MISSING = /^(?:nan|na|#?n\/a|#[A-Z/0]+[!?]|null|none|nil|missing|err(?:or)?|-+|\?)?$/i;
 
 /** The cell's number in JavaScript's notation, or undefined if it isn't a number with this decimal mark. */
 export function standardNumber(cell: string, mark: DecimalMark): string | undefined {

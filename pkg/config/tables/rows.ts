@@ -124,7 +124,10 @@ export function splitLines(
     text,
     cells: cellsIn(text, layout.delimiter),
   });
-  const filled = content.map(split).filter(({ cells }) => filledWidth(cells) > 0);
+  // In a single column, pandas writes a missing value as "".
+  const filled = content
+    .map(split)
+    .filter(({ cells, text }) => filledWidth(cells) > 0 || text === '""');
   const isTerminated = filled.every(({ cells }) => cells.at(-1) === '');
   const rows = isTerminated
     ? filled.map((row) => ({ ...row, cells: row.cells.slice(0, -1) }))
@@ -252,7 +255,7 @@ export function arrayRows(text: string): readonly Row[] | undefined {
   const isNested = inner.includes('[');
   const row = isNested
     ? /\[[^[\]]*\]|[^\s,]+/g
-    : inner.includes(';')
+    : inner.includes(';') || /^\s*\w+\s*=\s*\[[^,]*\d +[-\d.][^,]*\n/.test(text)
       ? /[^;\s][^;\n]*/g
       : /[^\s,]+|,(?=\s*,)/g;
   let [line, counted] = [1, 0];

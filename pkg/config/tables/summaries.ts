@@ -1,11 +1,18 @@
 /** Recognizes the totals and averages that spreadsheets add to a table, so that they don't become nodes. */
 import type { Row } from './rows.ts';
+import { DataFileError, cellText } from './readings.ts';
 
 const SUMMARY =
   /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt|all|average|avg|mean|mittelwert|median|count|minimum|maximum|variance|std|st(?:an)?d(?:ard)?\.? ?dev(?:iation)?|stdev\.?[ps]?)[.:]?(?: ?\(.*\))?$/i;
 
 export function isSummaryTitle(title: string): boolean {
   return SUMMARY.test(title);
+}
+
+export function summaryColumn(title: string): DataFileError {
+  return new DataFileError(
+    `has a column ${cellText(title)}, which looks like a summary; remove it or rename it`,
+  );
 }
 
 /** The first row that summarizes the others. `Max` is also a name, so it only counts if it repeats another value. */

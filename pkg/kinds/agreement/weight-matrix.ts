@@ -34,7 +34,7 @@ const ROUNDED_DECIMALS_MIN = 2;
  * A warning if the rows don't sum to 1, beyond what the written digits explain.
  * @param matrix It hasn't been validated yet.
  */
-export function rescalingWarning(matrix: unknown): string | undefined {
+export function rescalingWarning(matrix: unknown, name: string): string | undefined {
   if (!isArray(matrix) || !matrix.every(isArray)) return undefined;
   const rows = matrix.map((row) => row.map(approximate));
   const decimals = matrix
@@ -61,7 +61,7 @@ export function rescalingWarning(matrix: unknown): string | undefined {
   const advice = isColumnStochastic
     ? ' Its columns do sum to 1, so you may want its transpose: row i must hold the weights that node i uses.'
     : '';
-  return `Warning: the rows of the weight matrix sum to ${sums}, so each row was divided by its sum.${advice}`;
+  return `Warning: the rows of ${name} sum to ${sums}, so each row was divided by its sum.${advice}`;
 }
 
 function approximate(entry: unknown): number {

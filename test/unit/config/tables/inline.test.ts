@@ -25,9 +25,9 @@ describe('regions in a file', () => {
     'g.csv': 'from,to\nBern,São Paulo\nSão Paulo,Oslo\n',
     'in.csv': 'city,t\nBern,1\nSão Paulo,2\nOslo,3\n',
   };
-  const regions = (text: string, more = ''): readonly string[] => {
+  const regions = (text: string, more = '', others = {}): readonly string[] => {
     const network = `network: {delayMs: {regions: ms.csv${more}}}`;
-    const config = load(`experiment: gossip\n${text}\n${network}`, files);
+    const config = load(`experiment: gossip\n${text}\n${network}`, { ...files, ...others });
     const { delayMs } = config.network;
     if (typeof delayMs !== 'object' || !('regions' in delayMs)) expect.fail('no regions');
     return [...regionsOf(delayMs, nodeIds(config)).values()];
@@ -42,6 +42,26 @@ describe('regions in a file', () => {
       expect(regions(text)).to.deep.equal(['Bern', 'São Paulo', 'Oslo']);
     });
   }
+
+  it('are matched with the numeric IDs of the inputs, and with letters such as ø', () => {
+    const text = 'nodes: {inputs: {file: ids.csv, column: v}}\naveraging: {}';
+    const placed = (ids: string, titles: readonly string[]) => {
+      const rows = titles.map((title, i) =>
+        [title, ...titles.map((_, j) => Math.abs(i - j))].join(),
+      );
+      const more = { 'ms.csv': `,${titles.join()}\n${rows.join('\n')}`, 'ids.csv': `id,v\n${ids}` };
+      return regions(text, '', more);
+    };
+    expect(placed('2,20\n3,30\n1,10', ['1', '2', '3'])).to.deep.equal(['n2', 'n3', 'n1']);
+    expect(placed('Tromso,1\nLodz,2', ['Łódź', 'Tromsø'])).to.deep.equal(['Tromsø', 'Łódź']);
+  });
+
+  it('get one error for any number of negative delays', () => {
+    const negative = { 'ms.csv': ',a,b\na,0,-1\nb,-1,0\n' };
+    expect(() => regions('nodes: {count: 2}\ngossip: {mode: push}', '', negative)).to.throw(
+      /^.*negative.*$/,
+    );
+  });
 
   it('hold the nodes that the experiment assigns to them, whatever their names', () => {
     const text = 'gossip: {mode: push, topology: g.csv}';

@@ -30,6 +30,8 @@ describe('a matrix', () => {
     'from pandas, without an index': `0,1,2\n${rows(',')}`,
     'from pandas, without a header': rows(',', (i) => `${i},`),
     'from a German spreadsheet': rows(';').replaceAll('.', ','),
+    'written in MATLAB without semicolons': `W = [${rows(' ').trim()}];`,
+    'printed by MATLAB': `W =\n\n${rows('   ')}`,
     'in JSON': JSON.stringify(numbers),
     'with rows in another order': ',a,b,c\nc,81,71,0\na,0,12.5,80\nb,13,0,70.25\n',
     'with an empty diagonal': ',a,b,c\na,,12.5,80\nb,13,-,70.25\nc,81,71,NA\n',
@@ -63,6 +65,10 @@ describe('an adjacency matrix', () => {
   for (const [what, text] of Object.entries({
     'NA on its diagonal': 'NA,1,0,1\n1,NA,1,0\n0,1,NA,1\n1,0,1,NA\n',
     'Inf for a missing link': '0,2,Inf,3\n2,0,4,Inf\nInf,4,0,5\n3,Inf,5,0\n',
+    'titles that could name the ends of edges': `Node 1,Node 2,Node 3,Node 4\n${ring}`,
+    'the titles u, v, w, and x': `u,v,w,x\n${ring}`,
+    'tabs and an empty diagonal':
+      '\ta\tb\tc\td\na\t\t1\t0\t1\nb\t1\t\t1\t0\nc\t0\t1\t\t1\nd\t1\t0\t1\t\n',
     'row numbers': '0,0,1,0,1\n1,1,0,1,0\n2,0,1,0,1\n3,1,0,1,0\n',
   })) {
     it(`may have ${what}`, () => {
@@ -74,10 +80,34 @@ describe('an adjacency matrix', () => {
     ['a short row', ring.replace('1,0,1,0', '1,0,1'), 2],
     ['a column of degrees', ',a,b,c,degree\na,0,1,1,2\nb,1,0,0,1\nc,1,0,0,1\n', 'degree'],
     ['a column of remarks', ',a,b,c,note\na,0,5,7,x\nb,5,0,0,y\nc,7,0,0,z\n', 'note'],
+    ['a missing row', ',a,b,c\na,0,1,1\nb,1,0,0\n', 'c'],
+    ['words for entries', ',a,b,c\na,no,yes,yes\nb,yes,no,no\nc,yes,no,no\n', 'matrix'],
+    ['letters for entries', 'F T T\nT F F\nT F F\n', 'matrix'],
+    ['totals', ',a,b,Total\na,0,1,1\nb,1,0,1\nTotal,1,1,2\n', 'Total'],
     ['-1 for a missing link', '0 2 -1 3\n2 0 4 -1\n-1 4 0 5\n3 -1 5 0\n', -1],
   ] as const) {
     it(`isn't taken for an edge list if it has ${what}`, () => {
       expectRejected(() => graphIn(text, 'g.csv', {}), fact);
+    });
+  }
+});
+
+describe('a graph file with about as many rows as columns', () => {
+  for (const [what, text, nodes, edges] of [
+    ['a complete graph from NetworkX', '0 1 2 3\n1 2 3\n2 3\n3\n', 4, 6],
+    ['a complete graph with colons', '1: 2 3 4\n2: 3 4\n3: 4\n', 4, 6],
+    ['a star', '0 1 2 3\n1 0\n2 0\n3 0\n', 4, 3],
+    ['a triangle', '0 1 2\n1 0 2\n2 0 1\n', 3, 3],
+    [
+      'edges with weights and times',
+      '0 1 1 1600000000\n0 2 1 1600000001\n1 2 1 1600000002\n',
+      3,
+      3,
+    ],
+  ] as const) {
+    it(`isn't taken for a matrix if it lists ${what}`, () => {
+      const graph = graphIn(text, 'g.txt', {});
+      expect([graph.names.length, graph.edges.length]).to.deep.equal([nodes, edges]);
     });
   }
 });
