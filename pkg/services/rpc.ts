@@ -130,7 +130,7 @@ export class Rpc {
     if (entry !== undefined) return entry;
     throw new LabError(
       'ERR_NO_RPC',
-      `this node has no function number ${number}; it may have belonged to an earlier process at this address`,
+      `this node has no function number ${number % NUMBERS_PER_EPOCH}; it may have belonged to an earlier process at this address`,
     );
   }
 }

@@ -37,7 +37,7 @@ describe('a process that replaces another', () => {
         void owner.local.routes.put({ echo }, 'slow');
         // The observer holds the stub, as if it had been sent there.
         const stub = owner.createRPC((done) => (done as Done)(null, name));
-        void owner.local.comm.send(
+        owner.local.comm.send(
           [stub],
           { node: observer.node, service: 'keeper', method: 'keep' },
           () => undefined,
