@@ -33,22 +33,22 @@ export const OWN_PROCESS: ProcessMonitor = {
 
 /** Reports the length of each suspension when it ends. Returns a function that checks once more and stops watching. */
 export function watchSuspensions(
-  clock: Clock,
+  run: { readonly clock: Clock; readonly wallMs: number },
   { cpuMs, onContinue }: ProcessMonitor,
   report: (ms: number) => void,
 ): () => void {
-  let last = { at: clock.now(), cpuMs: cpuMs() };
+  let last = { at: run.wallMs, cpuMs: cpuMs() };
   /** Timers run before signal handlers, so a gap is usually seen before its SIGCONT. */
   let unexplainedMs = 0;
   const check = (): void => {
-    const now = { at: clock.now(), cpuMs: cpuMs() };
+    const now = { at: run.wallMs, cpuMs: cpuMs() };
     const gapMs = now.at - last.at;
     if (gapMs >= SLEEP.minMs && now.cpuMs - last.cpuMs <= SLEEP.cpuShareMax * gapMs) report(gapMs);
     else if (gapMs >= TICK_MS) unexplainedMs = gapMs;
     last = now;
   };
   const tick = (): (() => void) =>
-    clock.after(TICK_MS, () => {
+    run.clock.after(TICK_MS, () => {
       unexplainedMs = 0;
       check();
       cancelTick = tick();
