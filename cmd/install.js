@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // @ts-check
-// Installs the locked dependencies in a fresh clone, so that its first command needs nothing before it. The published
-// package does not contain this file.
+// Installs the locked dependencies in a clone if they're missing or the lock file has changed. The published package
+// doesn't contain this file.
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
@@ -16,6 +16,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { giveUp, UNKNOWN } from './launch.js';
+import { withLock } from './lock.js';
 
 const TOP = fileURLToPath(new URL('..', import.meta.url));
 const MODULES = join(TOP, 'node_modules');
@@ -36,38 +37,33 @@ const NPM_CI = [
 const INSTALL_MS_MAX = 600_000;
 
 /**
- * Installs all dependencies if one of these sections of `package.json` is incomplete. They appear in one step, as
- * several commands may start at once, and one that is killed must not leave half of them.
+ * Installs all dependencies unless these sections of `package.json` are installed. They appear in one step, so that a
+ * command that's killed doesn't leave half of them. The caller must hold the lock.
  * @param {readonly ('dependencies' | 'devDependencies')[]} sections
  */
 export function installOnce(sections) {
   if (isInstalled(sections)) return;
-  console.error('Installing the locked dependencies, once (npm ci) ...');
-  let failure;
+  console.error('Installing the locked dependencies (npm ci)...');
   try {
-    installThroughDraft(sections);
+    installThroughDraft();
   } catch (error) {
-    failure = error instanceof Error ? error.message : String(error);
+    giveUp(
+      `The dependencies could not be installed:\n${Object(error).message}\n` +
+        `This needs npm and network access. Run npm ci in ${TOP}, then repeat your command.`,
+      UNKNOWN,
+    );
   }
-  if (failure === undefined || isInstalled(sections)) return;
-  giveUp(
-    `The dependencies could not be installed:\n${failure}\n` +
-      `This needs npm and, once, a network. Run npm ci in ${TOP}, then repeat your command.`,
-    UNKNOWN,
-  );
 }
 
-/** @param {readonly ('dependencies' | 'devDependencies')[]} sections */
-function installThroughDraft(sections) {
+function installThroughDraft() {
   mkdirSync(join(TOP, 'dist'), { recursive: true });
   const draft = mkdtempSync(join(TOP, 'dist', 'install-'));
   try {
     for (const name of ['package.json', 'package-lock.json', '.npmrc'])
       if (existsSync(join(TOP, name))) copyFileSync(join(TOP, name), join(draft, name));
     runNpm(draft);
-    // Another command may have been faster.
-    if (isInstalled(sections)) return;
-    if (existsSync(MODULES)) renameSync(MODULES, join(draft, 'incomplete'));
+    // If node_modules is a symbolic link, this replaces the link and leaves its target alone.
+    if (existsSync(MODULES)) renameSync(MODULES, join(draft, 'previous'));
     renameSync(join(draft, 'node_modules'), MODULES);
   } finally {
     rmSync(draft, { recursive: true, force: true });
@@ -86,13 +82,37 @@ function runNpm(folder) {
   if (status !== 0) throw new Error(stderr.trim() || 'npm was stopped');
 }
 
-/** @param {readonly ('dependencies' | 'devDependencies')[]} sections */
-function isInstalled(sections) {
-  const manifest = JSON.parse(readFileSync(join(TOP, 'package.json'), 'utf8'));
-  return sections
-    .flatMap((section) => Object.keys(manifest[section]))
-    .every((name) => existsSync(join(MODULES, name, 'package.json')));
+/**
+ * Compares the installed versions with the lock file. It keeps no record of its own, so it also recognizes an install
+ * that the user ran.
+ * @param {readonly ('dependencies' | 'devDependencies')[]} sections
+ */
+export function isInstalled(sections) {
+  const manifest = readJson('package.json');
+  const names = sections.flatMap((section) => Object.keys(manifest[section]));
+  if (!names.every((name) => existsSync(join(MODULES, name, 'package.json')))) return false;
+  /** @type {Record<string, { version?: string, dev?: true, optional?: true, devOptional?: true }>} */
+  const locked = readJson('package-lock.json')?.packages ?? {};
+  return Object.entries(locked).every(([path, { version, dev, optional, devOptional }]) => {
+    if (path === '') return true;
+    const installed = readJson(join(path, 'package.json'));
+    if (installed !== undefined) return installed.version === version;
+    return optional ?? devOptional ?? (dev === true && !sections.includes('devDependencies'));
+  });
+}
+
+/**
+ * @param {string} path Relative to the clone.
+ * @returns undefined if the file doesn't exist.
+ */
+function readJson(path) {
+  const file = join(TOP, path);
+  try {
+    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+  } catch (error) {
+    return giveUp(`Can't read ${file}: ${Object(error).message}`, UNKNOWN);
+  }
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === join(TOP, 'cmd/install.js'))
-  installOnce(['dependencies', 'devDependencies']);
+  await withLock(() => installOnce(['dependencies', 'devDependencies']));

@@ -45,6 +45,13 @@ for (const file of ['package-lock.json', 'test/bench/rivals/package-lock.json'])
 }
 
 describe('the repository', () => {
+  it('has no pre or post scripts, which npm skips with ignore-scripts=true', () => {
+    const names = Object.keys(JSON.parse(read('package.json')).scripts);
+    expect(names).to.include('test');
+    const hooks = names.flatMap((name) => [`pre${name}`, `post${name}`]);
+    expect(names.filter((name) => hooks.includes(name))).to.deep.equal([]);
+  });
+
   it('holds no leftover notes, focused or skipped tests', () => {
     // Written so that this file does not find itself.
     const leftover = /[T]ODO|[F]IXME|[X]XX|\b(?:it|describe)[.](?:only|skip)\(/;

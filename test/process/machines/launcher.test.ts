@@ -16,8 +16,8 @@ import {
 import { TOP } from '../../support/repository.ts';
 import { VERDICT_LINES } from '../../support/texts.ts';
 
-/** One line in which the launcher says that it builds the program. */
-const NOTICE = /^.*\bnpm run build\b.*\n/;
+/** The line in which the launcher says that it's building, or waiting for another process to build. */
+const NOTICE = /^.*\bbuilding\b.*\n/i;
 
 /** Demands that a run passes, and says nothing else but, if it must, that it builds the program. */
 async function expectRun(command: Command, { builds }: { builds: boolean }): Promise<void> {
@@ -62,10 +62,10 @@ describe('a tree without dist', () => {
     const top = freshClone();
     const runs = [run(top, 'a'), run(top, 'b')];
     const forTests = bench.lab('install', [], { top });
-    for (const one of [...runs, forTests]) {
+    const commands = [...runs, forTests];
+    for (const one of commands)
       expect((await one.end(6 * PATIENCE_MS)).code, one.transcript()).to.equal(0);
-      expectTold(one.stderr, 'npm ci');
-    }
+    expect(commands.filter(({ stderr }) => stderr.includes('npm ci'))).to.have.length(1);
     for (const { stdout } of runs)
       expect(stdout)
         .to.match(VERDICT_LINES.pass)
@@ -88,7 +88,8 @@ describe('a tree without dist', () => {
 
   it('installs nothing if it is an installed package', async () => {
     const top = freshClone();
-    for (const name of ['build.js', 'install.js']) unlinkSync(join(top, 'cmd', name));
+    for (const name of ['build.js', 'install.js', 'lock.js', 'update.js'])
+      unlinkSync(join(top, 'cmd', name));
     const command = run(top, 'a');
     expect((await command.end()).code).to.equal(70);
     expectTold(command.stderr, 'install the package again');

@@ -1,0 +1,114 @@
+// @ts-check
+// Lets only one process at a time install or build in a clone. The lock is the folder dist/lock, which holds one file
+// that's named after its owner. Renaming a folder to dist/lock succeeds only if dist/lock is missing or empty. A waiter
+// frees an abandoned lock by deleting the owner's file, so it can't free a lock that someone else has just taken.
+import {
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  rmdirSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Worker } from 'node:worker_threads';
+
+const LOCK = fileURLToPath(new URL('../dist/lock', import.meta.url));
+const HOST = encodeURIComponent(hostname());
+const OWNER = `${process.pid}@${HOST}`;
+
+const POLL_MS = 100;
+
+/**
+ * A process id isn't enough to detect a crash: ids are reused, and hosts can share a clone. So the owner also appends
+ * to its file every second, and loses the lock if the file doesn't grow for this many polls.
+ */
+const SILENT_POLLS_MAX = 100;
+
+/** Runs in a thread, because the owner's main thread blocks while it waits for npm. */
+const HEARTBEAT = `const { openSync, writeSync } = require('node:fs');
+const file = openSync(require('node:worker_threads').workerData, 'r+');
+setInterval(() => writeSync(file, '.'), 1000);`;
+
+/**
+ * Waits for the lock, and holds it while `work` runs.
+ * @param {() => void | Promise<void>} work
+ */
+export async function withLock(work) {
+  await acquire();
+  const workerData = join(LOCK, OWNER);
+  const heartbeat = new Worker(HEARTBEAT, { eval: true, execArgv: [], workerData });
+  // The thread fails if the lock is released before the thread has started.
+  heartbeat.on('error', () => undefined).unref();
+  // An error in `work` may exit the process.
+  process.once('exit', release);
+  try {
+    await work();
+  } finally {
+    void heartbeat.terminate();
+    release();
+  }
+}
+
+function release() {
+  rmSync(join(LOCK, OWNER), { force: true });
+  try {
+    rmdirSync(LOCK);
+  } catch {
+    // The lock is already gone, or another process has taken it.
+  }
+}
+
+async function acquire() {
+  let last = '';
+  let silentPolls = 0;
+  while (!tryAcquire()) {
+    if (last === '') console.error('Waiting for another process to finish building...');
+    await pause(POLL_MS);
+    const { owner, size } = currentOwner();
+    silentPolls = last === `${owner} ${size}` ? silentPolls + 1 : 0;
+    last = `${owner} ${size}`;
+    if (owner !== undefined && (hasExited(owner) || silentPolls >= SILENT_POLLS_MAX))
+      rmSync(join(LOCK, owner), { recursive: true, force: true });
+  }
+}
+
+function tryAcquire() {
+  const draft = `${LOCK}-${OWNER}`;
+  mkdirSync(draft, { recursive: true });
+  try {
+    writeFileSync(join(draft, OWNER), '');
+    renameSync(draft, LOCK);
+    return true;
+  } catch (error) {
+    rmSync(draft, { recursive: true });
+    if (['ENOTEMPTY', 'EEXIST'].includes(Object(error).code)) return false;
+    throw error;
+  }
+}
+
+/** @returns {{ owner?: string, size?: number }} an empty object if the lock is free. */
+function currentOwner() {
+  try {
+    const [owner] = readdirSync(LOCK);
+    return owner === undefined ? {} : { owner, size: statSync(join(LOCK, owner)).size };
+  } catch (error) {
+    if (Object(error).code === 'ENOENT') return {};
+    throw error;
+  }
+}
+
+/** @param {string} owner */
+function hasExited(owner) {
+  const [pid, host] = owner.split('@');
+  try {
+    if (host === HOST) process.kill(Number(pid), 0);
+    return false;
+  } catch (error) {
+    return Object(error).code === 'ESRCH';
+  }
+}

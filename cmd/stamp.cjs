@@ -1,0 +1,136 @@
+// @ts-check
+// Keeps a clone from running a stale build. Each build leaves a stamp, which is a digest of its sources, and each
+// command compares the stamp with the current sources. This file is CommonJS because Jest loads it through
+// `distribution.cjs`. It runs before every command, so it loads slow modules only when it needs them.
+const {
+  existsSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} = require('node:fs');
+const { dirname, join } = require('node:path');
+
+const TOP = dirname(__dirname);
+
+// Both files are in dist/lib so that any build removes them, even a build of a commit that predates stamps.
+const STAMP = join(TOP, 'dist/lib/sources.stamp');
+const DIGEST_CACHE = join(TOP, 'dist/lib/sources.cache');
+
+/** The files outside `pkg/` that affect the build. */
+const SETTINGS = ['cmd/build.js', 'package.json', 'package-lock.json', 'tsconfig.json'];
+
+/** Some file systems round times to 2 s, so a file that's newer than this can change again and keep its times. */
+const TIME_RESOLUTION_MS = 2000;
+
+/** The exit code of a command that didn't run because the build failed. */
+const BUILD_FAILED = 2;
+
+/**
+ * @typedef {object} Sources
+ * @property {readonly string[]} paths Relative to the clone.
+ * @property {string} metadata The path, size, and times of each file.
+ * @property {boolean} isSettled Whether any further edit is certain to change `metadata`.
+ */
+
+/** @returns {Sources} */
+function scanSources() {
+  /** @type {string[]} */
+  const paths = [];
+  const now = Date.now();
+  let metadata = '';
+  let isSettled = true;
+  /** @param {string} path */
+  const addFile = (path) => {
+    const stats = statSync(`${TOP}/${path}`, { throwIfNoEntry: false });
+    if (stats === undefined || stats.isDirectory()) return;
+    // Tools can set mtime to any value, but every write also changes ctime.
+    const { size, mtimeMs, ctimeMs } = stats;
+    paths.push(path);
+    metadata += `${path} ${size} ${Math.trunc(mtimeMs)} ${Math.trunc(ctimeMs)}\n`;
+    if (Math.abs(now - ctimeMs) < TIME_RESOLUTION_MS) isSettled = false;
+  };
+  /** @param {string} folder */
+  const addFolder = (folder) => {
+    for (const entry of readdirSync(`${TOP}/${folder}`, { withFileTypes: true })) {
+      // Editors and Finder leave hidden files and backups, which aren't sources.
+      if (entry.name.startsWith('.') || entry.name.endsWith('~')) continue;
+      (entry.isDirectory() ? addFolder : addFile)(`${folder}/${entry.name}`);
+    }
+  };
+  for (const path of SETTINGS) addFile(path);
+  addFolder('pkg');
+  return { paths, metadata, isSettled };
+}
+
+/** @param {string} file */
+function readOrEmpty(file) {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Hashes the contents of the sources. That's too slow for every command, so the digest is cached until the metadata
+ * changes.
+ * @param {Sources} sources
+ */
+function digestOf({ paths, metadata, isSettled }) {
+  const cached = readOrEmpty(DIGEST_CACHE);
+  const lineEnd = cached.indexOf('\n');
+  if (cached.slice(lineEnd + 1) === metadata) return cached.slice(0, lineEnd);
+  const hash = require('node:crypto').createHash('sha256');
+  for (const path of paths) hash.update(`${path}\0${readOrEmpty(`${TOP}/${path}`)}\0`);
+  const digest = hash.digest('hex');
+  try {
+    if (isSettled) writeFileSync(DIGEST_CACHE, `${digest}\n${metadata}`);
+  } catch {
+    // The clone is read-only, or hasn't been built yet. The next command hashes the sources again.
+  }
+  return digest;
+}
+
+function isUpToDate() {
+  const stamp = readOrEmpty(STAMP);
+  return stamp !== '' && stamp === digestOf(scanSources());
+}
+
+/**
+ * Marks the build as stale. Call this before a build reads any source.
+ * @returns {() => void} a function to call after the build succeeds. It writes a stamp for the sources as they are now.
+ */
+function startStamp() {
+  rmSync(STAMP, { force: true });
+  const sources = scanSources();
+  const digest = digestOf(sources);
+  return () => {
+    // If a file was edited during the build, we can't tell which version was built, even if the edit was undone.
+    if (scanSources().metadata === sources.metadata) writeFileSync(STAMP, digest);
+  };
+}
+
+/**
+ * Updates the build of a clone if it's missing or stale, and exits if that fails. Writes nothing to stdout.
+ * @param {string} file The built file that the caller needs.
+ */
+function ensureBuilt(file) {
+  // A running command passes this variable to the processes that it starts, so they never rebuild during a run.
+  if (process.env['MURMURATION_BUILT'] === TOP) return;
+  const update = join(TOP, 'cmd/update.js');
+  const isClone = existsSync(update) && existsSync(join(TOP, 'pkg'));
+  if (!isClone) return;
+  if (!existsSync(file) || !isUpToDate()) {
+    const { spawnSync } = require('node:child_process');
+    const { status } = spawnSync(process.execPath, [update, file], { stdio: ['ignore', 2, 2] });
+    if (status !== 0) {
+      console.error("The build failed, so the command didn't run. Fix the error and try again.");
+      process.exit(BUILD_FAILED);
+    }
+  }
+  process.env['MURMURATION_BUILT'] = TOP;
+}
+
+module.exports = { ensureBuilt, isUpToDate, startStamp };

@@ -1,0 +1,26 @@
+// @ts-check
+// Installs and builds for a command that found the build missing or stale (see `stamp.cjs`). The argument is the built
+// file that the command needs. The published package doesn't contain this file.
+import { existsSync } from 'node:fs';
+import { installOnce } from './install.js';
+import { giveUp, UNKNOWN } from './launch.js';
+import { withLock } from './lock.js';
+import { isUpToDate, startStamp } from './stamp.cjs';
+
+try {
+  await withLock(async () => {
+    // Another command may have finished the build while we waited for the lock.
+    if (existsSync(process.argv[2] ?? '') && isUpToDate()) return;
+    const finishStamp = startStamp();
+    installOnce(['dependencies']);
+    console.error('Building, because dist/ is missing or out of date (npm run build)...');
+    // The build imports esbuild, so it can't be loaded before the install.
+    const { buildProgram } = await import('./build.js');
+    await buildProgram();
+    finishStamp();
+  });
+} catch (error) {
+  // esbuild has already printed its own errors.
+  if ('errors' in Object(error)) process.exit(UNKNOWN);
+  giveUp(`dist/ is missing or out of date, and can't be rebuilt: ${String(error)}`, UNKNOWN);
+}

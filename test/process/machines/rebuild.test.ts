@@ -1,0 +1,153 @@
+/** A clone rebuilds when its sources change, and only then. */
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { expect } from 'chai';
+import { after, before, beforeEach, describe, it } from 'mocha';
+import { expectTold } from '../../support/facts.ts';
+import { Bench, PATIENCE_MS, until, type Command } from '../../support/processes/lab-process.ts';
+import { TOP, read } from '../../support/repository.ts';
+
+const SOURCES = ['cmd', 'pkg', 'package.json', 'package-lock.json', 'tsconfig.json'];
+const BUILDING = 'npm run build';
+
+async function succeeded(command: Command): Promise<Command> {
+  expect((await command.end(3 * PATIENCE_MS)).code, command.transcript()).to.equal(0);
+  return command;
+}
+
+describe('a clone with a build', () => {
+  let bench: Bench;
+  let top: string;
+  let clones = 0;
+
+  /** Starts a command with a fake npm, which says that it ran and installs nothing. */
+  function start(name = 'murmuration', args = ['--version']): Command {
+    const env = { PATH: `${bench.path('bin')}${delimiter}${process.env['PATH']}` };
+    return bench.lab(name, args, { top, env });
+  }
+
+  /** Makes every command print a word. The file has the same size and modification time for both words. */
+  function edit(word: 'one' | 'two'): void {
+    const file = join(top, 'pkg/cli/start.ts');
+    writeFileSync(file, `${read('pkg/cli/start.ts')}console.log('${word}');\n`);
+    utimesSync(file, 1000, 1000);
+  }
+
+  const isBundling = (): boolean =>
+    readdirSync(join(top, 'dist')).some((name) => /^lib\.\d+$/.test(name));
+
+  before(async () => {
+    bench = new Bench();
+    mkdirSync(bench.path('bin'));
+    const npm = `#!/bin/sh\necho ran >> ../../installs\nln -s '${TOP}node_modules' node_modules\n`;
+    writeFileSync(bench.path('bin', 'npm'), npm, { mode: 0o755 });
+    top = bench.path('built');
+    for (const name of SOURCES) cpSync(join(TOP, name), join(top, name), { recursive: true });
+    symlinkSync(join(TOP, 'node_modules'), join(top, 'node_modules'));
+    edit('one');
+    await succeeded(start());
+  });
+  beforeEach(() => {
+    top = bench.path(`clone ${++clones}`);
+    cpSync(bench.path('built'), top, { recursive: true });
+  });
+  after(() => bench.clear());
+
+  it("doesn't rebuild after it's copied, and doesn't need the lock", async () => {
+    writeFileSync(join(top, 'dist/lock'), '');
+    const { stdout, stderr } = await succeeded(start());
+    expect([stdout.split('\n')[0], stderr]).to.deep.equal(['one', '']);
+  });
+
+  it('rebuilds once for several commands, after an edit that keeps the size and time', async () => {
+    await succeeded(start());
+    edit('two');
+    const commands = await Promise.all([start(), start(), start()].map(succeeded));
+    for (const { stdout } of commands) expect(stdout).to.match(/^two\n[\d.]+\n$/);
+    expect(commands.filter(({ stderr }) => stderr.includes(BUILDING))).to.have.length(1);
+    expect((await succeeded(start())).stderr).to.equal('');
+    expect(existsSync(join(top, 'installs'))).to.equal(false);
+  });
+
+  it('rebuilds after a file is added', async () => {
+    writeFileSync(join(top, 'pkg/core/new.ts'), '');
+    expectTold((await succeeded(start())).stderr, BUILDING);
+  });
+
+  it('exits with 2 instead of running the old program if the build fails', async () => {
+    rmSync(join(top, 'pkg/core/ids.ts'));
+    for (const name of ['murmuration', 'glomers/echo']) {
+      const command = start(name);
+      expect([(await command.end()).code, command.stdout]).to.deep.equal([2, '']);
+      expectTold(command.stderr, 'ids.ts', 'build failed');
+      expect(command.stderr, 'no stack').to.not.match(/^\s+at /m);
+    }
+    const course = bench.start(process.execPath, [join(top, 'cmd/distribution.cjs')]);
+    expect((await course.end()).code).to.equal(2);
+    expect(readdirSync(join(top, 'dist'))).to.deep.equal(['lib']);
+  });
+
+  it('rebuilds again if a file changed during the build', async () => {
+    edit('two');
+    const first = start();
+    await until('the build has started', isBundling);
+    edit('one');
+    await succeeded(first);
+    expect((await succeeded(start())).stdout).to.match(/^one\n/);
+  });
+
+  it('takes over the lock of a build that was killed', async () => {
+    edit('two');
+    const killed = start('build', []);
+    await until('the build has started', isBundling);
+    killed.kill('SIGKILL');
+    await killed.end();
+    expect((await succeeded(start())).stdout).to.match(/^two\n/);
+  });
+
+  it("takes over a lock whose owner's process id is in use again", async () => {
+    edit('two');
+    mkdirSync(join(top, 'dist/lock'));
+    writeFileSync(join(top, `dist/lock/${process.pid}@elsewhere`), '');
+    expect((await succeeded(start())).stdout).to.match(/^two\n/);
+  });
+
+  it('reinstalls once if the lock file names another version', async () => {
+    const file = join(top, 'package-lock.json');
+    const lock = JSON.parse(readFileSync(file, 'utf8'));
+    lock.packages['node_modules/yaml'].version = '99.0.0';
+    writeFileSync(file, JSON.stringify(lock));
+    expectTold((await succeeded(start())).stderr, 'npm ci', BUILDING);
+    await succeeded(start());
+    expect(readFileSync(join(top, 'installs'), 'utf8')).to.equal('ran\n');
+  });
+
+  it("doesn't reinstall if the user has already installed a changed lock file", async () => {
+    appendFileSync(join(top, 'package-lock.json'), '\n');
+    await succeeded(start());
+    expect(existsSync(join(top, 'installs'))).to.equal(false);
+  });
+
+  it("doesn't rebuild in the processes that a running command starts", async () => {
+    const script = `
+      import { execFileSync } from 'node:child_process';
+      import { rmSync } from 'node:fs';
+      await (await import('./cmd/launch.js')).load('glomers.js');
+      rmSync('pkg/core/ids.ts');
+      execFileSync(process.execPath, ['cmd/glomers/echo.js'], { input: '' });`;
+    const args = ['--input-type=module', '-e', script];
+    const { stderr } = await succeeded(bench.start(process.execPath, args, { cwd: top }));
+    expect(stderr).to.not.include(BUILDING);
+  });
+});
