@@ -29,7 +29,7 @@ jobs:
 
   install-on-macos:
     runs-on: macos-latest
-    timeout-minutes: 10
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -37,3 +37,4 @@ jobs:
           node-version: 22
           cache: npm
       - run: node cmd/run.js --config config.yaml
+      - run: npm test

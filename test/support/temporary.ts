@@ -1,5 +1,5 @@
 /** Folders that last as long as the tests of one file. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'mocha';
@@ -11,7 +11,8 @@ export function temporaryFolders(): () => string {
     for (const folder of made) rmSync(folder, { recursive: true, force: true });
   });
   return () => {
-    const folder = mkdtempSync(join(tmpdir(), 'murmuration-test-'));
+    // On macOS, the temporary folder is behind a symbolic link, and the program reports real paths.
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), 'murmuration-test-')));
     made.push(folder);
     return folder;
   };

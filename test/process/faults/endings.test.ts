@@ -10,6 +10,7 @@ import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/res
 import { verdictLine } from '../../../pkg/cli/view/summary.ts';
 import { niceness } from '../../../pkg/lab/node/yield-to-master.ts';
 import { crowding } from '../../support/processes/crowding.ts';
+import { processEntry } from '../../support/processes/process-table.ts';
 import { tries } from '../../support/effort.ts';
 import { expectTold, type Fact } from '../../support/facts.ts';
 import {
@@ -248,8 +249,8 @@ describe('a master that is killed', () => {
     const file = bench.experiment('test.yaml', fiveNodes({ ...ENDLESS, faults: { schedule } }));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
     await run.said(PROGRESS.running);
-    const status = `/proc/${pidOf(run, 'n2')}/status`;
-    await until('n2 is stopped', () => /^State:\tT/m.test(readFileSync(status, 'utf8')));
+    const n2 = pidOf(run, 'n2');
+    await until('n2 is stopped', () => processEntry(n2)?.isStopped === true);
     run.kill('SIGKILL');
     await until('all processes have ended', () => running(run).length === 0, orphansMs());
   });

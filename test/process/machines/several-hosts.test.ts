@@ -13,6 +13,7 @@ import {
   until,
   type Command,
 } from '../../support/processes/lab-process.ts';
+import { processEntry } from '../../support/processes/process-table.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { PROGRESS } from '../../support/texts.ts';
@@ -43,9 +44,8 @@ function hostsIn(folder: string): readonly string[] {
 /** The agent on a host: the process that starts nodes there. */
 function agentOf(run: Command, host: string): number {
   const found = running(run).find(({ pid, node }) => {
-    const environment = readFileSync(`/proc/${pid}/environ`, 'latin1');
-    const command = readFileSync(`/proc/${pid}/cmdline`, 'latin1');
-    return node === '' && command.includes('--import') && environment.includes(`HOST_NAME=${host}`);
+    const text = processEntry(pid, { withEnvironment: true })?.text ?? '';
+    return node === '' && text.includes('--import') && text.includes(`HOST_NAME=${host}`);
   });
   if (found === undefined) throw new Error(`no agent on ${host}\n${run.transcript()}`);
   return found.pid;
@@ -137,7 +137,7 @@ describe('--launch', () => {
     await run.said(PROGRESS.round(1));
     const agent = agentOf(run, 'beta');
     process.kill(agent, 'SIGTERM');
-    await until('the agent has ended', () => !existsSync(`/proc/${agent}`));
+    await until('the agent has ended', () => processEntry(agent) === undefined);
     expect(run.stdout, 'it has not waited for the master').not.to.match(PROGRESS.ending);
     expect(await run.end(), run.transcript()).to.deep.equal({ code: 0, signal: null });
     await expectNothingLeft(run);
@@ -156,8 +156,8 @@ describe('--launch', () => {
       const schedule = [{ fault: 'pause', nodes: ['n2'], atRound: 1, forMs: 60_000 }];
       const run = lab(fiveNodes({ ...THREE, ...SLOW, faults: { schedule } }));
       await run.said(PROGRESS.round(0));
-      const state = (): string => readFileSync(`/proc/${pidOf(run, 'n2')}/stat`, 'latin1');
-      await until('n2 is stopped', () => / T /.test(state()));
+      const n2 = pidOf(run, 'n2');
+      await until('n2 is stopped', () => processEntry(n2)?.isStopped === true);
       run.kill(signal);
       await run.end();
       await expectNothingLeft(run);

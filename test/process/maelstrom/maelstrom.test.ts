@@ -1,11 +1,12 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expectTold } from '../../support/facts.ts';
 import { maelstromIn } from '../../support/maelstrom/command.ts';
 import { writeNode, writeShell } from '../../support/maelstrom/node.ts';
+import { processTable } from '../../support/processes/process-table.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
@@ -14,15 +15,9 @@ const maelstrom = maelstromIn(folder);
 
 /** Command lines of running processes that contain a text. */
 function running(text: string): string[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
-    .map((pid) => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-      } catch {
-        return '';
-      }
-    })
+  return processTable()
+    .filter(({ pid }) => pid !== process.pid)
+    .map((entry) => entry.text)
     .filter((line) => line.includes(text));
 }
 

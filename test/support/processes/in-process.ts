@@ -5,8 +5,6 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter, once } from 'node:events';
-import { readFileSync, readdirSync, readlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { after, before } from 'mocha';
@@ -125,24 +123,4 @@ export function meanwhile(body: () => Promise<void>): () => Promise<void> {
     begun.catch(() => undefined);
   });
   return async () => begun;
-}
-
-/** The processes that this one has started, and that live. */
-export function childrenHere(): number[] {
-  return readdirSync('/proc/self/task').flatMap((thread) => {
-    const children = readFileSync(`/proc/self/task/${thread}/children`, 'utf8');
-    return children.split(' ').filter(Boolean).map(Number);
-  });
-}
-
-/** The process of a node that a command here has launched, by the folder of its run; undefined when it does not run. */
-export function nodeHere(out: string, node: string): number | undefined {
-  const log = join(out, 'logs', `${node}.log`);
-  return childrenHere().find((pid) => {
-    try {
-      return readlinkSync(`/proc/${pid}/fd/1`) === log;
-    } catch {
-      return false; // It has just ended.
-    }
-  });
 }

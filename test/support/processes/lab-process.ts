@@ -7,20 +7,14 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import {
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AgreementResult as Result } from '../../../pkg/kinds/agreement/result.ts';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { TOP } from '../repository.ts';
+import { processTable } from './process-table.ts';
 
 /**
  * Longest wait for anything that a healthy program does within 2 s on an idle machine. It ends what hangs, and
@@ -151,20 +145,14 @@ export interface Running {
   readonly node: string;
 }
 
-/** The processes that carry a command's mark, itself included. Dead ones are not listed. */
-export function running({ mark }: Command): Running[] {
-  return readdirSync('/proc').flatMap((name) => {
-    if (!/^\d+$/.test(name)) return [];
-    try {
-      const environment = readFileSync(`/proc/${name}/environ`, 'latin1');
-      if (!environment.includes(`${MARK}=${mark}`)) return [];
-      const node =
-        /MURMURATION_INVITATION=[^\0]*?"node":{[^}\0]*"id":"([^"]+)"/.exec(environment)?.[1] ?? '';
-      return [{ pid: Number(name), node }];
-    } catch {
-      return []; // It ended while we looked, or it is another user's.
-    }
-  });
+/** The live processes that carry the mark of one of these commands, including the commands themselves. */
+export function running(...commands: readonly Command[]): Running[] {
+  return processTable({ withEnvironment: true })
+    .filter(({ text }) => commands.some(({ mark }) => text.includes(`${MARK}=${mark}`)))
+    .map(({ pid, text }) => ({
+      pid,
+      node: /MURMURATION_INVITATION=.*?"node":{[^}]*"id":"([^"]+)"/.exec(text)?.[1] ?? '',
+    }));
 }
 
 /** The process of one launched node. */
@@ -217,13 +205,11 @@ export class Bench {
 
   /** Kills what still runs, and removes the folder. */
   clear(): void {
-    for (const command of this.#commands) {
-      for (const { pid } of running(command)) {
-        try {
-          process.kill(pid, 'SIGKILL');
-        } catch {
-          // It has just ended.
-        }
+    for (const { pid } of this.#commands.length === 0 ? [] : running(...this.#commands)) {
+      try {
+        process.kill(pid, 'SIGKILL');
+      } catch {
+        // It has just ended.
       }
     }
     rmSync(this.folder, { recursive: true, force: true });

@@ -1,12 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync } from 'node:fs';
-import { once } from 'node:events';
-import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { TraceRecord } from '../../../pkg/trace/record.ts';
 import { TraceFile } from '../../../pkg/trace/file.ts';
 import { Trace } from '../../support/experiments/records.ts';
+import { until } from '../../support/processes/lab-process.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
 
 /** As the master hears it: in order for each node and at each time, in any order between others. */
@@ -57,10 +56,8 @@ describe('TraceFile', () => {
   it('appends as it goes, in order of arrival', async () => {
     const file = join(folder(), 'trace.jsonl');
     const trace = new TraceFile(file);
-    const watcher = watch(join(file, '..'));
     for (const record of HEARD) trace.add(record);
-    while (!existsSync(file) || lines(file).length < HEARD.length) await once(watcher, 'change');
-    watcher.close();
+    await until('all are written', () => existsSync(file) && lines(file).length >= HEARD.length);
     expect(lines(file)).to.deep.equal(HEARD);
     await trace.finish();
   });
@@ -89,8 +86,8 @@ describe('TraceFile', () => {
 
   it('has all records in the file when only the first attempt failed', async () => {
     const file = join(folder(), 'trace.jsonl');
-    // The first file is always full; the one that takes its place is not.
-    symlinkSync('/dev/full', file);
+    // Writing through the link fails, but the sorted file replaces the link itself.
+    symlinkSync(join('missing', 'trace.jsonl'), file);
     const trace = new TraceFile(file);
     for (const record of HEARD) trace.add(record);
     await trace.finish();

@@ -1,0 +1,31 @@
+/** Reads the process table with `ps`, which takes the same options on Linux and macOS. */
+import { execFileSync } from 'node:child_process';
+
+export interface ProcessEntry {
+  readonly pid: number;
+  readonly isStopped: boolean;
+  /** The command line, followed by the environment if that was requested. */
+  readonly text: string;
+}
+
+/** This user's live processes. Don't print entries that include the environment, because it may contain secrets. */
+export function processTable({ withEnvironment = false } = {}): ProcessEntry[] {
+  // The options have no dash because `-e` means "every process", not "with the environment".
+  const args = [withEnvironment ? 'xeww' : 'xww', '-o', 'pid=', '-o', 'state=', '-o', 'command='];
+  const output = execFileSync('ps', args, { encoding: 'latin1', maxBuffer: Infinity });
+  return [...output.matchAll(/^ *(\d+) +(\S+) +(.*)$/gm)]
+    .filter(([, , state = '']) => !state.startsWith('Z'))
+    .map(([, pid, state = '', text = '']) => ({
+      pid: Number(pid),
+      isStopped: state.startsWith('T'),
+      text,
+    }));
+}
+
+/** Returns undefined if the process has exited. */
+export function processEntry(
+  pid: number,
+  options?: { readonly withEnvironment: boolean },
+): ProcessEntry | undefined {
+  return processTable(options).find((entry) => entry.pid === pid);
+}
