@@ -1,9 +1,9 @@
 /** Starts and signals node processes on this machine, reports their last errors, and leaves none behind. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
-import { errorText, LabError, remedyFor } from '../core/errors.ts';
+import { errorCode, errorText, LabError, remedyFor } from '../core/errors.ts';
 import { asRecord } from '../wire/schema.ts';
-import { invitationVariables, type Invitation } from './invitation.ts';
+import { environmentFullError, invitationVariables, type Invitation } from './invitation.ts';
 import { streamLog } from './log.ts';
 import { Watchdog } from './watchdog.ts';
 import type { UnknownRecord } from '../core/json.ts';
@@ -160,6 +160,8 @@ function spawnNode(
         ...invitationVariables(invitation),
       },
     });
+  } catch (error) {
+    throw errorCode(error) === 'E2BIG' ? environmentFullError(invitation) : error;
   } finally {
     if (log !== undefined) closeSync(log);
   }

@@ -122,6 +122,16 @@ describe('nodes that cannot be spawned', () => {
     expectFailure('too long', 1_500_000, 'onStart');
   });
 
+  it('are an Error that explains the limit when the system allows 1 MiB of environment', async () => {
+    const text = `${SPAWNING} spawn('large', long(600_000), () => d.local.status.stop(() => {}));`;
+    // Linux allows a quarter of the stack size, and macOS always allows 1 MiB.
+    const limited = program(bench, text, ['/bin/sh', '-c', 'ulimit -s 4096; exec "$@"', 'sh']);
+    await answered(limited, 1);
+    const { code, message = '' } = answers(limited).get('large')?.error ?? {};
+    expect(code).to.equal('ERR_SPAWN');
+    expectTold(message, 'configuration', 'environment', 'onStart');
+  });
+
   it('are gone, and their parent lives on', async () => {
     await nobody(parent);
     expect(childrenOf(parent)).to.deep.equal([]);
