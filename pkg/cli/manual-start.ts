@@ -38,7 +38,7 @@ export function demandFixedPort({ master }: ExperimentConfig, file: string): voi
   if (master.port !== 0) return;
   const message =
     'processes started by hand must know the port of the master: set one, for example ' +
-    `--set master.port=7000, or let ${commandText('run')} --print-scripts choose one`;
+    `--set master.port=7200, or let ${commandText('run')} --print-scripts choose one`;
   throw new ConfigError(file, [{ path: 'master.port', value: '0', message }]);
 }
 

@@ -33,6 +33,15 @@ const PERMANENT_ERRORS: readonly string[] = ['ERR_WRONG_SECRET', 'ERR_WRONG_MODE
 /** The time for each of a name's addresses starts at Node's default, and grows if an attempt is abandoned. */
 const ATTEMPT_MS = { first: 250, factor: 4, max: 16_000 };
 
+/** If the reply to our hello isn't a valid frame, it didn't come from Murmuration. */
+function explainForeignReply(error: LabError, { ip, port }: Address): LabError {
+  if (error.code !== 'ERR_FRAME_TOO_BIG' && error.code !== 'ERR_BAD_FRAME') return error;
+  return new LabError(
+    error.code,
+    `another program answers at this address (${ip}:${port}). Check the address, or choose another port.`,
+  );
+}
+
 interface PeerDialerOptions {
   readonly self: ProcessIdentity;
   /** The session of this process towards the peer: see `LinkPosition`. */
@@ -103,7 +112,7 @@ export class PeerDialer {
         },
         broken: (error) => {
           connection.refuse(error);
-          this.#giveUp(error);
+          this.#giveUp(explainForeignReply(error, address));
         },
         closed: (error) => {
           if (this.#attempt === connection) this.#attemptFailed(error);

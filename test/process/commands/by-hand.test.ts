@@ -8,6 +8,8 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { expect } from 'chai';
@@ -215,6 +217,17 @@ describe('by hand', () => {
     await expectLoss(lonely, 500, `127.0.0.1:${run.port}`, 'ECONNREFUSED');
   });
 
+  it("tells a node that another program answers on the master's port", async () => {
+    const run = await place();
+    const web = createServer().listen(run.port, '127.0.0.1');
+    await once(web, 'listening');
+    try {
+      await expectLoss(node(run, 'n1'), 'another program', `127.0.0.1:${run.port}`);
+    } finally {
+      web.close();
+    }
+  });
+
   it('ends a node that is interrupted while it waits', async () => {
     const { file } = await place();
     const waiting = bench.lab('node', ['--config', file, '--id', 'n1']);
@@ -287,7 +300,9 @@ describe('by hand', () => {
     it(
       `says which nodes others cannot reach, at which address, and why: ${when}`,
       meanwhile(async () => {
-        const nodes = [{ input: 0 }, { input: 0.5 }, { input: 1, listen: '127.0.0.2' }];
+        // Any loopback address other than 127.0.0.1 works. macOS has only ::1, which Linux containers may lack.
+        const listen = (await isFree('::1', 0)) ? '::1' : '127.0.0.2';
+        const nodes = [{ input: 0 }, { input: 0.5 }, { input: 1, listen }];
         const run = await place({ nodes });
         // The nodes are up before the master, so that their start does not use up its `joinMs`.
         const started = ['n1', 'n2', 'n3'].map((id) => node(run, id));

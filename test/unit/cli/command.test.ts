@@ -129,7 +129,7 @@ describe('commands', () => {
       [run, [...X, '--set', 'nonsense'], 65, '--set nonsense', 'agreement.f=2'],
       [master, [...X, ...PORT, '--engine', 'sim'], 65, 'x.yaml', 'engine', 'sim', 'tcp'],
       [run, [...X, '--out', 'x.yaml'], 2, 'ERR_RUN_FOLDER', 'x.yaml', 'ENOTDIR'],
-      [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7000'],
+      [master, X, 65, 'x.yaml', 'master.port', 0, '--set master.port=7200'],
       [master, [...X, ...PORT, '--secret-file', 'none'], 2, 'ERR_SECRET', 'none', 'ENOENT'],
       [node, X, 64, '--id n1'],
       [node, [...X, '--id', 'n1'], 65, 'x.yaml', 'master.port', 0],
