@@ -14,7 +14,7 @@ const describesNode = isProgram
 if (describesNode && !('nodeConfig' in globalThis)) {
   void import('./launch.js').then(({ launch }) => launch('node'));
 } else {
-  require('./stamp.cjs').ensureBuilt(join(__dirname, '../dist/lib/course.cjs'));
+  require('./stamp.cjs').ensureBuilt(join(__filename, '../../dist/lib/course.cjs'));
   // A node that no test has started would keep jest from ending.
   module.exports = require('../dist/lib/course.cjs').bootGlobal(!isJest);
 }

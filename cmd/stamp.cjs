@@ -12,7 +12,7 @@ const {
 } = require('node:fs');
 const { dirname, join } = require('node:path');
 
-const TOP = dirname(__dirname);
+const TOP = dirname(dirname(__filename));
 
 // Both files are in dist/lib so that any build removes them, even a build of a commit that predates stamps.
 const STAMP = join(TOP, 'dist/lib/sources.stamp');
