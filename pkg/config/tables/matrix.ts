@@ -39,7 +39,7 @@ const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly ze
   weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
   graph: {
     other: /^-?\d+ ?\/ ?[1-9]\d*$|%$|^(?:true|false)$/i,
-    zero: /^(?:-?|\+?inf(?:inity)?|∞)$/i,
+    zero: /^(?:-?|\+?inf(?:inity)?|\u221e)$/i,
   },
 };
 

@@ -29,7 +29,7 @@ const MISSING = /^(?:nan|na|#?n\/a|#[A-Z/0]+[!?]|null|none|nil|missing|err(?:or)
 export function standardNumber(cell: string, mark: DecimalMark): string | undefined {
   if (PLAIN[mark].test(cell)) return cell;
   // A leading $ or £ implies English notation.
-  if (mark === ',' && /^-?[$£]/.test(cell)) return undefined;
+  if (mark === ',' && /^-?[$\u00a3]/.test(cell)) return undefined;
   const match = NUMBER[mark].exec(cell.replace(/^[\u2212\u2013]/, '-').replace(CURRENCY, ''));
   if (match === null) return undefined;
   const [, sign, whole = '', separator, decimals = '', exponent = ''] = match;
