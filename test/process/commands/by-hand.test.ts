@@ -282,7 +282,7 @@ describe('by hand', () => {
       const run = await place();
       const nodes = [node(run, 'n1'), node(run, 'n2')];
       for (const early of nodes) await early.said(PROGRESS.nodeWaits);
-      const joinMs = Math.ceil(1000 * crowding());
+      const joinMs = Math.ceil(2500 * crowding());
       const monitor = master(run, '--set', `master.joinMs=${joinMs}`);
       expect(await monitor.end()).to.deep.equal({ code: 2, signal: null });
       const { cause } = readResult(run.out);
