@@ -17,8 +17,8 @@ import {
 import { freePort } from '../../support/network/ports.ts';
 import { PROGRESS } from '../../support/texts.ts';
 
-/** Rounds of 100 ms, seven of them: time to do something to a node in the middle. */
-const SLOW = { network: { delayMs: 100 } };
+/** Seven rounds of 250 ms leave time to signal a node in the middle, even on a busy machine. */
+const SLOW = { network: { delayMs: 250 } };
 
 describe('a node that somebody kills', () => {
   let bench: Bench;
@@ -27,10 +27,13 @@ describe('a node that somebody kills', () => {
   });
   afterEach(() => bench.clear());
 
-  async function runningLab(changes: Readonly<Record<string, object>>): Promise<Command> {
+  async function runningLab(
+    changes: Readonly<Record<string, object>>,
+    round = 1,
+  ): Promise<Command> {
     const file = bench.experiment('test.yaml', fiveNodes({ ...SLOW, ...changes }));
     const run = bench.lab('run', ['--config', file, '--out', 'out']);
-    await run.said(PROGRESS.round(1));
+    await run.said(PROGRESS.round(round));
     return run;
   }
 
@@ -61,7 +64,8 @@ describe('a node that somebody kills', () => {
 
   it('is tolerated with the oracle stop too, which does not wait for it any more', async () => {
     const agreement = { model: 'async-crash', rule: 'select', f: 2, epsilon: 1e-6 };
-    const run = await runningLab({ agreement });
+    // The values can be equal after one round, which ends the run, so the kill must come earlier.
+    const run = await runningLab({ agreement, network: { delayMs: 1500 } }, 0);
     process.kill(pidOf(run, 'n1'), 'SIGKILL');
     const result = await ending(run, 0);
     expect(result.faults[0]).to.include({ kind: 'killed', node: 'n1' });
@@ -119,7 +123,7 @@ describe('a node that somebody kills', () => {
   });
 
   it('ends the run when its death and the planned ones exceed the budget together', async () => {
-    // The planned crashes come last: in round 4 or so of 7, at 100 ms each.
+    // The planned crashes come last: in round 4 or so of 7, at 250 ms each.
     const plan = [
       { node: 'n1', afterSends: 18 },
       { node: 'n2', afterSends: 18 },

@@ -13,7 +13,7 @@ import {
   until,
   type Command,
 } from '../../support/processes/lab-process.ts';
-import { processEntry } from '../../support/processes/process-table.ts';
+import { processEntry, processTable } from '../../support/processes/process-table.ts';
 import { tcpRun } from '../../support/processes/tcp-run.ts';
 import { call } from '../../support/processes/tcp-run-command.ts';
 import { PROGRESS } from '../../support/texts.ts';
@@ -33,8 +33,8 @@ const THREE = {
   agreement: { model: 'async-crash', rule: 'select', f: 1, epsilon: 0.001, stop: 'rounds' },
 };
 
-/** Rounds of 100 ms: time to do something in the middle. */
-const SLOW = { network: { delayMs: 100 } };
+/** Rounds of 300 ms leave time to act in the middle of a run, even on a busy machine. */
+const SLOW = { network: { delayMs: 300 } };
 
 /** Which nodes of a run were on other hosts. */
 function hostsIn(folder: string): readonly string[] {
@@ -43,10 +43,12 @@ function hostsIn(folder: string): readonly string[] {
 
 /** The agent on a host: the process that starts nodes there. */
 function agentOf(run: Command, host: string): number {
-  const found = running(run).find(({ pid, node }) => {
-    const text = processEntry(pid, { withEnvironment: true })?.text ?? '';
-    return node === '' && text.includes('--import') && text.includes(`HOST_NAME=${host}`);
-  });
+  // The run continues during the search, so read the process table only once.
+  const signs = [run.mark, '--import', `HOST_NAME=${host}`];
+  const found = processTable({ withEnvironment: true }).find(
+    ({ text }) =>
+      signs.every((sign) => text.includes(sign)) && !text.includes('MURMURATION_INVITATION='),
+  );
   if (found === undefined) throw new Error(`no agent on ${host}\n${run.transcript()}`);
   return found.pid;
 }
