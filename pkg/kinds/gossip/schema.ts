@@ -179,20 +179,15 @@ const gossipSchema = z
     topology: drawnTopologySchema,
     settleMs: millisSchema.optional().meta({
       description:
-        'How long after the last rumor began the run waits for the slowest to hear it. Default: 5000; with a ' +
-        '`topology` and in rounds, until nobody can hear anything new.',
+        'How long the run waits for rumors to spread after the last one starts. Default: 5000, but the simulator ' +
+        'continues while a rumor is still spreading, and so do round-based modes with a `topology`.',
       unit: 'ms',
     }),
   })
-  .transform(({ roundsMax, settleMs, ...gossip }) => {
-    const { topology, mode } = gossip;
-    const isOpenEnded = topology !== undefined && isRoundBased(mode);
-    return {
-      ...gossip,
-      roundsMax: roundsMax ?? (topology === undefined ? 30 : ROUNDS_MAX),
-      settleMs: settleMs ?? (isOpenEnded ? undefined : 5000),
-    };
-  })
+  .transform(({ roundsMax, ...gossip }) => ({
+    ...gossip,
+    roundsMax: roundsMax ?? (gossip.topology === undefined ? 30 : ROUNDS_MAX),
+  }))
   .optional()
   .meta({ description: 'The rumors that are spread, and how. Left out: none.' });
 

@@ -8,6 +8,9 @@
  * has a simple bound. So a run is compared with theory step by step.
  */
 import type { MongeringMode } from '../mongering/settings.ts';
+import { infectAndDieReach, REACH_NODES_MAX, type Reach } from './infect-and-die.ts';
+import { roundsToInformAll } from './rounds.ts';
+import { meanOf } from './distribution.ts';
 
 export interface SpreadingModel {
   readonly mode: 'spec' | MongeringMode;
@@ -122,11 +125,52 @@ export function expectedGrowth(spreading: SpreadingModel, living: number): reado
 }
 
 /**
- * The expected number of rounds until all live nodes know the rumor. The last nodes hear it independently of
- * each other, so after a round that leaves x uninformed nodes on average, all know it with probability e^-x. The
- * randomness of the first rounds is ignored, which makes less than a round of difference on average.
+ * The branching approximation needs (R - 1)^3 n to be large, where each node informs R others. Closer to R = 1, small and
+ * large outbreaks can't be told apart (A. Martin-Löf 1998, "The final size of a nearly critical epidemic").
  */
-export function expectedRounds(spreading: SpreadingModel, living: number): number {
+const SUPERCRITICAL_MIN = 50;
+
+/**
+ * The expected reach of `spec` among the live nodes. A rumor either dies out in its first hops, like a branching process,
+ * or grows as expected. Undefined if neither that nor the exact theory applies.
+ */
+export function expectedReachOf(
+  spreading: SpreadingModel,
+  living: number,
+): Pick<Reach, 'coverage' | 'all'> | undefined {
+  const { n, fanOut, loss } = spreading;
+  if (living === n && n <= REACH_NODES_MAX) return infectAndDieReach(spreading);
+  const arrives = ((1 - loss) * (living - 1)) / (n - 1);
+  if ((fanOut * arrives - 1) ** 3 * living < SUPERCRITICAL_MIN) return undefined;
+  let extinction = 0;
+  for (let step = 0; step < STEPS_MAX; step++)
+    extinction = (1 - arrives * (1 - extinction)) ** fanOut;
+  const missed = living - (expectedGrowth(spreading, living).at(-1) ?? 0);
+  // Misses are independent, so their number is about Poisson distributed.
+  return {
+    coverage: (1 - extinction) * (1 - missed / living),
+    all: (1 - extinction) * Math.exp(-missed),
+  };
+}
+
+/** Enough nodes that the first rounds of a rumor are the same as in any larger network. */
+const CALIBRATION_NODES = 256;
+
+/**
+ * The expected number of rounds until all live nodes know the rumor. The last nodes hear it independently of each
+ * other, so after a round that leaves x uninformed nodes on average, all know it with probability e^-x. Bad luck in the
+ * first rounds adds a delay that doesn't depend on n, so we take that from the exact theory of a small network.
+ */
+export function expectedRounds(
+  spreading: SpreadingModel & { readonly mode: MongeringMode },
+  living: number,
+): number {
+  const small = { ...spreading, n: CALIBRATION_NODES };
+  const delay = meanOf(roundsToInformAll(small)) - roundsOfMeanGrowth(small, small.n);
+  return roundsOfMeanGrowth(spreading, living) + delay;
+}
+
+function roundsOfMeanGrowth(spreading: SpreadingModel, living: number): number {
   return expectedGrowth(spreading, living).reduce(
     (sum, informed) => sum + 1 - Math.exp(informed - living),
     0,

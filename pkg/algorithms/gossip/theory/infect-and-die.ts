@@ -32,6 +32,9 @@ export interface Reach {
   readonly all: number;
 }
 
+/** Above this size, `infectAndDieReach` takes too long. */
+export const REACH_NODES_MAX = 2000;
+
 /** O(n^2 fanOut) time, O(n fanOut) memory. */
 export function infectAndDieReach({ n, fanOut, loss }: InfectAndDieModel): Reach {
   const fresh = Array.from({ length: n + 1 }, (_, informed) =>

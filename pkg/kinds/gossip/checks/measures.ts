@@ -10,7 +10,7 @@ import { EXACT_NODES_MAX, roundsToInformAll } from '../../../algorithms/gossip/t
 import { trafficOf } from '../../../checkers/traffic.ts';
 import { averagingReport, type AveragingReport } from './averaging.ts';
 import { measureCoverage, spreadsOf, type RumorSpread } from './rumor-spread.ts';
-import { expectedReach } from './coverage.ts';
+import { expectedReach, wasStillSpreading } from './coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { detectionsOf, falseAlarms, type NoticeCounts, noticeCounts } from './membership.ts';
 import { measureViews, type ViewsReport } from './membership-views.ts';
@@ -33,6 +33,8 @@ export interface RumorMeasures {
   /** The mean share of nodes that a rumor reached, and the share of rumors that reached all nodes. */
   readonly coverage: number;
   readonly all: number;
+  /** The run ended while a rumor was still spreading, so coverage and times are lower bounds. */
+  readonly truncated?: true;
   /** Payload messages per delivery, at least 1. The relative message redundancy is this minus 1 (Plumtree, 4.1). */
   readonly payloadsPerDelivery: number | null;
   /** Control messages of the protocol per delivery. */
@@ -112,6 +114,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
     rumors: spreads.length,
     fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, history.plan.ids.length),
     ...reach,
+    ...(wasStillSpreading(history) && { truncated: true }),
     payloadsPerDelivery: perDelivery(byKind['rumor'] ?? 0),
     controlPerDelivery: perDelivery(control),
     lastHop: hops.length === 0 ? null : { mean: mean(hops), max: Math.max(...hops) },
@@ -149,7 +152,8 @@ function rumorTheory(
   const { mode, stop, roundMs } = plan;
   const { loss, ids } = history.plan;
   if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
-  if (plan.topology !== undefined || stop.kind === 'heard') return null;
+  if (plan.topology !== undefined || stop.kind === 'heard' || wasStillSpreading(history))
+    return null;
   if (stop.kind !== 'never') {
     if (mode !== 'push' || ids.length < 2) return null;
     const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
