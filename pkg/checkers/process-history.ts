@@ -36,6 +36,7 @@ export class ProcessHistory {
 
   /** How much the node sent is unknown, because its counts, or those from before a restart, were lost in a crash. */
   get uncounted(): boolean {
+    if (this.counts.at(-1)?.isComplete === true) return false;
     return this.restarts > 0 || this.diedAbruptly || (this.dead && this.counts.length === 0);
   }
 

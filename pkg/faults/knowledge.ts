@@ -12,8 +12,17 @@ export class Knowledge<V> {
   /** Nodes that sent nothing in a completed step. The liar does not wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
-  /** @param correct The nodes that follow the protocol. Liars know each other. */
-  constructor(correct: readonly NodeId[], numbers: Numbers<V>) {
+  /** On a graph: the inputs of the correct nodes that the liar doesn't hear. It never learns their later values. */
+  readonly unheard: ReadonlyMap<NodeId, V>;
+
+  /** @param correct The nodes that follow the protocol, and that the liar hears. Liars know each other. */
+  constructor(
+    correct: readonly NodeId[],
+    numbers: Numbers<V>,
+    unheard: ReadonlyMap<NodeId, V> = new Map(),
+  ) {
+    this.unheard = unheard;
+    for (const [id, value] of unheard) this.#latest.set(id, { round: 0, value });
     this.#correct = new Set(correct);
     this.#numbers = numbers;
   }
@@ -27,6 +36,7 @@ export class Knowledge<V> {
     this.#missing.delete(from);
     this.#steps.set(from, Math.max(step, this.#steps.get(from) ?? -1));
     if (claim === undefined) return;
+    if (claim.round > 0) for (const id of this.unheard.keys()) this.#latest.delete(id);
     const known = this.#latest.get(from);
     if (known === undefined || known.round <= claim.round) this.#latest.set(from, claim);
   }
@@ -51,7 +61,7 @@ export class Knowledge<V> {
   }
 
   latestValueOf(id: NodeId): V | undefined {
-    return this.#latest.get(id)?.value;
+    return this.#latest.get(id)?.value ?? this.unheard.get(id);
   }
 
   /** Whether all correct nodes that are not missing have sent a message of this step or a later one. */

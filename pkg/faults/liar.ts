@@ -34,6 +34,8 @@ interface LiarOptions<M, V> extends Pick<
   readonly rush: Rush;
   /** The range of the correct nodes' inputs. */
   readonly inputs?: { readonly min: V; readonly max: V } | undefined;
+  /** See `Knowledge.unheard`. */
+  readonly unheard?: ReadonlyMap<NodeId, V>;
   readonly sides?: Sides | undefined;
   /** For `silent-after`. */
   readonly lastRound?: number | undefined;
@@ -70,7 +72,7 @@ export class LyingProcess<M, V> implements Process<M> {
     this.#honest = honest;
     this.#lens = lens;
     this.#rush = rush;
-    const knowledge = new Knowledge(correct, lens.numbers);
+    const knowledge = new Knowledge(correct, lens.numbers, options.unheard);
     this.#knowledge = knowledge;
     this.#behaviour = strategy.create({ ...options, knowledge, inputs, sides, lastRound, value });
   }

@@ -32,7 +32,7 @@ export const CATALOGUE = {
     ),
     {
       name: '{file: ...}',
-      kind: 'complete graph',
+      kind: 'any graph',
       doc: 'a rule of your own, in JavaScript or TypeScript',
     },
   ],

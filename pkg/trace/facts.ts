@@ -119,6 +119,8 @@ export const HOST_FACTS = declareFacts({
     duplicatedByFault: natural,
     /** The size of the frames handed to links. */
     bytes: natural,
+    /** The counts include processes of this node that were killed, which only the simulator can know. */
+    isComplete: optional(asBoolean),
     byKind: byName(natural),
     peers: byName(peerCounts),
     view: optional(anyObject),

@@ -2,7 +2,7 @@
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import { settingOfPlan } from '../../algorithms/agreement/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { count, names } from '../../core/wording.ts';
+import { count, names, percent } from '../../core/wording.ts';
 import { numberOf, formatShort } from '../../core/rounding.ts';
 import type { AgreementHistory, NodeHistory } from './checks/history.ts';
 import { compare, toNumber } from '../../core/rational.ts';
@@ -10,6 +10,8 @@ import { spread } from '../../algorithms/agreement/spread.ts';
 import { agreeingSpreads } from './checks/rounds-table.ts';
 import { whyOracleWaited } from './checks/termination.ts';
 import { getOrInsert } from '../../core/maps.ts';
+import { isLinear, mixingRate } from './checks/limit.ts';
+import { ROUNDS_LIMIT } from './schema.ts';
 
 interface Disagreement {
   readonly sentence: string;
@@ -69,16 +71,26 @@ function lastSpreads(history: AgreementHistory): readonly [before: number, last:
 
 /** The values were still converging at the end, so more rounds may be enough. */
 function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
-  const { plan, survivors } = history;
+  const { plan, survivors, epsilon } = history;
   const [before, last] = lastSpreads(history);
-  if (!survivors.some(({ exhausted }) => exhausted) || before === 0 || last > before * STALLED)
-    return undefined;
-  const share = Math.round((100 * last) / before);
-  return {
-    sentence:
-      `The values were still coming together: the last round reduced their spread to ${share} %. ` +
-      `Allow more than ${count(plan.maxRounds, 'round')} (agreement.maxRounds).`,
-  };
+  if (!survivors.some(({ exhausted }) => exhausted) || before === 0) return undefined;
+  // Linear rules always converge, however slowly.
+  if (last > before * STALLED && !(isLinear(plan) && plan.liars.length === 0)) return undefined;
+  const rho = mixingRate(plan);
+  const rate = Math.max(rho ?? 0, rho !== undefined && last > before * STALLED ? 0 : last / before);
+  const pace =
+    rho === undefined
+      ? `the last round left ${percent(last / before)} of their spread`
+      : `each round leaves about ${percent(rho)} of their spread`;
+  // News needs up to n rounds to cross a graph, and the spread doesn't shrink evenly, so we allow twice the estimate.
+  const more =
+    2 * (plan.ids.length + Math.max(0, Math.log(toNumber(epsilon) / last) / Math.log(rate)));
+  const rounds = Math.ceil((plan.maxRounds + more) / 10) * 10;
+  const advice =
+    rate < 1 && rounds <= ROUNDS_LIMIT
+      ? `Add --set agreement.maxRounds=${rounds}.`
+      : 'Raise agreement.maxRounds.';
+  return { sentence: `The values were still converging: ${pace}. ${advice}` };
 }
 
 /** A round that leaves more than this share does not bring values together. */

@@ -26,6 +26,9 @@ import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
 import { matrixSchemas } from '../../experiment/schema/sections/table-reference.ts';
 
+/** The highest `agreement.maxRounds`. */
+export const ROUNDS_LIMIT = 100_000;
+
 const mixCount = z
   .int()
   .min(0)
@@ -173,7 +176,7 @@ const agreementSchema = z
           'computed in advance from the spread of the inputs and the proven factor. `local`: ' +
           'each node estimates the rounds itself and halts; in async-crash this needs n > 3f.',
       }),
-    maxRounds: z.int().min(1).max(100_000).default(200).meta({
+    maxRounds: z.int().min(1).max(ROUNDS_LIMIT).default(200).meta({
       description: 'A node that has not decided after this many rounds gives up.',
       unit: 'rounds',
     }),

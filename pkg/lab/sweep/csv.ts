@@ -85,11 +85,7 @@ export function runsCsv({ cells, config }: SweepReport, runs: readonly SweepRun[
   const metrics = metricsOf(config).map(({ name }) => name);
   const swept = Object.keys(cells[0]?.values ?? {});
   const valuesOf = new Map(cells.map(({ cell, values }) => [cell, values]));
-  const fixed = ['cell', ...swept, 'seed', 'verdict', 'vacuous', 'failedChecks'];
-  const head = [
-    ...fixed,
-    ...metrics.map((name) => (fixed.includes(name) ? `measures.${name}` : name)),
-  ];
+  const head = ['cell', ...swept, 'seed', 'verdict', 'vacuous', 'failedChecks', ...metrics];
   const lines = runs
     .toSorted((a, b) => a.cell - b.cell || a.repeat - b.repeat)
     .map(({ cell, seed, verdict, vacuous, failedChecks = [], figures }) => [

@@ -5,6 +5,7 @@ import { withAbsolutePaths } from '../../config/paths.ts';
 import { combinationText, combinationProblems, validate } from '../../config/validate.ts';
 import { assertPlannable } from '../run.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
+import { metricsOf } from '../../kinds/kind-lookup.ts';
 
 export interface SweepCell {
   /** Its number, from 0, in the order of the file. */
@@ -46,6 +47,10 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   throw new LabError('ERR_PROTOCOL', `with ${combinationText(first)}: ${first.problem}${remedy}`);
 }
 
+/** In `runs.jsonl` and `sweep.json`, measures are stored next to these fields. */
+const RESERVED_NAMES =
+  /^(?:cell|repeat|seed|verdict|exercised|spreads|values|outsideModel|runs|verdicts|vacuous|passShare|failedSeeds|failedChecks|spreadByRound|replay)$/;
+
 /** @returns the experiment of a combination, or the reason why it cannot be run. */
 function experimentOf(found: Combination, name: string, folder: string): ExperimentConfig | string {
   const { experiment } = validate(found.data);
@@ -54,7 +59,10 @@ function experimentOf(found: Combination, name: string, folder: string): Experim
   try {
     // Only planning shows what the user's code rejects, for example by its `needs`.
     assertPlannable(config);
-    return config;
+    const reserved = metricsOf(config).find((metric) => RESERVED_NAMES.test(metric.name));
+    return reserved === undefined
+      ? config
+      : `the measure "${reserved.name}" has the name of a field in a sweep's results; rename it`;
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;

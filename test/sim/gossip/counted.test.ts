@@ -3,10 +3,58 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { configOf } from '../../../pkg/config/load.ts';
 import { measure, simRunner } from '../../../pkg/lab/search/trial.ts';
+import { Random, pick } from '../../../pkg/core/random.ts';
+import { tries } from '../../support/effort.ts';
 
 const CUT = { schedule: [{ fault: 'cut', edges: ['n4 <> n5'], atMs: 0 }] };
 
+/** The mean of a sample, and the variance of that mean. */
+function estimate(values: readonly number[]): readonly [number, number] {
+  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  return [mean, squares / (values.length - 1) / values.length];
+}
+
 describe('a counted run', () => {
+  const STOPS = ['never', { counter: 1 }, { counter: 2 }, { coin: 1 }, { coin: 2 }, { heard: 2 }];
+  const random = Random.fromSeed(1);
+  const settings = [
+    { mode: 'spec', fanOut: 2 },
+    ...['push', 'pull', 'push-pull'].flatMap((mode) =>
+      STOPS.flatMap((stop) =>
+        typeof stop === 'string' || 'heard' in stop
+          ? [{ mode, stop }]
+          : [true, false].map((feedback) => ({ mode, stop: { ...stop, feedback } })),
+      ),
+    ),
+  ];
+  for (const setting of settings) {
+    const gossip = {
+      ...setting,
+      ...pick([{}, {}, { topology: 'grid' }], random),
+      messages: { count: 1 },
+    };
+    const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
+    it(`reaches as many nodes as a full one: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
+      const coverageAt = async (level: string) => {
+        const fields = {
+          experiment: 'gossip',
+          engine: 'sim',
+          nodes: { count: 25 },
+          gossip,
+          network,
+        };
+        const config = configOf({ ...fields, trace: { level } }, { folder: '.' });
+        const coverages: number[] = [];
+        for (let seed = 1; seed <= tries(40, 400); seed++)
+          coverages.push(measure(await simRunner(true)(config, seed)).figures['coverage'] ?? 0);
+        return estimate(coverages);
+      };
+      const [[full, a], [counted, b]] = [await coverageAt('facts'), await coverageAt('sums')];
+      expect(counted).to.be.closeTo(full, 4 * Math.sqrt(a + b) + 0.005);
+    });
+  }
+
   for (const [name, runs, fields] of [
     [
       'a rumor that a cut stops',

@@ -8,12 +8,17 @@
 import { indicesBelow, type Graph, inNeighbours } from '../../topology/graph.ts';
 import { gcd } from '../../../core/rational.ts';
 import { itemAt } from '../../../core/item-at.ts';
+import { getOrInsert, groupBy } from '../../../core/maps.ts';
 
 type Matrix = readonly Float64Array[];
 
 /** Computing rho takes a multiple of n^3 steps. */
 export const RATE_NODES_MAX = 200;
 const SQUARINGS = 26;
+const SHARE_MAX = 1e100;
+
+/** A rate is only reported if changing the entries by this share moves it by less than the tolerance. */
+const PERTURBATION = { share: 1e-13, tolerance: 5e-5 };
 
 /** For each node, those whose values have weight in its own next one. */
 function heardIn(matrix: Matrix): Graph {
@@ -69,9 +74,12 @@ export function influenceOf(matrix: Matrix): Float64Array {
         for (let j = 0; j < last; j++) row[j] = (row[j] ?? 0) + share * (pivot[j] ?? 0);
     }
   }
-  const shares = [1];
-  for (let j = 1; j < roots.length; j++)
-    shares.push(shares.reduce((sum, share, i) => sum + share * itemAt(itemAt(rows, i), j), 0));
+  let shares = [1];
+  for (let j = 1; j < roots.length; j++) {
+    const next = shares.reduce((sum, share, i) => sum + share * itemAt(itemAt(rows, i), j), 0);
+    // Along a line, the shares can grow exponentially.
+    shares = next > SHARE_MAX ? [...shares.map((share) => share / next), 1] : [...shares, next];
+  }
   const total = shares.reduce((sum, share) => sum + share, 0);
   const influence = new Float64Array(matrix.length);
   for (const [place, node] of roots.entries()) influence[node] = itemAt(shares, place) / total;
@@ -79,12 +87,65 @@ export function influenceOf(matrix: Matrix): Float64Array {
 }
 
 /**
- * rho, or at most a millionth more: the k-th root of the norm of (W - 1 p)^k, which falls towards it (Gelfand's formula).
- * @returns undefined for more than `RATE_NODES_MAX` nodes.
+ * rho, or at most a millionth more. The eigenvalues of W are those of its strongly connected parts, so each part is
+ * examined by itself. That keeps a long one-way chain from underflowing.
+ * @returns undefined for more than `RATE_NODES_MAX` nodes, or if rounding errors could change the result.
  */
 export function convergenceRate(matrix: Matrix, influence: Float64Array): number | undefined {
   if (matrix.length > RATE_NODES_MAX) return undefined;
-  let power: Matrix = matrix.map((row) => row.map((weight, j) => weight - itemAt(influence, j)));
+  const heard = heardIn(matrix);
+  const reached = heard.map((_, node) => distancesFrom(node, heard));
+  const parts = groupBy(heard.keys(), (node) =>
+    reached.findIndex((own, other) => own.has(node) && itemAt(reached, node).has(other)),
+  );
+  const rates = [...parts.values()].map((nodes) => {
+    const block = nodes.map((i) => Float64Array.from(nodes, (j) => itemAt(itemAt(matrix, i), j)));
+    // Only the roots have the eigenvalue 1, which subtracting p removes. The other nodes have no influence.
+    const shares = nodes.map((node) => itemAt(influence, node));
+    const minus = (entry: (i: number, j: number) => number): Matrix =>
+      block.map((row, i) => row.map((_, j) => entry(i, j)));
+    const at = (i: number, j: number): number => itemAt(itemAt(block, i), j);
+    if (hasDetailedBalance(block))
+      return spectralRadius(
+        minus(
+          (i, j) =>
+            Math.sqrt(at(i, j) * at(j, i)) -
+            Math.sqrt(itemAt(shares, i)) * Math.sqrt(itemAt(shares, j)),
+        ),
+      );
+    const [rate = 0, perturbed = 0] = [0, PERTURBATION.share].map((share) =>
+      spectralRadius(
+        minus(
+          (i, j) =>
+            (at(i, j) - itemAt(shares, j)) * (1 + share * Math.sin(i * nodes.length + j * j)),
+        ),
+      ),
+    );
+    return Math.abs(rate - perturbed) <= PERTURBATION.tolerance ? rate : Number.NaN;
+  });
+  const rate = Math.max(...rates);
+  return Number.isNaN(rate) ? undefined : rate;
+}
+
+/**
+ * Whether a strongly connected matrix is similar to the symmetric one with the entries sqrt(w_ij w_ji), whose eigenvalues
+ * aren't sensitive to rounding. This works with logarithms, because p can be too small for a double.
+ */
+function hasDetailedBalance(block: Matrix): boolean {
+  const heard = heardIn(block);
+  const logShares = new Map([[0, 0]]);
+  for (const [i, own] of logShares) {
+    for (const j of itemAt(heard, i)) {
+      const implied = own + Math.log(itemAt(itemAt(block, i), j) / itemAt(itemAt(block, j), i));
+      if (!(Math.abs(implied - getOrInsert(logShares, j, () => implied)) < 1e-10)) return false;
+    }
+  }
+  return true;
+}
+
+/** The k-th root of the norm of the k-th power falls toward the spectral radius (Gelfand's formula). */
+function spectralRadius(matrix: Matrix): number {
+  let power = matrix;
   let logarithm = 0;
   for (let squarings = 0; squarings <= SQUARINGS; squarings++) {
     const norm = Math.hypot(...power.map((row) => Math.hypot(...row)));

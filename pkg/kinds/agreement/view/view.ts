@@ -129,7 +129,7 @@ function graphLines({ graph }: AgreementResult, width: number): string[] {
   const reach =
     diameter === null ? 'Some nodes cannot reach all others.' : `Its diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
-  const text = `The graph has ${count(edges, 'edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
+  const text = `The graph has ${count(edges, 'directed edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
   return titledLines([['graph', text]], width);
 }
 

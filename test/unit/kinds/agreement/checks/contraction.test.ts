@@ -116,7 +116,7 @@ describe('contraction', () => {
       name: 'a round on a graph widens the spread',
       from: graphRounds,
       doctor: (trace) => edit(trace, { node: 'n1', kind: 'round', round: 2 }, { value: 2 }),
-      tells: [1, 2, 0.4, 1.65],
+      tells: [1, 2, 0.45, 1.725],
     },
     {
       name: 'a block of rounds on a graph shrinks the spread too little',

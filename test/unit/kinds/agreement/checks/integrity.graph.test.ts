@@ -17,7 +17,7 @@ function relist(
 
 describe('integrity on a graph', () => {
   itJudges('integrity', 'pass', [
-    { name: 'nodes hear their neighbours only', from: graphRounds, tells: [66] },
+    { name: 'nodes hear their neighbours only', from: graphRounds, tells: [78] },
   ]);
 
   itJudges('integrity', 'fail', [
@@ -42,7 +42,7 @@ describe('integrity on a graph', () => {
       name: 'a value is not what the rule makes of it',
       from: graphRounds,
       doctor: (trace) => edit(trace, N3_ROUND_3, { value: '1/3' }),
-      tells: ['n3', '1/3', 3, 'iabc', '63/160'],
+      tells: ['n3', '1/3', 3, 'iabc', '27/80'],
     },
   ]);
 });

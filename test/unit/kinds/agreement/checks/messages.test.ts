@@ -79,7 +79,7 @@ describe('messages', () => {
       from: graphRounds,
       plan: { liars: [] },
       doctor: sentMore(100),
-      tells: ['n3', 3, 36, 12],
+      tells: ['n3', 3, 45, 15],
     },
   ]);
 

@@ -1,0 +1,209 @@
+/** What a result says about its run must be true, and the advice that it gives must work. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { loadConfig } from '../../../pkg/config/load.ts';
+import { Random, pick } from '../../../pkg/core/random.ts';
+import { tries } from '../../support/effort.ts';
+import { simulateResult } from '../../support/experiments/simulate-result.ts';
+import { expectTold } from '../../support/facts.ts';
+
+const INPUTS = { uniform: { min: 0, max: 1 } };
+
+function simulate(fields: object, seed = 1, sets: readonly string[] = []) {
+  const text = JSON.stringify({ engine: 'sim', ...fields });
+  return simulateResult(loadConfig({ file: 'x.yaml', text, overrides: { sets } }), seed);
+}
+
+function rumorOf(count: number, gossip: object, more: object = {}): object {
+  return {
+    experiment: 'gossip',
+    nodes: { count },
+    gossip: { messages: { count: 1 }, ...gossip },
+    ...more,
+  };
+}
+
+describe('the message counts of a simulated run', () => {
+  it('equal those of its full trace, even if nodes are killed and restarted', async () => {
+    let lost = 0;
+    for (let seed = 1; seed <= tries(60, 1000); seed++) {
+      const random = Random.fromSeed(seed);
+      const kind = pick(
+        [
+          {
+            experiment: 'agreement',
+            nodes: { count: 7, inputs: INPUTS },
+            agreement: { model: 'async-crash', f: 3 },
+          },
+          rumorOf(7, {
+            mode: pick(['reliable', 'push-pull', 'spec'], random),
+            messages: { count: 3 },
+          }),
+        ],
+        random,
+      );
+      const schedule = [0, 1].map(() => ({
+        ...pick([{ fault: 'crash' }, { fault: 'restart', forMs: 1 + random.integer(30) }], random),
+        nodes: 'one',
+        atMs: random.integer(60),
+      }));
+      const network = {
+        delayMs: { min: 1, max: 20 },
+        loss: pick([0, 0.1], random),
+        duplicate: pick([0, 0.1], random),
+      };
+      const { result, records } = await simulate(
+        { ...kind, network, faults: { schedule }, trace: { level: 'full' } },
+        seed,
+      );
+      const total = (wanted: string): number =>
+        records.reduce(
+          (sum, { kind: own, copies = 1 }) => sum + (own === wanted ? Number(copies) : 0),
+          0,
+        );
+      const [sent, dropped, received] = [total('send'), total('drop'), total('receive')];
+      expect(result.traffic, `seed ${seed}`).to.include({
+        sent: sent + dropped,
+        received,
+        droppedByFault: dropped,
+        lostToCrash: sent - received,
+      });
+      lost += sent - received;
+    }
+    expect(lost).to.be.above(100);
+  });
+});
+
+describe('the advice of a run', () => {
+  /** Each case is a random experiment, and the check that may give advice. */
+  const CASES: Readonly<Record<string, (random: Random) => object>> = {
+    faults: (random) => ({
+      ...pick(
+        [
+          {
+            experiment: 'agreement',
+            nodes: { count: 5, inputs: INPUTS },
+            agreement: { model: 'async-crash', f: 1 },
+          },
+          rumorOf(12, { mode: pick(['spec', 'push'], random) }),
+        ],
+        random,
+      ),
+      network: { delayMs: { min: 1, max: 2 + random.integer(30) } },
+      faults: pick(
+        [
+          { schedule: [{ fault: 'crash', nodes: 'one', atMs: 2000 }] },
+          { schedule: [{ fault: 'pause', nodes: 'one', atMs: 3000, forMs: 10 }] },
+          { schedule: [{ fault: 'restart', nodes: 'one', atMs: 2000, forMs: 5, after: 'send' }] },
+        ],
+        random,
+      ),
+    }),
+    termination: (random) => ({
+      experiment: 'agreement',
+      nodes: { count: 10 + random.integer(15), inputs: INPUTS },
+      agreement: {
+        model: 'sync-graph',
+        f: 0,
+        topology: pick(['ring', 'line', 'star'], random),
+        weights: pick(['equal', 'metropolis'], random),
+        maxRounds: pick([5, 20, 60], random),
+      },
+    }),
+    average: (random) => ({
+      experiment: 'gossip',
+      nodes: { count: 20, inputs: INPUTS },
+      averaging: {},
+      network: { delayMs: { min: 10, max: 100 + random.integer(200) } },
+    }),
+  };
+
+  for (const [check, experimentOf] of Object.entries(CASES)) {
+    it(`is accepted, and resolves the check ${check}`, async () => {
+      let advised = 0;
+      for (let seed = 1; seed <= tries(12, 200); seed++) {
+        const experiment = experimentOf(Random.fromSeed(seed));
+        const { result } = await simulate(experiment, seed);
+        const isOpen = ({ checks }: typeof result): boolean =>
+          checks.some(({ name, verdict }) => name === check && verdict !== 'pass');
+        if (!isOpen(result)) continue;
+        const advice = JSON.stringify([result.checks, Reflect.get(result, 'why')]);
+        const sets = Array.from(advice.matchAll(/--set '?([\w.[\]]+=\d+)/g), ([, set = '']) => set);
+        expect(sets, `seed ${seed}: ${advice}`).to.not.have.length(0);
+        advised += 1;
+        const again = await simulate(experiment, seed, sets);
+        expect(isOpen(again.result), `seed ${seed} with ${sets.join(' ')}`).to.equal(false);
+      }
+      expect(advised).to.be.above(3);
+    });
+  }
+});
+
+describe('a rumor that takes longer than five seconds', () => {
+  for (const level of ['facts', 'sums']) {
+    const line = (gossip: object) =>
+      simulate(
+        rumorOf(
+          200,
+          { mode: 'spec', fanOut: 4, topology: 'line', ...gossip },
+          { network: { delayMs: 40 }, trace: { level } },
+        ),
+      );
+
+    it(`is simulated to its end (${level})`, async () => {
+      const { result } = await line({});
+      expect(result).to.have.nested.property('measures.rumors.coverage', 1);
+      expect(result).not.to.have.nested.property('measures.rumors.truncated');
+    });
+
+    it(`is marked if a time limit ends it (${level})`, async () => {
+      const { result } = await line({ settleMs: 2000 });
+      expect(result).to.have.nested.property('measures.rumors.truncated', true);
+      expectTold(result.summary ?? '', 'still spreading');
+    });
+  }
+
+  it("isn't confused with one that died out before the time limit", async () => {
+    for (const level of ['facts', 'sums']) {
+      for (const gossip of [
+        { mode: 'spec', fanOut: 1 },
+        { mode: 'push', stop: { coin: 1 } },
+      ]) {
+        const { result } = await simulate(rumorOf(100, gossip, { forMs: 4000, trace: { level } }));
+        expect(result).to.have.nested.property('measures.rumors.all', 0);
+        expect(result).not.to.have.nested.property('measures.rumors.truncated');
+      }
+    }
+  });
+});
+
+describe('a Byzantine node on a graph', () => {
+  const circle = { kind: 'chord', offsets: [1, 2, 3, 4, 5] };
+
+  for (const strategy of ['split-brain', 'equivocate', 'fringe']) {
+    it(`lies with ${strategy} to nodes that it doesn't hear`, async () => {
+      const { result } = await simulate({
+        experiment: 'agreement',
+        nodes: { count: 12, inputs: INPUTS },
+        agreement: { model: 'sync-graph', f: 1, topology: circle },
+        faults: { liars: { nodes: 1, strategy } },
+      });
+      expect(result.verdict).to.equal('pass');
+      expect(result.exercised?.faults.lie?.effective).to.equal(1);
+    });
+  }
+
+  it('sends the extremes of all inputs with split-brain, not only those of its neighbors', async () => {
+    const { records } = await simulate({
+      experiment: 'agreement',
+      nodes: { inputs: [4, 5, 6, 0, 10, 9, 5] },
+      agreement: { model: 'sync-graph', f: 1, topology: { kind: 'core', size: 3 } },
+      faults: { liars: { nodes: ['n7'], strategy: 'split-brain' } },
+      trace: { level: 'full' },
+    });
+    const lies = records.filter(({ node, kind }) => node === 'n7' && kind === 'send');
+    expect(new Set(lies.map(({ body }) => Reflect.get(Object(body), 'value')))).to.deep.equal(
+      new Set([0, 10]),
+    );
+  });
+});
