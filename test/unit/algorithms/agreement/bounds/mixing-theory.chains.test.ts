@@ -1,0 +1,38 @@
+/** Long chains have eigenvalues with closed forms, and they're hard on floating point. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  convergenceRate,
+  influenceOf,
+} from '../../../../../pkg/algorithms/agreement/bounds/mixing-theory.ts';
+
+/** Each node gives these weights to the previous node, itself, and the next node. */
+function chain(n: number, weights: readonly number[]): Float64Array[] {
+  return Array.from({ length: n }, (_, i) => {
+    const row = Float64Array.from({ length: n }, (__, j) => weights[j - i + 1] ?? 0);
+    const total = row.reduce((sum, weight) => sum + weight);
+    return row.map((weight) => weight / total);
+  });
+}
+
+describe('the convergence rate of a chain', () => {
+  it('is the weight of the diagonal if the chain is one-way', () => {
+    const matrix = chain(60, [1, 1, 0]);
+    expect(convergenceRate(matrix, influenceOf(matrix))).to.be.closeTo(0.5, 1e-6);
+  });
+
+  for (const weights of [
+    [99, 20, 1],
+    [1, 20, 99],
+  ]) {
+    it(`is that of a Toeplitz matrix for the weights ${weights.join(', ')}`, () => {
+      const matrix = chain(200, weights);
+      const influence = influenceOf(matrix);
+      expect(influence.reduce((sum, share) => sum + share)).to.be.closeTo(1, 1e-12);
+      expect(convergenceRate(matrix, influence)).to.be.closeTo(
+        (20 + 2 * Math.sqrt(99)) / 120,
+        1e-4,
+      );
+    });
+  }
+});
