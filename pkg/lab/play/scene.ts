@@ -14,10 +14,10 @@ import {
   maxTolerableFaults,
   checkResilience,
 } from '../../algorithms/agreement/bounds/resilience.ts';
-import type { NodeId } from '../../core/ids.ts';
+import { nodeId, type NodeId } from '../../core/ids.ts';
 import { count as counted, names } from '../../core/wording.ts';
 import { settingOf } from '../../kinds/agreement/schema.ts';
-import { liarIds, nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
+import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
 import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
@@ -46,7 +46,7 @@ export function playSceneOf(
     steps,
     flights,
     crowded,
-    proven: describeGuarantees(config),
+    proven: describeGuarantees(config, faultyNodesOf(stage)),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
 }
@@ -69,31 +69,30 @@ export interface PlayLaunch {
  * Explains why a run may fail: sentences on how many nodes fail and how many the algorithm
  * tolerates, with the lab's own numbers.
  */
-function describeGuarantees(config: ExperimentConfig): readonly string[] {
+function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): readonly string[] {
   const outside = outsideModelOf(config);
   const f = kindSetting(config, 'f');
   return [
-    ...describeFailures(config, f),
+    ...describeFailures(faulty, f),
     ...(config.experiment === 'agreement'
-      ? [describeTolerance(config)]
+      ? [describeTolerance(config, faulty)]
       : outside === undefined
         ? []
         : [`Theory guarantees nothing here, because of ${outside}.`]),
   ];
 }
 
-function faultyNodesOf(config: ExperimentConfig): {
-  readonly lie: readonly NodeId[];
-  readonly crash: readonly NodeId[];
-} {
+type FaultyNodes = Readonly<Record<'lie' | 'crash', readonly NodeId[]>>;
+
+/** Reads the run rather than the plan, because a run can end before a planned crash. */
+function faultyNodesOf({ nodes }: Stage): FaultyNodes {
   return {
-    lie: liarIds(config),
-    crash: (config.faults.plan ?? []).map(({ node }) => node).toSorted(),
+    lie: nodes.filter(({ lies }) => lies).map(({ id }) => nodeId(id)),
+    crash: nodes.filter(({ lies, dead }) => !lies && dead.length > 0).map(({ id }) => nodeId(id)),
   };
 }
 
-function describeFailures(config: ExperimentConfig, f: number | undefined): readonly string[] {
-  const { lie, crash } = faultyNodesOf(config);
+function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): readonly string[] {
   if (f === undefined || lie.length + crash.length === 0) return [];
   const clauses = [
     ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'lies' : 'lie'}`]),
@@ -107,7 +106,7 @@ function describeFailures(config: ExperimentConfig, f: number | undefined): read
 }
 
 /** `7 nodes tolerate at most 2 faulty nodes, as n must be greater than 3f.` */
-function describeTolerance(config: AgreementConfig): string {
+function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
   const algorithm = ALGORITHMS[model];
@@ -115,7 +114,6 @@ function describeTolerance(config: AgreementConfig): string {
   const n = nodeCount(config);
   const most = maxTolerableFaults(model, n, stop);
   const factor = algorithm.nodesPerFault(stop);
-  const { lie, crash } = faultyNodesOf(config);
   const failures = lie.length + crash.length;
   if (failures > setting.f && failures <= most) {
     return `With f = ${failures}, ${n} nodes would tolerate this.`;

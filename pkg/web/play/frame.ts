@@ -27,6 +27,9 @@ const MESSAGES_MAX = 250;
 /** Messages are labelled with their values only up to this number of nodes. */
 const MESSAGE_LABEL_NODES_MAX = 9;
 
+/** Until a broadcast's messages have gone this share of their way, their labels would overlap. */
+const LABEL_FROM_SHARE = 0.25;
+
 /**
  * The messages in flight, each as a marker with a trail from its sender.
  * @param clearPx The radius of the nodes. Messages go from rim to rim, so that no node hides their values.
@@ -68,26 +71,13 @@ export function inFlightSvg(
     const lies = nodes[messages.from[i] ?? 0]?.role === 'faulty';
     const colour: Colour = lies ? 'faulty' : messages.matters[i] === true ? 'correct' : 'message';
     const line = `<path d="M${px(from[0])} ${px(from[1])}L${px(at[0])} ${px(at[1])}" stroke="${paint(colour)}" opacity="0.3"/>`;
-    const shape = shapeSvg(
-      receivedMs === null ? 'cross' : lies ? 'diamond' : 'dot',
-      at,
-      lies ? 6 : dotPx,
-      colour,
-    );
-    const value =
-      nodes.length > MESSAGE_LABEL_NODES_MAX
-        ? ''
-        : valueLabel(messages.texts[messages.text[i] ?? 0], spread);
-    const text =
-      value === ''
-        ? ''
-        : labelSvg(value, towards([at[0], at[1] + 4], middle, 18), {
-            anchor: 'middle',
-            ink: paint(colour),
-            size: 11,
-            halo: true,
-          });
-    return line + shape + text;
+    const kind = receivedMs === null ? 'cross' : lies ? 'diamond' : 'dot';
+    const marker = line + shapeSvg(kind, at, lies ? 6 : dotPx, colour);
+    if (nodes.length > MESSAGE_LABEL_NODES_MAX || share < LABEL_FROM_SHARE) return marker;
+    const value = valueLabel(messages.texts[messages.text[i] ?? 0], spread);
+    if (value === '') return marker;
+    const style = { anchor: 'middle', ink: paint(colour), size: 11, halo: true } as const;
+    return marker + labelSvg(value, towards([at[0], at[1] + 4], middle, 18), style);
   });
 }
 

@@ -1,10 +1,15 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { ConfigError } from '../../../../pkg/core/errors.ts';
-import { applyChoice, controlsOf } from '../../../../pkg/web/play/controls.ts';
+import { playSceneOf } from '../../../../pkg/lab/play/scene.ts';
+import { applyChoice, controlsOf, type Control } from '../../../../pkg/web/play/controls.ts';
 import { STARTERS } from '../../../../pkg/web/play/starters.ts';
 import { playgroundConfigOf, simulate } from '../../../../pkg/web/simulate.ts';
 import { tries } from '../../../support/effort.ts';
+
+function crashCounterOf(text: string): Control | undefined {
+  return controlsOf(playgroundConfigOf(text)).find(({ counts }) => counts === 'crash');
+}
 
 describe('the playground', () => {
   for (const { name, text } of STARTERS) {
@@ -33,6 +38,29 @@ describe('the playground', () => {
       expect(refused).to.be.below(done / 3);
     });
   }
+
+  for (const { name, text } of STARTERS) {
+    const counter = crashCounterOf(text);
+    if (counter === undefined) continue;
+    it(`crashes one more node with each press: ${name}`, async () => {
+      const first = Number(counter.value) + 1;
+      let changed = text;
+      for (let crashes = first; crashes < first + tries(3, 4); crashes++) {
+        changed = applyChoice(changed, counter.field, `${crashes}`);
+        const { stage } = await simulate(changed);
+        expect(stage.nodes.filter(({ dead }) => dead.length > 0)).to.have.length(crashes);
+      }
+      const fewerNodes = applyChoice(changed, 'nodes.count', '6');
+      expect(Number(crashCounterOf(fewerNodes)?.value)).to.be.below(first + 2);
+      expect(crashCounterOf(applyChoice(changed, counter.field, '0'))?.value).to.equal('0');
+    });
+  }
+
+  it('names only the nodes that did crash', async () => {
+    const text = (STARTERS[1]?.text ?? '').replace('afterSends: 9', 'afterSends: 9000');
+    const { proven } = playSceneOf(playgroundConfigOf(text), await simulate(text));
+    expect(proven.join(' ')).to.include('n7').and.not.include('n6');
+  });
 
   it('changes from every algorithm to others', () => {
     const [first] = STARTERS;
