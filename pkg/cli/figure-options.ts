@@ -26,7 +26,7 @@ const texts = (describe: string) => ({ ...text(describe), array: true, nargs: 1 
 
 export function withFigureOptions<T>(parser: Argv<T>) {
   return parser
-    .option('y', text('Of a sweep: the quantity, such as rounds or sent; spread draws it by round'))
+    .option('y', text('Of a sweep: the quantity, such as rounds or sent; spread shows progress'))
     .option('x', text('Of a sweep: the swept setting on the x axis'))
     .option('curves', text('Of a sweep: the swept setting with a curve for each value'))
     .option('only', texts('Of a sweep: only these combinations, such as f=1; picks a panel'))
@@ -42,7 +42,7 @@ export function withFigureOptions<T>(parser: Argv<T>) {
     .option('no-background', {
       type: 'boolean',
       group: GROUP,
-      describe: 'Leave out the background',
+      describe: 'Leave out the background (the default for sizes on paper)',
     });
 }
 
@@ -101,7 +101,8 @@ export function fileOptionsOf({
     height: height === undefined ? undefined : pixelsOf(height, 'height'),
     mmPerPx: isOnPaper ? MM_PER_PX : undefined,
     title: noTitle !== true,
-    background: noBackground !== true,
+    // The off-white background would show on paper.
+    background: noBackground !== true && !isOnPaper,
   };
 }
 

@@ -56,7 +56,7 @@ export function placeDirectLabels(
       const isInput = withValues && side === 'left' && stepped !== true && role !== 'compared';
       const text = isInput ? `${name}  ${numberText(value, resolution)}` : name;
       const ink = paint(role === 'correct' ? 'ink' : roleStyleOf(role, variant).colour);
-      return [{ text, ink, end, offsetPx: dodgePx(one), wanted: y(value) }];
+      return [{ text, ink, end, offsetPx: Math.max(0, dodgePx(one)), wanted: y(value) }];
     });
     const wanted = ends.map((end) => end.wanted);
     const placed = separateLabels(wanted, GAP_PX, [top, bottom]);

@@ -3,7 +3,7 @@ import type { Band, BandRole } from '../page.ts';
 import { labelSvg, type Drawing } from './drawing.ts';
 import { strokeAttributes, type LineStyle } from './styles.ts';
 import { paint, type Colour } from './palette.ts';
-import { textWidth } from './text.ts';
+import { textWidth, wrapText } from './text.ts';
 
 export interface LegendEntry {
   /** Draws a swatch of 24 by 12 pixels. The point is the middle of its left edge. */
@@ -16,6 +16,7 @@ const GAP_PX = 18;
 const ROW_PX = 20;
 
 export function legendDrawing(entries: readonly LegendEntry[], width: number): Drawing {
+  const charsMax = Math.floor((width - SWATCH_PX - 6) / textWidth('n'));
   let x = 0;
   let row = 0;
   const parts: string[] = [];
@@ -26,7 +27,10 @@ export function legendDrawing(entries: readonly LegendEntry[], width: number): D
       row += 1;
     }
     const y = row * ROW_PX + ROW_PX / 2;
-    parts.push(swatch(x, y), labelSvg(text, [x + SWATCH_PX + 6, y + 4]));
+    const lines = entryPx > width ? wrapText(text, charsMax) : [text];
+    const labels = lines.map((line, i) => labelSvg(line, [x + SWATCH_PX + 6, y + 4 + i * ROW_PX]));
+    parts.push(swatch(x, y), ...labels);
+    row += lines.length - 1;
     x += entryPx + GAP_PX;
   }
   const height = entries.length === 0 ? 0 : (row + 1) * ROW_PX;

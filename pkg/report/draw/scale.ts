@@ -2,7 +2,7 @@
  * Linear and logarithmic scales, which map values to pixels. Round tick values come from d3-array. d3-scale is not
  * used: its support for colours, dates and locales would only enlarge pages and the installed package.
  */
-import { ticks, tickStep } from 'd3-array';
+import { range, ticks, tickStep } from 'd3-array';
 import type { Axis } from '../page.ts';
 import { numberText } from './text.ts';
 
@@ -63,13 +63,14 @@ function logarithmicScale(values: Ends, pixels: Ends): Scale {
       const factors = decades <= Math.max(DECADES_FEW, count / 3) + LOG_TOLERANCE ? [1, 2, 5] : [1];
       // Start one step early: 2 or 5 times a power of ten may be in range although the power itself is not.
       const first = Math.ceil(from - LOG_TOLERANCE) - step;
-      return Array.from({ length: Math.ceil(decades / step) + 2 }, (_, i) => first + i * step)
-        .flatMap((power) => factors.map((factor) => Number(`${factor}e${power}`)))
-        .filter(
-          (value) =>
-            Math.log10(value) >= from - LOG_TOLERANCE && Math.log10(value) <= until + LOG_TOLERANCE,
-        )
-        .map((value) => ({ value, text: numberText(value) }));
+      const shown = range(first, until + step, step)
+        .flatMap((power) => factors.map((factor) => `${factor}e${power}`))
+        .map((text) => ({ value: Number(text), text }))
+        .filter(({ value }) => Math.log10(value) >= from - LOG_TOLERANCE)
+        .filter(({ value }) => Math.log10(value) <= until + LOG_TOLERANCE);
+      const plain = shown.map(({ value }) => ({ value, text: numberText(value) }));
+      // If one tick needs an exponent, all ticks get one.
+      return plain.some(({ text }) => text.includes('e')) ? shown : plain;
     },
   });
 }

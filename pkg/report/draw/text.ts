@@ -19,7 +19,7 @@ export function numberText(value: number, resolution = 0): string {
 /** Longer runs are shown in seconds. */
 const SECONDS_FROM_MS = 3000;
 
-interface TimeUnit {
+export interface TimeUnit {
   readonly name: 'ms' | 's';
   readonly ms: number;
 }
