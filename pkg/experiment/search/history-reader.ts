@@ -1,17 +1,18 @@
 /** A `RunReader` that feeds the records of a run into the history that the checks of its kind read. */
 import type { Finding, Judgement } from '../../checkers/check.ts';
 import type { TraceRecord } from '../../trace/record.ts';
-import type { Metrics, RunReader, Sightings } from './kind-search.ts';
+import type { Metrics, RunCurve, RunReader, Sightings } from './kind-search.ts';
 
 interface RecordObserver {
   observe(record: TraceRecord): void;
 }
 
-/** Optional readers of a history, behind `RunReader.causeOf` and `RunReader.seen`. */
+/** Optional readers of a history, behind the optional methods of `RunReader`. */
 interface HistoryReaders<H> {
   /** Why a check failed, so that shrinking does not change the cause. */
   readonly causeIn?: (history: H, finding: Finding) => string | undefined;
   readonly seenIn?: (history: H) => Sightings;
+  readonly curveIn?: (history: H) => RunCurve | undefined;
 }
 
 /** @typeParam H The history of a run, empty at first. */
@@ -19,17 +20,15 @@ export class HistoryReader<H extends RecordObserver> implements RunReader {
   readonly #history: H;
   readonly #judge: (history: H) => Judgement;
   readonly #metricsOf: (history: H) => Metrics;
-  readonly #causeIn: NonNullable<HistoryReaders<H>['causeIn']>;
-  readonly #seenIn: NonNullable<HistoryReaders<H>['seenIn']>;
+  readonly #readers: HistoryReaders<H>;
 
   constructor(
     history: H,
     judge: (history: H) => Judgement,
     metricsOf: (history: H) => Metrics,
-    { causeIn = () => undefined, seenIn = () => ({}) }: HistoryReaders<H> = {},
+    readers: HistoryReaders<H> = {},
   ) {
-    this.#causeIn = causeIn;
-    this.#seenIn = seenIn;
+    this.#readers = readers;
     this.#history = history;
     this.#judge = judge;
     this.#metricsOf = metricsOf;
@@ -48,11 +47,15 @@ export class HistoryReader<H extends RecordObserver> implements RunReader {
   }
 
   causeOf(finding: Finding): string | undefined {
-    return this.#causeIn(this.#history, finding);
+    return this.#readers.causeIn?.(this.#history, finding);
   }
 
   seen(): Sightings {
-    return this.#seenIn(this.#history);
+    return this.#readers.seenIn?.(this.#history) ?? {};
+  }
+
+  curve(): RunCurve | undefined {
+    return this.#readers.curveIn?.(this.#history);
   }
 
   explain(finding: Finding): string {

@@ -3,6 +3,7 @@ import type { Verdict } from '../../checkers/check.ts';
 import type { SweptValue } from '../../config/combinations.ts';
 import { metricsOf, outsideModelOf } from '../../kinds/kind-lookup.ts';
 import type { Versions } from '../../experiment/common-result.ts';
+import type { SpreadAxes } from '../../experiment/search/kind-search.ts';
 import { UNSHARDED, shardField, type Shard } from '../shard.ts';
 import type { SweepCell, SweepCells } from './expand.ts';
 import { intervalOfShare, type Interval } from './intervals.ts';
@@ -67,6 +68,10 @@ export interface CellReport {
   readonly failedChecks?: Readonly<Record<string, number>>;
   /** How far apart the values were, for each round from 0 that at least half of the runs reached. */
   readonly spreadByRound?: readonly RoundQuantiles[];
+  /** Gossip: the axes of `spreadByRound`, which then holds coverage or error. */
+  readonly spreadAxes?: SpreadAxes;
+  /** Gossip: how many runs ended while a rumor was still spreading, if any. */
+  readonly truncatedRuns?: number;
   /** The command that repeats the first run that failed, or else the first that ended unknown. */
   readonly replay?: string;
   /**
@@ -172,8 +177,8 @@ function cellReport(
   const failedChecks = new Map<string, number>();
   for (const name of failed.flatMap((run) => run.failedChecks ?? []))
     failedChecks.set(name, 1 + (failedChecks.get(name) ?? 0));
-  const spreads = runs.map((run) => run.spreads ?? []);
-  const spreadByRound = spreads.every(({ length }) => length > 0) ? quantilesByRound(spreads) : [];
+  const isGossip = cell.config.experiment === 'gossip';
+  const truncatedRuns = runs.filter(({ figures }) => isGossip && figures['truncated'] === 1).length;
   return {
     cell: cell.cell,
     values: byPath(cell.values),
@@ -184,7 +189,8 @@ function cellReport(
     passShare: intervalOfShare(verdicts.pass, runs.length - vacuous) ?? null,
     failedSeeds: failed.map(({ seed }) => seed).slice(0, SEEDS_SHOWN),
     ...(failedChecks.size > 0 && { failedChecks: Object.fromEntries(failedChecks) }),
-    ...(spreadByRound.length > 0 && { spreadByRound }),
+    ...curveOf(runs),
+    ...(truncatedRuns > 0 && { truncatedRuns }),
     ...(open === undefined || replay === undefined ? {} : { replay: replay(cell, open.seed) }),
     figures: Object.fromEntries(
       metricsOf(cell.config).map(({ name }) => [
@@ -193,6 +199,18 @@ function cellReport(
       ]),
     ),
   };
+}
+
+function curveOf(runs: readonly SweepRun[]): Pick<CellReport, 'spreadByRound' | 'spreadAxes'> {
+  const spreads = runs.map((run) => run.spreads ?? []);
+  if (runs.length === 0 || spreads.some(({ length }) => length === 0)) return {};
+  const [axes] = runs
+    .flatMap((run) => run.spreadAxes ?? [])
+    .toSorted((a, b) => b.at.length - a.at.length);
+  // If most rumors die out early, the band must still show how far the others got.
+  const spreadByRound = quantilesByRound(spreads, axes?.y === 'coverage' ? 0 : 0.5);
+  const spreadAxes = axes && { ...axes, at: axes.at.slice(0, spreadByRound.length) };
+  return { spreadByRound, ...(spreadAxes && { spreadAxes }) };
 }
 
 function byPath(values: readonly SweptValue[]): Values {

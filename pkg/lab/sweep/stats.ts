@@ -57,12 +57,17 @@ export type RoundQuantiles = readonly [q05: number, median: number, q95: number]
  * The quantiles of each round that at least half of the runs reached. A run that has ended keeps its last value:
  * without it, only the slow runs would be left.
  * @param runs The values of each run by round; none is empty.
+ * @param share Replaces the half. With 0, the result is as long as the longest run.
  */
-export function quantilesByRound(runs: readonly (readonly number[])[]): readonly RoundQuantiles[] {
+export function quantilesByRound(
+  runs: readonly (readonly number[])[],
+  share = 0.5,
+): readonly RoundQuantiles[] {
   const lengths = runs.map(({ length }) => length).toSorted((a, b) => b - a);
-  return Array.from({ length: lengths[Math.ceil(runs.length / 2) - 1] ?? 0 }, (_, round) => {
+  const length = lengths[Math.max(0, Math.ceil(runs.length * share) - 1)] ?? 0;
+  return Array.from({ length }, (_, round) => {
     const sorted = runs.map((run) => run[round] ?? run.at(-1) ?? 0).toSorted((a, b) => a - b);
-    const at = (share: number): number => Number(quantile(sorted, share).toPrecision(4));
+    const at = (level: number): number => Number(quantile(sorted, level).toPrecision(4));
     return [at(0.05), at(0.5), at(0.95)];
   });
 }

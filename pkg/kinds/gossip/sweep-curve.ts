@@ -1,0 +1,102 @@
+/** The curve that a sweep keeps of a gossip run: how rumor coverage grows, or else how the averaging error shrinks. */
+import { exactMean } from '../../core/rational.ts';
+import { isSampledStep } from '../../core/step-sampling.ts';
+import type { RunCurve, SpreadAxes } from '../../experiment/search/kind-search.ts';
+import type { GossipHistory } from './checks/history.ts';
+import { spreadsOf } from './checks/rumor-spread.ts';
+import { hasStepsOfMs } from './crowd/delays.ts';
+import type { CrowdHistory } from './crowd/history.ts';
+import { isRoundBased } from './schema.ts';
+
+/** A value that holds from each step on, in ascending order of steps. */
+type Steps = readonly (readonly [step: number, value: number])[];
+
+/** Every trace records at least the steps that `isSampledStep` picks with this density. */
+const STEPS_PER_DOUBLING = 32;
+
+/** Timers fire a little early, by at most this share of a round. */
+const EARLY_SHARE = 0.05;
+
+export function gossipCurve(history: GossipHistory): RunCurve | undefined {
+  const { rumors, averaging } = history.plan;
+  if (rumors === undefined) {
+    const survivors = [...history.nodes.values()].filter(({ dead }) => !dead);
+    const estimates = survivors.map(({ averages }): Steps => {
+      // A restarted node counts its cycles from 0 again, so we use its latest reports.
+      const byCycle = new Map(averages.map(({ cycle, value }) => [cycle, value]));
+      return [...byCycle].toSorted(([a], [b]) => a - b);
+    });
+    const inputs = Object.values(averaging?.inputs ?? {});
+    if (inputs.length === 0) return undefined;
+    return errorCurve(estimates, exactMean(inputs), Math.max(...inputs) - Math.min(...inputs));
+  }
+  const hasRounds = isRoundBased(rumors.mode);
+  const stepAt = (at: number, start: number): number =>
+    hasRounds
+      ? Math.floor(at / rumors.roundMs + EARLY_SHARE) - Math.floor(start / rumors.roundMs)
+      : at - start;
+  const shares = spreadsOf(history).map(({ at, delivered, informed, ignorant }): Steps =>
+    informed
+      .map((node) => (delivered.has(node) ? stepAt(delivered.get(node)?.at ?? at, at) : 0))
+      .toSorted((a, b) => a - b)
+      .map((step, i) => [step, (i + 1) / (informed.length + ignorant.length)]),
+  );
+  // Without network delays, a rumor can reach every node within a few milliseconds.
+  return hasRounds ? curveOf(shares, 'coverage', 'round') : curveOf(shares, 'coverage', 'ms', 8);
+}
+
+export function crowdCurve({ plan, rumors, cycles, living }: CrowdHistory): RunCurve | undefined {
+  if (plan.rumors === undefined) {
+    const [first] = cycles;
+    const extremes = (['least', 'most'] as const).map((end): Steps =>
+      cycles.map((fact) => [fact.cycle, fact[end]]),
+    );
+    return first && errorCurve(extremes, first.mean, first.most - first.least);
+  }
+  const shares = [...rumors.values()].map(({ steps, missed }): Steps => {
+    // The totals include nodes that crashed later. Crashes hit random nodes, so we scale to the survivors.
+    const perNode = (1 - missed / living) / steps.reduce((sum, { heard }) => sum + heard, 0);
+    let informed = 0;
+    return steps
+      .filter(({ heard }) => heard > 0)
+      .map(({ step, heard }) => [step, (informed += heard) * perNode]);
+  });
+  const step = plan.rumors.mode === 'spec' ? 'hop' : 'round';
+  return curveOf(shares, 'coverage', hasStepsOfMs(plan) ? 'ms' : step);
+}
+
+function errorCurve(estimates: readonly Steps[], mean: number, range: number): RunCurve {
+  const errors = estimates.map((steps): Steps =>
+    steps.map(([cycle, value]) => [cycle, Math.abs(value - mean) / (range || 1)]),
+  );
+  return curveOf(errors, 'error', 'cycle');
+}
+
+/**
+ * The mean coverage of all rumors, or the largest error of all nodes. Every run is sampled at the same steps, so
+ * that a sweep can compute quantiles across runs.
+ * @param resolution The number of samples per step at the start of the curve.
+ */
+function curveOf(
+  parts: readonly Steps[],
+  y: SpreadAxes['y'],
+  x: SpreadAxes['x'],
+  resolution = 1,
+): RunCurve {
+  const last = parts.reduce((latest, steps) => Math.max(latest, steps.at(-1)?.[0] ?? 0), -1);
+  const at: number[] = [];
+  for (let i = 0, gap = 1; (at.at(-1) ?? -1) < last; i += gap) {
+    at.push(i / resolution);
+    if (!isSampledStep(i + gap, STEPS_PER_DOUBLING)) gap *= 2;
+  }
+  const spreads = at.map(() => 0);
+  for (const steps of parts) {
+    let next = 0;
+    for (const [i, step] of at.entries()) {
+      while ((steps[next]?.[0] ?? Infinity) <= step) next++;
+      const [value, soFar] = [steps[next - 1]?.[1] ?? 0, spreads[i] ?? 0];
+      spreads[i] = y === 'error' ? Math.max(soFar, value) : soFar + value / parts.length;
+    }
+  }
+  return { spreads, spreadAxes: { x, y, at } };
+}
