@@ -1,14 +1,16 @@
 /** The plots of a sweep: how each metric depends on the swept fields. */
-import { count } from '../../core/wording.ts';
+import { capitalize, count } from '../../core/wording.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { Axis, LinesFigure, Series } from '../../report/page.ts';
 import { UsageError } from '../command.ts';
+import { flawsOf, lowestCurve, coverageNoteOf, withNotes, type Estimate } from './caveats.ts';
 import { exponentOf } from './exponent.ts';
 import { wordsOfName } from './field-words.ts';
-import { spreadPlot } from './spread-plot.ts';
+import { spreadPlots } from './spread-plot.ts';
 import {
   PLOTTED_CURVES_MAX,
+  chooseCurveField,
   findField,
   labelsIn,
   layOut,
@@ -18,7 +20,6 @@ import {
   splitAssignment,
   sweptFields,
   type PlottedCurve,
-  type PlotLayout,
   type PlottedField,
 } from './swept-fields.ts';
 
@@ -34,7 +35,8 @@ const AXIS_CHARS_MAX = 90;
 /** The prefix of the power law in the name of a curve. */
 const POWER_PREFIX = '∝ ';
 
-type Panels = NonNullable<LinesFigure['panels']>;
+/** The quantities that lie between 0 and 1. */
+const SHARES: ReadonlySet<string> = new Set(['passed', 'coverage', 'truncated']);
 
 type ScaleName = 'linear' | 'log';
 
@@ -60,12 +62,7 @@ interface Measure extends Pick<Axis, 'name' | 'unit'> {
   readonly key: string;
   /** The title of its column in the terminal. */
   readonly head: string;
-  /** Whether the values lie between 0 and 1. */
-  readonly isShare: boolean;
-  readonly of: (cell: CellReport) => {
-    readonly value: number | null;
-    readonly interval: readonly [number, number] | null;
-  };
+  readonly of: (cell: CellReport) => Estimate;
 }
 
 interface SweptAxis {
@@ -98,24 +95,23 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
   const wantsSpread = choice.y === SPREAD && !cells.some(({ figures }) => SPREAD in figures);
   if (wantsSpread && x !== undefined)
     throw new UsageError(`--x ${choice.x}: the spread is drawn by round; use --curves or --only`);
-  const spread =
-    wantsSpread || choice.y === undefined
-      ? spreadPlot(report, spreadLayout(cells, varied, curve), choice.yScale !== 'linear')
-      : undefined;
-  if (wantsSpread && spread === undefined)
+  // Without an x axis to take a field with many values, each of its values gets a panel.
+  const short = varied.filter((field) => labelsIn(cells, field).length <= PLOTTED_CURVES_MAX);
+  const spreadCurve = curve ?? chooseCurveField(cells, short);
+  const hasSpread = wantsSpread || choice.y === undefined;
+  const spread = hasSpread
+    ? spreadPlots(report, (own) => layOut(own, varied, spreadCurve), choice)
+    : [];
+  if (wantsSpread && spread.length === 0)
     throw new UsageError(
-      `--y ${SPREAD}: these runs have no spreads by round. Only those of agreement do; if an earlier version made them, run the sweep in another folder`,
+      `--y ${SPREAD} needs runs of agreement, rumors, or averaging. If an earlier version ran this sweep, run it again with another --out`,
     );
-  const plots = [
-    ...(wantsSpread ? [] : meanPlots(report, { varied, x, curve }, choice)),
-    ...(spread ? [spread] : []),
-  ];
+  const means = wantsSpread ? [] : meanPlots(report, { varied, x, curve }, choice);
   const fixed = fields
     .filter((field) => !varied.includes(field) && labelsIn(whole.cells, field).length > 1)
     .map((field) => settingWords(field, labelsIn(cells, field).join()));
-  return fixed.length === 0
-    ? plots
-    : plots.map((plot) => ({ ...plot, title: `${plot.title} (${fixed.join(', ')})` }));
+  const suffix = fixed.length === 0 ? '' : ` (${fixed.join(', ')})`;
+  return [...means, ...spread].map((plot) => ({ ...plot, title: plot.title + suffix }));
 }
 
 /** @throws {UsageError} if the sweep has no field or value of a name. */
@@ -139,39 +135,6 @@ function textsOf(
   return texts;
 }
 
-/** Rules and their like are what people compare; else the field with the fewest values selects the curve. */
-function layoutOf(
-  cells: readonly CellReport[],
-  fields: readonly PlottedField[],
-  wanted: PlottedField | undefined,
-): PlotLayout {
-  const rank = (field: PlottedField): number => {
-    const { length } = labelsIn(cells, field);
-    return (
-      length -
-      (field.speaksForItself === true && length <= PLOTTED_CURVES_MAX ? PLOTTED_CURVES_MAX : 0)
-    );
-  };
-  const curve = wanted ?? fields.toSorted((a, b) => rank(a) - rank(b))[0];
-  return layOut(
-    cells,
-    curve,
-    fields.filter((field) => field !== curve),
-  );
-}
-
-/** Without an x axis to take a field with many values, each of those gets a panel. */
-function spreadLayout(
-  cells: readonly CellReport[],
-  fields: readonly PlottedField[],
-  wanted: PlottedField | undefined,
-): PlotLayout {
-  const areAllLong = fields.every((field) => labelsIn(cells, field).length > PLOTTED_CURVES_MAX);
-  return areAllLong && wanted === undefined
-    ? layOut(cells, undefined, fields)
-    : layoutOf(cells, fields, wanted);
-}
-
 interface Roles {
   readonly varied: readonly PlottedField[];
   readonly x: PlottedField | undefined;
@@ -185,76 +148,54 @@ function meanPlots(
 ): readonly LinesFigure[] {
   const { cells, repeat } = report;
   const measures = choice.y === undefined ? measuresOf(report) : [namedMeasure(report, choice.y)];
-  const field =
-    x ??
-    chooseXField(
-      cells,
-      varied.filter((other) => other !== curve),
-    );
+  const candidates = varied.filter((other) => other !== curve);
+  const field = x ?? chooseXField(cells, candidates);
   if (field === undefined && choice.y !== undefined)
     throw new UsageError(`--y ${choice.y}: no swept field is left for the x axis`);
   if (field === undefined) return [];
   const axis = axisOf(field, cells);
-  const layout = layoutOf(
-    cells,
-    varied.filter((other) => other !== field),
-    curve,
-  );
-  const variants =
-    1 + Math.max(...layout.panels.flatMap(({ curves }) => curves.map(({ variant }) => variant)));
-  return measures.flatMap((measure): readonly LinesFigure[] => {
-    const plainPanels = layout.panels.map(({ name, curves }) => ({
-      name,
-      series: curves.map((one) => seriesOf(measure, one, axis, variants)),
-    }));
-    const values = plainPanels.flatMap(({ series }) =>
-      series.flatMap(({ points }) => points.flatMap(([, value]) => value ?? [])),
-    );
+  const others = varied.filter((other) => other !== field);
+  const layout = layOut(cells, others, curve ?? chooseCurveField(cells, others));
+  const curves = layout.panels.flatMap((panel) => panel.curves);
+  const drawn = curves.flatMap((one) => one.cells);
+  const variants = 1 + Math.max(...curves.map(({ variant }) => variant));
+  const xAxis = xAxisOf(axis, drawn, choice.xScale);
+  const base = field.symbol.length === 1 ? field.symbol : 'x';
+  return measures.flatMap((measure): LinesFigure | never[] => {
+    const { name, unit, key, of } = measure;
+    const values = drawn.flatMap((cell) => of(cell).value ?? []);
     if (new Set(values).size < 2 && choice.y === undefined) return [];
-    const xAxis = xAxisOf(axis, plainPanels, choice.xScale);
     if (choice.yScale === 'log' && values.some((value) => value < 0))
-      throw new UsageError(`--y-scale log: ${measure.key} has negative values`);
-    const isLogarithmic =
-      choice.yScale === undefined
-        ? xAxis.logarithmic === true && !measure.isShare && spansFactor(Y_LOGARITHMIC_FROM, values)
-        : choice.yScale === 'log';
-    const base = field.symbol.length === 1 ? field.symbol : 'x';
-    const panels =
-      isLogarithmic && xAxis.logarithmic === true
-        ? plainPanels.map((panel) => withExponents(panel, base))
-        : plainPanels;
+      throw new UsageError(`--y-scale log: ${key} has negative values`);
+    const isWide = xAxis.logarithmic && !SHARES.has(key) && spansFactor(Y_LOGARITHMIC_FROM, values);
+    const isLogarithmic = choice.yScale === undefined ? isWide === true : choice.yScale === 'log';
+    const panels = layout.panels.map((panel) => ({
+      name: panel.name,
+      series: panel.curves
+        .map((one) => seriesOf(measure, one, axis, variants))
+        .map((one) => (isLogarithmic && xAxis.logarithmic ? withExponent(one, base) : one)),
+    }));
     const all = panels.flatMap(({ series }) => series);
-    const { name, unit } = measure;
-    const lowest =
-      repeat > 1 && layout.omission === undefined ? lowestCurve(plainPanels) : undefined;
+    const lowest = lowestCurve(layout, of, axis.positionOf);
     const claim = lowest === undefined ? '' : `: lowest with ${lowest} at every point`;
-    return [
-      {
-        kind: 'lines',
-        title: `${name.charAt(0).toUpperCase()}${name.slice(1)}${claim || `, by ${field.symbol}`}${layout.omission ?? ''}`,
-        caption: [
-          `Each point is the mean of ${repeat} runs, and each bar its 95 % confidence interval.`,
-          'There is no bar where all runs gave the same number.',
-          ...(all.some(({ points }) => points.some(([, value]) => value === null))
-            ? ['There is no point where some run has no value.']
-            : []),
-          ...layout.remarks,
-          ...varied.flatMap(({ remark }) => remark ?? []),
-          ...(all.some((series) => series.name.includes(POWER_PREFIX))
-            ? [
-                `Where a name ends with ${POWER_PREFIX}${base}^k, the means follow this power of ${field.symbol}.`,
-              ]
-            : []),
-        ].join(' '),
-        x: xAxis,
-        y: {
-          name,
-          ...(unit !== undefined && { unit }),
-          ...(isLogarithmic ? { logarithmic: true } : { fromZero: true }),
-        },
-        ...(panels.length > 1 ? { series: [], panels } : { series: all }),
-      },
+    const sentences = [
+      `Each point is the mean of ${repeat} runs, and each bar is its 95% confidence interval.`,
+      key !== 'passed' && 'There is no bar where all runs gave the same number.',
+      values.length < drawn.length && 'There is no point where some run has no value.',
+      ...layout.remarks,
+      ...varied.map(({ remark }) => remark),
+      all.some((series) => series.name.includes(POWER_PREFIX)) &&
+        `Where a name ends with ${POWER_PREFIX}${base}^k, the means follow this power of ${field.symbol}.`,
     ];
+    const scale = isLogarithmic ? ({ logarithmic: true } as const) : ({ fromZero: true } as const);
+    return {
+      kind: 'lines',
+      title: `${capitalize(name)}${claim || `, by ${field.symbol}`}${layout.omission ?? ''}`,
+      caption: sentences.filter(Boolean).join(' '),
+      x: xAxis,
+      y: { name, ...(unit !== undefined && { unit }), ...scale },
+      ...(panels.length > 1 ? { series: [], panels } : { series: all }),
+    };
   });
 }
 
@@ -265,13 +206,10 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
       name: 'share of runs that passed',
       head: 'passed',
       key: 'passed',
-      isShare: true,
-      of: ({ verdicts, runs, vacuous = 0, passShare }) => {
-        return {
-          value: runs === vacuous ? null : verdicts.pass / (runs - vacuous),
-          interval: passShare,
-        };
-      },
+      of: ({ verdicts, runs, vacuous = 0, passShare }) => ({
+        value: runs === vacuous ? null : verdicts.pass / (runs - vacuous),
+        interval: passShare,
+      }),
     },
     ...[...columns, { head: 'ms', figure: 'runMs', label: 'duration of the run' }]
       .filter((column) => !('quantiles' in column))
@@ -288,10 +226,13 @@ function meanOf(key: string, head = key, name = wordsOfName(key).name): Measure 
     ...(key.endsWith('Ms') && { unit: 'ms' }),
     head,
     key,
-    isShare: key === 'coverage',
     of: ({ figures }) => {
       const { mean = null, low = null, high = null } = figures[key] ?? {};
-      return { value: mean, interval: low === null || high === null ? null : [low, high] };
+      if (low === null || high === null) return { value: mean, interval: null };
+      return {
+        value: mean,
+        interval: [low, SHARES.has(key) ? Math.min(high, Math.max(1, mean ?? 1)) : high],
+      };
     },
   };
 }
@@ -317,10 +258,12 @@ function chooseXField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
 ): PlottedField | undefined {
-  return fields.toSorted(
-    (a, b) =>
-      fitnessForX(b) - fitnessForX(a) || labelsIn(cells, b).length - labelsIn(cells, a).length,
-  )[0];
+  const size = (field: PlottedField): number => labelsIn(cells, field).length;
+  return fields.toSorted((a, b) => fitnessForX(b) - fitnessForX(a) || size(b) - size(a))[0];
+}
+
+function fitnessForX({ numberOf, speaksForItself }: PlottedField): number {
+  return numberOf === undefined ? Number(speaksForItself !== true) : 2;
 }
 
 function axisOf(field: PlottedField, cells: readonly CellReport[]): SweptAxis {
@@ -334,17 +277,22 @@ const DODGE_SHARE = 0.6;
 
 function seriesOf(
   measure: Measure,
-  { name, variant, cells }: PlottedCurve,
+  { name, variant, cells, allCells }: PlottedCurve,
   axis: SweptAxis,
   variants: number,
 ): Series {
   const offset =
     axis.names === undefined ? 0 : (DODGE_SHARE * (variant - (variants - 1) / 2)) / variants;
   const all = cells
-    .map((cell) => ({ x: axis.positionOf(cell) + offset, ...measure.of(cell) }))
+    .map((cell) => ({ x: axis.positionOf(cell) + offset, cell, ...measure.of(cell) }))
     .toSorted((a, b) => a.x - b.x);
+  const isLastDelivery = ['rounds', 'lastDeliveryMs'].includes(measure.key);
+  const notes = [...flawsOf(allCells), ...(isLastDelivery ? coverageNoteOf(allCells) : [])];
+  const flagged = all.filter(({ cell }) => flawsOf([cell]).length > 0).map(({ x }) => x);
+  const runs = count(Math.max(...cells.map((cell) => cell.runs)), 'run');
   return {
-    name: name ?? `mean of ${count(Math.max(...cells.map(({ runs }) => runs)), 'run')}`,
+    name: withNotes(name ?? (notes.length > 0 ? 'mean' : `mean of ${runs}`), notes),
+    ...(flagged.length > 0 && { flagged }),
     role: 'compared',
     variant,
     points: all.map(({ x, value }) => [x, value]),
@@ -353,8 +301,9 @@ function seriesOf(
   };
 }
 
-function xAxisOf({ field: swept, names }: SweptAxis, panels: Panels, scale?: ScaleName): Axis {
-  const { path: field, name, unit } = swept;
+function xAxisOf(axis: SweptAxis, cells: readonly CellReport[], scale?: ScaleName): Axis {
+  const { names, positionOf } = axis;
+  const { path: field, name, unit } = axis.field;
   const title = { name, ...(unit !== undefined && { unit }) };
   if (scale === 'log' && names !== undefined)
     throw new UsageError(`--x-scale log: the values of ${field} are not numbers`);
@@ -364,11 +313,7 @@ function xAxisOf({ field: swept, names }: SweptAxis, panels: Panels, scale?: Sca
       names: names.map((_, i) => `${i + 1}.`),
     };
   if (names !== undefined) return { ...title, names };
-  const positions = [
-    ...new Set(
-      panels.flatMap(({ series }) => series.flatMap(({ points }) => points.map(([x]) => x))),
-    ),
-  ].toSorted((a, b) => a - b);
+  const positions = [...new Set(cells.map(positionOf))].toSorted((a, b) => a - b);
   const every = Math.ceil(positions.length / TICKS_MAX);
   const ticks = positions.filter((_, i) => i % every === 0);
   // 0 has a place of its own on a logarithmic axis.
@@ -399,39 +344,10 @@ function largestGap(positions: readonly number[]): number {
   return Math.max(...gaps) / ((positions.at(-1) ?? 0) - (positions[0] ?? 0));
 }
 
-/** Appends the fitted power law, where there is one, to the name of each curve of a log-log plot. */
-function withExponents(panel: Panels[number], x: string): Panels[number] {
-  const series = panel.series.map((one) => {
-    const known = one.points.flatMap(([at, value]) =>
-      value === null ? [] : [[at, value] as const],
-    );
-    const exponent = exponentOf(known);
-    if (exponent === undefined) return one;
-    return { ...one, name: `${one.name}: ${POWER_PREFIX}${x}^${exponent.toFixed(2)}` };
-  });
-  return { ...panel, series };
-}
-
-/** The curve whose error bars lie below those of all others, at every point of every panel. */
-function lowestCurve(panels: Panels): string | undefined {
-  const winners = panels.flatMap(({ series }) => {
-    const bars = series.flatMap(({ name, points, intervals = [], scattered }) =>
-      points.map(([at, value]) => {
-        const [, low = value, high = value] = intervals.find(([x]) => x === at) ?? [];
-        return { name, at: scattered === true ? Math.round(at) : at, low, high };
-      }),
-    );
-    return bars.map(({ at }) => {
-      const rivals = bars.filter((bar) => bar.at === at);
-      const lowest = rivals.find((bar) =>
-        rivals.every((other) => other === bar || (bar.high ?? Infinity) < (other.low ?? -Infinity)),
-      );
-      return rivals.length > 1 ? lowest?.name : undefined;
-    });
-  });
-  return new Set(winners).size === 1 ? winners[0] : undefined;
-}
-
-function fitnessForX({ numberOf, speaksForItself }: PlottedField): number {
-  return numberOf === undefined ? Number(speaksForItself !== true) : 2;
+/** Appends the fitted power law to a curve's name, if there is one and the curve's runs are sound. */
+function withExponent(series: Series, base: string): Series {
+  const known = series.points.flatMap(([x, y]) => (y === null ? [] : [[x, y] as const]));
+  const exponent = exponentOf(known);
+  if (exponent === undefined || series.flagged !== undefined) return series;
+  return { ...series, name: `${series.name}: ${POWER_PREFIX}${base}^${exponent.toFixed(2)}` };
 }

@@ -1,57 +1,94 @@
-/** The plot of a sweep that shows convergence: the spread by round, with a band over the seeds. */
-import { count } from '../../core/wording.ts';
+/** The sweep plots that show progress during a run: spread, coverage, or error, with a band over the seeds. */
+import { capitalize, count } from '../../core/wording.ts';
 import { valueAt } from '../../experiment/schema/problem.ts';
-import type { SweepReport } from '../../lab/sweep/report.ts';
+import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
 import type { LinesFigure, Series } from '../../report/page.ts';
+import { flawsOf, withNotes } from './caveats.ts';
+import type { PlotChoice } from './plots.ts';
 import type { PlottedCurve, PlotLayout } from './swept-fields.ts';
 
 const PANELS_MAX = 12;
 
-/** @returns undefined if the runs have no spreads, or only one round. */
-export function spreadPlot(
+/** The x axis is logarithmic if the longest gossip curve is this many times as long as the shortest. */
+const X_LOGARITHMIC_FROM = 16;
+
+/** What the y axis shows, and the setting that is drawn as a reference line. */
+const QUANTITIES = {
+  spread: { name: 'spread of the honest values', level: ['agreement', 'epsilon'] },
+  coverage: { name: 'share of nodes reached', level: [] },
+  error: { name: 'largest relative error', level: ['averaging', 'tolerance'] },
+} as const;
+
+const axesKeyOf = ({ spreadAxes }: CellReport): string => `${spreadAxes?.x} ${spreadAxes?.y}`;
+
+/** Returns one plot for each pair of axes, because rounds, hops, and milliseconds can't share an axis. */
+export function spreadPlots(
+  report: SweepReport,
+  layOut: (cells: readonly CellReport[]) => PlotLayout,
+  choice: PlotChoice,
+): readonly LinesFigure[] {
+  const drawn = report.cells.filter(({ spreadByRound }) => spreadByRound !== undefined);
+  return [...new Set(drawn.map(axesKeyOf))].flatMap((key) => {
+    // A combination without a curve stays in the legend, which says whether its runs failed.
+    const cells = report.cells.filter((cell) => !cell.spreadByRound || axesKeyOf(cell) === key);
+    return spreadPlot({ ...report, cells }, layOut(cells), choice) ?? [];
+  });
+}
+
+/** @returns undefined if every curve has only one point. */
+function spreadPlot(
   { cells, repeat, config }: SweepReport,
   layout: PlotLayout,
-  isLogarithmic: boolean,
+  { xScale, yScale }: PlotChoice,
 ): LinesFigure | undefined {
-  if (!cells.some(({ spreadByRound = [] }) => spreadByRound.length > 1)) return undefined;
-  const panels = layout.panels
-    .slice(0, PANELS_MAX)
-    .map(({ name, curves }) => ({ name, series: curves.map(seriesOf) }));
-  const isSwept = Object.keys(cells[0]?.values ?? {}).some((path) =>
-    ['agreement', 'agreement.epsilon'].includes(path),
-  );
-  const epsilon = valueAt(config, ['agreement', 'epsilon']);
+  const first = cells.find(({ spreadByRound = [] }) => spreadByRound.length > 1);
+  if (first === undefined) return undefined;
+  const { x, y } = first.spreadAxes ?? ({ x: 'round', y: 'spread' } as const);
+  const { name, level } = QUANTITIES[y];
+  const ends = cells.flatMap(({ spreadAxes }) => spreadAxes?.at.slice(1).at(-1) ?? []);
+  const isWide = ends.length > 1 && Math.max(...ends) >= X_LOGARITHMIC_FROM * Math.min(...ends);
+  const isLogX = xScale === undefined ? isWide : xScale === 'log';
+  const isLogY = yScale === undefined ? y !== 'coverage' : yScale === 'log';
+  const panels = layout.panels.slice(0, PANELS_MAX).map((panel) => ({
+    name: panel.name,
+    series: panel.curves.map((one) => seriesOf(one, isLogX)),
+  }));
+  const isSwept = level.some((_, i) => level.slice(0, i + 1).join('.') in first.values);
+  const goal = isSwept ? undefined : valueAt(config, level);
+  const hidden = layout.panels.length - PANELS_MAX;
+  const step = x === 'ms' ? 'time' : x;
   return {
     kind: 'lines',
-    title: `Spread of the honest values by round${layout.omission ?? ''}`,
+    title: `${capitalize(name)} by ${step}${layout.omission ?? ''}`,
     caption: [
-      `Each curve is the median of ${repeat} runs, and its band reaches from the 5 % to the 95 % quantile.`,
-      'A curve ends when most of its runs have ended; until then, those that have ended count with their last spread.',
+      `Each curve is the median of ${count(repeat, 'run')}, and its band spans the 5% to 95% quantiles.`,
+      `A curve ends when ${y === 'coverage' ? 'all' : 'most'} of its runs have ended. Until then, a finished run counts with its last value.`,
+      ...(y === 'error' ? ['The error is relative to the range of the inputs.'] : []),
       ...layout.remarks,
-      ...(layout.panels.length > PANELS_MAX
-        ? [
-            `Only ${PANELS_MAX} of ${layout.panels.length} panels are drawn; choose with report --only.`,
-          ]
-        : []),
+      ...(hidden > 0 ? [`To see the other ${count(hidden, 'panel')}, use report --only.`] : []),
     ].join(' '),
-    x: { name: 'round', counted: true },
-    y: {
-      name: 'spread of the honest values',
-      ...(isLogarithmic ? { logarithmic: true } : { fromZero: true }),
+    x: {
+      name: step,
+      ...(x === 'ms' ? { unit: x } : { counted: true }),
+      ...(isLogX && { logarithmic: true }),
     },
-    ...(typeof epsilon === 'number' &&
-      !isSwept && { levels: [{ name: 'epsilon', y: epsilon, role: 'bound' }] }),
+    y: { name, ...(isLogY ? { logarithmic: true } : { fromZero: true }) },
+    ...(typeof goal === 'number' && { levels: [{ name: `${level[1]}`, y: goal, role: 'bound' }] }),
     ...(panels.length > 1 ? { series: [], panels } : { series: panels[0]?.series ?? [] }),
   };
 }
 
-function seriesOf({ name, variant, cells: [cell] }: PlottedCurve): Series {
-  const rounds = cell?.spreadByRound ?? [];
+function seriesOf({ name, variant, cells, allCells }: PlottedCurve, isLogX: boolean): Series {
+  const { spreadByRound = [], spreadAxes, runs = 0 } = cells[0] ?? {};
+  const rows = spreadByRound
+    .map((quantiles, i) => [spreadAxes?.at[i] ?? i, ...quantiles] as const)
+    .slice(isLogX ? 1 : 0);
   return {
-    name: name ?? `median of ${count(cell?.runs ?? 0, 'run')}`,
+    name: withNotes(name ?? `median of ${count(runs, 'run')}`, flawsOf(allCells)),
     role: 'compared',
     variant,
-    points: rounds.map(([, median], round) => [round, median]),
-    band: rounds.map(([low, , high], round) => [round, low, high]),
+    points: rows.map(([x, , median]) => [x, median]),
+    band: rows.map(([x, low, , high]) => [x, low, high]),
+    ...(flawsOf(cells).length > 0 && { flagged: rows.slice(-1).map(([x]) => x) }),
   };
 }

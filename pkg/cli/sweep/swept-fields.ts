@@ -1,4 +1,5 @@
 /** The fields that a sweep varies, as a figure uses them: for its x axis, its curves and its panels. */
+import { groupBy } from '../../core/maps.ts';
 import { valueAt, isMapping } from '../../experiment/schema/problem.ts';
 import type { CellReport } from '../../lab/sweep/report.ts';
 import { UsageError } from '../command.ts';
@@ -179,39 +180,47 @@ export interface PlottedCurve {
   readonly name: string | undefined;
   readonly variant: number;
   readonly cells: readonly CellReport[];
+  /** The curve's combinations in all panels, which share a legend. */
+  readonly allCells: readonly CellReport[];
 }
 
-/** One field selects the curve, and the others the panel. */
+/** The field for the curves: rules and the like, because people compare them, or else the one with the fewest values. */
+export function chooseCurveField(
+  cells: readonly CellReport[],
+  fields: readonly PlottedField[],
+): PlottedField | undefined {
+  const rank = (field: PlottedField): number => {
+    const { length } = labelsIn(cells, field);
+    const isPreferred = field.speaksForItself === true && length <= PLOTTED_CURVES_MAX;
+    return isPreferred ? length - PLOTTED_CURVES_MAX : length;
+  };
+  return fields.toSorted((a, b) => rank(a) - rank(b))[0];
+}
+
+/** One of the fields selects the curve, and the others select the panel. */
 export function layOut(
   cells: readonly CellReport[],
+  fields: readonly PlottedField[],
   curve: PlottedField | undefined,
-  facets: readonly PlottedField[],
 ): PlotLayout {
-  const labels = curve === undefined ? [''] : labelsIn(cells, curve);
-  const panels = new Map<string, CellReport[]>();
-  for (const cell of cells) {
-    const name = facets.map((field) => settingWords(field, field.labelOf(cell))).join(', ');
-    const own = panels.get(name) ?? [];
-    panels.set(name, own);
-    own.push(cell);
-  }
-  const isCut = curve !== undefined && labels.length > PLOTTED_CURVES_MAX;
+  const facets = fields.filter((field) => field !== curve);
+  const panels = groupBy(cells, (cell) =>
+    facets.map((field) => settingWords(field, field.labelOf(cell))).join(', '),
+  );
+  const curves = [...groupBy(cells, (cell) => curve && settingWords(curve, curve.labelOf(cell)))];
+  const isCut = curve !== undefined && curves.length > PLOTTED_CURVES_MAX;
   return {
-    panels: [...panels].map(([name, own]) => ({
-      name,
-      curves: labels
-        .slice(0, PLOTTED_CURVES_MAX)
-        .map((label, variant) => ({
-          name: curve && settingWords(curve, label),
-          variant,
-          cells: own.filter((cell) => (curve?.labelOf(cell) ?? '') === label),
-        }))
-        .filter((one) => one.cells.length > 0),
+    panels: [...panels].map(([title, own]) => ({
+      name: title,
+      curves: curves.slice(0, PLOTTED_CURVES_MAX).flatMap(([name, allCells], variant) => {
+        const shown = own.filter((cell) => allCells.includes(cell));
+        return shown.length === 0 ? [] : [{ name, variant, cells: shown, allCells }];
+      }),
     })),
-    omission: isCut ? ` (${PLOTTED_CURVES_MAX} of ${labels.length} curves)` : undefined,
+    omission: isCut ? ` (${PLOTTED_CURVES_MAX} of ${curves.length} curves)` : undefined,
     remarks: isCut
       ? [
-          `Only the first ${PLOTTED_CURVES_MAX} of the ${labels.length} values of ${curve.path} are drawn; sweep.csv has them all.`,
+          `See sweep.csv for all ${curves.length} values of ${curve.path}; only the first ${PLOTTED_CURVES_MAX} are drawn.`,
         ]
       : [],
   };

@@ -6,8 +6,10 @@
  *
  * Commit eb9459ec wrote `weights`, `timed-out`, and `rule-sweep`. In sweeps and searches, `/project` replaces the
  * original directory. `stored-counterexamples.test.ts` covers the counterexamples.
+ *
+ * `gossip-sweep` is the first sweep with `spreadAxes`, `truncatedRuns`, and a page with flagged points.
  */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
@@ -128,6 +130,25 @@ describe('data stored by later releases', () => {
       const { code, stderr } = await call('report', args, { cwd });
       expect(code, stderr).to.equal(0);
       expectTold(readFileSync(join(cwd, 'plot.svg'), 'utf8'), 'svg', 'epsilon');
+    });
+  }
+
+  for (const [source, options] of [
+    ['report.html', ['--figure', '6']],
+    ['sweep.json', ['--y', 'spread']],
+    ['runs.jsonl', ['--y', 'spread']],
+  ] as const) {
+    it(`plots the coverage by round of a truncated gossip sweep from its ${source}`, async () => {
+      const cwd = copied();
+      if (source === 'runs.jsonl') {
+        rmSync(join(cwd, 'gossip-sweep/sweep.json'));
+        await call('run', ['--config', 'gossip-sweep.yaml', '--out', 'gossip-sweep'], { cwd });
+      }
+      const args = ['gossip-sweep', '--to', 'svg', ...options, '--out', 'plot.svg'];
+      const { code, stderr } = await call('report', args, { cwd });
+      expect(code, stderr).to.equal(0);
+      const svg = readFileSync(join(cwd, 'plot.svg'), 'utf8');
+      expect(svg).to.include('>round<').and.include('reached').and.include('truncated in 2 of 2');
     });
   }
 

@@ -1,0 +1,90 @@
+/** The coverage and error curves that a sweep keeps of gossip runs, with full traces and with `sums`. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { sweepPlots } from '../../../pkg/cli/sweep/plots.ts';
+import { measure, simRunner, type Measurement } from '../../../pkg/lab/search/trial.ts';
+import { expandSweep } from '../../../pkg/lab/sweep/expand.ts';
+import { reportSweep } from '../../../pkg/lab/sweep/report.ts';
+import type { SweepRun } from '../../../pkg/lab/sweep/runs-file.ts';
+import { configOf } from '../../support/experiments/stored-runs.ts';
+
+const GOSSIP = { experiment: 'gossip', nodes: { count: 49 } };
+const ONE_RUMOR = { messages: { count: 1 } };
+const DELAY = { delayMs: { min: 5, max: 20 } };
+
+async function measured(fields: object, seed = 1): Promise<Required<Measurement>> {
+  const run = measure(await simRunner(true)(configOf({ ...GOSSIP, ...fields }), seed));
+  return { spreads: [], spreadAxes: undefined, failedChecks: [], ...run };
+}
+
+for (const level of ['facts', 'sums']) {
+  describe(`the curve of a gossip run with trace.level: ${level}`, () => {
+    const trace = { level };
+
+    for (const topology of ['grid', 'line']) {
+      it(`rises from the origin to all nodes in the measured rounds: ${topology}`, async () => {
+        const gossip = { ...ONE_RUMOR, mode: 'push', topology };
+        const { spreads = [], spreadAxes, figures } = await measured({ trace, gossip });
+        expect(spreadAxes).to.include({ x: 'round', y: 'coverage' });
+        expect(spreadAxes?.at).to.have.length(spreads.length);
+        expect(spreads[0]).to.be.closeTo(1 / 49, 1e-4);
+        expect(spreads).to.deep.equal(spreads.toSorted((a, b) => a - b));
+        expect(spreads.indexOf(1)).to.equal(spreads.length - 1);
+        // Beyond round 64, only every second round is kept.
+        const rounds = Number(figures['rounds']);
+        expect(spreadAxes?.at.at(-1)).to.equal(rounds > 64 ? rounds + (rounds % 2) : rounds);
+      });
+    }
+
+    it('uses time without rounds, and ends at the coverage of the survivors', async () => {
+      const { spreads, spreadAxes, figures } = await measured({
+        trace,
+        gossip: { mode: 'spec', fanOut: 2, messages: { count: 3 } },
+        network: DELAY,
+        faults: { schedule: [{ fault: 'crash', nodes: 5, atMs: 40 }] },
+      });
+      expect(spreadAxes?.x).to.equal('ms');
+      expect(figures['coverage']).to.be.within(0.1, 0.99);
+      expect(spreads?.at(-1)).to.be.closeTo(Number(figures['coverage']), 1e-4);
+    });
+
+    it('follows the largest averaging error, relative to the range of the inputs', async () => {
+      const {
+        spreads = [],
+        spreadAxes,
+        figures,
+      } = await measured({
+        trace,
+        nodes: { count: 4, inputs: { uniform: { min: 0, max: 800 } } },
+        averaging: { protocol: 'push-sum', topology: 'line', tolerance: 0.001 },
+      });
+      expect(spreadAxes).to.include({ x: 'cycle', y: 'error' });
+      expect(spreads[0]).to.be.within(0.5, 0.75);
+      expect(spreads.at(-1)).to.be.within(Number(figures['averagingDistance']) / 800, 0.001);
+    });
+  });
+}
+
+describe('a sweep over gossip protocols', () => {
+  it('has a curve for each protocol, and separate figures for rounds and time', async () => {
+    const sweep = { repeat: 3, 'gossip.mode': ['push', 'spec', 'pull'] };
+    const config = configOf({ ...GOSSIP, trace: {}, gossip: ONE_RUMOR, network: DELAY, sweep });
+    const expanded = expandSweep(config, '.');
+    const runs: SweepRun[] = [];
+    for (const { cell, config: own } of expanded.cells) {
+      for (const repeat of [0, 1, 2]) {
+        const trial = await simRunner(true)(own, repeat);
+        runs.push({ cell, repeat, seed: repeat, verdict: 'pass', ...measure(trial) });
+      }
+    }
+    const plots = sweepPlots(reportSweep(config, 0, expanded, runs), { y: 'spread' });
+    expect(plots.map(({ x, series }) => [x.name, ...series.map(({ name }) => name)])).to.deep.equal(
+      [
+        ['round', 'push', 'pull'],
+        ['time', 'spec'],
+      ],
+    );
+    for (const { band } of plots.flatMap(({ series }) => series))
+      expect(band?.some(([, low, high]) => low < high)).to.equal(true);
+  });
+});

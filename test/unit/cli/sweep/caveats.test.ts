@@ -1,0 +1,153 @@
+/** Sweep figures must show failed and incomplete runs, and must not rank curves that aren't comparable. */
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { fileOptionsOf } from '../../../../pkg/cli/figure-options.ts';
+import { sweepPage } from '../../../../pkg/cli/sweep/page.ts';
+import { sweepPlots, type PlotChoice } from '../../../../pkg/cli/sweep/plots.ts';
+import { expandSweep } from '../../../../pkg/lab/sweep/expand.ts';
+import {
+  parseSweepJson,
+  reportSweep,
+  sweepJson,
+  type SweepReport,
+} from '../../../../pkg/lab/sweep/report.ts';
+import type { SweepRun } from '../../../../pkg/lab/sweep/runs-file.ts';
+import { figureFile } from '../../../../pkg/report/draw/figure.ts';
+import type { LinesFigure } from '../../../../pkg/report/page.ts';
+import { configOf } from '../../../support/experiments/stored-runs.ts';
+import { expectTold } from '../../../support/facts.ts';
+
+type Change = (repeat: number, cell: number) => Partial<SweepRun>;
+
+const AGREEMENT = {
+  experiment: 'agreement',
+  nodes: { count: 7, inputs: { uniform: { min: 0, max: 1 } } },
+  agreement: { f: 1, epsilon: 0.001 },
+  sweep: { 'agreement.rule': ['mean', 'midpoint'], 'nodes.count': [7, 8, 9] },
+};
+
+const GOSSIP = {
+  experiment: 'gossip',
+  nodes: { count: 7 },
+  gossip: { topology: 'line' },
+  sweep: { 'gossip.mode': ['push', 'pull'], 'nodes.count': [7, 8, 9] },
+};
+
+/** The second curve is far below the first. `change` modifies the second curve's runs. */
+function sweepOf(fields: { sweep: object }, change: Change = () => ({}), repeat = 3): SweepReport {
+  const config = configOf({ ...fields, sweep: { ...fields.sweep, repeat } });
+  const expanded = expandSweep(config, '.');
+  const runs = expanded.cells.flatMap(({ cell }) =>
+    Array.from({ length: repeat }, (_, i): SweepRun => {
+      const { figures, ...changed } = cell < 3 ? {} : change(i, cell);
+      return {
+        cell,
+        repeat: i,
+        seed: 1 + i,
+        verdict: 'pass',
+        figures: { rounds: (cell < 3 ? 117 : 10) + i, coverage: 1, ...figures },
+        spreads: [1, 0.01, 0.00099],
+        ...changed,
+      };
+    }),
+  );
+  return parseSweepJson(JSON.stringify(sweepJson(reportSweep(config, 1, expanded, runs))));
+}
+
+function plotOf(report: SweepReport, choice: PlotChoice = {}): LinesFigure {
+  const [plot] = sweepPlots(report, { y: 'rounds', ...choice });
+  if (plot === undefined) throw new Error('nothing is drawn');
+  return plot;
+}
+
+/** The visible text of an SVG file. */
+const textsOf = (svg: string): string[] =>
+  [...svg.matchAll(/<text[^>]*>(.*?)<\/text>/g)].map(([, text = '']) => text);
+
+const INVALID: Partial<SweepRun> = { verdict: 'fail', failedChecks: ['validity'] };
+
+describe('a sweep figure', () => {
+  it('ranks curves whose runs all passed', () => {
+    expect(plotOf(sweepOf(AGREEMENT)).title).to.include('lowest with midpoint');
+    expect(plotOf(sweepOf(GOSSIP)).title).to.include('lowest with pull');
+  });
+
+  for (const [word, fields, run] of [
+    ['validity', AGREEMENT, INVALID],
+    ['unknown', AGREEMENT, { verdict: 'unknown' }],
+    ['truncated', GOSSIP, { figures: { truncated: 1 } }],
+  ] as const) {
+    it(`marks a point and doesn't rank the curves: ${word}`, () => {
+      const plot = plotOf(sweepOf(fields, (i, cell) => (cell === 4 && i > 0 ? run : {})));
+      expect(plot.title).not.to.include('lowest');
+      expect(plot.series.map(({ flagged = [] }) => flagged)).to.deep.equal([[], [8]]);
+      expectTold(plot.series[1]?.name ?? '', word, 2, 9);
+      expect(textsOf(figureFile(plot, { title: false })).join(' ')).to.include(word);
+    });
+  }
+
+  it("doesn't mark a passing point where some runs had no fault to test", () => {
+    const report = sweepOf(AGREEMENT, (i) => (i > 0 ? {} : { verdict: 'unknown', vacuous: true }));
+    expect(plotOf(report).series.map(({ name }) => name)).to.deep.equal(['mean', 'midpoint']);
+  });
+
+  it('names the failed check in every figure on the page', () => {
+    const page = sweepPage(
+      sweepOf(AGREEMENT, () => INVALID),
+      0,
+    );
+    const plots = page.figures.filter((figure) => figure.kind === 'lines');
+    expect(plots).to.have.length(3);
+    for (const plot of plots)
+      expectTold(textsOf(figureFile(plot, { title: false })).join(' '), 'validity', 9);
+    expect(plots[0]?.caption).not.to.include('no bar');
+    expectTold(page.verdictLabel ?? '', 'validity', 9, 18);
+  });
+
+  it("says so if rumors didn't reach all nodes, and doesn't rank the curves", () => {
+    const plot = plotOf(sweepOf(GOSSIP, (_, cell) => ({ figures: { coverage: cell / 100 } })));
+    expect(plot.title).not.to.include('lowest');
+    expect(plot.series[0]?.name).to.equal('push');
+    expect(plot.series[1]?.name).to.include('3%').and.include('5%');
+  });
+
+  for (const [repeat, isRanked] of [
+    [9, false],
+    [10, true],
+  ] as const) {
+    it(`${isRanked ? 'trusts' : "doesn't trust"} ${repeat} runs that gave the same number`, () => {
+      const { title } = plotOf(sweepOf(AGREEMENT, () => ({ figures: { rounds: 10 } }), repeat));
+      expect(title.includes('lowest')).to.equal(isRanked);
+    });
+  }
+});
+
+describe('a sweep figure that is 85 mm wide', () => {
+  const report = sweepOf(AGREEMENT, () => INVALID);
+  const draw = (choice: PlotChoice): string =>
+    figureFile(
+      plotOf(report, choice),
+      fileOptionsOf({ width: '85mm', height: '60mm', noTitle: true }),
+    );
+
+  it('fits two panels into 60 mm, with each axis title once', () => {
+    const texts = textsOf(draw({ y: 'spread', only: ['n=7', 'n=8'] }));
+    expect(texts.filter((text) => /^(?:round|spread)/.test(text))).to.have.length(2);
+  });
+
+  it('puts the epsilon label on the left, away from where the curves cross it', () => {
+    expect(draw({ y: 'spread', only: ['n=7'] })).not.to.match(/text-anchor="end"[^>]*>epsilon/);
+  });
+
+  it('uses one notation on a logarithmic axis', () => {
+    const texts = textsOf(draw({ y: 'spread', only: ['n=7'] }));
+    expect(texts.filter((text) => text.startsWith('10<tspan'))).to.have.length.above(1);
+    expect(texts).not.to.include('0.01');
+  });
+
+  it('has a tick above the highest point, and no background', () => {
+    const svg = draw({});
+    expect(Math.max(...textsOf(svg).map(Number).filter(Number.isFinite))).to.be.at.least(119);
+    expect(svg).not.to.include('<rect width="100%"');
+  });
+});
