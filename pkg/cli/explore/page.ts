@@ -14,20 +14,13 @@ export function counterexamplePage(
   violation: ExploredViolation,
   repeat: string,
 ): Page {
-  const { text } = violation;
   return {
     name,
     verdict: 'fail',
-    summary: text.replace(/\.$/, ''),
-    about: ['The model checker has found this run. No shorter one fails.'],
-    checks: [
-      {
-        name: 'explore',
-        verdict: 'fail',
-        doc: 'Tries every order of events against all checks.',
-        detail: text,
-      },
-    ],
+    summary: violation.text.replace(/\.$/, ''),
+    verdictLabel: 'The model checker found a violation',
+    about: ['No shorter run fails.'],
+    checks: [],
     figures: counterexampleFigures(violation),
     repeat,
   };

@@ -89,8 +89,8 @@ export function summarizeFaults(faults: readonly FaultResult[]): string[] {
     hit.set(what, (hit.get(what) ?? new Set<NodeId>()).add(node));
   }
   return [...hit].map(([what, nodes]) => {
-    if (what === 'cut') return `links between ${namesOrCount([...nodes])} were cut`;
-    if (what === 'clock') return `the clock of ${namesOrCount([...nodes])} jumped`;
+    if (what === 'cut') return `Links between ${namesOrCount([...nodes])} were cut`;
+    if (what === 'clock') return `The clock of ${namesOrCount([...nodes])} jumped`;
     const kind = ACTION_KINDS.find((known) => known === what);
     const were = nodes.size === 1 ? 'was' : 'were';
     return `${namesOrCount([...nodes])} ${kind === undefined ? what : `${were} ${FAULT_WORDS[kind][0]}`}`;

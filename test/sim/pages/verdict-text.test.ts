@@ -1,0 +1,49 @@
+/** The pages of searches and of the model checker state their result once, and don't invent checks. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { Page } from '../../../pkg/report/page.ts';
+import { expectTold, tells } from '../../support/facts.ts';
+import { readPage } from '../../support/pages/pages.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { TOP } from '../../support/repository.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const BUG = join(TOP, 'test/fixtures/explore/no-lock.yaml');
+
+/** The run is over long before the crash. */
+const LATE_CRASH = `experiment: agreement
+nodes: { inputs: [0, 1, 2] }
+agreement: { f: 1 }
+faults: { schedule: [{ fault: crash, nodes: [n1], atMs: 9000 }] }
+`;
+
+describe('the top of a page', () => {
+  const folder = temporaryFolders();
+
+  async function pageOf(command: string, config: string, ...options: string[]): Promise<Page> {
+    const out = join(folder(), 'out');
+    await call('murmuration', [command, '--config', config, '--out', out, ...options]);
+    return readPage(out);
+  }
+
+  it("shows the model checker's violation without a check named explore", async () => {
+    const { verdict, verdictLabel, checks } = await pageOf('explore', BUG);
+    expect([verdict, checks]).to.deep.equal(['fail', []]);
+    expect(verdictLabel).to.be.a('string');
+  });
+
+  it('names the seed that failed, rather than the seeds that were planned', async () => {
+    const { about } = await pageOf('sim', BUG, '--seed', '70', '--runs', '900', '--jobs', '1');
+    expectTold(about[0] ?? '', 'seed');
+    expect(tells(about[0] ?? '', 969)).to.equal(false);
+  });
+
+  it("doesn't say that every run passes if the search is inconclusive", async () => {
+    const config = join(folder(), 'late.yaml');
+    writeFileSync(config, LATE_CRASH);
+    const { verdict, checks } = await pageOf('sim', config, '--runs', '3', '--jobs', '1');
+    expect([verdict, checks]).to.deep.equal(['unknown', []]);
+  });
+});
