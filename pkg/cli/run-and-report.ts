@@ -62,7 +62,7 @@ export async function runAndReport(options: RunAndReportOptions): Promise<number
     if (!quiet) {
       const screen = { colour: hasColour(out), columns: terminalWidth(out) };
       if (canExplain(result)) out.write(await causeOf(madePage(), screen.columns));
-      out.write(runSummary(result, path, { ...screen, launch, details }));
+      out.write(runSummary(result, path, { ...screen, launch, details, config }));
     }
     if (json) process.stdout.write(`${JSON.stringify(result)}\n`);
     if (traceLost !== undefined) {

@@ -6,6 +6,7 @@ import type { Gap } from './gaps.ts';
 import { runCount, type Totals } from './tally.ts';
 import type { TableFigure } from '../../report/page.ts';
 import { groupBy } from '../../core/maps.ts';
+import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 /** `Tested with 2 partitions. Planned, but without effect: 1 partition.` Undefined for a run without faults. */
 export function exercisedSentence({ faults }: Exercised): string | undefined {
@@ -28,9 +29,21 @@ export function exercisedSentence({ faults }: Exercised): string | undefined {
     idle.length > 0 && `Planned, but without effect: ${joinWords(idle)}.`,
     unfinished !== 0 &&
       `${count(unfinished, 'restart')} outlasted the run, or overlapped another crash or restart.`,
-    missed.length > 0 && `Planned, but never began: ${joinWords(missed)}.`,
+    missed.length > 0 && `Didn't happen before the run ended: ${joinWords(missed)}.`,
   ].filter((sentence) => sentence !== false);
   return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+/** A warning for a run that asked for random faults, but whose seed chose none. */
+export function unusedRandomSentence(
+  { faults: given }: ExperimentConfig,
+  { faults: resolved }: ExperimentConfig,
+): string | undefined {
+  const isUnused =
+    'random' in given &&
+    given.random !== undefined &&
+    resolved.schedule.length === given.schedule.length;
+  return isUnused ? 'This seed chose none of the faults in faults.random.' : undefined;
 }
 
 /** One statement about what a search or a sweep tested. The terminal prints it as a line, and a report as a table row. */

@@ -38,7 +38,7 @@ describe('the guides', () => {
     const checked = node(tsc, '--noEmit', '--strict', '--module', 'nodenext', 'lease.ts');
     expect(checked.status, checked.stdout).to.equal(0);
     const restarts = node('cmd/sim.js', '--config', 'lease.yaml', '--seed', '1', '--set', 'faults.random.restarts=2');
-    expect(restarts.stdout).to.include('failed the check one holder');
+    expect(restarts.stdout).to.include('failed the check "one holder"');
     writeFileSync(lease, blocks[0]?.code ?? '');
     expect(node('--test', '--test-reporter=tap', 'test/lease.test.mjs').stdout).to.include('# fail 2');
   });

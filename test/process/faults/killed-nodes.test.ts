@@ -73,7 +73,8 @@ describe('a node that somebody kills', () => {
 
   it('after the schedule has started it anew dies without having been told to', async () => {
     const schedule = [{ fault: 'restart', nodes: ['n3'], atRound: 1, forMs: 1 }];
-    const run = await runningLab({ faults: { schedule } });
+    // The run has to outlast the start of a new process.
+    const run = await runningLab({ faults: { schedule }, network: { delayMs: 1000 } });
     const back = (): boolean => readTrace(bench.path('out')).some(({ kind }) => kind === 'back');
     await until('n3 is back', back);
     process.kill(pidOf(run, 'n3'), 'SIGKILL');

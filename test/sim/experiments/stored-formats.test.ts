@@ -74,7 +74,9 @@ describe('data stored by later releases', () => {
       await call('run', ['--config', `${name}/config.yaml`, '--out', 'again'], { cwd });
       const again = readResult(join(cwd, 'again'));
       expect(again.verdict).to.equal(verdict);
-      expect(again.traffic.sent).to.equal(stored.result.traffic.sent);
+      // The nodes of `patches` restart, and the stored count lacks what they sent before that.
+      if (name === 'patches') expect(again.traffic.sent).to.be.above(stored.result.traffic.sent);
+      else expect(again.traffic.sent).to.equal(stored.result.traffic.sent);
     });
   }
 

@@ -15,6 +15,14 @@ function estimate(values: readonly number[]): readonly [number, number] {
   return [mean, squares / (values.length - 1) / values.length];
 }
 
+async function coverageAt(fields: object, level: string) {
+  const config = configOf({ ...fields, trace: { level } }, { folder: '.' });
+  const coverages: number[] = [];
+  for (let seed = 1; seed <= tries(40, 400); seed++)
+    coverages.push(measure(await simRunner(true)(config, seed)).figures['coverage'] ?? 0);
+  return estimate(coverages);
+}
+
 describe('a counted run', () => {
   const STOPS = ['never', { counter: 1 }, { counter: 2 }, { coin: 1 }, { coin: 2 }, { heard: 2 }];
   const random = Random.fromSeed(1);
@@ -36,21 +44,8 @@ describe('a counted run', () => {
     };
     const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
     it(`reaches as many nodes as a full one: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
-      const coverageAt = async (level: string) => {
-        const fields = {
-          experiment: 'gossip',
-          engine: 'sim',
-          nodes: { count: 25 },
-          gossip,
-          network,
-        };
-        const config = configOf({ ...fields, trace: { level } }, { folder: '.' });
-        const coverages: number[] = [];
-        for (let seed = 1; seed <= tries(40, 400); seed++)
-          coverages.push(measure(await simRunner(true)(config, seed)).figures['coverage'] ?? 0);
-        return estimate(coverages);
-      };
-      const [[full, a], [counted, b]] = [await coverageAt('facts'), await coverageAt('sums')];
+      const fields = { experiment: 'gossip', engine: 'sim', nodes: { count: 25 }, gossip, network };
+      const [[full, a], [counted, b]] = [await coverageAt(fields, 'facts'), await coverageAt(fields, 'sums')];
       expect(counted).to.be.closeTo(full, 4 * Math.sqrt(a + b) + 0.005);
     });
   }

@@ -72,7 +72,7 @@ const CASES: readonly Case[] = [
   { title: 'the bound allows for the first round of stop: local', file: 'bound-stop-local', verdict: 'pass' },
   { title: 'a title does not call the values of crashed nodes close', file: 'close-enough', verdict: 'pass', never: /all values are close/ },
   { title: 'the spread includes nodes that have halted', file: 'spread-zero', verdict: 'pass' },
-  { title: 'message counts after a restart are called a lower bound', file: 'message-counts', verdict: 'pass', tells: ['accounting', 'lower bound', 'n7'] },
+  { title: 'message counts after a restart are exact', file: 'message-counts', verdict: 'pass', tells: ['accounting', 'lost in crashes'], never: /lower bound/ },
   { title: 'estimates that drift apart are not called close', file: 'close-to-the-mean', verdict: 'unknown', never: /come close|reduces/ },
   { title: 'the headline has the true mean, and the value of the nodes', file: 'mean-of-the-inputs', verdict: 'pass', tells: ['summary', 17.875, 6.14] },
   { title: 'a rumor that is cut off does not reach all', file: 'reached-all', verdict: 'pass', tells: ['summary', 1, 10] },

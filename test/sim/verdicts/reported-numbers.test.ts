@@ -6,12 +6,17 @@ import { Random, pick } from '../../../pkg/core/random.ts';
 import { tries } from '../../support/effort.ts';
 import { simulateResult } from '../../support/experiments/simulate-result.ts';
 import { expectTold } from '../../support/facts.ts';
+import { runSummary } from '../../../pkg/cli/view/summary.ts';
 
 const INPUTS = { uniform: { min: 0, max: 1 } };
 
-function simulate(fields: object, seed = 1, sets: readonly string[] = []) {
+function configOf(fields: object, sets: readonly string[] = []) {
   const text = JSON.stringify({ engine: 'sim', ...fields });
-  return simulateResult(loadConfig({ file: 'x.yaml', text, overrides: { sets } }), seed);
+  return loadConfig({ file: 'x.yaml', text, overrides: { sets } });
+}
+
+function simulate(fields: object, seed = 1, sets: readonly string[] = []) {
+  return simulateResult(configOf(fields, sets), seed);
 }
 
 function rumorOf(count: number, gossip: object, more: object = {}): object {
@@ -205,5 +210,45 @@ describe('a Byzantine node on a graph', () => {
     expect(new Set(lies.map(({ body }) => Reflect.get(Object(body), 'value')))).to.deep.equal(
       new Set([0, 10]),
     );
+  });
+});
+
+describe('the summary of a run', () => {
+  it('is unknown if no node survives', async () => {
+    const faults = { schedule: [{ fault: 'crash', nodes: 'all', atMs: 1 }] };
+    for (const level of ['facts', 'sums']) {
+      const more = { faults, network: { delayMs: 10 }, trace: { level } };
+      const { result } = await simulate(rumorOf(20, { mode: 'push' }, more));
+      expect(result.verdict, level).to.equal('unknown');
+      expectTold(result.summary ?? '', 'No node survived');
+    }
+  });
+
+  it("names nodes that don't find each other after a long partition", async () => {
+    const { result } = await simulate({
+      experiment: 'gossip',
+      nodes: { count: 4 },
+      membership: {},
+      master: { runMs: 900_000 },
+      faults: {
+        schedule: [{ fault: 'partition', nodes: ['n1', 'n2'], atMs: 1000, forMs: 660_000 }],
+      },
+    });
+    expect(result.checks.find(({ verdict }) => verdict === 'fail')?.name).to.equal('reunion');
+    expectTold(result.summary ?? '', 'still considered live nodes dead');
+  });
+
+  it('says so if and only if the seed chose none of the random faults', async () => {
+    const outcomes = new Set<boolean>();
+    for (let seed = 1; seed <= 60; seed++) {
+      const faults = { random: { all: 1 } };
+      const experiment = rumorOf(5, { mode: 'push' }, { faults });
+      const { result } = await simulate(experiment, seed);
+      const isEmpty = Object.keys(result.exercised?.faults ?? {}).length === 0;
+      const summary = runSummary(result, 'run', { colour: false, columns: undefined, config: configOf(experiment) });
+      expect(summary.includes('chose none'), `seed ${seed}`).to.equal(isEmpty);
+      outcomes.add(isEmpty);
+    }
+    expect(outcomes.size).to.equal(2);
   });
 });

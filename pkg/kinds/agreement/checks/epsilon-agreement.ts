@@ -35,8 +35,13 @@ export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
     excuse: excuseOf(history),
     confirmed:
       (compare(apart, ZERO) === 0
-        ? `All ${count(decisions.length, 'decision')} are equal`
+        ? equalDecisionsText(decisions.length)
         : `The ${count(decisions.length, 'decision')} differ by at most ${formatRoundedUp(toNumber(apart))}`) +
       `; ${formatExact(epsilon)} is allowed.${open}`,
   });
+}
+
+export function equalDecisionsText(decisions: number): string {
+  if (decisions === 1) return 'Only one node decided';
+  return `${decisions === 2 ? 'Both' : `All ${decisions}`} decisions are equal`;
 }

@@ -72,6 +72,21 @@ describe('the combinations of a sweep', () => {
     ]);
   });
 
+  describe('with custom measures', () => {
+    const folder = temporaryFolders();
+
+    for (const name of ['values', 'runs', 'repeat', 'seed']) {
+      it(`are rejected if a measure would replace the field ${name}`, () => {
+        const here = folder();
+        const code = `export default { start() {}, measures: { ${name}: () => 1 } };`;
+        writeFileSync(join(here, 'p.mjs'), code);
+        const text = 'experiment: protocol\nprotocol: { file: ./p.mjs }\nnodes: { count: 2 }\nsweep: { nodes.count: [2, 3] }';
+        const config = loadConfig({ file: join(here, 'x.yaml'), text });
+        expectRefused(() => expandSweep(config, here), 'ERR_PROTOCOL', name, 'rename');
+      });
+    }
+  });
+
   describe('that a protocol refuses', () => {
     const folder = temporaryFolders();
     /** What it needs, and what n and f are. */
