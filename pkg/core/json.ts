@@ -48,3 +48,12 @@ export function setField<T>(object: Record<string, T>, key: string | number, val
   if (key !== '__proto__') object[key] = value;
   else Object.defineProperties(object, Object.getOwnPropertyDescriptors({ [key]: value }));
 }
+
+/** Parses JSON, and returns undefined if the text is malformed. */
+export function tryParseJson(text: string): Json | undefined {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -34,3 +34,25 @@ export function dropOldest<Key>(map: Map<Key, unknown>, sizeMax: number): void {
     if (map.size <= sizeMax) return;
   }
 }
+
+/** Sets an entry and makes it the newest. If the map then exceeds `sizeMax`, the oldest entry is deleted. */
+export function setBounded<Key, Value>(
+  map: Map<Key, Value>,
+  key: Key,
+  value: Value,
+  sizeMax: number,
+): void {
+  map.delete(key);
+  map.set(key, value);
+  dropOldest(map, sizeMax);
+}
+
+/** A new object with the same keys and transformed values. */
+export function mapValues<A, B>(
+  record: Readonly<Record<string, A>>,
+  change: (value: A, key: string) => B,
+): Record<string, B> {
+  return Object.fromEntries(
+    Object.entries(record).map(([key, value]) => [key, change(value, key)]),
+  );
+}
