@@ -4,7 +4,7 @@
  */
 import { isPlainObject } from '../wire/values/plain.ts';
 import type { ArgumentBundler } from './argument-bundler.ts';
-import type { Method, Methods } from './method.ts';
+import type { Method } from './method.ts';
 import { type UnknownRecord, isRecord, isArray } from '../core/json.ts';
 
 type ArgumentCopier = NonNullable<Method['copyArguments']>;
@@ -15,18 +15,6 @@ type ArgumentCopier = NonNullable<Method['copyArguments']>;
  */
 export const copyPlainArguments: ArgumentCopier = (args) => args.map((arg) => copyPlain(arg));
 
-/** For arguments that must remain the same object. */
-export const keepReferences: ArgumentCopier = (args) => args;
-
-/** For arguments that are all sent to a method with this name. */
-export function packArgumentsFor(
-  bundler: ArgumentBundler,
-  service: string,
-  method: string,
-): ArgumentCopier {
-  return (args) => bundler.snapshot(service, method, args);
-}
-
 /** For `send(args, remote)`: serializes `args`, and copies `remote`, which is read on this node. */
 export function packSendArguments(bundler: ArgumentBundler): ArgumentCopier {
   return ([args, remote]) => {
@@ -34,18 +22,6 @@ export function packSendArguments(bundler: ArgumentBundler): ArgumentCopier {
     const { service, method }: UnknownRecord = isRecord(to) ? to : {};
     return [isArray(args) ? bundler.snapshot(service, method, args) : args, to];
   };
-}
-
-/** Sets the argument copiers of the named methods, in place. */
-export function withCopiers(
-  methods: Methods,
-  copiers: Readonly<Record<string, ArgumentCopier>>,
-): Methods {
-  for (const [name, copyArguments] of Object.entries(copiers)) {
-    const method = methods[name];
-    if (method !== undefined) Object.assign(method, { copyArguments });
-  }
-  return methods;
 }
 
 function copyRemote(remote: unknown): unknown {

@@ -4,7 +4,7 @@
  * excess over that minimum is delay.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
-import { setBounded } from './bounded-map.ts';
+import { setBounded } from '../core/maps.ts';
 
 /** The clocks of two machines may drift apart by this share. */
 const DRIFT_RATE = 1e-4;
@@ -27,7 +27,7 @@ export class DelayEstimator {
     const { difference: smallest, at } = this.#baselines.get(peer) ?? { difference, at: now };
     const expected = smallest + (now - at) * DRIFT_RATE;
     if (difference > expected) return millis(difference - expected);
-    setBounded(this.#baselines, [peer, { difference, at: now }], PEERS_MAX);
+    setBounded(this.#baselines, peer, { difference, at: now }, PEERS_MAX);
     return millis(0);
   }
 

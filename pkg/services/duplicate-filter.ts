@@ -3,7 +3,7 @@
  * must not run twice. Numbers may arrive out of order within a window; older ones are refused.
  */
 import type { NodeId } from '../core/ids.ts';
-import { setBounded } from './bounded-map.ts';
+import { getOrInsert, setBounded } from '../core/maps.ts';
 
 /** How far behind the newest call an older one may arrive. */
 const WINDOW_SIZE = 1024;
@@ -27,9 +27,8 @@ export class DuplicateFilter {
     let window = this.#peers.get(from)?.get(epoch);
     if (window === undefined) {
       window = new CallWindow();
-      const processes = this.#peers.get(from) ?? new Map<number, CallWindow>();
-      setBounded(processes, [epoch, window], PROCESSES_MAX);
-      this.#peers.set(from, processes);
+      const processes = getOrInsert(this.#peers, from, () => new Map());
+      setBounded(processes, epoch, window, PROCESSES_MAX);
     }
     return window.accept(id);
   }

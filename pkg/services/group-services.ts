@@ -1,5 +1,6 @@
 /** The services of a group: each calls all of its members. */
 import { callEach } from './call-each.ts';
+import { packSendArguments } from './copy-arguments.ts';
 import { ALL } from './groups.ts';
 import { type Methods, type Reply, type Method, tryOrReply } from './method.ts';
 import { LabError } from '../core/errors.ts';
@@ -11,7 +12,9 @@ import type { GroupContext } from './built-in.ts';
 
 /** `<gid>.comm`: calls a method on every node of a group, and collects the answers. */
 export function groupComm(context: GroupContext): Methods {
-  return { send: ([args, remote], reply) => callAll(context, asCallRequest(args, remote), reply) };
+  const send: Method = ([args, remote], reply) =>
+    callAll(context, asCallRequest(args, remote), reply);
+  return { send: Object.assign(send, { copyArguments: packSendArguments(context.bundler) }) };
 }
 
 /**
@@ -30,7 +33,8 @@ export function callAll(
 }
 
 /** `<gid>.gossip`: spreads a message in a group by gossip, and runs functions periodically. */
-export function groupGossip({ gid, groups, process, rumors, periodic }: GroupContext): Methods {
+export function groupGossip(context: GroupContext): Methods {
+  const { gid, groups, process, bundler, rumors, periodic } = context;
   const at: Method = ([ms, rpc], reply) => {
     groups.demandMembers(gid);
     reply(null, periodic.start(ms, rpc));
@@ -39,7 +43,10 @@ export function groupGossip({ gid, groups, process, rumors, periodic }: GroupCon
     rumors.send(gid, { args, remote, reply, delivered });
   };
   return {
-    send: Object.assign(send, { second: { name: 'delivered', at: 3 } }),
+    send: Object.assign(send, {
+      copyArguments: packSendArguments(bundler),
+      second: { name: 'delivered', at: 3 },
+    }),
     fanOut: (_, reply) => reply(null, rumors.fanOut(gid)),
     // The callback comes after both arguments, although one of them is a function.
     at: Object.assign(at, { fixedArguments: 2 }),
@@ -70,12 +77,15 @@ export function relayMethods(
   methods: readonly string[],
 ): Methods {
   const relayMethod = (method: string): Method => {
-    return (args, reply) => {
+    const relay: Method = (args, reply) => {
       const target = { service, method };
       if (method === 'get') return callAll(context, { target, args }, reply);
       context.groups.demandMembers(context.gid);
       broadcastUpdate(context, { target, args }, reply);
     };
+    return Object.assign(relay, {
+      copyArguments: (args: readonly unknown[]) => context.bundler.snapshot(service, method, args),
+    });
   };
   return Object.fromEntries(methods.map((method) => [method, relayMethod(method)]));
 }

@@ -1,7 +1,7 @@
 /** The service `status` of a group. */
 import { callEach } from './call-each.ts';
 import type { Methods, Reply } from './method.ts';
-import { sidOf, type NodeInfo } from './node-info.ts';
+import { sidOf } from './node-info.ts';
 import { GroupAdmission } from './group-admission.ts';
 import { callAll } from './group-services.ts';
 import type { GroupContext } from './built-in.ts';
@@ -31,11 +31,10 @@ function sum(values: unknown): number {
 
 /** Stops all other nodes of the group, and this one when they have answered. */
 function stopGroup({ gid, groups, process, ports }: GroupContext, reply: Reply): void {
-  const { self, keyOf } = ports;
-  const isOther = ([, node]: readonly [string, NodeInfo]): boolean => keyOf(node) !== keyOf(self);
-  const others = Object.entries(groups.getNonEmpty(gid)).filter(isOther);
+  const { self } = ports;
+  groups.demandMembers(gid);
   const target = { service: 'status', method: 'stop' };
-  callEach(process, { group: Object.fromEntries(others), target, args: [] }, (errors, values) => {
+  callEach(process, { group: groups.othersIn(gid), target, args: [] }, (errors, values) => {
     reply(errors, { ...Object(values), [sidOf(self, ports.digest)]: self });
     ports.stop();
   });

@@ -1,5 +1,6 @@
 /** `local.groups`: the groups and their nodes, as this node sees them. */
 import { LabError } from '../core/errors.ts';
+import { mapValues } from '../core/maps.ts';
 import { asOneOf, asRecord, asString } from '../wire/schema.ts';
 import { type Group, GID_MAX } from './groups.ts';
 import { asNodeInfo } from './node-info.ts';
@@ -89,8 +90,7 @@ function templatesIn(config: unknown): Templates {
 }
 
 function asGroup(value: unknown): Group {
-  const entries = Object.entries(asRecord(value, 'nodes'));
-  return Object.fromEntries(
-    entries.map(([sid, node]) => [sid, { ...asNodeInfo(node, `nodes.${sid}`) }]),
-  );
+  return mapValues(asRecord(value, 'nodes'), (node, sid) => ({
+    ...asNodeInfo(node, `nodes.${sid}`),
+  }));
 }

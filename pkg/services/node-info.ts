@@ -47,24 +47,13 @@ export function derivePeerId({ ip, port }: NodeInfo, digest: Digest): NodeId {
 /** @throws {LabError} `ERR_BAD_SHAPE`. */
 export function asNodeInfo(value: unknown, path: string): NodeInfo {
   const node = asRecord(value, path);
-  if (isNodeInfo(node)) return node;
-  return {
-    ...node,
-    ip: asString(node['ip'], `${path}.ip`, IP_MAX),
-    port: asInteger(node['port'], `${path}.port`, { max: PORT_MAX }),
-  };
+  assertAddress(node, path);
+  return node;
 }
 
-function isNodeInfo(node: UnknownRecord): node is NodeInfo & UnknownRecord {
-  const { ip, port } = node;
-  return (
-    typeof ip === 'string' &&
-    ip.length <= IP_MAX &&
-    typeof port === 'number' &&
-    Number.isInteger(port) &&
-    port >= 0 &&
-    port <= PORT_MAX
-  );
+function assertAddress(node: UnknownRecord, path: string): asserts node is NodeInfo {
+  asString(node['ip'], `${path}.ip`, IP_MAX);
+  asInteger(node['port'], `${path}.port`, { max: PORT_MAX });
 }
 
 /** The address as text, for messages: `127.0.0.1:8080`. */

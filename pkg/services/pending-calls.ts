@@ -4,6 +4,7 @@
  */
 import { LabError } from '../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
+import { getOrInsert } from '../core/maps.ts';
 import { RequestTable } from '../core/request-table.ts';
 import type { CallTarget } from './message.ts';
 import { addressText, type NodeInfo } from './node-info.ts';
@@ -120,12 +121,7 @@ export class PendingCalls {
   }
 
   #tableOf(peer: NodeId): RequestTable<PendingCall> {
-    let calls = this.#peers.get(peer);
-    if (calls === undefined) {
-      calls = new RequestTable(this.#firstId);
-      this.#peers.set(peer, calls);
-    }
-    return calls;
+    return getOrInsert(this.#peers, peer, () => new RequestTable(this.#firstId));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Tracks the latest process at each address, to recognize when a new process replaces an earlier one. */
+import { setBounded } from '../core/maps.ts';
 import type { KeyOf, NodeInfo } from './node-info.ts';
-import { setBounded } from './bounded-map.ts';
 
 /** The number of addresses for which the current process is remembered. */
 const ADDRESSES_MAX = 16_384;
@@ -41,7 +41,7 @@ export class ProcessGenerations {
   register(node: NodeInfo, { epoch, incarnation }: Generation): boolean {
     const before = this.latest(node);
     const latest = { epoch, incarnation: Math.max(incarnation, before?.incarnation ?? 0) };
-    setBounded(this.#latest, [this.#keyOf(node), latest], ADDRESSES_MAX);
+    setBounded(this.#latest, this.#keyOf(node), latest, ADDRESSES_MAX);
     return before !== undefined && before.epoch !== epoch;
   }
 }

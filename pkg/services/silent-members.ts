@@ -4,7 +4,7 @@
  * groups until they have been silent for a long time. Any message from them counts as a sign of life.
  */
 import { millis, type NodeId } from '../core/ids.ts';
-import { setBounded } from './bounded-map.ts';
+import { setBounded } from '../core/maps.ts';
 import type { ServiceProcess } from './service-process.ts';
 
 /** How long a process may stay silent after it was first missed, before it counts as dead. */
@@ -33,7 +33,7 @@ export class SilentMembers {
    * death. If a pending call to it has a later deadline, the member has until then.
    */
   begin(id: NodeId): void {
-    setBounded(this.#silent, [id, true], SILENT_MAX);
+    setBounded(this.#silent, id, true, SILENT_MAX);
     const { now } = this.#process;
     const deadline = Math.max(now + SILENCE_MS, this.#process.lastDeadline(id));
     this.#process.setTimer(timerName(id), millis(deadline - now), () => this.#onTimeout(id));

@@ -1,6 +1,7 @@
 /** Starts nodes. Calls back when each one can be reached, or with the reason why it cannot. */
 import { LabError, errorCode } from '../core/errors.ts';
 import { millis, type Millis } from '../core/ids.ts';
+import { setBounded } from '../core/maps.ts';
 import { asRecord } from '../wire/schema.ts';
 import { ALL, type Groups } from './groups.ts';
 import { addressText, asNodeInfo, type NodeInfo } from './node-info.ts';
@@ -11,7 +12,6 @@ import { asError, tryOrReply, replyOnce, type Reply } from './method.ts';
 import type { ValueOptions } from '../wire/values/options.ts';
 import { serialize } from '../wire/values/serialize.ts';
 import { isCallable } from '../wire/values/callable.ts';
-import { setBounded } from './bounded-map.ts';
 import type { Rpc } from './rpc.ts';
 import type { ServiceProcess } from './service-process.ts';
 import { asDurationMs } from './duration.ts';
@@ -164,10 +164,10 @@ export class Spawner {
     child = ports.launcher.launch(order, (outcome) => {
       // Another node may have restarted the child in the meantime.
       if (admitted !== undefined && generations.latest(admitted)?.epoch === epoch) {
-        setBounded(this.#vacant, [ports.keyOf(admitted), true], VACANT_MAX);
+        setBounded(this.#vacant, ports.keyOf(admitted), true, VACANT_MAX);
         groups.markLost(admitted);
       } else if (admitted === undefined && node.port !== 0) {
-        setBounded(this.#vacant, [ports.keyOf(node), true], VACANT_MAX);
+        setBounded(this.#vacant, ports.keyOf(node), true, VACANT_MAX);
       }
       process.enqueue(() =>
         answer(spawnError(node, `it ended before it was reachable: ${outcome}`)),
@@ -188,7 +188,7 @@ export class Spawner {
       const node = asNodeInfo(booted, 'node');
       groups.add(ALL, node);
       if (generations.register(node, generation)) {
-        setBounded(this.#successors, [this.#options.ports.keyOf(node), true], VACANT_MAX);
+        setBounded(this.#successors, this.#options.ports.keyOf(node), true, VACANT_MAX);
         updateLog.readmitSuccessor(node, (error) => answer(error, node));
       } else {
         groups.restore(node);

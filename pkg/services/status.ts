@@ -1,5 +1,6 @@
 /** The service `status` of a single node. That of a group is in `group-status.ts`. */
 import { LabError } from '../core/errors.ts';
+import { mapValues } from '../core/maps.ts';
 import { asString } from '../wire/schema.ts';
 import type { Methods } from './method.ts';
 import { nidOf, sidOf } from './node-info.ts';
@@ -10,7 +11,7 @@ export function localStatus({ ports, spawner, process, exposed }: BuiltInParts):
   const { self, digest } = ports;
   const [nid, sid] = [nidOf(self, digest), sidOf(self, digest)];
   const builtIn: Readonly<Record<string, () => unknown>> = {
-    ...Object.fromEntries(Object.entries(self).map(([key, value]) => [key, () => value])),
+    ...mapValues(self, (value) => () => value),
     ...ports.usage,
     nid: () => nid,
     sid: () => sid,

@@ -2,7 +2,7 @@
  * How the method `tell` of an `ask` has ended on this member. The member reports its decision at once, and the asker
  * fetches this afterwards, so that a slow or failing method delays nobody.
  */
-import { setBounded } from '../bounded-map.ts';
+import { setBounded } from '../../core/maps.ts';
 import type { Reply } from '../method.ts';
 
 /** For askers that never come back. */
@@ -15,7 +15,7 @@ export class TellOutcomes {
   end(key: string, error: unknown): void {
     const other = this.#waiting.get(key);
     if (other === undefined || !('asker' in other))
-      return setBounded(this.#waiting, [key, { error }], OUTCOMES_MAX);
+      return setBounded(this.#waiting, key, { error }, OUTCOMES_MAX);
     this.#waiting.delete(key);
     other.asker(error, true);
   }
@@ -23,7 +23,7 @@ export class TellOutcomes {
   fetch(key: string, asker: Reply): void {
     const other = this.#waiting.get(key);
     if (other === undefined || !('error' in other))
-      return setBounded(this.#waiting, [key, { asker }], OUTCOMES_MAX);
+      return setBounded(this.#waiting, key, { asker }, OUTCOMES_MAX);
     this.#waiting.delete(key);
     asker(other.error, true);
   }

@@ -1,10 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import {
-  parseServiceMessage,
-  readServiceMessage,
-  writeServiceMessage,
-} from '../../../pkg/services/message.ts';
+import { readServiceMessage, writeServiceMessage } from '../../../pkg/services/message.ts';
 
 const ME = { state: 'alive', incarnation: 1, info: {} };
 
@@ -56,11 +52,11 @@ const BAD: readonly unknown[] = [
 
 describe('a message of the services', () => {
   it('is parsed as it was sent', () => {
-    for (const message of GOOD) expect(parseServiceMessage(message)).to.deep.equal(message);
+    for (const message of GOOD) expect(readServiceMessage(message)).to.deep.equal(message);
   });
 
   it('travels as it is or as a text, whichever was written before', () => {
-    const messages = [...GOOD, ...GOOD].map((message) => parseServiceMessage(message));
+    const messages = [...GOOD, ...GOOD].map((message) => readServiceMessage(message));
     for (const message of messages) {
       const body = writeServiceMessage(message);
       expect(writeServiceMessage(message)).to.equal(body);
@@ -77,7 +73,7 @@ describe('a message of the services', () => {
 
   it('is refused in any other shape, also where its protocol would not understand it', () => {
     for (const bad of BAD) {
-      expect(() => parseServiceMessage(bad), JSON.stringify(bad))
+      expect(() => readServiceMessage(bad), JSON.stringify(bad))
         .to.throw()
         .with.property('code', 'ERR_BAD_SHAPE');
     }
