@@ -50,8 +50,6 @@ interface PeerDialerOptions {
   readonly address: Address;
   readonly sockets: Sockets;
   readonly limits: MeshLimits;
-  /** A factor in (0, 1] for every backoff, so that many processes do not dial at the same moment. */
-  readonly jitter: () => number;
   /** Additional refusals after which another attempt may succeed. */
   readonly transientRefusals: readonly string[];
   /** How many data frames have been received from the peer in this session so far. */
@@ -207,7 +205,7 @@ export class PeerDialer {
 
   #scheduleRedial(error: Error | undefined): void {
     if (this.#stopped) return;
-    const afterMs = this.#backoffMs * this.#options.jitter();
+    const afterMs = this.#backoffMs;
     this.#backoffMs = Math.min(2 * this.#backoffMs, this.#options.limits.redialMsMax);
     this.#options.retrying(error, afterMs);
     this.#timer = setTimeout(() => {

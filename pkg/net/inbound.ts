@@ -109,9 +109,11 @@ export class Inbound {
     return performance.now() - this.#armedAt >= this.#options.limits.ackPiggybackMs;
   }
 
-  /** The peer has requested an acknowledgement. */
+  /** Acknowledges the delivered frames without waiting for the timer. */
   ackNow(): void {
-    this.#triggerAck();
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (this.hasUnacked) this.#options.ackDue();
   }
 
   /** Drops the held frames and cancels acknowledgements. */
@@ -153,7 +155,7 @@ export class Inbound {
     const { ackBytes, ackFrames, queueBytesMax } = this.#options.limits;
     const bytes = Math.min(ackBytes, ACK_QUEUE_SHARE * queueBytesMax);
     const due = this.#unackedBytes >= bytes || this.#received - this.#ackedCount >= ackFrames;
-    if (due && this.#held.count === 0) this.#triggerAck();
+    if (due && this.#held.count === 0) this.ackNow();
     else this.#scheduleAck();
   }
 
@@ -161,13 +163,7 @@ export class Inbound {
   #scheduleAck(): void {
     if (this.#timer !== undefined) return;
     this.#armedAt = performance.now();
-    this.#timer = setTimeout(() => this.#triggerAck(), this.#options.limits.ackDelayMs).unref();
-  }
-
-  #triggerAck(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    if (this.hasUnacked) this.#options.ackDue();
+    this.#timer = setTimeout(() => this.ackNow(), this.#options.limits.ackDelayMs).unref();
   }
 }
 

@@ -50,10 +50,6 @@ export class LinkTable implements LinkOwner, ChannelOwner {
     this.channels[number] = channel;
   }
 
-  counts(number: number): ChannelCounts | undefined {
-    return this.channels[number]?.counts;
-  }
-
   /** Runs `call` on a later turn of the event loop, in order. */
   defer(call: () => void): void {
     this.#deferred.push(call);

@@ -40,7 +40,7 @@ export interface MeshEvents {
   readonly otherAnswered?: (
     called: NodeId,
     answered: NodeId,
-    unsent: readonly UnsentMessage[],
+    unsentBodies: readonly unknown[],
   ) => void;
   /**
    * With `isolatesPeers`: much waits for the peer, and it has accepted nothing for `stallMs`.
@@ -51,12 +51,6 @@ export interface MeshEvents {
   readonly peerResumed?: (id: NodeId) => void;
   /** The peer has failed for good: messages to it are lost from now on. */
   readonly peerFailed?: (id: NodeId, error: LabError) => void;
-}
-
-/** A message that has not left this process. */
-export interface UnsentMessage {
-  readonly channel: number;
-  readonly body: unknown;
 }
 
 export interface MeshOptions {
@@ -84,8 +78,6 @@ export interface MeshOptions {
   readonly limitsOf?: (peer: NodeId) => Partial<MeshLimits> | undefined;
   readonly log?: MeshLog;
   readonly events?: MeshEvents;
-  /** A factor in (0, 1] for every backoff between two attempts to connect. Default: always 1. */
-  readonly jitter?: () => number;
 }
 
 /** A peer that this process dials, or that dials it. */

@@ -60,7 +60,6 @@ export class Mesh {
   readonly #transientRefusals: readonly string[];
   readonly #log: MeshLog;
   readonly #events: MeshEvents;
-  readonly #jitter: () => number;
   readonly #listener: Listener;
   readonly #table: LinkTable;
   readonly #sessions: Sessions;
@@ -75,7 +74,6 @@ export class Mesh {
     this.#transientRefusals = options.successors === 'accept' ? SUCCESSOR_REFUSALS : [];
     this.#log = options.log ?? (() => {});
     this.#events = options.events ?? {};
-    this.#jitter = options.jitter ?? (() => 1);
     this.#table = new LinkTable(
       { ...DEFAULT_LIMITS, ...options.limits },
       {
@@ -137,11 +135,6 @@ export class Mesh {
     return this.#table.links.get(id)?.localIp;
   }
 
-  /** The peers that are connected now, in the order in which they became known. */
-  get connected(): readonly NodeId[] {
-    return [...this.#table.links.values()].filter((link) => link.connected).map(({ peer }) => peer);
-  }
-
   isConnected(id: NodeId): boolean {
     return this.#table.links.get(id)?.connected ?? false;
   }
@@ -162,7 +155,6 @@ export class Mesh {
       address: { ip, port },
       sockets: this.#sockets,
       limits: this.#table.limits,
-      jitter: this.#jitter,
       transientRefusals: peer.succeeding === true ? SUCCESSOR_REFUSALS : this.#transientRefusals,
       receivedFrom: (id, session) => this.#sessions.positionOf(id, session).received,
       connected: (connection, remotePeer) => {
@@ -207,7 +199,7 @@ export class Mesh {
 
   /** The traffic of a channel so far; undefined for a channel without a transport. */
   counts(channel: number): Readonly<ChannelCounts> | undefined {
-    return this.#table.counts(channel);
+    return this.#table.channels[channel]?.counts;
   }
 
   /** Changes the option `successors` for peers that dial this process. */
@@ -223,11 +215,6 @@ export class Mesh {
   /** From now on, data for this peer is written before data for others in the same turn. */
   writeFirstTo(id: NodeId): void {
     this.#table.priorityPeer = id;
-  }
-
-  /** Writes all queued data to the sockets now, not on the next turn of the event loop. */
-  flush(): void {
-    this.#table.flush();
   }
 
   /**

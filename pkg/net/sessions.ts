@@ -4,6 +4,7 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
+import { getOrInsert } from '../core/maps.ts';
 import {
   ExplainedRefusal,
   randomToken,
@@ -39,13 +40,10 @@ export class Sessions {
 
   /** The link to a peer, which is created if it does not exist. */
   ensureLink(id: NodeId): Link {
-    let link = this.#table.links.get(id);
-    if (link === undefined) {
+    return getOrInsert(this.#table.links, id, () => {
       const own = this.#limitsOf?.(id);
-      link = new Link(id, this.#table, own && { ...this.#table.limits, ...own });
-      this.#table.links.set(id, link);
-    }
-    return link;
+      return new Link(id, this.#table, own && { ...this.#table.limits, ...own });
+    });
   }
 
   /** Allows a removed peer to come back. It then sees this process as a new one. */

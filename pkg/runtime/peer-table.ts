@@ -3,7 +3,7 @@ import { LabError, errorText } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Host } from '../host/host.ts';
 import type { Mesh } from '../net/mesh.ts';
-import type { MeshEvents, UnsentMessage } from '../net/mesh-options.ts';
+import type { MeshEvents } from '../net/mesh-options.ts';
 import { readServiceMessage, type ServiceMessage } from '../services/message.ts';
 import type { PeerIds } from '../services/peer-ids.ts';
 import type { NodeInfo } from '../services/node-info.ts';
@@ -36,7 +36,7 @@ interface PeerTableOptions {
 }
 
 export class PeerTable {
-  readonly transport = new ServiceTransport<ServiceMessage>({
+  readonly transport = new ServiceTransport({
     refused: (to, body, error) => this.#messageTooBig(to, body, error),
     stalled: (peer) =>
       this.#options.command(PEER_STALLED, { peer, roomBytes: this.#options.queueBytesMax }),
@@ -131,11 +131,11 @@ export class PeerTable {
    * The node that answered was started under a different address. It is dialled again by its own id,
    * as there may be a connection already.
    */
-  #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly UnsentMessage[]): void {
+  #otherAnswered(called: NodeId, answered: NodeId, unsent: readonly unknown[]): void {
     const address = this.#dialled.get(called);
     this.#options.ids.addAlias(called, answered);
     if (address !== undefined && answered !== this.mesh.id) this.connect(address);
-    const messages = unsent.map(({ body }) => readServiceMessage(body));
+    const messages = unsent.map(readServiceMessage);
     this.#options.merge(called, answered, messages);
     this.#peerUnreachable(called, 'another node is at its address now');
   }

@@ -7,55 +7,53 @@
  */
 import { LabError } from '../core/errors.ts';
 import type { Millis, NodeId } from '../core/ids.ts';
-import type { HostMessage } from '../host/host.ts';
 import type { Transport, TransportHandlers } from '../host/transport.ts';
 import { DEFAULT_LIMITS } from '../net/limits.ts';
+import type { ServiceMessage } from '../services/message.ts';
 
 /** Errors that concern a single message, and leave the link intact. */
 const MESSAGE_ERRORS: readonly string[] = ['ERR_FRAME_TOO_BIG', 'ERR_QUEUE_FULL'];
 
-interface QueuedCall<M> {
-  readonly body: M;
-  readonly holdMs: Millis;
+/** A peer that has lost its connection. */
+interface DisconnectedPeer {
+  readonly calls: { readonly body: ServiceMessage; readonly holdMs: Millis }[];
+  readonly stallTimer: NodeJS.Timeout;
 }
 
-interface TransportEvents<M> {
+interface TransportEvents {
   /** A message is dropped, because it is too large for a frame or for the queue. */
-  readonly refused: (to: NodeId, body: M, error: LabError) => void;
+  readonly refused: (to: NodeId, body: ServiceMessage, error: LabError) => void;
   /** A peer has been without a connection for as long as a link may stall. */
   readonly stalled: (peer: NodeId) => void;
   readonly resumed: (peer: NodeId) => void;
 }
 
-export class ServiceTransport<M extends HostMessage> implements Transport<M> {
-  readonly #events: TransportEvents<M>;
-  #inner: Transport<M> | undefined;
-  #handlers: TransportHandlers<M> | undefined;
-  /** The calls for peers that have lost their connection. */
-  readonly #queued = new Map<NodeId, QueuedCall<M>[]>();
-  readonly #stallTimers = new Map<NodeId, NodeJS.Timeout>();
+export class ServiceTransport implements Transport<ServiceMessage> {
+  readonly #events: TransportEvents;
+  #inner: Transport<ServiceMessage> | undefined;
+  #handlers: TransportHandlers<ServiceMessage> | undefined;
+  readonly #disconnected = new Map<NodeId, DisconnectedPeer>();
 
-  constructor(events: TransportEvents<M>) {
+  constructor(events: TransportEvents) {
     this.#events = events;
   }
 
   /** From now on everything goes through `inner`. */
-  attach(inner: Transport<M>): void {
+  attach(inner: Transport<ServiceMessage>): void {
     this.#inner = inner;
     if (this.#handlers !== undefined) inner.bind(this.#handlers);
   }
 
   /** The peer is not connected any more. */
   peerDown(peer: NodeId): void {
-    if (this.#queued.has(peer)) return;
-    this.#queued.set(peer, []);
+    if (this.#disconnected.has(peer)) return;
     const timer = setTimeout(() => this.#events.stalled(peer), DEFAULT_LIMITS.stallMs);
-    this.#stallTimers.set(peer, timer.unref());
+    this.#disconnected.set(peer, { calls: [], stallTimer: timer.unref() });
   }
 
   /** The peer is connected again, or another process in its place. */
   peerUp(peer: NodeId): void {
-    const queued = this.#queued.get(peer);
+    const queued = this.#disconnected.get(peer)?.calls;
     if (queued === undefined) return;
     this.forget(peer);
     for (const { body, holdMs } of queued) this.send(peer, body, holdMs);
@@ -64,18 +62,17 @@ export class ServiceTransport<M extends HostMessage> implements Transport<M> {
 
   /** The peer is gone: its queued messages are dropped. */
   forget(peer: NodeId): void {
-    this.#queued.delete(peer);
-    clearTimeout(this.#stallTimers.get(peer));
-    this.#stallTimers.delete(peer);
+    clearTimeout(this.#disconnected.get(peer)?.stallTimer);
+    this.#disconnected.delete(peer);
   }
 
   /** The messages queued for the peer's next connection. */
-  queuedFor(peer: NodeId): readonly M[] {
-    return (this.#queued.get(peer) ?? []).map(({ body }) => body);
+  queuedFor(peer: NodeId): readonly ServiceMessage[] {
+    return (this.#disconnected.get(peer)?.calls ?? []).map(({ body }) => body);
   }
 
-  send(to: NodeId, body: M, holdMs: Millis): number {
-    const queued = body.kind === 'call' ? this.#queued.get(to) : undefined;
+  send(to: NodeId, body: ServiceMessage, holdMs: Millis): number {
+    const queued = body.kind === 'call' ? this.#disconnected.get(to)?.calls : undefined;
     if (queued !== undefined) {
       queued.push({ body, holdMs });
       return 0;
@@ -100,7 +97,7 @@ export class ServiceTransport<M extends HostMessage> implements Transport<M> {
     this.#inner?.pause(paused);
   }
 
-  bind(handlers: TransportHandlers<M>): void {
+  bind(handlers: TransportHandlers<ServiceMessage>): void {
     this.#handlers = handlers;
     this.#inner?.bind(handlers);
   }

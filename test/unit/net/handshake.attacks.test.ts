@@ -153,7 +153,7 @@ for (const { mode, plain, replayed, halfOpen } of CASES) {
       const address = { ip: '127.0.0.1', port: portOf(server) };
       node.mesh.addPeer({ id: nodeId('n1'), dial: true, ...address });
       await node.untilEvent('failed n1 ERR_WRONG_PEER');
-      expect(node.mesh.connected).to.deep.equal([]);
+      expect([nodeId('n1'), node.id].filter((id) => node.mesh.isConnected(id))).to.deep.equal([]);
       for (const end of ends) end.destroy();
       await new Promise((resolve) => server.close(resolve));
     });

@@ -60,7 +60,7 @@ describe('Mesh, when both sides dial', () => {
       await b.until(() => b.received.length >= MESSAGES, `all of n1, seed=${seed}`);
       expect([a.bodies, b.bodies], `seed=${seed}`).to.deep.equal([numbers, numbers]);
       expect(await sockets(2), `seed=${seed}`).to.equal(2);
-      expect([a.mesh.connected, b.mesh.connected]).to.deep.equal([[b.id], [a.id]]);
+      expect([a.mesh.isConnected(b.id), b.mesh.isConnected(a.id)]).to.deep.equal([true, true]);
       await closeNodes();
     }
   });
