@@ -7,7 +7,7 @@ import type { Verdict } from '../checkers/check.ts';
 import { packageFile } from '../runtime/files.ts';
 import { promiseOf, type Attempt, type WorldResult } from './judge.ts';
 import { programIn } from './submission.ts';
-import { killAtExit, killProcessGroup } from '../runtime/reaper.ts';
+import { killGroupAtExit, killProcessGroup } from '../runtime/watchdog.ts';
 import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
 export interface Grade {
@@ -118,7 +118,7 @@ async function runInProcessGroup(
     env: { ...process.env, TMPDIR: folder },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  killAtExit(child, true);
+  killGroupAtExit(child);
   const killGroup = (): void => killProcessGroup(child);
   let isLate = false;
   const timer = setTimeout(() => {

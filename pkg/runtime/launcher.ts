@@ -2,11 +2,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { errorCode, errorText, LabError, remedyFor } from '../core/errors.ts';
-import { asRecord } from '../wire/schema.ts';
 import { environmentFullError, invitationVariables, type Invitation } from './invitation.ts';
 import { streamLog } from './log.ts';
 import { Watchdog } from './watchdog.ts';
-import type { UnknownRecord } from '../core/json.ts';
+import { isRecord, tryParseJson, type UnknownRecord } from '../core/json.ts';
 
 /** How a process ended. */
 export interface ProcessEnd {
@@ -47,7 +46,7 @@ const living = new Set<ChildProcess>();
  * Sends a signal to a child. A child that failed to start has no pid, and Node would signal this
  * process's group instead.
  */
-export function signalChild(child: ChildProcess, name: Signal): boolean {
+function signalChild(child: ChildProcess, name: Signal): boolean {
   return child.pid !== undefined && child.kill(name);
 }
 
@@ -200,19 +199,12 @@ export function readLastError(logFile: string, code: number | null): string {
 /** The error at the end of a log: from its last line if that is a log entry, or else from what Node itself wrote. */
 function lastError(log: string): string {
   const line = log.trimEnd().split('\n').at(-1) ?? '';
-  const { level, event, why } = parseLogLine(line);
+  // The node's program may write lines that aren't log entries.
+  const entry = tryParseJson(line);
+  const { level, event, why }: UnknownRecord = isRecord(entry) ? entry : {};
   if (level === undefined) return extractThrownError(log.trimEnd());
   if (level !== 'error') return '';
   return [event, why].filter((text) => typeof text === 'string').join(': ');
-}
-
-/** The fields of a log entry. Other lines, which the node's program may write, have none. */
-function parseLogLine(line: string): UnknownRecord {
-  try {
-    return asRecord(JSON.parse(line), 'log');
-  } catch {
-    return {};
-  }
 }
 
 /** The text from the start of the uncaught error that Node printed; all of the text if there is none. */

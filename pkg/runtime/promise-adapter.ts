@@ -67,14 +67,14 @@ export function promiseAdapter(node: NodeServices, log: Log): ApiAdapter {
 
 /** A promise, and the reply that settles it. */
 function createDeferred(): { readonly promise: Answer; readonly reply: Reply } {
-  const holder: { reply?: Reply } = {};
+  let reply: Reply | undefined;
   const promise = new Answer((resolve, reject) => {
-    holder.reply = (...answer) => settle(answer, resolve, reject);
+    reply = (...answer) => settle(answer, resolve, reject);
   });
   // Callers may ignore the result, so an unhandled rejection must not end the program.
   promise.catch(() => undefined);
   promise.awaited = false;
-  return { promise, reply: (...answer) => holder.reply?.(...answer) };
+  return { promise, reply: (...answer) => reply?.(...answer) };
 }
 
 /** A group's errors by node are part of the value: one node's failure does not hide the others. */
