@@ -3,6 +3,7 @@
  * the states that the nodes had, and makes sure that no call can change what another call sees.
  */
 import type { UnknownRecord } from '../core/json.ts';
+import { getOrInsert } from '../core/maps.ts';
 import { valuesByName } from './module-variables.ts';
 import { Realm, type ModuleInstance } from './realm.ts';
 import type { RecordedState } from './recorded-state.ts';
@@ -142,9 +143,8 @@ export class JudgingModule {
 
   /** Looks in all code that the current function could call, which excludes only the other judging functions. */
   #isCompared(name: string): boolean {
-    const known = this.#compared.get(this.#judge) ?? new Map<string, boolean>();
-    this.#compared.set(this.#judge, known);
-    if (!known.has(name)) {
+    const known = getOrInsert(this.#compared, this.#judge, () => new Map());
+    return getOrInsert(known, name, () => {
       const others = JUDGING_PARTS.flatMap((part) => Object.values(Object(this.exported[part])));
       const code = others.reduce<string>(
         (rest, other) => rest.replace(String(other), ''),
@@ -157,9 +157,8 @@ export class JudgingModule {
       const comparison = new RegExp(
         `[=!]= ${word}|${word}\\S* [=!]=|\\b(?:is|has|includes|indexOf)\\([^()]*${word}`,
       );
-      known.set(name, comparison.test(`${code}\n${String(this.#judge)}`));
-    }
-    return known.get(name) === true;
+      return comparison.test(`${code}\n${String(this.#judge)}`);
+    });
   }
 
   #refuseCaptured(judge: UserFunction): void {

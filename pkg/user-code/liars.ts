@@ -1,11 +1,12 @@
 /** Liars for a user's protocol. They work on any messages, without knowing what the messages mean. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
-import type { Json, JsonObject } from '../core/json.ts';
+import { isArray, isRecord, type Json, type JsonObject } from '../core/json.ts';
+import { mapValues } from '../core/maps.ts';
 import type { Effect, Event, Process } from '../core/process.ts';
 import type { Random } from '../core/random.ts';
 import { HandlerProcess, type HandlerOptions } from './handler-process.ts';
-import { assertSendable } from './limits.ts';
-import { kindOfBody, toPlainData } from './plain-data.ts';
+import { toSendable } from './limits.ts';
+import { toPlainData, userMessageOf } from './plain-data.ts';
 import type { ProtocolLiar, UserMessage } from './plan.ts';
 
 /** What each strategy does, for the documentation. */
@@ -83,8 +84,7 @@ export function distortionOf(
     case 'alter':
       return (send) => {
         const by = ids.indexOf(send.to) % 2 === 0 ? 1 : -1;
-        const body = alter(send.body.body, by, ids);
-        return [{ ...send, body: { kind: kindOfBody(body), body } }];
+        return [{ ...send, body: userMessageOf(alter(send.body.body, by, ids)) }];
       };
   }
 }
@@ -101,11 +101,7 @@ function alter(value: Json, by: 1 | -1, ids: readonly NodeId[]): Json {
   if (typeof value === 'number') return value + by * Math.max(1, Math.abs(value));
   if (typeof value === 'boolean') return by === 1 ? value : !value;
   if (typeof value === 'string') return by === 1 ? value : otherText(value, ids);
-  if (Array.isArray(value)) return value.map((item: Json) => alter(item, by, ids));
-  if (value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, key === 'kind' ? item : alter(item, by, ids)]),
-  );
+  return mapParts(value, '', (part) => alter(part, by, ids));
 }
 
 function otherText(text: string, ids: readonly NodeId[]): string {
@@ -146,8 +142,7 @@ export class Forger {
     this.observe(send.body);
     // One half of the peers receives the true message.
     if (this.#ids.indexOf(send.to) % 2 === 0) return [send];
-    const forged = this.#forge(body, kind);
-    return [{ ...send, body: { kind: kindOfBody(forged), body: forged } }];
+    return [{ ...send, body: userMessageOf(this.#forge(body, kind)) }];
   };
 
   #forge(value: Json, path: string): Json {
@@ -179,14 +174,9 @@ const FORGED_SHARE = 0.25;
 
 /** Maps the direct parts of a value, except its `kind`. All items of an array share one path. */
 function mapParts(value: Json, path: string, change: (part: Json, path: string) => Json): Json {
-  if (Array.isArray(value)) return value.map((item: Json) => change(item, `${path}.#`));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [
-      key,
-      key === 'kind' ? item : change(item, `${path}.${key}`),
-    ]),
-  );
+  if (isArray(value)) return value.map((item) => change(item, `${path}.#`));
+  if (!isRecord(value)) return value;
+  return mapValues(value, (item, key) => (key === 'kind' ? item : change(item, `${path}.${key}`)));
 }
 
 /** All parts of a message with their paths. */
@@ -300,9 +290,7 @@ export class OwnLiar implements Process<UserMessage> {
               `node.sendLater(ms, to, message): ms is ${String(ms)}; it has to be a number`,
             );
           }
-          const body = toPlainData(message, 'message');
-          const sent = { kind: kindOfBody(body), body };
-          assertSendable(sent, options.plan.messageBytesMax);
+          const sent = toSendable(toPlainData(message, 'message'), options.plan.messageBytesMax);
           sendToPeer('sendLater', to, sent);
           this.#delays.set(sent, millis(Number(ms)));
         },
@@ -315,7 +303,7 @@ export class OwnLiar implements Process<UserMessage> {
       const [owner, timer] = [event.timer[0], event.timer.slice(1)];
       const late = this.#delayed.get(event.timer);
       this.#delayed.delete(event.timer);
-      if (late !== undefined) return this.#countSent([late]);
+      if (late !== undefined) return this.#countSent(late);
       if (owner === LIAR_TIMER) return this.#stepLiar({ kind: 'timer', timer }, now);
       return this.#stepHonest({ kind: 'timer', timer }, now);
     }
@@ -348,7 +336,7 @@ export class OwnLiar implements Process<UserMessage> {
     const effects = this.#liar.step(event, now).flatMap((effect): Effect<UserMessage>[] => {
       if (effect.kind === 'send') {
         const afterMs = this.#delays.get(effect.body);
-        if (afterMs === undefined) return this.#countSent([effect]);
+        if (afterMs === undefined) return this.#countSent(effect);
         const timer = `${DELAY_TIMER}${this.#delayedCount++}`;
         this.#delayed.set(timer, effect);
         late.push({ kind: 'setTimer', timer, afterMs });
@@ -362,9 +350,9 @@ export class OwnLiar implements Process<UserMessage> {
     return [...effects, ...late];
   }
 
-  #countSent(sends: readonly Send[]): Send[] {
-    for (const send of sends) this.#lies.countSent(send);
-    return [...sends];
+  #countSent(send: Send): Send[] {
+    this.#lies.countSent(send);
+    return [send];
   }
 }
 

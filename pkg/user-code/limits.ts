@@ -5,6 +5,7 @@
 import { type Json, isArray } from '../core/json.ts';
 import type { Millis } from '../core/ids.ts';
 import { encode } from '../wire/codec.ts';
+import { userMessageOf } from './plain-data.ts';
 import type { UserMessage } from './plan.ts';
 
 /** The most messages, timers and facts that one step may produce. */
@@ -40,16 +41,18 @@ export class TimerRateLimit {
 }
 
 /**
+ * Wraps a body in a message, and checks its size.
  * @param bytesMax Absent: the transport has a limit of its own.
  * @throws {RangeError} if the message is too large for a link.
  */
-export function assertSendable(message: UserMessage, bytesMax: number | undefined): void {
-  if (bytesMax === undefined) return;
+export function toSendable(body: Json, bytesMax: number | undefined): UserMessage {
+  const message = userMessageOf(body);
+  if (bytesMax === undefined) return message;
   // Most messages are far below the limit, and an estimate is cheaper than encoding.
-  if (bytesAtMost(message.body) + FRAME_OVERHEAD_BYTES <= bytesMax) return;
+  if (bytesAtMost(body) + FRAME_OVERHEAD_BYTES <= bytesMax) return message;
   const { start, end } = encode(message);
   const bytes = end - start + FRAME_OVERHEAD_BYTES;
-  if (bytes <= bytesMax) return;
+  if (bytes <= bytesMax) return message;
   throw new RangeError(
     `a message has ${bytes} bytes; links carry ${bytesMax} at most (network.frameBytesMax)`,
   );

@@ -4,6 +4,7 @@
  */
 import { Session, type Profiler } from 'node:inspector';
 import { createContext, Script } from 'node:vm';
+import { errorCode } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Fact } from '../core/process.ts';
 import { userCodeTimeouts, TimeLimitError, extendedLimit } from './timeouts.ts';
@@ -41,7 +42,7 @@ export function runOnce<T>(task: () => T, timeout: number): T {
   try {
     CALL.runInContext(context, { timeout: Math.ceil(timeout) });
   } catch (error) {
-    if (!isTimeout(error)) throw error;
+    if (errorCode(error) !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     const { user, system } = process.cpuUsage(began);
     throw new TimeLimitError((user + system) / 1000);
   } finally {
@@ -57,13 +58,12 @@ const BATCH_MS = 20;
 /**
  * Visits items in order until a visit returns something. Many visits share one time limit, which keeps them cheap, and
  * the limit starts again with each batch, so that a long list is not taken for a loop without end.
- * @param run `runWithTimeLimit` repeats a visit that was aborted without having had its time.
+ * A visit that was aborted while the process was starved is repeated.
  * @throws {TimeLimitError} when a visit does not return.
  */
 export function findWithTimeLimit<T, R>(
   items: readonly T[],
   visit: (item: T) => R | undefined,
-  run: (batch: () => void) => void = runWithTimeLimit,
 ): R | undefined {
   const rest = items.values();
   let next = rest.next();
@@ -76,7 +76,7 @@ export function findWithTimeLimit<T, R>(
       next = rest.next();
     }
   };
-  while (!isOver()) run(batch);
+  while (!isOver()) runWithTimeLimit(batch);
   return found;
 }
 
@@ -112,13 +112,6 @@ export function runGuarded(steps: () => void, limitMs: number): ReturnType<Abort
     if (!isLoop || abort === undefined) throw error;
     return abort();
   }
-}
-
-/** The error comes from another context, so `instanceof Error` fails. */
-function isTimeout(error: unknown): boolean {
-  const code: unknown =
-    typeof error === 'object' && error !== null ? Reflect.get(error, 'code') : undefined;
-  return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
 }
 
 /** How long the second attempt is profiled, in ms. */

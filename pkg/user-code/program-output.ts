@@ -1,6 +1,7 @@
 /** Reads what an external program writes: its answers, and the traceback with which it ends. */
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { isRecord, tryParseJson } from '../core/json.ts';
 import { asRecord } from '../wire/schema.ts';
 
 /** A string, or a number that JSON lacks or that may have more digits than JavaScript keeps. */
@@ -17,12 +18,8 @@ export function parseAnswer(line: string): Readonly<Record<string, unknown>> | u
   const marked = MAY_BE_INEXACT.test(line)
     ? line.replaceAll(TOKEN, (token) => (isExact(token) ? token : `"${MARK}${token}"`))
     : line;
-  let answer: Readonly<Record<string, unknown>>;
-  try {
-    answer = asRecord(JSON.parse(marked), 'answer');
-  } catch {
-    return undefined;
-  }
+  const answer = tryParseJson(marked);
+  if (!isRecord(answer)) return undefined;
   if (marked === line) return answer;
   refuseMarked(answer['effects'], 'effects');
   return asRecord(JSON.parse(marked.replaceAll(`"${MARK}`, '"')), 'answer');

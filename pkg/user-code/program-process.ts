@@ -3,10 +3,10 @@ import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import { BACK, DOWN, type Effect, type Event, type Process } from '../core/process.ts';
 import { asArray, asNumber, asRecord, asString } from '../wire/schema.ts';
-import { EFFECTS_MAX, TimerRateLimit, assertSendable } from './limits.ts';
+import { EFFECTS_MAX, TimerRateLimit, toSendable } from './limits.ts';
 import { Clients, escapeTimerName, unescapeTimerName } from './clients.ts';
 import { eventText, type UserProcessOptions } from './handler-process.ts';
-import { kindOfBody, toPlainData, watchedPart, sharingParts } from './plain-data.ts';
+import { toPlainData, watchedPart, sharingParts } from './plain-data.ts';
 import { type UserMessage, timeOfDay } from './plan.ts';
 import { ExternalProgram, StarvedError } from './program.ts';
 import type { UserCodeFact } from './facts.ts';
@@ -177,10 +177,8 @@ export class ProgramProcess implements Process<UserMessage> {
           `${path}.send is ${JSON.stringify(effect['send'])}: no peer of ${this.#options.self}`,
         );
       }
-      const body = data('message');
-      const sent = { kind: kindOfBody(body), body };
-      assertSendable(sent, this.#options.plan.messageBytesMax);
-      return { kind: 'send', to, body: sent };
+      const body = toSendable(data('message'), this.#options.plan.messageBytesMax);
+      return { kind: 'send', to, body };
     }
     if (has('after')) {
       const afterMs = millis(Math.max(0, asNumber(effect['after'], `${path}.after`)));
