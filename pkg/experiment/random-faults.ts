@@ -211,7 +211,7 @@ function drawChurn(
   random: Random,
 ): readonly ScheduledFault[] {
   if (churn === undefined) return [];
-  const exponential = (mean: number): number => toWholeMs(-mean * Math.log(1 - random.float()));
+  const exponential = (mean: number): number => toWholeMs(random.exponential(mean));
   const absences: ScheduledFault[] = [];
   const endMs = fromMs + forMs;
   for (let ms = fromMs + exponential(churn.stayMs); ms < endMs; ms += exponential(churn.stayMs)) {
@@ -248,10 +248,11 @@ export function scheduleEntryOf(fault: ScheduledFault): ScheduleEntry {
   };
 }
 
-function drawNodes(ids: readonly NodeId[], size: number, random: Random): readonly NodeId[] {
+/** Each node draws a number from its own stream, and the lowest numbers are chosen. */
+export function drawNodes(ids: readonly NodeId[], size: number, random: Random): readonly NodeId[] {
   return ids
     .map((id) => ({ id, key: random.fork(id).float() }))
-    .toSorted((a, b) => a.key - b.key)
+    .toSorted((a, b) => a.key - b.key || compareNodeIds(a.id, b.id))
     .slice(0, size)
     .map(({ id }) => id)
     .toSorted(compareNodeIds);

@@ -19,7 +19,7 @@ import {
   selectionSize,
   triggersOf,
 } from './schema/schedule-entry.ts';
-import { drawFaults, WAIT_MS_MAX } from './random-faults.ts';
+import { drawFaults, drawNodes, WAIT_MS_MAX } from './random-faults.ts';
 import { directedEdges } from './schema/sections/topology.ts';
 import type { Experiment } from './experiment.ts';
 import { valueAt } from './schema/problem.ts';
@@ -105,12 +105,7 @@ function chooseNodes(
   if (typeof nodes === 'object') return nodes;
   const size = selectionSize(nodes, experiment);
   invariant(size <= candidates.length, 'a valid schedule draws no more nodes than there are');
-  return candidates
-    .map((id) => ({ id, key: random.fork(id).float() }))
-    .toSorted((a, b) => a.key - b.key || compareNodeIds(a.id, b.id))
-    .slice(0, size)
-    .map(({ id }) => id)
-    .toSorted(compareNodeIds);
+  return drawNodes(candidates, size, random);
 }
 
 function toScheduledFault(

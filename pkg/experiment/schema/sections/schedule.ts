@@ -82,32 +82,30 @@ const share = shareSchema.meta({
   description: 'Of a `loss`, `duplicate` or `reorder`: the share of the messages.',
 });
 
-const crash = z
-  .strictObject({
-    fault: z.literal('crash').meta({ description: '`crash` kills the processes of the nodes.' }),
-    nodes,
-    ...trigger,
-  })
-  .meta(oneTrigger);
+/** The schema of the entries for one kind of fault. */
+function entry<Fault extends string, Fields extends z.ZodRawShape>(
+  fault: Fault,
+  description: string,
+  fields: Fields,
+) {
+  return z
+    .strictObject({ fault: z.literal(fault).meta({ description }), ...fields })
+    .meta(oneTrigger);
+}
 
-const burn = z
-  .strictObject({
-    fault: z.literal('burn').meta({
-      description:
-        '`burn` keeps them busy with useless work, 200 ms at a time with pauses of 1 ms, as on an ' +
-        'overloaded machine.',
-    }),
-    nodes,
-    ...healable,
-  })
-  .meta(oneTrigger);
+const crash = entry('crash', '`crash` kills the processes of the nodes.', { nodes, ...trigger });
 
-const restart = z
-  .strictObject({
-    fault: z.literal('restart').meta({
-      description:
-        '`restart` kills them, and after `forMs` starts others that continue from their saved state.',
-    }),
+const burn = entry(
+  'burn',
+  '`burn` keeps them busy with useless work, 200 ms at a time with pauses of 1 ms, as on an ' +
+    'overloaded machine.',
+  { nodes, ...healable },
+);
+
+const restart = entry(
+  'restart',
+  '`restart` kills them, and after `forMs` starts others that continue from their saved state.',
+  {
     nodes,
     ...trigger,
     after,
@@ -116,26 +114,19 @@ const restart = z
       description: 'Of a `restart`: how long they are dead. Over TCP, the time to boot is added.',
       unit: 'ms',
     }),
-  })
-  .meta(oneTrigger);
+  },
+);
 
-const pause = z
-  .strictObject({
-    fault: z.literal('pause').meta({
-      description: '`pause` stops them without killing them; messages to them wait.',
-    }),
-    nodes,
-    ...healable,
-  })
-  .meta(oneTrigger);
+const pause = entry('pause', '`pause` stops them without killing them; messages to them wait.', {
+  nodes,
+  ...healable,
+});
 
-const partition = z
-  .strictObject({
-    fault: z.literal('partition').meta({
-      description:
-        '`partition` drops all messages between them and the other nodes; they can still ' +
-        'reach each other.',
-    }),
+const partition = entry(
+  'partition',
+  '`partition` drops all messages between them and the other nodes; they can still ' +
+    'reach each other.',
+  {
     nodes,
     direction: z
       .enum(['both', 'in', 'out'])
@@ -146,92 +137,60 @@ const partition = z
           'only what they send (`out`).',
       }),
     ...healable,
-  })
-  .meta(oneTrigger);
+  },
+);
 
-const split = z
-  .strictObject({
-    fault: z
-      .literal('split')
-      .meta({ description: '`split` is a partition that ends the previous split.' }),
-    nodes,
-    ...healable,
-    after: z.literal('emit').optional().meta({
-      description: 'Of a `split`: waits until any node calls `emit`.',
-    }),
-    latestMs,
-  })
-  .meta(oneTrigger);
+const split = entry('split', '`split` is a partition that ends the previous split.', {
+  nodes,
+  ...healable,
+  after: z.literal('emit').optional().meta({
+    description: 'Of a `split`: waits until any node calls `emit`.',
+  }),
+  latestMs,
+});
 
-const clock = z
-  .strictObject({
-    fault: z
-      .literal('clock')
-      .meta({ description: '`clock` moves the time of day (`Date.now()`) of your protocol.' }),
-    nodes,
-    ...trigger,
-    ms: z
-      .number()
-      .min(-TIME_MS_MAX)
-      .max(TIME_MS_MAX)
-      .meta({ description: 'Of a `clock`: by how much; negative: back.', unit: 'ms' }),
-  })
-  .meta(oneTrigger);
+const clock = entry('clock', '`clock` moves the time of day (`Date.now()`) of your protocol.', {
+  nodes,
+  ...trigger,
+  ms: z
+    .number()
+    .min(-TIME_MS_MAX)
+    .max(TIME_MS_MAX)
+    .meta({ description: 'Of a `clock`: by how much; negative: back.', unit: 'ms' }),
+});
 
-const cut = z
-  .strictObject({
-    fault: z.literal('cut').meta({
-      description: '`cut` drops all messages on some of the edges at its nodes.',
-    }),
-    edges: z.union([shareSchema, z.array(edgeSchema).min(1).max(LISTED_MAX)]).meta({
-      title: 'a share from 0 to 1, or a list of edges such as ["n1 <> n2"]',
-      description:
-        'Of a `cut`: a share of the edges, chosen at random, or a list: `n1 <> n2` both ways, `n1 > n2` one way.',
-    }),
-    ...onLinks,
-  })
-  .meta(oneTrigger);
+const cut = entry('cut', '`cut` drops all messages on some of the edges at its nodes.', {
+  edges: z.union([shareSchema, z.array(edgeSchema).min(1).max(LISTED_MAX)]).meta({
+    title: 'a share from 0 to 1, or a list of edges such as ["n1 <> n2"]',
+    description:
+      'Of a `cut`: a share of the edges, chosen at random, or a list: `n1 <> n2` both ways, `n1 > n2` one way.',
+  }),
+  ...onLinks,
+});
 
-const loss = z
-  .strictObject({
-    fault: z.literal('loss').meta({
-      description: '`loss` drops a share of the messages from and to its nodes.',
-    }),
-    share,
-    ...onLinks,
-  })
-  .meta(oneTrigger);
+const loss = entry('loss', '`loss` drops a share of the messages from and to its nodes.', {
+  share,
+  ...onLinks,
+});
 
-const duplicate = z
-  .strictObject({
-    fault: z.literal('duplicate').meta({
-      description: '`duplicate` lets a share of them arrive twice.',
-    }),
-    share,
-    ...onLinks,
-  })
-  .meta(oneTrigger);
+const duplicate = entry('duplicate', '`duplicate` lets a share of them arrive twice.', {
+  share,
+  ...onLinks,
+});
 
-const reorder = z
-  .strictObject({
-    fault: z.literal('reorder').meta({
-      description: '`reorder` holds a share of them back, so that later ones overtake them.',
-    }),
-    share,
-    ...onLinks,
-  })
-  .meta(oneTrigger);
+const reorder = entry(
+  'reorder',
+  '`reorder` holds a share of them back, so that later ones overtake them.',
+  { share, ...onLinks },
+);
 
-const delay = z
-  .strictObject({
-    fault: z.literal('delay').meta({ description: '`delay` makes all of them slower.' }),
-    ms: millisSchema.meta({
-      description: 'Of a `delay`: by how much, in addition to `network.delayMs`.',
-      unit: 'ms',
-    }),
-    ...onLinks,
-  })
-  .meta(oneTrigger);
+const delay = entry('delay', '`delay` makes all of them slower.', {
+  ms: millisSchema.meta({
+    description: 'Of a `delay`: by how much, in addition to `network.delayMs`.',
+    unit: 'ms',
+  }),
+  ...onLinks,
+});
 
 export const scheduleSchema = z
   .array(
