@@ -1,4 +1,5 @@
 /** The combinations that a sweep asks for, as plain data that is still to be validated. */
+import { mapValues } from '../core/maps.ts';
 import { setAt } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { addDependentDefaults } from './dependent-defaults.ts';
@@ -70,12 +71,7 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
 /** A section that's swept as a whole has lost the defaults that it had. */
 function withDefaults(data: unknown): unknown {
   if (!isMapping(data)) return data;
-  const copy = Object.fromEntries(
-    Object.entries(data).map(([name, section]) => [
-      name,
-      isMapping(section) ? { ...section } : section,
-    ]),
-  );
+  const copy = mapValues(data, (section) => (isMapping(section) ? { ...section } : section));
   addDependentDefaults(copy);
   return copy;
 }

@@ -1,6 +1,7 @@
 /** Loads an experiment from a file, or from a program's object reduced to plain data, and applies the options. */
 import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../core/errors.ts';
+import { getOrInsert } from '../core/maps.ts';
 import { parseExperiment } from './parse.ts';
 import { columnIn } from './tables/column.ts';
 import { graphIn } from './graphs/read-graph.ts';
@@ -87,14 +88,10 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
 function tablesAt(folder: string): Tables {
   const remembered = <Options, Result>(read: (text: string, options: Options) => Result) => {
     const results = new Map<string, Result | TableError>();
-    return (options: Options & { readonly file: string }): Result | TableError => {
-      const key = JSON.stringify(options);
-      const result =
-        results.get(key) ??
-        readDataFile(resolve(folder, options.file), (text) => read(text, options));
-      results.set(key, result);
-      return result;
-    };
+    return (options: Options & { readonly file: string }): Result | TableError =>
+      getOrInsert(results, JSON.stringify(options), () =>
+        readDataFile(resolve(folder, options.file), (text) => read(text, options)),
+      );
   };
   return {
     column: remembered(columnIn),

@@ -10,7 +10,7 @@ import type { RunDraws } from '../experiment/plan.ts';
 import { scheduleEntryOf } from '../experiment/random-faults.ts';
 import { withChosenNodes } from '../experiment/schedule.ts';
 import { valueAt } from '../experiment/schema/problem.ts';
-import { nodeCount } from '../experiment/schema/nodes.ts';
+import { faultsOf, nodeCount } from '../experiment/schema/nodes.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
@@ -25,22 +25,12 @@ export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object 
     name,
     experiment,
     engine,
-    faults,
+    faults: _faults,
     seed: _seed,
     sweep: _sweep,
     ...sections
   } = { sweep: undefined, ...config };
-  const {
-    crash,
-    plan: _plan,
-    random: _random,
-    schedule,
-    ...others
-  } = {
-    crash: undefined,
-    random: undefined,
-    ...faults,
-  };
+  const { crash, plan: _plan, random: _random, schedule, ...others } = faultsOf(config);
   return {
     name,
     experiment,

@@ -173,23 +173,18 @@ export function checkConfig<K extends KindName>(
   broken: readonly FieldName[],
 ): readonly Problem[] {
   const label = valueAt(experiment, [experiment.experiment, 'outsideModel']) === 'label';
+  const hint = `${experiment.experiment}.outsideModel: label runs it anyway, without any guarantee`;
   const rules: readonly ConfigRule<Experiment<K>>[] = kindOf<K>(experiment).rules;
   return rules
     .filter(({ reads }) => !reads.some((name) => broken.some(overlaps(name))))
     .flatMap((rule) => {
       if (rule.ofModel === undefined) return checkRule(rule, experiment);
       if (label) return [];
-      return checkRule(rule, experiment).map((problem) => withLabelHint(problem, experiment));
+      return checkRule(rule, experiment).map((problem) => ({
+        ...problem,
+        message: `${problem.message}; ${hint}`,
+      }));
     });
-}
-
-function withLabelHint(
-  problem: Problem,
-  { experiment }: { readonly experiment: KindName },
-): Problem {
-  const { message } = problem;
-  const hint = `${experiment}.outsideModel: label runs it anyway, without any guarantee`;
-  return { ...problem, message: `${message}; ${hint}` };
 }
 
 /** True for the field itself, the section around it and the fields inside it. */

@@ -61,8 +61,8 @@ export function parseYaml(original: string): YamlSource | readonly ConfigIssue[]
     return { path: '', ...placeOf(pos[0], lines), message: reworded };
   });
   if (issues.length > 0) {
-    const mistakes = mistakesIn(text).map((mistake) => ({ path: '', ...mistake }));
-    return mistakes.length > 0 ? mistakes : firstPerLine(issues).slice(0, SYNTAX_ISSUES_MAX);
+    const mistake = findMistake(text);
+    return mistake === undefined ? firstPerLine(issues).slice(0, SYNTAX_ISSUES_MAX) : [mistake];
   }
   markLongNumbers(document);
   try {
@@ -155,16 +155,7 @@ function lineOf(document: Document, lines: LineCounter, path: Path): number | un
 }
 
 function startOf(node: unknown): number | undefined {
-  return isMap(node) || isSeq(node) || isScalar(node) || isAlias(node)
-    ? node.range?.[0]
-    : undefined;
-}
-
-/** A line that is not valid YAML, and what is wrong with it. */
-interface Mistake {
-  /** From 1. */
-  readonly line: number;
-  readonly message: string;
+  return isNode(node) ? node.range?.[0] : undefined;
 }
 
 /** A key with its value on the same line, so that nothing may be nested under it. */
@@ -172,7 +163,7 @@ const WITH_VALUE = /^\s*(?:- +)?[\w-]+: +(?![|>])[^#\s]/;
 const WITHOUT_SPACE = /^\s*(?:- +)?([\w-]+):([^\s:/][^#]*?)\s*(?:#.*)?$/;
 
 /** Finds a missing space after a colon, or wrong indentation: the usual slips in a file typed by hand. */
-function mistakesIn(text: string): readonly Mistake[] {
+function findMistake(text: string): ConfigIssue | undefined {
   let above: { readonly indent: number; readonly hasValue: boolean } | undefined;
   let open = 0;
   for (const [index, line] of text.split(/\r?\n/).entries()) {
@@ -182,11 +173,11 @@ function mistakesIn(text: string): readonly Mistake[] {
     const isShifted = open === 0 && above?.hasValue === true && indent > above.indent;
     const found =
       missingSpace(line) ?? (isShifted ? wrongIndent(indent, above?.indent ?? 0) : undefined);
-    if (found !== undefined) return [{ line: index + 1, message: found }];
+    if (found !== undefined) return { path: '', line: index + 1, message: found };
     open += (line.match(/[[{]/g)?.length ?? 0) - (line.match(/[\]}]/g)?.length ?? 0);
     above = { indent: line.search(/[^\s-]/), hasValue: open === 0 && WITH_VALUE.test(line) };
   }
-  return [];
+  return undefined;
 }
 
 function missingSpace(line: string): string | undefined {

@@ -8,7 +8,7 @@ import { DataFileError } from '../tables/readings.ts';
 
 /** Node-link data of NetworkX and D3, a list of pairs, or neighbours by node. */
 export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
-  const data: unknown = parse('JSON', () => JSON.parse(text));
+  const data: unknown = parseJson(text);
   const top = isRecord(data) ? data : { edges: data };
   const { vertices = [], nodes = vertices, links, edges = links } = top;
   const directed =
@@ -63,13 +63,12 @@ function nameIn(value: unknown, what: string): string {
   throw new DataFileError(`has no name or number as ${what}`);
 }
 
-function parse<T>(format: string, read: () => T): T {
+function parseJson(text: string): unknown {
   try {
-    return read();
+    return JSON.parse(text);
   } catch (error) {
-    if (error instanceof DataFileError) throw error;
     throw new DataFileError(
-      `is not valid ${format}: ${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
+      `is not valid JSON: ${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
     );
   }
 }

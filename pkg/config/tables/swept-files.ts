@@ -1,4 +1,5 @@
 /** Reads the files that a sweep names among its values, so that its combinations need no access to files. */
+import { mapValues } from '../../core/maps.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';
 import { fileFieldsOf, isFileSetting } from './inline.ts';
@@ -115,9 +116,7 @@ function copyWith(data: unknown, name: string, value: unknown): unknown {
 
 function copyOf(value: unknown): unknown {
   if (isArray(value)) return value.map(copyOf);
-  return isMapping(value)
-    ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copyOf(item)]))
-    : value;
+  return isMapping(value) ? mapValues(value, copyOf) : value;
 }
 
 function affectedText(each: unknown): string {
