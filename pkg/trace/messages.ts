@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import { isRecord, type JsonObject } from '../core/json.ts';
+import { getOrInsert } from '../core/maps.ts';
 import { type TraceRecord, recordFilter } from './record.ts';
 import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
 import { Timeline } from './timeline.ts';
@@ -120,10 +121,7 @@ export class UnmatchedCopies<T> {
   readonly #items = new Map<string, T[]>();
 
   add(copy: Copy, body: JsonObject, item: T): void {
-    const key = keyOf(copy, body);
-    const items = this.#items.get(key);
-    if (items === undefined) this.#items.set(key, [item]);
-    else items.push(item);
+    getOrInsert(this.#items, keyOf(copy, body), () => []).push(item);
   }
 
   has(copy: Copy, body: JsonObject): boolean {

@@ -9,11 +9,6 @@ import { badValueError, type ValuePath } from './value-path.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 
-interface ByteClass {
-  readonly isInstance: (value: object) => boolean;
-  readonly create: (memory: ArrayBuffer) => Bytes;
-}
-
 const VIEWS: readonly (new (memory: ArrayBuffer) => ArrayBufferView)[] = [
   DataView,
   Uint8Array,
@@ -29,46 +24,40 @@ const VIEWS: readonly (new (memory: ArrayBuffer) => ArrayBufferView)[] = [
   BigInt64Array,
 ];
 
-/** Order matters: a Buffer is also a Uint8Array. */
-const CLASSES: ReadonlyMap<string, ByteClass> = new Map<string, ByteClass>([
-  [
-    'Buffer',
-    { isInstance: (value) => Buffer.isBuffer(value), create: (memory) => Buffer.from(memory) },
-  ],
-  [
-    'ArrayBuffer',
-    { isInstance: (value) => value instanceof ArrayBuffer, create: (memory) => memory },
-  ],
-  ...VIEWS.map((View): [string, ByteClass] => [
-    View.name,
-    { isInstance: (value) => value instanceof View, create: (memory) => new View(memory) },
-  ]),
+/** The constructors by class name. */
+const CONSTRUCTORS = new Map<unknown, (memory: ArrayBuffer) => Bytes>([
+  ['Buffer', (memory) => Buffer.from(memory)],
+  ['ArrayBuffer', (memory) => memory],
+  ...VIEWS.map((View) => [View.name, (memory: ArrayBuffer) => new View(memory)] as const),
 ]);
 
 /** The marker for binary data; undefined for any other object. */
 export function packBytes(value: object): Json | undefined {
   if (!(value instanceof ArrayBuffer) && !ArrayBuffer.isView(value)) return undefined;
-  for (const [name, { isInstance }] of CLASSES) {
-    if (isInstance(value)) return makeMarker('bytes', [name, toBase64(value)]);
-  }
-  return undefined;
+  const name = classNameOf(value);
+  return name === undefined ? undefined : makeMarker('bytes', [name, toBase64(value)]);
+}
+
+function classNameOf(value: Bytes): string | undefined {
+  // A Buffer is also a Uint8Array, so it's tested first.
+  if (Buffer.isBuffer(value)) return 'Buffer';
+  return [ArrayBuffer, ...VIEWS].find((Class) => value instanceof Class)?.name;
 }
 
 /** Allocates memory for the bytes received, never for a length that the sender claims. */
 export function unpackBytes(content: unknown, path: ValuePath): Bytes {
   const [name, text] = isArray(content) ? content : [];
-  const byteClass = typeof name === 'string' ? CLASSES.get(name) : undefined;
-  if (byteClass === undefined) throw badValueError(path, 'bytes of no known class');
+  const create = CONSTRUCTORS.get(name);
+  if (create === undefined) throw badValueError(path, 'bytes of no known class');
   if (typeof text !== 'string') throw badValueError(path, 'bytes without base64');
 
   // `Buffer.from` skips or stops at invalid base64, so the result is then too short.
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   const decoded = Buffer.from(text, 'base64');
   if (decoded.length !== (text.length / 4) * 3 - padding) throw badValueError(path, 'not base64');
-  const copy = new Uint8Array(decoded.length);
-  copy.set(decoded);
+  const copy = new Uint8Array(decoded);
   try {
-    return byteClass.create(copy.buffer);
+    return create(copy.buffer);
   } catch (error) {
     throw badValueError(path, `${copy.length} bytes are not a whole number of items`, error);
   }
