@@ -45,7 +45,10 @@ describe('a counted run', () => {
     const network = pick([{}, {}, { loss: 0.2 }, { delayMs: { min: 1, max: 10 } }], random);
     it(`reaches as many nodes as a full one: ${JSON.stringify({ ...gossip, ...network })}`, async () => {
       const fields = { experiment: 'gossip', engine: 'sim', nodes: { count: 25 }, gossip, network };
-      const [[full, a], [counted, b]] = [await coverageAt(fields, 'facts'), await coverageAt(fields, 'sums')];
+      const [[full, a], [counted, b]] = [
+        await coverageAt(fields, 'facts'),
+        await coverageAt(fields, 'sums'),
+      ];
       expect(counted).to.be.closeTo(full, 4 * Math.sqrt(a + b) + 0.005);
     });
   }

@@ -245,7 +245,11 @@ describe('the summary of a run', () => {
       const experiment = rumorOf(5, { mode: 'push' }, { faults });
       const { result } = await simulate(experiment, seed);
       const isEmpty = Object.keys(result.exercised?.faults ?? {}).length === 0;
-      const summary = runSummary(result, 'run', { colour: false, columns: undefined, config: configOf(experiment) });
+      const summary = runSummary(result, 'run', {
+        colour: false,
+        columns: undefined,
+        config: configOf(experiment),
+      });
       expect(summary.includes('chose none'), `seed ${seed}`).to.equal(isEmpty);
       outcomes.add(isEmpty);
     }

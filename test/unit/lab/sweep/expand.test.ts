@@ -80,7 +80,8 @@ describe('the combinations of a sweep', () => {
         const here = folder();
         const code = `export default { start() {}, measures: { ${name}: () => 1 } };`;
         writeFileSync(join(here, 'p.mjs'), code);
-        const text = 'experiment: protocol\nprotocol: { file: ./p.mjs }\nnodes: { count: 2 }\nsweep: { nodes.count: [2, 3] }';
+        const text =
+          'experiment: protocol\nprotocol: { file: ./p.mjs }\nnodes: { count: 2 }\nsweep: { nodes.count: [2, 3] }';
         const config = loadConfig({ file: join(here, 'x.yaml'), text });
         expectRefused(() => expandSweep(config, here), 'ERR_PROTOCOL', name, 'rename');
       });

@@ -193,8 +193,8 @@ describe('plots and timeline', () => {
     // Plus for what comes first by name, a cross for the next.
     expect(samples('latency-raw.svg')).to.deep.equal([
       'h5m-2.5 -2.5v5',
-      'l4 4m-4 0l4 -4',
-      'l4 4m-4 0l4 -4',
+      'l4 4m0 -4l-4 4',
+      'l4 4m0 -4l-4 4',
     ]);
   });
 
