@@ -86,12 +86,17 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const more =
     2 * (plan.ids.length + Math.max(0, Math.log(toNumber(epsilon) / last) / Math.log(rate)));
   const rounds = Math.ceil((plan.maxRounds + more) / 10) * 10;
+  const neededMs = Math.ceil((history.runMs * rounds) / plan.maxRounds);
+  const time = neededMs > LONG_RUN_MS ? ` --set master.runMs=${2 * neededMs}` : '';
   const advice =
     rate < 1 && rounds <= ROUNDS_LIMIT
-      ? `Add --set agreement.maxRounds=${rounds}.`
+      ? `Add --set agreement.maxRounds=${rounds}${time}.`
       : 'Raise agreement.maxRounds.';
   return { sentence: `The values were still converging: ${pace}. ${advice}` };
 }
+
+/** A longer run gets close to the default of `master.runMs`. */
+const LONG_RUN_MS = 100_000;
 
 /** A round that leaves more than this share does not bring values together. */
 const STALLED = 0.98;

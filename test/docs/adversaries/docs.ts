@@ -19,7 +19,7 @@ faults:
   crash: { ladder: [1, 1, 2] } # sync-crash
 \`\`\`
 
-- A **liar** replaces the messages of the algorithm. In synchronous models it hears all correct nodes of a round before it speaks; for a crashed node it waits half a round, once. In asynchronous ones it speaks at once, with the latest values that it knows; the scheduler \`withhold\` makes the others wait for it. On a graph, it only hears its neighbors, and knows the other nodes by their inputs. \`split-brain\` then sends the smallest and largest input, which the built-in rules treat like the current extremes.
+- A **liar** replaces the messages of the algorithm. In synchronous models it hears all correct nodes of a round before it speaks; for a crashed node it waits half a round, once. In asynchronous ones it speaks at once, with the latest values that it knows; the scheduler \`withhold\` makes the others wait for it. On a graph, it only hears its neighbors, and knows the other nodes by their inputs. \`split-brain\` then sends the smallest and largest input, which the built-in rules treat like the current extremes. \`mimic\`, \`oscillating\`, and \`fringe\` follow the current values of its neighbors instead.
 - A **scheduler** delays messages between correct nodes. No node is faulty.
 - **Crashes** stop a node in the middle of a broadcast.
 `;

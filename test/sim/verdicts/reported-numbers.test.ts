@@ -119,7 +119,11 @@ describe('the advice of a run', () => {
       experiment: 'gossip',
       nodes: { count: 20, inputs: INPUTS },
       averaging: {},
-      network: { delayMs: { min: 10, max: 100 + random.integer(200) } },
+      network: {
+        delayMs: { min: 10, max: pick([100, 300, 1500], random) },
+        reorder: pick([0, 0.5], random),
+      },
+      ...pick([{}, { forMs: 5000 }], random),
     }),
   };
 
@@ -133,7 +137,7 @@ describe('the advice of a run', () => {
           checks.some(({ name, verdict }) => name === check && verdict !== 'pass');
         if (!isOpen(result)) continue;
         const advice = JSON.stringify([result.checks, Reflect.get(result, 'why')]);
-        const sets = Array.from(advice.matchAll(/--set '?([\w.[\]]+=\d+)/g), ([, set = '']) => set);
+        const sets = Array.from(advice.matchAll(/--set '?([\w.[\]]+=\w+)/g), ([, set = '']) => set);
         expect(sets, `seed ${seed}: ${advice}`).to.not.have.length(0);
         advised += 1;
         const again = await simulate(experiment, seed, sets);
@@ -168,6 +172,13 @@ describe('a rumor that takes longer than five seconds', () => {
     });
   }
 
+  it('is simulated to its end with reliable gossip', async () => {
+    const { result } = await simulate(
+      rumorOf(60, { mode: 'reliable', fanOut: 2 }, { network: { delayMs: 2000 } }),
+    );
+    expect(result).to.have.nested.property('measures.rumors.coverage', 1);
+  });
+
   it("isn't confused with one that died out before the time limit", async () => {
     for (const level of ['facts', 'sums']) {
       for (const gossip of [
@@ -179,6 +190,86 @@ describe('a rumor that takes longer than five seconds', () => {
         expect(result).not.to.have.nested.property('measures.rumors.truncated');
       }
     }
+  });
+});
+
+describe('a run with a time limit', () => {
+  const pause = { fault: 'pause', nodes: ['n2'], atMs: 0, forMs: 3000 };
+  for (const [name, gossip, more] of [
+    [
+      'a pause holds the rumor up',
+      { mode: 'pull', topology: 'line' },
+      { forMs: 2000, faults: { schedule: [pause] } },
+    ],
+    [
+      'copies are in flight',
+      { mode: 'push', roundsMax: 3, settleMs: 650 },
+      { network: { delayMs: 1000 } },
+    ],
+    [
+      'reliable gossip is unfinished',
+      { mode: 'reliable', fanOut: 2 },
+      { forMs: 150, network: { delayMs: 100 } },
+    ],
+  ] as const) {
+    it(`is truncated if ${name}`, async () => {
+      const { result } = await simulate(rumorOf(30, gossip, more));
+      expect(result).to.have.nested.property('measures.rumors.truncated', true);
+    });
+  }
+
+  it('has as many rounds with sums as without', async () => {
+    for (const level of ['facts', 'sums']) {
+      const { result } = await simulate(
+        rumorOf(200, { mode: 'push' }, { forMs: 300, trace: { level } }),
+      );
+      // The origin and at most three others know the rumor after two rounds.
+      expect(result, level).to.have.nested.property('measures.rumors.coverage').at.most(0.0201);
+    }
+  });
+});
+
+describe('a theoretical value', () => {
+  for (const [name, gossip, more] of [
+    ['roundsMax ends spreading early', { mode: 'push', stop: { counter: 3 }, roundsMax: 4 }, {}],
+    [
+      'feedback arrives in a later round',
+      { mode: 'push', stop: { counter: 1 } },
+      { network: { delayMs: 80 } },
+    ],
+    [
+      'nodes stop pulling between rumors',
+      { mode: 'push-pull', messages: { count: 3, perSecond: 0.2 } },
+      {},
+    ],
+  ] as const) {
+    it(`is left out if ${name}`, async () => {
+      const usual = { ...gossip, roundsMax: undefined, messages: { count: 1 } };
+      const [run, control] = [
+        await simulate(rumorOf(50, gossip, more)),
+        await simulate(rumorOf(50, usual)),
+      ];
+      expect(run.result).to.have.nested.property('measures.rumors.theory', null);
+      expect(control.result).to.have.nested.property('measures.rumors.theory.kind');
+    });
+  }
+});
+
+describe('averaging with overlapping exchanges', () => {
+  it("doesn't fail if two nodes swap their values", async () => {
+    const fields = { experiment: 'gossip', nodes: { inputs: [0, 1] }, averaging: {} };
+    const { result } = await simulate({ ...fields, network: { delayMs: 24 } });
+    expect(result.verdict).to.equal('unknown');
+  });
+
+  it('ends when it diverges on a graph, and suggests a longer cycle', async () => {
+    const { result } = await simulate({
+      experiment: 'gossip',
+      nodes: { count: 20, inputs: INPUTS },
+      averaging: { topology: 'ring' },
+      network: { delayMs: 400 },
+    });
+    expectTold(JSON.stringify(result.checks), 'averaging.cycleMs=1600');
   });
 });
 
@@ -214,6 +305,19 @@ describe('a Byzantine node on a graph', () => {
 });
 
 describe('the summary of a run', () => {
+  it('names the check that failed although the nodes agreed', async () => {
+    const { result } = await simulate(
+      {
+        experiment: 'agreement',
+        nodes: { inputs: [0, 1, 2, 3, 4] },
+        agreement: { model: 'sync-byzantine', f: 1 },
+        faults: { allowOverBudget: true, liars: { nodes: 2, strategy: 'random' } },
+      },
+      2,
+    );
+    expectTold(result.summary ?? '', 'validity');
+  });
+
   it('is unknown if no node survives', async () => {
     const faults = { schedule: [{ fault: 'crash', nodes: 'all', atMs: 1 }] };
     for (const level of ['facts', 'sums']) {

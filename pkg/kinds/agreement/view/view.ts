@@ -8,7 +8,7 @@ import { AgreementProgress, headline } from './progress.ts';
 import { agreementFigures } from './figures.ts';
 import { compare, toNumber, type Rational, fromText, ZERO } from '../../../core/rational.ts';
 import { exactReader, spread, exactValue } from '../../../algorithms/agreement/spread.ts';
-import { count } from '../../../core/wording.ts';
+import { count, joinWords } from '../../../core/wording.ts';
 import { formatRoundedUp, shortestBetween, formatShort } from '../../../core/rounding.ts';
 import { exactRangeOf } from '../checks/range.ts';
 import type { AgreementResult, NodeResult, RoundResult } from '../result.ts';
@@ -55,7 +55,9 @@ function agreementSentence(result: AgreementResult): string {
   const strays =
     inputs !== undefined &&
     (compare(range.low, inputs.low) < 0 || compare(range.high, inputs.high) > 0);
-  const where = `${strays ? ', which is outside the range of the honest inputs' : ''}${failuresText(result)}`;
+  const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+  const but = failed.length === 0 ? '' : `, but ${joinWords(failed)} failed`;
+  const where = `${strays ? ', which is outside the range of the honest inputs' : but}${failuresText(result)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
   const within = apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
@@ -66,7 +68,7 @@ function agreementSentence(result: AgreementResult): string {
         : undefined;
     return compare(spread(decisions), epsilon ?? ZERO) <= 0
       ? `${who} decided ${value}${within}${where}`
-      : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${where}`;
+      : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${strays ? ', and some are outside the range of the honest inputs' : ''}${failuresText(result)}`;
   }
   return `${who} agreed on ${value}${within}${where}`;
 }

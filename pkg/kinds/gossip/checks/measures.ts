@@ -154,13 +154,17 @@ function rumorTheory(
   if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
   if (plan.topology !== undefined || stop.kind === 'heard' || wasStillSpreading(history))
     return null;
+  // Theory assumes that a message and its feedback arrive in the round in which it was sent.
+  if (4 * (history.plan.timing?.delayMs ?? 0) >= roundMs) return null;
   if (stop.kind !== 'never') {
-    if (mode !== 'push' || ids.length < 2) return null;
+    // A node pushes for about log2(n) rounds before the stop rule takes effect, and a coin may take many tosses.
+    const roundsNeeded = Math.log2(ids.length) + (stop.kind === 'coin' ? 5 : 1) * stop.k;
+    if (mode !== 'push' || ids.length < 2 || plan.roundsMax < roundsNeeded) return null;
     const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
     return { kind: 'reach', coverage, all };
   }
   const distribution = roundsToInformAll({ mode, n: ids.length, loss });
-  if (plan.roundsMax < meanOf(distribution)) return null;
+  if (!hasRoundsFor(plan, meanOf(distribution))) return null;
   const rounds = spreads
     .filter(({ missed, delivered }) => missed.length === 0 && delivered.size > 0)
     .map((spread) => roundsTaken(spread, roundMs));
@@ -170,6 +174,18 @@ function rumorTheory(
     p99: quantileOf(distribution, 0.99),
     measuredMean: rounds.length === 0 ? null : mean(rounds),
   };
+}
+
+/** Whether nodes stay active for this many rounds of every rumor. They stop pulling when they haven't had news for a while. */
+export function hasRoundsFor(
+  { mode, publications, roundMs, roundsMax }: RumorsPlan,
+  rounds: number,
+): boolean {
+  const idleMs = publications.reduce(
+    (most, { atMs }, i) => Math.max(most, atMs - (publications[i - 1]?.atMs ?? 0)),
+    0,
+  );
+  return rounds + (mode === 'push' ? 0 : idleMs / roundMs) <= roundsMax;
 }
 
 function membershipMeasures(history: GossipHistory): MembershipMeasures {

@@ -48,7 +48,7 @@ export class RumorDeadline {
     const cutReason = lackOfTimeExcuse(this.#history, due);
     if (cutReason !== undefined) {
       return due < Infinity && this.#history.incompleteReason === undefined
-        ? `${cutReason}. Set gossip.settleMs: ${this.#settleMs(due)}`
+        ? `${cutReason}. Set ${this.#history.plan.timing?.hasForMs === true ? `forMs: ${1000 * Math.ceil(due / 1000)}` : `gossip.settleMs: ${this.#settleMs(due)}`}`
         : cutReason;
     }
     if (this.#history.endsAt === Infinity) return undefined;

@@ -21,15 +21,16 @@ interface EndedRun {
 }
 
 export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRumor[]): boolean {
-  const { spreading, rumors: { mode = 'spec' } = {} } = plan;
+  const { spreading, delayMs = 0, rumors: { mode = 'spec', roundMs = 0 } = {} } = plan;
   if (spreading === undefined || spreading.limit === 'none') return false;
+  // With long delays, copies can still be in flight after every node has stopped.
+  const endsWithLastStop = isRoundBased(mode) && 4 * delayMs < roundMs;
   return rumors.some(({ startedAt, lastHeardAt, reachable, telling }) => {
-    // We don't know the pace of a custom mode, so it also counts as over once it's been quiet for half of its time.
-    const pauseMs = Math.min(
-      spreading.pauseMs,
-      typeof mode === 'object' ? lastHeardAt - startedAt : Infinity,
-    );
-    return reachable > 0 && lastHeardAt + pauseMs > endsAt && (telling > 0 || !isRoundBased(mode));
+    // We don't know the pace of a custom mode, so once it has started to spread, a pause of half its time also ends it.
+    const hasPace = typeof mode === 'object' && lastHeardAt > startedAt;
+    const paceMs = hasPace ? lastHeardAt - startedAt + 2 * delayMs : Infinity;
+    const isRecent = lastHeardAt + Math.min(spreading.pauseMs, paceMs) > endsAt;
+    return reachable > 0 && isRecent && (telling > 0 || !endsWithLastStop);
   });
 }
 

@@ -30,6 +30,8 @@ describe('planRun, of gossip', () => {
         ids: ['n1', 'n2', 'n3', 'n4'],
         crashes: [],
         forMs: 5100,
+        spreading: { limit: 'default', pauseMs: 13_004 },
+        timing: { delayMs: 0, hasForMs: false, runMs: 120_000 },
         endsEarly: true,
         loss: 0,
         disturbed: false,
