@@ -8,7 +8,7 @@ import { spread } from '../../../algorithms/agreement/spread.ts';
 import { excuseOf } from './environment.ts';
 import { conclude, type Outcome } from '../../../checkers/check.ts';
 import type { AgreementHistory } from './history.ts';
-import { count, names, quote, formatExact } from '../../../core/wording.ts';
+import { count, names, quote, formatExact, equalDecisionsText } from '../../../core/wording.ts';
 
 export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
   const { epsilon, sortedDecisions: decisions } = history;
@@ -39,9 +39,4 @@ export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
         : `The ${count(decisions.length, 'decision')} differ by at most ${formatRoundedUp(toNumber(apart))}`) +
       `; ${formatExact(epsilon)} is allowed.${open}`,
   });
-}
-
-export function equalDecisionsText(decisions: number): string {
-  if (decisions === 1) return 'Only one node decided';
-  return `${decisions === 2 ? 'Both' : `All ${decisions}`} decisions are equal`;
 }
