@@ -9,7 +9,10 @@ function inputs(draw) {
 
 /** "Up to 4 apart" includes inputs that are close together, or equal. */
 function closeInputs(draw) {
-  const [low, apart] = [draw.number(-1000, 1000, 0.0001), draw.pick([0, 0.002, 0.05, 1])];
+  const [low, apart] = [
+    draw.pick([0, draw.number(-1000, 1000, 0.0001)]),
+    draw.pick([0, 0.002, 0.05, 1]),
+  ];
   return IDS.map(() => draw.number(low, low + apart, 0.0001));
 }
 
@@ -24,15 +27,33 @@ function twoRegions(draw, low, high) {
   };
 }
 
-/** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
-function slowNode(draw) {
-  const [values, ms] = [inputs(draw), draw.number(10_000, 27_000)];
-  // The others decide without the lowest or the highest input.
-  const slow = values.indexOf(draw.pick([Math.min, Math.max])(...values));
+/** One node crashes, either before it sends anything or partway through its messages. */
+function crash(draw) {
+  const node = draw.pick(IDS);
+  return draw.number(1, 4) === 1
+    ? { schedule: [{ fault: 'crash', nodes: [node], atMs: 0 }] }
+    : { plan: [{ node, afterSends: draw.number(1, draw.pick([4, 40])) }] };
+}
+
+/** Either exactly 30 s, which is the most that the task allows, or less with some jitter. */
+const slowDelay = (draw) =>
+  draw.pick([
+    [30_000, 0],
+    [draw.number(10_000, 27_000), 0.1],
+  ]);
+
+/**
+ * All messages to and from one node take up to 30 s, and the run lasts long enough for that. The others agree without
+ * the slow node. Its input is 4 away from theirs, so it needs the most rounds possible to catch up.
+ */
+function slowNode(draw, low, high) {
+  const [slow, [ms, jitter]] = [draw.number(0, 4), slowDelay(draw)];
+  const [outlier, common] = draw.shuffle([low, high]);
+  const values = IDS.map((_, i) => (i === slow ? outlier : common));
   const nodes = Object.fromEntries(IDS.map((id, i) => [id, i === slow ? 'far' : 'near']));
   return {
     nodes: { inputs: values },
-    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter: 0.1, nodes } },
+    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter, nodes } },
     protocol: { sendsMax: 50_000 },
     master: { runMs: 100 * ms },
   };
@@ -54,23 +75,23 @@ export default {
     'no node fails': (draw) =>
       draw.pick([true, false]) ? {} : { nodes: { inputs: closeInputs(draw) } },
     'some nodes are far away': (draw) => {
-      const low = draw.number(-1000, 1000, 0.25);
-      return draw.pick([true, true, false]) ? twoRegions(draw, low, low + 4) : slowNode(draw);
+      const low = draw.pick([0, draw.number(-1000, 1000, 0.25)]);
+      return draw.pick([twoRegions, twoRegions, slowNode])(draw, low, low + 4);
     },
-    'one node dies while it sends': (draw) => ({
-      faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([4, 40])) }] },
-    }),
+    'one node dies while it sends': (draw) => ({ faults: crash(draw) }),
   },
   runs: 40,
   hints: {
     'decisions lie within the inputs': [
       {
-        when: ({ source }) => /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source),
+        when: ({ source, nodes }) =>
+          /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
+          nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? Inputs may be closer together than that, or all equal.',
+          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
         ],
       },
-      'What did the node divide its sum by, and how many numbers did it have?',
+      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
     ],
     'decisions are close': [
       {
@@ -87,19 +108,20 @@ export default {
         ],
       },
       'Which numbers went into these two decisions?',
-      'One exchange is not enough. Work in rounds: send the round and your value, wait for n - f values of that round, and continue with their mean.',
+      'Work in rounds: send the round and your value, wait for n - f values of that round, and continue with their mean.',
       'Decide after a fixed number of rounds. Each leaves at most a quarter of the spread.',
     ],
     termination: [
       {
-        when: ({ world }) => world === 'one node dies while it sends',
+        when: ({ nodes }) => nodes.some(({ fate }) => fate === 'crashed'),
         hints: [
           'One node is dead. How many values is each of the others waiting for?',
           'Wait for n - f values of a round, including your own.',
         ],
       },
-      'Some nodes are ahead of others. What does yours do with a value of a round that it has not begun?',
+      'What is the node waiting for? Could that value have arrived before the node started the round it belongs to?',
       'Keep early values by round: heard[round]. When a round begins, all its values may be there already.',
+      'Does the node count every value that it receives, even one that is 0 or equal to another?',
     ],
   },
   next: 'So far, every node tells the truth. In "liar", one does not.',

@@ -28,17 +28,53 @@ function twoCamps(draw) {
   };
 }
 
+/** All messages to and from one honest node take 30 s. The run lasts long enough for that. */
+function slowNode(draw) {
+  const [slow, byzantine] = draw.shuffle(IDS);
+  const nodes = Object.fromEntries(IDS.map((id) => [id, id === slow ? 'far' : 'near']));
+  return {
+    network: { delayMs: { regions: { near: [10, 30_000], far: [30_000, 10] }, jitter: 0, nodes } },
+    faults: { liars: { nodes: [byzantine], strategy: 'equivocate' } },
+    protocol: { sendsMax: 50_000 },
+    master: { runMs: 3_000_000 },
+  };
+}
+
+/** One node crashes, either before it sends anything or partway through its messages. */
+function crash(draw) {
+  const node = draw.pick(IDS);
+  return draw.number(1, 4) === 1
+    ? { schedule: [{ fault: 'crash', nodes: [node], atMs: 0 }] }
+    : { plan: [{ node, afterSends: draw.number(1, draw.pick([5, 50])) }] };
+}
+
+/** The honest nodes that the failed check names, and the liar if the run has one. */
+function rolesIn({ nodes }) {
+  return {
+    named: nodes.filter(({ isNamed, fate }) => isNamed && fate !== 'byzantine'),
+    byzantine: nodes.find(({ fate }) => fate === 'byzantine'),
+  };
+}
+
+function heardLiarTwice(run) {
+  const { named, byzantine } = rolesIn(run);
+  return named.some(({ heardTwice }) => heardTwice.includes(byzantine?.id));
+}
+
+/** The program without its comments. */
+const codeOf = (source) => source.replaceAll(/\/\*[^]*?\*\/|(?:\/\/|#).*/g, '');
+
 const sortsAsText = ({ source }) =>
-  /\bexport\b/.test(source) && /\.(?:sort|toSorted)\(\s*\)/.test(source);
+  /\bexport\b/.test(source) && /\.(?:sort|toSorted)\(\s*\)/.test(codeOf(source));
 const SORT_HINT =
-  'In JavaScript, sort() compares numbers as text, so 1000 comes before 999. Write sort((a, b) => a - b).';
+  'Your program calls sort() without a comparator, which compares numbers as strings, so 1000 comes before 999. To sort numbers, write sort((a, b) => a - b).';
 
 export default {
   title: 'Make the liar harmless',
   minutes: 20,
   from: 'rounds',
   idea: 'You cannot find out who lies, and you do not have to: a lie that falls between the values of two honest nodes does no harm.',
-  task: 'The inputs are up to 5 apart. One of six nodes may die, or tell each of the others any number, and messages may arrive twice. Keep your number in node.state.value (Python: self.value). It must always lie within the inputs of the honest nodes, and their decisions must differ by at most 0.01.',
+  task: 'The inputs are up to 5 apart. One of six nodes may die, or tell each of the others any number, and messages may arrive twice or take 30 s. Keep your number in node.state.value (Python: self.value). It must always lie within the inputs of the honest nodes, and their decisions must differ by at most 0.01. Where messages are quick, you have 20 s.',
 
   experiment: (draw) => ({
     nodes: { count: 6, inputs: draw.shuffle([0, 1, 2, 3, 4, 5]).map(plus(somewhere(draw))) },
@@ -55,43 +91,57 @@ export default {
       network: { duplicate: 0.3 },
     }),
     'the liar stands between two camps': twoCamps,
-    'one node pretends to have two inputs': (draw) => ({ faults: liar(draw, 'equivocate') }),
-    'one node dies while it sends': (draw) => ({
-      faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, draw.pick([5, 50])) }] },
-    }),
+    'one node pretends to have two inputs': (draw) =>
+      draw.number(1, 4) === 1 ? slowNode(draw) : { faults: liar(draw, 'equivocate') },
+    'one node dies while it sends': (draw) => ({ faults: crash(draw) }),
   },
   runs: 24,
   hints: {
     'values lie within the inputs of honest nodes': [
+      {
+        when: ({ reason }) => reason.includes('its value is undefined'),
+        hints: [
+          'The node has no value to check. Keep its current number in node.state.value (Python: self.value) from the start.',
+        ],
+      },
       { when: sortsAsText, hints: [SORT_HINT] },
       {
-        when: ({ world }) => world.includes('twice'),
+        when: heardLiarTwice,
         hints: [
-          'Your program has coped with a liar before. What if the same lie arrives twice?',
+          'The node received the same message from the liar twice. How many times did it count that value?',
           'Keep the values by sender: heard[round][sender].',
         ],
       },
-      'Which of the numbers that the node heard is a lie? Could the node know that?',
-      'Sort the values of a round, and leave out the f lowest and the f highest.',
-      'Does one sender count twice? Keep the values by sender: heard[round][sender].',
+      {
+        when: (run) => rolesIn(run).byzantine !== undefined,
+        hints: [
+          'Which of the numbers that the node heard could be a lie? Could the node know that?',
+          'Sort the values of a round, and leave out the f lowest and the f highest.',
+          'Does one sender count twice? Keep the values by sender: heard[round][sender].',
+          'Remove the extremes before you add anything up. Adding a huge number and subtracting it again loses precision.',
+        ],
+      },
+      'No node lies in this run. Which numbers went into this value, and how did the node combine them?',
     ],
     'decisions lie within the inputs': [
       {
-        when: ({ source }) => /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source),
+        when: ({ source, nodes }) =>
+          /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
+          nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? Inputs may be closer together than that, or all equal.',
+          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
         ],
       },
-      'What did the node divide its sum by, and how many numbers did it have?',
+      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
     ],
     'decisions are close': [
       {
         when: (run) => sortsAsText(run) && run.nodes.some(({ sent }) => sent >= 10 * 5),
         hints: [SORT_HINT],
       },
-      'With fewer values in each mean, how much of the spread can a round leave?',
-      'A round may leave two thirds now. Take more rounds.',
-      'A median follows the larger camp, and the liar decides which that is. Take the mean of what is left.',
+      'If a node leaves out the extremes, fewer values remain. How much of the spread can one round leave?',
+      'With the mean, a round can leave two thirds of the spread, so you need 16 rounds.',
+      'Avoid the median: a liar can use it to keep two groups of nodes apart forever. Take the mean of the values that remain.',
     ],
     termination: [
       'How many values is the node waiting for?',

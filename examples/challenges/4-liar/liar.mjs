@@ -1,7 +1,10 @@
-// Whatever the messages look like: where a value stands, this liar tells some nodes more and the others less, by a
-// thousandth or by a million.
+// Whatever the messages look like: where a value stands, this liar tells some nodes more and the others less, usually
+// by a thousandth to a million. In some runs, the lie is so large that adding it to an honest value erases that value.
 export default {
-  state: (node) => ({ by: 10 ** (9 * node.random() - 3), side: node.pick([0, 1]) }),
+  state: (node) => ({
+    by: node.random() < 0.2 ? 1e20 : 10 ** (9 * node.random() - 3),
+    side: node.pick([0, 1]),
+  }),
 
   send(node, message, to) {
     const { by, side } = node.state;

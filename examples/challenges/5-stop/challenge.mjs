@@ -11,35 +11,62 @@ function twoRegions(draw, low, high) {
   };
 }
 
+/** One node crashes, either before it sends anything or partway through its messages. */
+function crash(draw) {
+  const node = draw.pick(IDS);
+  return draw.number(1, 4) === 1
+    ? { schedule: [{ fault: 'crash', nodes: [node], atMs: 0 }] }
+    : { plan: [{ node, afterSends: draw.number(1, draw.pick([12, 12, 60])) }] };
+}
+
+/** Either exactly 30 s, which is the most that the task allows, or less with some jitter. */
+const slowDelay = (draw) =>
+  draw.pick([
+    [30_000, 0],
+    [draw.number(10_000, 27_000), 0.1],
+  ]);
+
 /** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
 function slowNode(draw, ids) {
-  const [slow, ms] = [draw.pick(ids), draw.number(10_000, 27_000)];
+  const [slow, [ms, jitter]] = [draw.pick(ids), slowDelay(draw)];
   const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
   return {
-    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter: 0.1, nodes } },
+    network: { delayMs: { regions: { near: [10, ms], far: [ms, 10] }, jitter, nodes } },
     protocol: { sendsMax: 50_000 },
     master: { runMs: 100 * ms },
   };
 }
 
-/** Whether some node went through as many rounds as these inputs need. */
-function hadEnoughRounds({ nodes }) {
-  const inputs = nodes.map(({ input }) => input);
-  const needed = Math.log((Math.max(...inputs) - Math.min(...inputs)) / 0.01) / Math.log(4);
-  return nodes.some(({ sent }) => sent / 4 >= needed);
+/** Whether one of the two nodes that disagree stopped before the other, and an extreme input moved a decision. */
+function followedAnOutlier({ nodes }) {
+  const inputs = nodes.map(({ input }) => input).toSorted((a, b) => a - b);
+  const named = nodes.filter(({ isNamed }) => isNamed);
+  return (
+    new Set(named.map(({ sent }) => sent)).size > 1 &&
+    named.some(({ decision }) => decision < inputs[1] - 0.001 || decision > inputs.at(-2) + 0.001)
+  );
 }
 
-const sortsAsText = ({ source }) =>
-  /\bexport\b/.test(source) && /\.(?:sort|toSorted)\(\s*\)/.test(source);
+/** The program without its comments. */
+const codeOf = (source) => source.replaceAll(/\/\*[^]*?\*\/|(?:\/\/|#).*/g, '');
+
+/** Whether the program sorts without a comparator, and that puts these inputs in the wrong order. */
+function sortsAsText({ source, nodes }) {
+  const sorted = nodes.map(({ input }) => input).toSorted((a, b) => a - b);
+  const isMisordered = sorted.some((input, i) => i > 0 && String(sorted[i - 1]) > String(input));
+  return (
+    isMisordered && /\bexport\b/.test(source) && /\.(?:sort|toSorted)\(\s*\)/.test(codeOf(source))
+  );
+}
 const SORT_HINT =
-  'In JavaScript, sort() compares numbers as text, so 1000 comes before 999. Write sort((a, b) => a - b).';
+  'Your program calls sort() without a comparator, which compares numbers as strings, so 1000 comes before 999. To sort numbers, write sort((a, b) => a - b).';
 
 export default {
   title: 'Know when to stop',
   minutes: 45,
   from: 'rounds',
   idea: 'No node sees all values, so none can call "close enough". But the first exchange tells a node how many rounds it needs. Nodes will stop at different times, so each must announce its final value.',
-  task: 'The inputs may be a trillion apart, or almost equal. One of five nodes may die, or its messages may take 30 s. Make the decisions lie within the inputs and differ by at most 0.01. If the inputs are only 0.03 apart, a node may broadcast 4 times on average. Where messages are quick, you have 20 s.',
+  task: 'The inputs may be a trillion apart, or almost equal. One of five nodes may die, or its messages may take 30 s. Make the decisions lie within the inputs and differ by at most 0.01. If the inputs are at most 0.03 apart, a node may broadcast 4 times on average. Where messages are quick, you have 20 s.',
 
   experiment: (draw) => ({
     nodes: { count: 5 },
@@ -48,20 +75,18 @@ export default {
   }),
   worlds: {
     'the inputs are 0.03 apart': (draw) => {
-      const low = draw.number(-1000, 1000, 0.001);
-      const inner = [1, 2, 3].map(() => draw.number(low, low + 0.029, 0.001));
-      return {
-        nodes: {
-          inputs: draw.shuffle([low, ...inner, draw.number(low + 0.02, low + 0.029, 0.001)]),
-        },
-      };
+      const low = draw.pick([0, draw.number(-1000, 1000, 0.001)]);
+      const apart = draw.pick([0, 0.002, 0.02, 0.03, 0.03]);
+      const inner = [1, 2, 3].map(() => draw.number(0, apart, 0.001));
+      const inputs = [0, ...inner, apart].map((offset) => Number((low + offset).toFixed(3)));
+      return { nodes: { inputs: draw.shuffle(inputs) } };
     },
     'only one input differs, and a node dies while it sends': (draw) => {
       const most = draw.number(-1000, 1000, 0.25);
-      const other = most + draw.pick([-1, 1]) * draw.pick([4, 4, 1000]);
+      const other = most + draw.pick([-1, 1]) * draw.pick([4, 4, 1000, 1e12]);
       return {
         nodes: { inputs: draw.shuffle([most, most, most, most, other]) },
-        faults: { plan: [{ node: draw.pick(IDS), afterSends: draw.number(1, 12) }] },
+        faults: crash(draw),
       };
     },
     'the inputs are up to a trillion apart, and some nodes are far away': (draw) => {
@@ -73,33 +98,44 @@ export default {
   runs: 60,
   hints: {
     'nodes stop early when the inputs are close': [
-      'Two rounds would be enough here. What could tell a node so?',
+      'Two rounds are enough for inputs this close. What could tell a node so?',
       'After round 0, count how often you must take a quarter of the spread that you saw until 0.01 is left.',
     ],
     'decisions lie within the inputs': [
       {
-        when: ({ source }) => /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source),
+        when: ({ source, nodes }) =>
+          /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
+          nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? Inputs may be closer together than that, or all equal.',
+          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
         ],
       },
-      'What did the node divide its sum by, and how many numbers did it have?',
+      'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
     ],
     'decisions are close': [
       { when: sortsAsText, hints: [SORT_HINT] },
       {
-        when: hadEnoughRounds,
+        when: followedAnOutlier,
         hints: [
-          'Some nodes went through enough rounds, and others stopped early. Had those seen all the values that could still move the rest?',
+          'One of these two nodes stopped earlier than the other, and the lowest or highest input pulled a decision toward it. Had the node that stopped early seen that input?',
           'If all leave out the f lowest and the f highest values in round 0, the rest lies within what every node has seen.',
         ],
       },
       'A round leaves at most a quarter of the spread. How many rounds would these inputs have needed?',
+      'Round that number up, and count it from the end of round 0.',
       'Others may have seen a wider spread than you. If all leave out the f lowest and the f highest values in round 0, the rest lies within what every node has seen.',
     ],
     termination: [
-      'Which nodes have decided, and which are still waiting for them?',
-      'Mark your last message as final. The others use its value in all later rounds.',
+      {
+        when: ({ nodes }) => nodes.some(({ decision }) => decision !== null),
+        hints: [
+          'Some nodes have decided, and others have not. Are those still waiting for a node that has stopped?',
+          'Mark your last message as final. The others use its value in all later rounds.',
+        ],
+      },
+      'No node has decided. Is each one waiting for more than n - f values, or does it never reach its last round?',
+      'Check how many rounds a node plans when the values that it saw are equal or almost equal. The logarithm of 0 is not finite.',
+      'Does the node count every value that it receives, even one that is 0 or equal to another?',
     ],
   },
   next: 'Your nodes now know when they are done. In "rumor", one node knows something, and all want to.',

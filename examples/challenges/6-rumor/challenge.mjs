@@ -1,3 +1,6 @@
+/** In some runs, every message takes the full 20 ms that the task allows. */
+const delay = (draw) => (draw.number(1, 4) === 1 ? 20 : { min: 1, max: draw.number(5, 20) });
+
 export default {
   title: 'Tell everybody, pay once',
   minutes: 40,
@@ -10,24 +13,33 @@ export default {
     return {
       nodes: { count: 8 },
       protocol: { f: 1, forMs: atMs + 2000, requests },
-      network: { delayMs: { min: 1, max: draw.number(5, 20) }, loss: 0.1 },
+      network: { delayMs: delay(draw), loss: 0.1 },
     };
   },
   worlds: {
     'one message in ten is lost': {},
     'the same, and one node dies while it sends': (draw) => {
       const node = draw.pick(['n1', `n${draw.number(1, 8)}`]);
+      // If n1 never got the text, there would be nothing to check.
+      if (node !== 'n1' && draw.pick([true, false]))
+        return { faults: { schedule: [{ fault: 'crash', nodes: [node], atMs: 0 }] } };
       return { faults: { plan: [{ node, afterSends: draw.number(1, 20) }] } };
     },
   },
   runs: 60,
   hints: {
     'if a living node has the text, all have it': [
-      'Why did the text not arrive? Which node could have helped?',
+      {
+        when: ({ reason }) => /did not decide it|something other/.test(reason),
+        hints: [
+          'As soon as a node has the whole text, it should call decide with exactly that text.',
+        ],
+      },
+      'Did the text reach the nodes that never decided? If not, which node could have helped?',
       'A node that has the text keeps telling the others, with a timer (after), until it knows that they have it.',
     ],
     'the text is not sent too often': [
-      'How often is the text sent to a node that has it already?',
+      'Which messages account for most of the bytes? Is the text ever sent to a node that has it already?',
       'Send a short "I have it" to all. A node that lacks the text asks one sender, and after a while another one.',
     ],
   },

@@ -4,6 +4,8 @@ export default {
   needs: ({ n }) => n > 2,
   checks: {
     'if a living node has the text, all have it'({ living, requests: [request] }) {
+      const wrong = living.find(({ decision }) => decision !== null && decision !== request?.args);
+      if (wrong !== undefined) return `${wrong.id} decided something other than the text`;
       const has = living.find(({ id, decision }) => id === request?.node || decision !== null);
       const lacking = living
         .filter(({ decision }) => decision !== request?.args)

@@ -12,11 +12,20 @@ describe('the explanation of a wrong solution', () => {
   for (const [name, file, shown, hint] of [
     ['hello', '../start', /No node called decide/, /\w/],
     ['hello', 'halves', /hears .*; decides/, /count exactly as much/],
+    ['hello', 'divides-by-peers', /decides/, /What did it divide the sum by/],
     ['hello', 'too-early', /decides/, /How many numbers/],
-    ['crash', 'gives-up', /Messages between n\d and the others take about \d+/, /slow node/],
+    [
+      'crash',
+      'gives-up',
+      /Messages between n\d and the others take about \d+/,
+      /when a timer fired/,
+    ],
     ['rounds', 'rounds-decision', /decides/, /round its value/],
     ['liar', 'sorts-as-text', /the liar/, /as text/],
     ['stop', 'untrimmed', /decides[^]*decides/, /stopped early/],
+    ['stop', 'rounds-down', /decides/, /How many rounds/],
+    ['liar', 'counts-twice', /the liar/, /from the liar twice/],
+    ['suspect', 'never-heard', /did not declare it dead/, /before it sent anything/],
     ['rumor', 'asks-all', /hears \{want true\}.*sends \{text/, /has it already/],
     ['suspect', 'too-patient', /only after 1\d\d\d ms[^]*reports dead/, /too late/],
   ] as const) {

@@ -1,0 +1,45 @@
+/** A hint describes only what happened in the smallest failing run, which may lack the faults of its world. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import {
+  builtInChallengeFolders,
+  hintsFor,
+  loadChallenge,
+} from '../../../pkg/challenge/definition.ts';
+import { judgeAttempt } from '../../../pkg/challenge/judge.ts';
+import { storyOf } from '../../../pkg/challenge/story.ts';
+import { temporaryFolders } from '../../support/temporary.ts';
+
+const CASES = [
+  { name: 'crash', what: 'blames no timer or slow node for a decision on a message', world: 'one node is very slow', from: '- node.f', to: '- node.f - 1', says: /How many numbers/, omits: /slow node|timeout/ },
+  { name: 'crash', what: 'ignores a sort() in a comment', world: 'no node fails', from: /- node\.f(.*)/, to: '- node.f - 1$1 // heard.sort()', says: /How many numbers/, omits: /sort/ },
+  { name: 'rounds', what: 'mentions no crash that shrinking removed', world: 'one node dies while it sends', from: 'node.decide(state.value);', to: 'return;', says: /waiting for/, omits: /is dead|are ahead/ },
+  { name: 'liar', what: 'mentions no duplicate that shrinking removed', world: 'inputs differ, and some messages arrive twice', from: '.slice(f, values.length - f)', to: '', says: /be a lie/, omits: /same (?:lie|message)/ },
+  { name: 'liar', what: 'mentions no lie if no node lies', world: 'one node dies while it sends', from: '/ left.length', to: '/ values.length', says: /No node lies/, omits: /a lie/ },
+  { name: 'liar', what: 'points to a missing value', world: 'the liar stands between two camps', from: /\bvalue\b/g, to: 'mine', says: /node\.state\.value/, omits: /a lie/ },
+  { name: 'stop', what: 'does not assume that a node has decided', world: 'the inputs are 0.03 apart', from: 'node.decide(state.value);', to: 'return;', says: /No node has decided/, omits: /have decided/ },
+  { name: 'rumor', what: 'does not blame the network for a wrong decision', world: 'one message in ten is lost', from: 'node.decide(text)', to: "node.decide('done')", says: /call decide/, omits: /arrive|reach/ },
+]; // prettier-ignore
+
+describe('the hints of a challenge', () => {
+  const folder = temporaryFolders();
+
+  for (const { name, what, world, from, to, says, omits } of CASES) {
+    it(`${name}: ${what}`, async () => {
+      const whole = await loadChallenge(builtInChallengeFolders().get(name)!);
+      const challenge = { ...whole, worlds: { [world]: whole.worlds[world]! } };
+      const source = readFileSync(join(whole.folder, 'solution.mjs'), 'utf8').replace(from, to);
+      const program = join(folder(), 'mine.mjs');
+      writeFileSync(program, source);
+      let result;
+      for await (result of judgeAttempt({ challenge, program, seed: 1 }));
+      const { check = '', failure, reason } = result!;
+      expect(failure, reason).not.to.equal(undefined);
+      const { finding, nodes } = (await storyOf(challenge, failure!.config, check))!;
+      const hints = hintsFor(challenge, check, { world, reason: finding.detail, source, nodes });
+      expect(hints.join(' '), finding.detail).to.match(says).and.not.match(omits);
+    });
+  }
+});
