@@ -7,11 +7,7 @@ import {
   type CatalogueName,
 } from '../lab/catalogue.ts';
 
-interface ListArguments {
-  readonly list: CatalogueName | undefined;
-}
-
-export function withListOption<T>(argv: Argv<T>): Argv<T & ListArguments> {
+export function withListOption<T>(argv: Argv<T>) {
   return argv.option('list', {
     choices: CATALOGUE_NAMES,
     requiresArg: true,

@@ -6,11 +6,7 @@ import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { planRun } from '../lab/planner.ts';
 import { stringOption } from './option-types.ts';
 
-interface SecretArguments {
-  readonly secretFile: string | undefined;
-}
-
-export function withSecretOption<T>(argv: Argv<T>): Argv<T & SecretArguments> {
+export function withSecretOption<T>(argv: Argv<T>) {
   return argv.option('secretFile', {
     ...stringOption(
       'File with the secret that all processes of the run share (default: .murmuration-secret ' +

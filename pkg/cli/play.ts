@@ -26,6 +26,7 @@ import { isHelpOrVersion, createParser } from './parser.ts';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';
 import { planRun } from '../lab/planner.ts';
 import { flagOption, numberOption } from './option-types.ts';
+import { once } from 'node:events';
 
 /** The seed of experiments that set none. It must equal `PLAYGROUND_SEED` in `web/simulate.ts`. */
 const DEFAULT_SEED = 1;
@@ -55,12 +56,18 @@ export const main = defineCommand('play', async (argv, script) => {
       ? await playgroundHtml(experiment)
       : undefined;
   const action = `/run/${randomUUID()}`;
+  /** Called when the user has agreed to run the code. */
+  const onConsent = async (response: ServerResponse): Promise<void> => {
+    try {
+      html = await playgroundHtml(experiment);
+      response.writeHead(303, { location: '/' }).end();
+    } catch (error) {
+      sendError(response, 500, errorText(error));
+    }
+  };
   const server = await servePages((path, { method }, response) => {
-    if (path === action && method === 'POST' && experiment !== undefined) {
-      void onConsent(experiment, response, (made) => {
-        html = made;
-      });
-    } else if (path !== '/') sendError(response, 404, 'the playground is at /');
+    if (path === action && method === 'POST' && experiment !== undefined) void onConsent(response);
+    else if (path !== '/') sendError(response, 404, 'the playground is at /');
     else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
   }, port);
   const url = `${server.origin}/`;
@@ -70,32 +77,11 @@ export const main = defineCommand('play', async (argv, script) => {
   if (failure !== undefined) {
     process.stderr.write(`No browser could be opened (${failure}). Open the address above.\n`);
   }
-  await waitForAbort(signal);
+  if (!signal.aborted) await once(signal, 'abort');
   dispose();
   server.close();
   return EXIT.pass;
 });
-
-function waitForAbort(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve());
-  });
-}
-
-/** Called when the user has agreed to run the code. */
-async function onConsent(
-  experiment: ExperimentSource,
-  response: ServerResponse,
-  setPage: (html: string) => void,
-): Promise<void> {
-  try {
-    setPage(await playgroundHtml(experiment));
-    response.writeHead(303, { location: '/' }).end();
-  } catch (error) {
-    sendError(response, 500, errorText(error));
-  }
-}
 
 /** The experiment file to be shown. */
 interface ExperimentSource {

@@ -10,20 +10,15 @@ export interface ShardArguments {
   readonly jobs: number | undefined;
 }
 
-export function withShardOptions<T>(argv: Argv<T>): Argv<T & ShardArguments> {
-  return argv
-    .option(
-      'shard',
-      stringOption('Do one part of a sweep or search: --shard 3/8 does the third of eight'),
-    )
-    .option('merge', {
+export function withShardOptions<T>(argv: Argv<T>) {
+  return argv.options({
+    shard: stringOption('Do one part of a sweep or search: --shard 3/8 does the third of eight'),
+    merge: {
       ...stringOption('Make the complete result from the folders of all parts: --merge part-*'),
       array: true,
-    })
-    .option(
-      'jobs',
-      numberOption('How many processor cores a sweep or search may use (default: all)'),
-    );
+    },
+    jobs: numberOption('How many processor cores a sweep or search may use (default: all)'),
+  });
 }
 
 /**
