@@ -28,14 +28,8 @@ export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): rea
     const isSeen = sentMs <= untilMs && (receivedMs ?? Infinity) >= fromMs;
     if (id === undefined || !isSeen) return;
     const { kind, ...fields } = body;
-    flights.push({
-      id,
-      from,
-      to,
-      sentMs,
-      receivedMs,
-      text: `${formatInline(kind)} ${formatInline(fields)}`,
-    });
+    const text = `${formatInline(kind)} ${formatInline(fields)}`;
+    flights.push({ id, from, to, sentMs, receivedMs, text });
   });
   for (const record of records) reader.observe(record);
   reader.end();

@@ -3,11 +3,8 @@
  * opened the page.
  */
 import { validate } from '../../config/validate.ts';
-import type { Page } from '../../report/page.ts';
-import type { Flight } from './flights.ts';
 import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';
-import type { Steps } from './steps.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import {
@@ -22,13 +19,7 @@ import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
 /** Everything that the page shows of a run. */
-export interface PlayScene {
-  readonly page: Page;
-  readonly stage: Stage;
-  readonly steps: Steps;
-  readonly flights: readonly Flight[];
-  /** There were too many messages to show. */
-  readonly crowded: boolean;
+export interface PlayScene extends Omit<PlayedRun, 'records' | 'result'> {
   /** Sentences on which nodes fail and what theory guarantees then. */
   readonly proven: readonly string[];
   /** Why the experiment cannot run over TCP, if it cannot. */
@@ -37,16 +28,12 @@ export interface PlayScene {
 
 export function playSceneOf(
   config: ExperimentConfig,
-  { page, stage, steps, flights, crowded }: PlayedRun,
+  { records: _records, result: _result, ...shown }: PlayedRun,
 ): PlayScene {
   const [problem] = validate({ ...config, engine: 'tcp' }).problems;
   return {
-    page,
-    stage,
-    steps,
-    flights,
-    crowded,
-    proven: describeGuarantees(config, faultyNodesOf(stage)),
+    ...shown,
+    proven: describeGuarantees(config, faultyNodesOf(shown.stage)),
     ...(problem === undefined ? {} : { onlySimulated: problem.message }),
   };
 }

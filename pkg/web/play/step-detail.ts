@@ -53,8 +53,8 @@ const LINES_MAX = 30;
 
 type Fields = ReadonlyMap<string, unknown>;
 
-function treeOf(value: unknown): HTMLElement | undefined {
-  return listOf([...fieldsOf(value)].map(([name, inner]) => lineOf(name, inner, 1)));
+function treeOf(value: unknown, depth = 1): HTMLElement | undefined {
+  return listOf([...fieldsOf(value)].map(([name, inner]) => lineOf(name, inner, depth)));
 }
 
 /**
@@ -89,10 +89,7 @@ function changedLine(name: string, now: string, before?: string): HTMLElement {
 }
 
 function lineOf(name: string, value: unknown, depth: number): HTMLElement {
-  const isDeep = isBranch(value) && depth < DEPTH_MAX;
-  const inner = isDeep
-    ? listOf([...fieldsOf(value)].map(([key, one]) => lineOf(key, one, depth + 1)))
-    : undefined;
+  const inner = isBranch(value) && depth < DEPTH_MAX ? treeOf(value, depth + 1) : undefined;
   return inner === undefined
     ? element('li', {}, `${name}: ${formatInline(value)}`)
     : element('li', {}, name, inner);

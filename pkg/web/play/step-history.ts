@@ -2,6 +2,7 @@
 import type { DebugStep, Steps } from '../../lab/play/steps.ts';
 import { parseStepData } from './step-detail.ts';
 import { isRecord } from '../../core/json.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 /** The state of a node, flattened: the text of each field, by name. */
 export type StateFields = ReadonlyMap<string, string>;
@@ -14,10 +15,7 @@ export class StepHistory {
   constructor(steps: Steps) {
     this.steps = steps;
     for (const [index, { node, state }] of steps.kept.entries()) {
-      if (state === undefined) continue;
-      const indices = this.#changes.get(node);
-      if (indices === undefined) this.#changes.set(node, [index]);
-      else indices.push(index);
+      if (state !== undefined) getOrInsert(this.#changes, node, () => []).push(index);
     }
   }
 
