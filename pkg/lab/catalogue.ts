@@ -14,7 +14,7 @@ export interface CatalogueEntry {
   readonly doc: string;
 }
 
-/** The lists by topic. A new list also needs its name in `CATALOGUE_NAMES`. */
+/** The lists by topic, in the order in which they are offered. */
 export const CATALOGUE = {
   experiments: KIND_LIST.map(([name, { doc }]) => ({ name, kind: '', doc })),
   algorithms: Object.values(ALGORITHMS).map(({ model, timing, doc }) => ({
@@ -45,12 +45,5 @@ export const CATALOGUE = {
 
 export type CatalogueName = keyof typeof CATALOGUE;
 
-/** The topics, in the order in which they are offered. */
-export const CATALOGUE_NAMES: readonly CatalogueName[] = [
-  'experiments',
-  'algorithms',
-  'rules',
-  'adversaries',
-  'topologies',
-  'checkers',
-];
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- these are exactly its keys
+export const CATALOGUE_NAMES = Object.keys(CATALOGUE) as readonly CatalogueName[];

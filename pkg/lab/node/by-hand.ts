@@ -57,24 +57,13 @@ export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
     program: NODE_PROGRAM,
     supervised: true,
   });
-  const labNode = new LabNode(node, {
-    id,
-    version: OWN_VERSION,
-    master,
-    byHand: true,
-    settings: options.settings,
-    file: options.file,
-    warn: options.warn,
-    observe: options.observe,
-    joinMs,
-    log,
-  });
+  const labNode = new LabNode(node, { ...options, version: OWN_VERSION, master, byHand: true });
   await node.listen();
   labNode.begin();
   const leave = (): void => labNode.leave(String(signal?.reason));
   signal?.addEventListener('abort', leave);
   if (signal?.aborted === true) leave();
-  const end = await labNode.ended();
+  const end = await labNode.ended;
   signal?.removeEventListener('abort', leave);
   return end;
 }

@@ -106,15 +106,7 @@ export class MasterLink {
       ? announcedIp(this.#node.mesh.localIpTo(MASTER) ?? own, this.#options.master.ip)
       : own;
     const { id, version, settings, file } = this.#options;
-    this.send({
-      kind: 'join',
-      from: id,
-      ip,
-      port,
-      version,
-      ...(settings && { settings }),
-      ...(file && { file }),
-    });
+    this.send({ kind: 'join', from: id, ip, port, version, settings, file });
   }
 }
 

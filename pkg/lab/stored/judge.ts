@@ -2,17 +2,14 @@
 import { worstOf } from '../../checkers/check.ts';
 import type { Metrics } from '../../experiment/search/kind-search.ts';
 import type { Page } from '../../report/page.ts';
-import { queryInIsolation } from './isolated.ts';
+import { queryInIsolation, type IsolatedQuery } from './isolated.ts';
 import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { Result } from '../../experiment/experiment.ts';
 
 /** Judges a run by its trace, and rebuilds its result. */
 export function judgeStored(run: StoredRun): Result {
-  if (!hasCode(run)) return judgeHere(run);
-  // The sandboxed process returns the result of `judgeHere`.
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  const result = queryInIsolation('judge', run.folder) as Result;
+  const result = answer(run, 'judge', judgeHere);
   if (programOf(run) === undefined) return result;
   // The user's external program is not run again, so its stored findings are kept.
   const known = new Set(result.checks.map(({ name }) => name));
@@ -23,20 +20,19 @@ export function judgeStored(run: StoredRun): Result {
 
 /** The data of the run's report. */
 export function pageOfStored(run: StoredRun): Page {
-  if (!hasCode(run)) return pageHere(run);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  return queryInIsolation('page', run.folder) as Page;
+  return answer(run, 'page', pageHere);
 }
 
 /** The numbers by which runs of its kind are compared. */
 export function figuresOfStored(run: StoredRun): Metrics {
-  if (!hasCode(run)) return figuresHere(run);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-  return queryInIsolation('figures', run.folder) as Metrics;
+  return answer(run, 'figures', figuresHere);
 }
 
-function hasCode(run: StoredRun): boolean {
-  return run.code.size > 0 || programOf(run) !== undefined;
+/** Calls `here` in this process, or in a sandboxed process if the run has user code. */
+function answer<T>(run: StoredRun, query: IsolatedQuery, here: (run: StoredRun) => T): T {
+  if (run.code.size === 0 && programOf(run) === undefined) return here(run);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the process returns the result of `here`
+  return queryInIsolation(query, run.folder) as T;
 }
 
 function programOf({ result: { config } }: StoredRun): readonly string[] | undefined {
