@@ -14,6 +14,7 @@ import type { Effect, Event, Explorable, Fact } from '../../core/process.ts';
 import type { Interner } from './interner.ts';
 import { START, type ExploredMessage } from './messages.ts';
 import { PendingTimers, type TimerTable } from './timers.ts';
+import { itemAt } from '../../core/item-at.ts';
 
 export interface LocalState {
   readonly number: number;
@@ -41,12 +42,12 @@ interface LocalStep {
   readonly idle: boolean;
 }
 
-interface LocalSpaceOptions<M> {
+export interface LocalSpaceOptions<M> {
   readonly id: NodeId;
   readonly make: () => Explorable<M>;
   /** A fact with its lists in an order that does not depend on the order of events. */
   readonly canonical: (fact: Fact) => Json;
-  /** The part of a fact that matters for checking later ones. */
+  /** The part of a fact that matters for checking later ones; null if none does. */
   readonly lasting: (fact: Fact) => Json;
   readonly messages: Interner<ExploredMessage<M>>;
   readonly timers: TimerTable;
@@ -252,8 +253,6 @@ export class LocalSpace<M> {
   }
 
   #entry(number: number): Entry {
-    const entry = this.#entries[number];
-    invariant(entry !== undefined, `there is no local state ${number}`);
-    return entry;
+    return itemAt(this.#entries, number);
   }
 }

@@ -70,13 +70,9 @@ function mostVaried(
   const keys = new Set(records.flatMap((record) => Object.keys(record)));
   // A record that's used as a map grows by its keys.
   if (keys.size > FEW_STATES) return { path, values };
+  const valuesOf = (key: string) => records.map((record) => record[key]);
   const [top] = [...keys]
-    .map((key) =>
-      mostVaried(
-        `${path}.${key}`,
-        records.map((record) => record[key]),
-      ),
-    )
+    .map((key) => mostVaried(`${path}.${key}`, valuesOf(key)))
     .toSorted((a, b) => b.values - a.values);
   return top !== undefined && (path === 'state' || 2 * top.values > values)
     ? top
