@@ -74,7 +74,7 @@ export class Prober {
     effects.clearTimer(DIRECT_TIMER);
     const target = probeOrder.next();
     if (target === undefined) return;
-    this.#probe = this.#ping(target);
+    this.#probe = this.ping(target);
     const timeoutFactor = members.contacts.has(target) ? 1 : settings.firstContactFactor;
     effects.setTimer(DIRECT_TIMER, health.scale(timeoutFactor * settings.directMs));
     effects.setTimer(PERIOD_TIMER, health.scale(timeoutFactor * settings.probeMs));
@@ -90,7 +90,7 @@ export class Prober {
     const helpers = members
       .sample(settings.helpers, random, target)
       .filter((id) => members.isAlive(id));
-    probe.setHelpers(helpers);
+    probe.helpers = new Set(helpers);
     for (const helper of helpers) composer.send(helper, { kind: 'ping-req', sequence, target });
     composer.send(target, { kind: 'ping', sequence, checksum: members.checksum });
   }
@@ -99,7 +99,7 @@ export class Prober {
   check(id: NodeId): void {
     const { effects, settings, members, health } = this.#parts;
     if (!members.living.has(id) || this.#checks.has(id)) return;
-    this.#checks.set(id, this.#ping(id));
+    this.#checks.set(id, this.ping(id));
     effects.setTimer(CHECK_TIMER + id, health.scale(settings.directMs));
   }
 
@@ -115,11 +115,6 @@ export class Prober {
     }
     this.#checks.delete(id);
     view.accuse(id);
-  }
-
-  /** Pings a dead or suspected member without a timeout. An answer shows that the member is alive. */
-  pingOnce(id: NodeId): void {
-    this.#ping(id);
   }
 
   receivePong(from: NodeId, sequence: number): void {
@@ -152,7 +147,8 @@ export class Prober {
     this.#relays.onTimeout(sequence);
   }
 
-  #ping(target: NodeId): Probe {
+  /** Sends a ping without setting a timeout. An answer shows that the member is alive. */
+  ping(target: NodeId): Probe {
     const { members, composer } = this.#parts;
     this.#sequence += 1;
     const sequence = this.#sequence;
@@ -169,7 +165,8 @@ class Probe {
   answered = false;
   /** Whether the probe was prolonged once because this node itself was late. */
   prolonged = false;
-  #helpers: ReadonlySet<NodeId> = new Set();
+  /** The members that were asked to probe the target as well. */
+  helpers: ReadonlySet<NodeId> = new Set();
   readonly #nacks = new Set<NodeId>();
 
   constructor(target: NodeId, sequence: number) {
@@ -177,28 +174,23 @@ class Probe {
     this.sequence = sequence;
   }
 
-  /** Records which members were asked to probe the target as well. */
-  setHelpers(helpers: readonly NodeId[]): void {
-    this.#helpers = new Set(helpers);
-  }
-
   /**
    * Records a pong from the target, or one relayed by a helper.
    * @returns whether that ends the probe.
    */
   recordPong(from: NodeId): boolean {
-    if (this.answered || (from !== this.target && !this.#helpers.has(from))) return false;
+    if (this.answered || (from !== this.target && !this.helpers.has(from))) return false;
     this.answered = true;
     return true;
   }
 
   recordNack(from: NodeId): void {
-    if (this.#helpers.has(from)) this.#nacks.add(from);
+    if (this.helpers.has(from)) this.#nacks.add(from);
   }
 
   /** The helpers that have not answered. */
   get silentHelpers(): readonly NodeId[] {
-    return [...this.#helpers].filter((id) => !this.#nacks.has(id));
+    return [...this.helpers].filter((id) => !this.#nacks.has(id));
   }
 
   /**
@@ -208,7 +200,7 @@ class Probe {
    * of all members hang at once, that slows the others down when they are needed most.)
    */
   get healthPenalty(): number {
-    if (this.#helpers.size === 0) return 1;
-    return this.#nacks.size === 0 ? this.#helpers.size : 0;
+    if (this.helpers.size === 0) return 1;
+    return this.#nacks.size === 0 ? this.helpers.size : 0;
   }
 }

@@ -43,7 +43,7 @@ export class SuspectProber {
     const { members, suspicions, composer, prober, random } = this.#parts;
     const unconnected: NodeId[] = [];
     for (const id of suspicions.keys()) {
-      if (members.contacts.has(id)) prober.pingOnce(id);
+      if (members.contacts.has(id)) prober.ping(id);
       else unconnected.push(id);
     }
     if (unconnected.length === 0) return;

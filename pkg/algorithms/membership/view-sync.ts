@@ -74,7 +74,7 @@ export class ViewSync {
       }
     }
     const target = dead[random.integer(Math.max(1, dead.length))];
-    if (target !== undefined) prober.pingOnce(target);
+    if (target !== undefined) prober.ping(target);
   }
 
   stop(): void {

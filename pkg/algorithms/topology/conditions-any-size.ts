@@ -7,7 +7,8 @@
  * groups. Each function explains why its answer holds; the tests compare the answers with the search.
  */
 import type { Cut } from './conditions.ts';
-import { inNeighbours, type Graph } from './graph.ts';
+import { hopsFrom, inNeighbours, type Graph } from './graph.ts';
+import { searchFromEach } from './reachability.ts';
 
 /**
  * @returns two groups that f Byzantine nodes can keep apart, 'none', or undefined when a search is necessary.
@@ -85,32 +86,10 @@ function hubCount(graph: Graph, senders: Graph): number {
  * other one.
  */
 function cutWithoutFaults(graph: Graph): Cut | undefined {
-  const marked = new Set<number>();
-  let last = 0;
-  for (const i of graph.keys()) {
-    if (marked.has(i)) continue;
-    last = i;
-    mark(i, graph, marked);
-  }
-  const reached = mark(last, graph, new Set());
-  if (reached.size === graph.length) return undefined;
-  return {
-    left: [...mark(last, inNeighbours(graph), new Set())].toSorted((a, b) => a - b),
-    right: [...graph.keys()].filter((i) => !reached.has(i)),
-    faulty: [],
-  };
-}
-
-/** Marks all nodes that can be reached from `from` without passing a marked one. */
-function mark(from: number, graph: Graph, marked: Set<number>): ReadonlySet<number> {
-  const queue = [from];
-  marked.add(from);
-  for (const i of queue) {
-    for (const j of graph[i] ?? []) {
-      if (marked.has(j)) continue;
-      marked.add(j);
-      queue.push(j);
-    }
-  }
-  return marked;
+  const nodes = [...graph.keys()];
+  const [last = 0] = searchFromEach(graph, nodes).at(-1) ?? [];
+  const [reached, reaching] = [hopsFrom(graph, last), hopsFrom(inNeighbours(graph), last)];
+  const right = nodes.filter((i) => reached[i] === Infinity);
+  if (right.length === 0) return undefined;
+  return { left: nodes.filter((i) => reaching[i] !== Infinity), right, faulty: [] };
 }

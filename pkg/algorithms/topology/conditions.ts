@@ -128,13 +128,7 @@ class SeparationSearch {
    * @param exempt Nodes that may be in a group without meeting the threshold. A group of only such nodes
    *   counts as empty.
    */
-  find({
-    removed = 0,
-    exempt = 0,
-  }: {
-    readonly removed?: number;
-    readonly exempt?: number;
-  }): Separation | undefined {
+  find({ removed = 0, exempt = 0 }): Separation | undefined {
     this.#universe = this.#all & ~removed;
     this.#exempt = exempt;
     const all = this.#closedPart(this.#universe);

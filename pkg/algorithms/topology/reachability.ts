@@ -17,7 +17,7 @@ export function connectedComponents(graph: Graph, among: readonly number[]): rea
 }
 
 /** Searches from each root in turn. A result holds the nodes that no earlier search has reached, its root first. */
-function searchFromEach(graph: Graph, roots: readonly number[]): readonly Component[] {
+export function searchFromEach(graph: Graph, roots: readonly number[]): readonly Component[] {
   const parts: Component[] = [];
   const seen = new Uint8Array(graph.length);
   for (const root of roots) {

@@ -1,7 +1,6 @@
 /** Liars that attack reliable broadcast, witnesses and gradecast. */
 import type { LiarStrategy, AdversaryContext, LiarBehaviour } from './adversary.ts';
 import { splittingValue, isHigh } from './value-lies.ts';
-import type { NodeId } from '../../core/ids.ts';
 
 /**
  * Tries to make a reliable broadcast deliver two values: it sends the two halves different INIT and ECHO messages, and
@@ -52,35 +51,28 @@ export const gradeSplit: LiarStrategy = {
   kind: 'liar',
   doc: 'makes only the upper half of the nodes accept its value (with grade 1), once',
   needs: 'quote',
-  create: (context) => new GradeSplit(context),
+  create: splitGrades,
 };
 
-class GradeSplit<M, V> implements LiarBehaviour<M> {
-  readonly #context: AdversaryContext<M, V>;
+function splitGrades<M, V>(context: AdversaryContext<M, V>): LiarBehaviour<M> {
+  const { lens, correct, liars, knowledge } = context;
+  const reached = correct.slice(0, correct.length - liars.length);
   /** The value that is cast, once it is known. */
-  #value: V | undefined;
-
-  constructor(context: AdversaryContext<M, V>) {
-    this.#context = context;
-  }
-
-  send(to: NodeId, body: M): readonly M[] {
-    const { lens, correct, liars, knowledge } = this.#context;
-    const quoted = lens.quoted?.(body);
-    if (quoted === undefined) {
-      this.#value ??= knowledge.range?.max;
-      const reached = correct.slice(0, correct.length - liars.length);
-      if (this.#value === undefined) return [body];
-      return reached.includes(to) || liars.includes(to) ? [lens.write(body, this.#value)] : [];
-    }
-    const value = this.#value;
-    if (value === undefined) return [body];
-    const getsLie =
-      quoted.phase === 'heard' ? to === correct[0] : isHigh(this.#context, to) === true;
-    const honest = quoted.values.filter(([id]) => !liars.includes(id));
-    const quotes = getsLie ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
-    return [lens.quote?.(body, quotes) ?? body];
-  }
+  let cast: V | undefined;
+  return {
+    send(to, body) {
+      const quoted = lens.quoted?.(body);
+      if (quoted === undefined) cast ??= knowledge.range?.max;
+      const value = cast;
+      if (value === undefined) return [body];
+      if (quoted === undefined)
+        return reached.includes(to) || liars.includes(to) ? [lens.write(body, value)] : [];
+      const getsLie = quoted.phase === 'heard' ? to === correct[0] : isHigh(context, to) === true;
+      const honest = quoted.values.filter(([id]) => !liars.includes(id));
+      const quotes = getsLie ? [...honest, ...liars.map((id) => [id, value] as const)] : honest;
+      return [lens.quote?.(body, quotes) ?? body];
+    },
+  };
 }
 
 /**

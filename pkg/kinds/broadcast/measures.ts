@@ -40,12 +40,9 @@ export function missingValues(history: BroadcastHistory): readonly MissingValue[
 
 /** The values that a node has acknowledged or returned to clients. */
 function valuesExposedBy({ operations }: BroadcastNodeHistory): ReadonlySet<Json> {
-  const exposed = new Set<Json>();
-  for (const { f, value } of operations) {
-    if (f === 'broadcast') exposed.add(value);
-    else for (const item of valuesIn(value)) exposed.add(item);
-  }
-  return exposed;
+  return new Set(
+    operations.flatMap(({ f, value }) => (f === 'broadcast' ? [value] : [...valuesIn(value)])),
+  );
 }
 
 function valuesIn(read: Json): ReadonlySet<Json> {

@@ -14,7 +14,7 @@ import {
 import { vectorsView } from './view.ts';
 import { type VectorsPlan, dimensionOf } from '../../algorithms/vectors/plan.ts';
 import type { PointMessage } from '../../algorithms/vectors/vector-node.ts';
-import { compare, mul, toNumber, squareRoot } from '../../core/rational.ts';
+import { compare, toNumber, squareRoot } from '../../core/rational.ts';
 import { parsePoints, type PointJson, diameterSquared } from '../../algorithms/vectors/point.ts';
 import { vectorRounds, VECTOR_RULES } from '../../algorithms/vectors/rules.ts';
 import { invariant } from '../../core/errors.ts';
@@ -146,15 +146,11 @@ function drawPoints(
 }
 
 function metricsOfRun(history: VectorsHistory): Metrics {
-  const { epsilon } = history;
-  const diameters = Array.from({ length: history.roundCount }, (_, round) =>
-    diameterSquared(history.pointsIn(round)),
-  );
-  const rounds = diameters.findIndex((square) => compare(square, mul(epsilon, epsilon)) <= 0);
-  const last = diameters.at(-1);
+  const reached = Array.from({ length: history.roundCount }, (_, round) => round);
+  const last = reached.at(-1);
   return {
-    rounds: rounds < 0 ? null : rounds,
-    diameter: last === undefined ? null : squareRoot(last),
+    rounds: reached.find((round) => history.isCloseIn(round)) ?? null,
+    diameter: last === undefined ? null : squareRoot(diameterSquared(history.pointsIn(last))),
     sent: trafficOf(history).totals.sent,
   };
 }
