@@ -121,7 +121,7 @@ export default {
           'Remove the extremes before you add anything up. Adding a huge number and subtracting it again loses precision.',
         ],
       },
-      'No node lies in this run. Which numbers went into this value, and how did the node combine them?',
+      'Which numbers went into this value, and how did the node combine them?',
     ],
     'decisions lie within the inputs': [
       {

@@ -133,7 +133,7 @@ export default {
           'Mark your last message as final. The others use its value in all later rounds.',
         ],
       },
-      'No node has decided. Is each one waiting for more than n - f values, or does it never reach its last round?',
+      'Is the node waiting for more than n - f values, or does it never reach its last round?',
       'Check how many rounds a node plans when the values that it saw are equal or almost equal. The logarithm of 0 is not finite.',
       'Does the node count every value that it receives, even one that is 0 or equal to another?',
     ],

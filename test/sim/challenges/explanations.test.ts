@@ -21,7 +21,7 @@ describe('the explanation of a wrong solution', () => {
       /when a timer fired/,
     ],
     ['rounds', 'rounds-decision', /decides/, /round its value/],
-    ['liar', 'sorts-as-text', /the liar/, /as text/],
+    ['liar', 'sorts-as-text', /the liar/, /as strings/],
     ['stop', 'untrimmed', /decides[^]*decides/, /stopped early/],
     ['stop', 'rounds-down', /decides/, /How many rounds/],
     ['liar', 'counts-twice', /the liar/, /from the liar twice/],

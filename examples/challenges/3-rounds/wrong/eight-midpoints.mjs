@@ -10,7 +10,7 @@ export default {
     const { state } = node;
     hear(state, round, value, from);
     while (state.round < ROUNDS) {
-      const values = Object.values(state.heard[state.round]).sort((a, b) => a - b);
+      const values = Object.values(state.heard[state.round]).toSorted((a, b) => a - b);
       if (!(values.length >= node.ids.length - node.f)) return;
       state.value = (values[0] + values.at(-1)) / 2;
       state.round += 1;

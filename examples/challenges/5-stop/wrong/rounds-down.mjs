@@ -21,7 +21,7 @@ export default {
       const values = Object.values({
         ...(state.round > 0 && state.finals),
         ...state.heard[state.round],
-      }).sort((a, b) => a - b);
+      }).toSorted((a, b) => a - b);
       if (values.length < 4) return;
       if (state.round === 0) {
         state.last = Math.max(
