@@ -213,17 +213,16 @@ export class EquivocatingProcess implements Process<UserMessage> {
   }
 
   step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
-    // Each half has timers of its own; their names begin with its number.
-    const owner = event.kind === 'timer' ? Number(event.timer[0]) : undefined;
-    const untagged = event.kind === 'timer' ? { ...event, timer: event.timer.slice(1) } : event;
+    const [owner, timer = ''] = event.kind === 'timer' ? untag(event.timer) : [];
+    const untagged = event.kind === 'timer' ? { ...event, timer } : event;
     const effects: Effect<UserMessage>[] = [];
     for (const i of [0, 1] as const) {
-      if (owner !== undefined && owner !== i) continue;
+      if (owner !== undefined && owner !== COPY_TIMERS[i]) continue;
       for (const each of i === 0 ? [untagged] : this.#reorder(untagged)) {
         for (const effect of this.#halves[i].step(each, now)) {
           if (effect.kind === 'send') effects.push(...this.#route(effect, i));
           else if (effect.kind !== 'emit')
-            effects.push({ ...effect, timer: `${i}${effect.timer}` });
+            effects.push({ ...effect, timer: `${COPY_TIMERS[i]}${effect.timer}` });
         }
       }
     }
@@ -300,7 +299,7 @@ export class OwnLiar implements Process<UserMessage> {
 
   step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     if (event.kind === 'timer') {
-      const [owner, timer] = [event.timer[0], event.timer.slice(1)];
+      const [owner, timer] = untag(event.timer);
       const late = this.#delayed.get(event.timer);
       this.#delayed.delete(event.timer);
       if (late !== undefined) return this.#countSent(late);
@@ -356,8 +355,14 @@ export class OwnLiar implements Process<UserMessage> {
   }
 }
 
-/** The first character of a timer's name identifies its owner. */
-const [HONEST_TIMER, LIAR_TIMER, DELAY_TIMER] = ['0', '1', '2'];
+/** A prefix identifies the owner of a timer. Failure reports show these names. */
+const [HONEST_TIMER, LIAR_TIMER, DELAY_TIMER] = ['protocol/', 'strategy/', 'delayed send/'];
+const COPY_TIMERS = ['copy 1/', 'copy 2/'] as const;
+
+function untag(timer: string): readonly [prefix: string, name: string] {
+  const end = timer.indexOf('/') + 1;
+  return [timer.slice(0, end), timer.slice(end)];
+}
 
 /** The event that makes a `HandlerProcess` call the handler of this name. */
 function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {

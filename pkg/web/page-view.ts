@@ -10,10 +10,14 @@ export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
   figures.show(page.figures);
+  // The steps that explain a failure need the first screen, so the other checks move below them.
+  const isExplained = page.figures.some(({ kind }) => kind === 'sequence');
+  const later = page.checks.filter(({ verdict }) => isExplained && verdict !== 'fail');
   root.replaceChildren(
     headerView(page),
-    checksView(page),
+    checksView({ checks: page.checks.filter((check) => !later.includes(check)) }),
     figures.element,
+    ...(later.length === 0 ? [] : [checksView({ checks: later })]),
     ...(page.repeat === undefined ? [] : [repeatView(page.repeat)]),
   );
   enableTooltips(root);

@@ -1,13 +1,10 @@
 /** The report of a counterexample: the same sequence diagram and table of states as for a failed run. */
 import { isSameJson, type Json } from '../../core/json.ts';
 import { compareNodeIds, nodeId } from '../../core/ids.ts';
-import {
-  messageLabel,
-  shortenedLines,
-  statesFigures,
-} from '../../experiment/view/sequence-parts.ts';
+import { messageLabel, shortenedLines } from '../../experiment/view/sequence-parts.ts';
 import type { Figure, Page, SequenceStep } from '../../report/page.ts';
 import type { ExploredStep, ExploredViolation } from '../../sim/explore/search.ts';
+import { statesFigures } from '../../experiment/view/state-table.ts';
 
 export function counterexamplePage(
   name: string,

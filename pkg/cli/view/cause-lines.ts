@@ -1,33 +1,23 @@
 /** The last steps before a failure, and the states after them, for the terminal. */
 import type { Figure, Page, SequenceStep } from '../../report/page.ts';
-import { count } from '../../core/wording.ts';
+import { STATE_CELL_CHARS } from '../../experiment/view/state-table.ts';
 import { truncate } from '../../experiment/view/text.ts';
 import { printableData } from './printable.ts';
 import { fittedTable } from './table.ts';
 
-const [STEPS_SHOWN, FAULTS_SHOWN] = [8, 4];
-const [LINE_CHARS_MAX, CELL_CHARS_MAX] = [200, 36];
+const LINE_CHARS_MAX = 200;
 
-/** Empty if the page does not begin with a sequence diagram, or cannot be made: writing the report will say why. */
+/** Empty if the page has no sequence diagram. It's also empty if building the page fails, which is reported later. */
 export async function causeOf(page: Promise<Page>, columns: number | undefined): Promise<string> {
   const { figures } = await page.catch(() => ({ figures: [] }));
-  const [sequence] = figures;
-  if (sequence?.kind !== 'sequence') return '';
-  const { steps } = printableData(sequence);
-  const first = Math.max(0, steps.findLastIndex(({ role }) => role === 'step') + 1 - STEPS_SHOWN);
-  const earlier = steps.slice(0, first);
-  const faults = earlier.filter(({ role }) => role === 'fault').slice(-FAULTS_SHOWN);
-  const hidden = earlier.filter(({ role }) => role === 'step').length;
-  const gap: SequenceStep = {
-    role: 'gap',
-    when: '',
-    nodes: [],
-    event: `… report.html has ${count(hidden, 'earlier step')}`,
-    changes: [],
-    effects: [],
-  };
-  const shown = [...faults, ...(hidden === 0 ? [] : [gap]), ...steps.slice(first)];
-  return ['', `${sequence.title}:`, ...stepLines(shown), ...statesLines(figures, columns), ''].join(
+  const diagrams = figures.flatMap((figure: Figure) =>
+    figure.kind === 'sequence' && figure.isDetailed !== true ? [figure] : [],
+  );
+  const [last] = diagrams;
+  if (last === undefined) return '';
+  // A page shows the last steps first.
+  const steps = printableData(diagrams.toReversed().flatMap((figure) => figure.steps));
+  return ['', `${last.title}:`, ...stepLines(steps), ...statesLines(figures, columns), ''].join(
     '\n',
   );
 }
@@ -44,11 +34,12 @@ export function stepLines(steps: readonly SequenceStep[]): readonly string[] {
 
 /** The table of states that follows a sequence diagram, if there is one. */
 export function statesLines(
-  [, table]: readonly Figure[],
+  figures: readonly Figure[],
   columns: number | undefined,
 ): readonly string[] {
-  if (table?.kind !== 'table' || table.columns[0] !== 'state') return [];
+  const table = figures.find((figure) => figure.kind === 'table' && figure.columns[0] === 'state');
+  if (table?.kind !== 'table') return [];
   const { title, columns: head, rows } = printableData(table);
-  const cells = rows.map((row) => row.map((cell) => truncate(String(cell), CELL_CHARS_MAX)));
+  const cells = rows.map((row) => row.map((cell) => truncate(String(cell), STATE_CELL_CHARS)));
   return ['', `${title}:`, fittedTable(head, cells, 1, columns)];
 }

@@ -52,14 +52,14 @@ export function faultText(record: TraceRecord, timeline: Timeline): string | und
   const who = nodes.length <= NAMES_MAX ? nodes.join(', ') : `${nodes.length} nodes`;
   if (begins && kills)
     return withTimestamp(record, `${who} ${nodes.length === 1 ? 'crashes' : 'crash'}`);
-  if (action.kind === 'clock')
-    return withTimestamp(
-      record,
-      `the clock of ${who} jumps ${action.ms < 0 ? 'back' : 'ahead'} by ${duration(Math.abs(action.ms))}`,
-    );
+  if (action.kind === 'clock') return withTimestamp(record, clockJumpText(nodes, action.ms));
   if (action.kind === 'cut') return withTimestamp(record, cutText(action.edges, nodes, begins));
   const text = FAULT_WORDS[action.kind][begins ? 0 : 1];
   return withTimestamp(record, `${who} ${nodes.length === 1 ? 'is' : 'are'} ${text}`);
+}
+
+export function clockJumpText(nodes: readonly NodeId[], ms: number): string {
+  return `the clock of ${namesOrCount(nodes)} jumps ${ms < 0 ? 'back' : 'ahead'} by ${duration(Math.abs(ms))}`;
 }
 
 function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boolean): string {

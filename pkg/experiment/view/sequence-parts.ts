@@ -1,14 +1,10 @@
 /** What the sequence diagrams of failed runs and of counterexamples have in common. */
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { Json } from '../../core/json.ts';
-import type { TableFigure } from '../../report/page.ts';
 import { truncate } from './text.ts';
 
 /** A row has at most so many lines of one sort, each of at most so many characters. */
 const [LINES_MAX, CHARS_MAX] = [10, 300];
-
-/** A table of states has at most so many nodes. */
-const NODES_MAX = 9;
 
 export function shortenedLines(lines: readonly string[]): readonly string[] {
   const more = lines.length <= LINES_MAX ? [] : [`and ${lines.length - LINES_MAX + 1} more`];
@@ -24,30 +20,4 @@ export function messageLabel(body: Json): string {
   const label: unknown =
     fields?.['type'] ?? fields?.['kind'] ?? first ?? Object.keys(fields ?? {})[0];
   return typeof label === 'string' || typeof label === 'number' ? String(label) : '';
-}
-
-/** A row for each field, and a column for each node. Empty if the states say nothing. */
-export function statesFigures(
-  title: string,
-  states: readonly (readonly [node: string, state: Json])[],
-  format: (value: unknown) => string,
-): readonly TableFigure[] {
-  const shown = states.slice(0, NODES_MAX);
-  const objects = shown.map(([, state]) => objectOf(state) ?? { state });
-  const fields = new Set(objects.flatMap((object) => Object.keys(object)));
-  if (fields.size === 0) return [];
-  return [
-    {
-      kind: 'table',
-      title,
-      caption: `The fields of node.state${shown.length < states.length ? `, for ${shown.length} of ${states.length} nodes` : ''}.`,
-      columns: ['state', ...shown.map(([node]) => node)],
-      rows: [...fields].map((field) => [
-        field,
-        ...objects.map((object) =>
-          field in object ? truncate(format(object[field]), CHARS_MAX) : '',
-        ),
-      ]),
-    },
-  ];
 }

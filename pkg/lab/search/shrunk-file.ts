@@ -7,6 +7,7 @@ import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 import { minimalYaml } from './minimal-yaml.ts';
 import { SHRINK_SECONDS, type Counterexample } from './minimize.ts';
 import { wrap } from '../../experiment/view/text.ts';
+import { joinWords } from '../../core/wording.ts';
 
 const COLUMNS = 100;
 
@@ -42,20 +43,24 @@ function nodesText({ config, nodesBefore }: Counterexample): string {
   return now === nodesBefore ? '' : ` among ${nodesBefore} nodes, of which ${now} are left`;
 }
 
-/** What else was run with the smallest case, with the counts. */
-export function shrinkingSentences({
-  othersTried,
-  othersFailing,
-  ordered,
-  needsOvertaking,
+/** Returns undefined if shrinking finished. */
+export function unfinishedSentence({
   outOfTime,
   unfinished,
-}: Omit<Counterexample, 'config'>): readonly string[] {
-  const stopped = outOfTime === true ? `after ${SHRINK_SECONDS} s` : 'early';
+}: Omit<Counterexample, 'config'>): string | undefined {
+  if (outOfTime === true)
+    return `Shrinking ran out of time after ${SHRINK_SECONDS} s, so a smaller case may exist.`;
+  return unfinished && 'Shrinking stopped early, so a smaller case may exist.';
+}
+
+/** Describes how far shrinking got, and how the smallest case behaves with other seeds. */
+export function shrinkingSentences(found: Omit<Counterexample, 'config'>): readonly string[] {
+  const { otherChecks, othersTried, othersFailing, ordered, needsOvertaking } = found;
   return [
-    ...((outOfTime ?? unfinished) === true
-      ? [`Shrinking stopped ${stopped}, so a smaller case may exist.`]
-      : []),
+    ...(otherChecks === undefined
+      ? []
+      : [`The smallest case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`]),
+    ...[unfinishedSentence(found)].filter((sentence) => sentence !== undefined),
     ...(othersTried === 0
       ? []
       : [

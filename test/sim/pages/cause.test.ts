@@ -10,6 +10,8 @@ import { figureFile } from '../../../pkg/report/draw/figure.ts';
 import type { Figure } from '../../../pkg/report/page.ts';
 import { expectTold } from '../../support/facts.ts';
 import { temporaryFolders } from '../../support/temporary.ts';
+import { call } from '../../support/processes/tcp-run-command.ts';
+import { TOP } from '../../support/repository.ts';
 
 /** n1 passes a token to n2 without giving it up. n3 and n4 only chat, and n2 ignores what n4 says. */
 const TOKEN = `export default {
@@ -34,6 +36,15 @@ const TOKEN = `export default {
 function sequenceIn([first]: readonly Figure[]) {
   if (first?.kind !== 'sequence') throw new Error('no sequence diagram comes first');
   return first;
+}
+
+/** The rows of the summary, in chronological order. */
+function summaryIn(figures: readonly Figure[]) {
+  return figures
+    .toReversed()
+    .flatMap((figure) =>
+      figure.kind === 'sequence' && figure.isDetailed !== true ? figure.steps : [],
+    );
 }
 
 describe('the cause of a failure', () => {
@@ -62,20 +73,22 @@ describe('the cause of a failure', () => {
     return readReport(join(out, 'report.html')).figures;
   }
 
-  it('has the steps that led to it, with their content, and no others', async () => {
+  it('has the steps that led to it and the ignored messages, and no others', async () => {
     const figures = await figuresOf(experimentOf(TOKEN));
     const { nodes, steps } = sequenceIn(figures);
-    expect(nodes).to.deep.equal(['n1', 'n2']);
+    expect(nodes).to.deep.equal(['n1', 'n2', 'n4']);
     expect(steps.slice(2).map(({ event }) => event)).to.deep.equal([
+      'n2 gets {"type":"chat"} from n4',
+      'n1 gets {"type":"chat"} from n4',
       'n1 handles the timer pass',
       'n2 gets {"type":"token"} from n1',
       'The check "single" fails: n1 and n2 have the token.',
     ]);
-    expect(steps[3]).to.deep.include({
+    expect(steps[5]).to.deep.include({
       changes: ['state.has: false → true'],
-      received: { node: 0, step: 2, label: 'token' },
+      received: { node: 0, step: 4, label: 'token' },
     });
-    expect(figures[1]).to.deep.include({ columns: ['state', 'n1', 'n2', 'n3', 'n4'] });
+    expect(figures[1]).to.deep.include({ columns: ['state', 'n1', 'n2', 'n4', 'n3'] });
     expect(figures[1]).to.have.deep.nested.property('rows[0]', [
       'has',
       'true',
@@ -96,13 +109,13 @@ describe('the cause of a failure', () => {
     const diagram = sequenceIn(
       await figuresOf(experimentOf(TOKEN), { 'faults.schedule': schedule }),
     );
-    expect(diagram.steps.map(({ role }) => role).slice(2)).to.deep.equal([
+    expect(diagram.steps.map(({ role }) => role).slice(4)).to.deep.equal([
       'fault',
       'step',
       'step',
       'violation',
     ]);
-    expect(diagram.steps[3]?.effects).to.include('sends {"type":"bye"} to n3 (lost)');
+    expect(diagram.steps[5]?.effects).to.include('sends {"type":"bye"} to n3 (lost)');
     for (const width of [320, 900])
       expect(figureFile(diagram, { width }))
         .to.include('bye')
@@ -149,6 +162,73 @@ describe('the cause of a failure', () => {
       ]);
     });
   }
+
+  it('folds heartbeats, and has a row for a clock jump', async () => {
+    const code = TOKEN.replace(
+      'start(node) {',
+      "$& if (node.self === 'n1') node.after(1, 'beat');",
+    ).replace(
+      'timer(node) {',
+      "timer(node, name) { if (name === 'beat') { node.send('n2', { type: 'beat' }); return node.after(1, 'beat'); }",
+    );
+    const schedule = [{ fault: 'clock', nodes: ['n2'], atMs: 45, ms: -500 }];
+    const rows = summaryIn(await figuresOf(experimentOf(code), { 'faults.schedule': schedule }));
+    expect(rows.length).to.be.below(16);
+    expect(rows.map(({ event }) => event)).to.include('the clock of n2 jumps back by 500 ms');
+    expect(rows.find(({ role }) => role === 'gap')?.event).to.match(/\d\d beat messages/);
+  });
+
+  it('shows the last state change of a stall, and then one turn of its loop', async () => {
+    const code = `export default {
+      state: () => ({ isDeaf: false }),
+      start(node) { node.after(node.self === 'n1' ? 10 : 500, node.self); },
+      timer(node, name) {
+        if (name === 'n2') node.state.isDeaf = true;
+        if (name === 'n1') { node.send('n2', { type: 'ping' }); node.after(10, name); }
+      },
+      message(node, { type }, from) { if (type === 'ping' && !node.state.isDeaf) node.send(from, { type: 'pong' }); },
+    };`;
+    const experiment = experimentOf(code, {}, { master: { runMs: 5000 } });
+    const rows = summaryIn(await figuresOf(experiment));
+    const after = rows.slice(rows.findLastIndex(({ changes }) => changes.length > 0));
+    expect(after[0]?.changes).to.deep.equal(['state.isDeaf: false → true']);
+    const pings = after.filter(({ received }) => received?.label === 'ping');
+    expect(pings.map(({ effects }) => effects)).to.deep.equal([["doesn't change its state"]]);
+  });
+
+  for (const [file, bug, seed, cause] of [
+    [
+      'generation',
+      'wall clock',
+      23,
+      /jumps back.*starts again.*n1 gets [^|]*"edition":2[^|]*\|doesn't change/,
+    ],
+    ['tombstones', 'grace', 4, /cut off.*→ removed.*"removedAt":null/],
+  ] as const) {
+    it(`explains the bug in the example ${file}`, async () => {
+      const config = join(TOP, `examples/protocol/${file}.yaml`);
+      const out = join(folder(), 'search');
+      const args = ['--config', config, '--set', `protocol.settings.bug=${bug}`, '--out', out];
+      const { stdout } = await call('sim', [...args, '--seed', `${seed}`, '--jobs', '1']);
+      const rows = summaryIn(readReport(join(out, 'report.html')).figures);
+      const lines = rows.flatMap(({ event, changes, effects }) => [event, ...changes, ...effects]);
+      expect(lines.join('|')).to.match(cause);
+      for (const { event } of rows) expect(stdout).to.include(event);
+    });
+  }
+
+  it('is shrunk to a case without long pauses', async () => {
+    const code = `export default {
+      start() {},
+      request(node, request) { node.answer(request, request.name); node.emit('asked', request.name); },
+      checks: { few: ({ facts }) => facts.length < 2 || 'asked twice' },
+    };`;
+    const requests = [700, 900, 2500].map((atMs) => ({ atMs, node: 'n1', name: 'ping' }));
+    const { failure } = await search(experimentOf(code, { requests }), { runs: 1 });
+    const left =
+      failure?.experiment.experiment === 'protocol' ? failure.experiment.protocol.requests : [];
+    expect(left.map(({ atMs }) => atMs < 100)).to.deep.equal([true, true]);
+  });
 
   it('is what the trace shows over TCP', async () => {
     // On a busy machine, a run of fixed length could end before the token arrives.

@@ -40,7 +40,8 @@ export function protocolFigures(
   plan: ProtocolPlan,
   records: readonly TraceRecord[],
 ): readonly Figure[] {
-  return figuresOf(ProtocolHistory.of(plan, records), records);
+  const history = ProtocolHistory.of(plan, records);
+  return [...contradictionFigures(history), ...figuresOf(history, records)];
 }
 
 /** The cause comes first. Curves of states and latencies stay only if they bear on the finding. */
@@ -55,6 +56,7 @@ export function protocolFailureFigures(
     figure.kind !== 'lines' ||
     (figure.marks === undefined ? words.includes(figure.y.name) : violation.check === LIVENESS);
   return [
+    ...contradictionFigures(history),
     ...causeFigures(history, violation, narration),
     ...figuresOf(history, records).filter(bears),
   ];
@@ -76,7 +78,6 @@ function figuresOf(history: ProtocolHistory, records: readonly TraceRecord[]): r
     meaning: 'a message that arrived',
   });
   return [
-    ...contradictionFigures(history),
     ...stateFigures(history, byNode, endMsOf(history.timeline)),
     ...decisionFigures(history),
     ...latencyFigures(history, bands),
@@ -120,6 +121,7 @@ function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] 
         'Each bar runs from a request to its answer. The operation must take effect at one moment in between.',
       fromMs: roundPageMs(Math.max(0, begin - margin)),
       endMs,
+      minSpanPx: 7,
       states: ['answered', 'impossible answer', 'never answered'],
       groups: [{ name: '', bands: [], rows }],
     },

@@ -1,0 +1,83 @@
+/** The table that compares the states of nodes after a failed run or a counterexample. */
+import { objectOf } from '../../checkers/record-fields.ts';
+import { isSameJson, type Json } from '../../core/json.ts';
+import type { TableFigure } from '../../report/page.ts';
+import { truncate } from './text.ts';
+
+type Format = (value: unknown) => string;
+
+/** A path in the state, and its value at each node. */
+type Field = readonly [path: string, values: readonly (Json | undefined)[]];
+
+const NODES_MAX = 9;
+const CHARS_MAX = 300;
+
+/** A terminal shows this many characters of a cell. Longer values are split up if they differ between nodes. */
+export const STATE_CELL_CHARS = 36;
+
+/** The maximum number of rows for the differences within one field. */
+const DIFFERENCES_MAX = 5;
+
+/** Returns a table with a row for each field and a column for each node, or nothing if the states are empty. */
+export function statesFigures(
+  title: string,
+  states: readonly (readonly [node: string, state: Json])[],
+  format: Format,
+): readonly TableFigure[] {
+  const shown = states.slice(0, NODES_MAX);
+  const fields = partsOf(['', shown.map(([, state]) => objectOf(state) ?? { state })]);
+  if (fields.length === 0) return [];
+  const rows = fields.flatMap((field) => {
+    const parts = differencesIn(field, format);
+    const more = parts.length - DIFFERENCES_MAX;
+    const cells = parts
+      .slice(0, DIFFERENCES_MAX)
+      .map(([path, values]) => [
+        path,
+        ...values.map((value) => (value === undefined ? '' : truncate(format(value), CHARS_MAX))),
+      ]);
+    return more > 0 ? [...cells, [`${field[0]} (${more} more)`, ...shown.map(() => '…')]] : cells;
+  });
+  const share =
+    shown.length < states.length ? `, for ${shown.length} of ${states.length} nodes` : '';
+  return [
+    {
+      kind: 'table',
+      title,
+      caption: `The fields of node.state${share}. For long values, only the parts that differ between nodes are shown.`,
+      columns: ['state', ...shown.map(([node]) => node)],
+      rows,
+    },
+  ];
+}
+
+/** Splits a long field into the parts that differ. Conflicting values come before values that some nodes just lack. */
+function differencesIn(field: Field, format: Format): readonly Field[] {
+  const values = field[1].filter((value) => value !== undefined);
+  const isLong = values.some((value) => format(value).length > STATE_CELL_CHARS);
+  const hasParts = values.every((value) => typeof value === 'object' && value !== null);
+  if (!isLong || !hasParts || !hasConflict(field)) return [field];
+  const parts = partsOf(field)
+    .filter((part) => hasConflict(part) || lacks(part) > lacks(field))
+    .flatMap((part) => differencesIn(part, format));
+  if (parts.length === 0) return [field];
+  return parts.toSorted((a, b) => Number(hasConflict(b)) - Number(hasConflict(a)));
+}
+
+function hasConflict([, values]: Field): boolean {
+  const [first, ...others] = values.filter((value) => value !== undefined);
+  return others.some((other) => !isSameJson(first, other));
+}
+
+function lacks([, values]: Field): number {
+  return values.filter((value) => value === undefined).length;
+}
+
+function partsOf([path, values]: Field): readonly Field[] {
+  const objects = values.map((value): Readonly<Record<string, Json | undefined>> => Object(value));
+  const isList = values.some((value) => Array.isArray(value));
+  return [...new Set(objects.flatMap((object) => Object.keys(object)))].map((key) => [
+    isList ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`,
+    objects.map((object) => (Object.hasOwn(object, key) ? object[key] : undefined)),
+  ]);
+}

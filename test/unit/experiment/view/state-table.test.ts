@@ -1,0 +1,44 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import type { Json } from '../../../../pkg/core/json.ts';
+import { statesFigures } from '../../../../pkg/experiment/view/state-table.ts';
+
+function rowsOf(...states: readonly Json[]) {
+  const named = states.map((state, i) => [`n${i + 1}`, state] as const);
+  return statesFigures('States', named, JSON.stringify)[0]?.rows;
+}
+
+const logOf = (...terms: readonly number[]) => terms.map((term) => ({ term, command: 'write' }));
+
+describe('the table of states', () => {
+  it('shows short values in full', () => {
+    expect(rowsOf({ votes: [1, 2] }, { votes: [1, 3] })).to.deep.equal([
+      ['votes', '[1,2]', '[1,3]'],
+    ]);
+  });
+
+  it('shows where long values conflict before what some nodes lack', () => {
+    const rows = rowsOf(
+      { log: logOf(1, 1, 1, 2) },
+      { log: logOf(1, 1, 1, 3) },
+      { log: logOf(1, 1) },
+    );
+    expect(rows?.[0]).to.deep.equal([
+      'log[3]',
+      ...logOf(2, 3).map((entry) => JSON.stringify(entry)),
+      '',
+    ]);
+    expect(rows?.map(([path]) => path)).to.deep.equal(['log[3]', 'log[2]']);
+  });
+
+  it("doesn't treat the order of keys as a difference", () => {
+    const [a, b] = [logOf(1, 1), logOf(2, 2)];
+    const rows = rowsOf({ all: { same: { a, b }, x: 1 } }, { all: { same: { b, a }, x: 2 } });
+    expect(rows).to.deep.equal([['all.x', '1', '2']]);
+  });
+
+  it('counts the differences that it leaves out', () => {
+    const rows = rowsOf({ log: logOf(1, 1, 1, 1, 1, 1, 1) }, { log: logOf(2, 2, 2, 2, 2, 2, 2) });
+    expect(rows?.at(-1)?.[0]).to.equal('log (2 more)');
+  });
+});
