@@ -5,7 +5,7 @@ import type { OperationHistory } from '../../../../../pkg/maelstrom/workbench/hi
 import { call, expectEvidence, linesFor, storyOf } from '../../../../support/maelstrom/blame.ts';
 import { expectTold, tells } from '../../../../support/facts.ts';
 import { historyOf } from '../../../../support/maelstrom/histories.ts';
-import { message } from '../../../../support/maelstrom/journals.ts';
+import { message, type Sent } from '../../../../support/maelstrom/journals.ts';
 
 function broadcastOf17(readAtN1: BigJson): OperationHistory {
   return historyOf([
@@ -13,6 +13,29 @@ function broadcastOf17(readAtN1: BigJson): OperationHistory {
     ...call('n0', 'read', [900, 901], [null, [17]], { final: true }),
     ...call('n1', 'read', [910, 911], [null, readAtN1], { final: true }),
   ]);
+}
+
+/** Explains a run in which n3 first learns values from `broadcast.message` and `gossip.values`. */
+function explain(history: OperationHistory, messages: readonly Sent[]): readonly string[] {
+  const learning = [
+    ...call('n0', 'broadcast', [10, 11], [1, 1]),
+    ...call('n0', 'broadcast', [12, 13], [2, 2]),
+    ...call('n3', 'read', [30, 31], [null, [1, 2]]),
+  ];
+  const withOldValues = history.map(({ time, ...op }) => ({
+    ...op,
+    ms: time / 1e6,
+    value: op.f === 'read' && Array.isArray(op.value) ? [1, 2, ...op.value] : op.value,
+  }));
+  const lessons = ['n1', 'n2', 'n3'].flatMap((node) => [
+    message(20, 'n0', node, { type: 'broadcast', message: 1 }),
+    message(20, 'n0', node, { type: 'gossip', values: [2] }),
+    message(20, 'n0', node, { type: 'alive', round: 1 + Number(node === 'n1') }),
+  ]);
+  return linesFor('broadcast', {
+    history: historyOf([...learning, ...withOldValues]),
+    messages: [...lessons, ...messages],
+  });
 }
 
 describe('blame of a lost value', () => {
@@ -27,15 +50,53 @@ describe('blame of a lost value', () => {
 
   it('names the message that was lost and never sent again', () => {
     const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
-    const [sentence, ...evidence] = linesFor('broadcast', { history, messages: [given, lost] });
+    const [sentence, ...evidence] = explain(history, [given, lost]);
     expectTold(storyOf(sentence), 'n0', 'n1', 'broadcast', BROADCAST);
     expectEvidence(evidence, 0.101, 'n0', 'n1', 'broadcast', BROADCAST, 0.105);
-    expectEvidence(evidence, 0.911, 'n1', 'read', '[]');
+    expectEvidence(evidence, 0.911, 'n1', 'read', '[1,2]');
+  });
+
+  it('ignores an equal number in a field that no node learned a value from', () => {
+    const lost = message(101, 'n0', 'n1', { type: 'broadcast', message: 17 }, { lost: 105 });
+    const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
+    const lines = explain(history, [given, lost, heartbeat]);
+    expectTold(storyOf(lines[0]), 'n0', 'n1', BROADCAST);
+    expect(lines.join()).to.not.include('alive');
+  });
+
+  it("blames no message if the history doesn't show which ones carry values", () => {
+    const heartbeat = message(200, 'n2', 'n1', { type: 'alive', round: 17 });
+    const [sentence] = linesFor('broadcast', { history, messages: [given, heartbeat] });
+    expect(storyOf(sentence)).to.not.match(/n\d/);
+  });
+
+  it('blames no message if values also travel in an encoded form', () => {
+    const learned = historyOf([
+      ...call('n0', 'broadcast', [10, 11], [1, 1]),
+      ...call('n0', 'broadcast', [12, 13], [2, 2]),
+      ...call('n0', 'broadcast', [100, 102], [17, 17]),
+      ...call('n1', 'read', [910, 911], [null, [1, 2]], { final: true }),
+    ]);
+    const messages = [
+      message(20, 'n0', 'n1', { type: 'gossip', range: '1-2' }),
+      ...[1, 17].map((round) => message(200, 'n0', 'n1', { type: 'alive', round })),
+    ];
+    expect(storyOf(linesFor('broadcast', { history: learned, messages })[0])).to.not.match(/n\d/);
+  });
+
+  it('ignores a read from before the value was broadcast', () => {
+    const early = historyOf([
+      ...call('n2', 'read', [50, 51], [null, []]),
+      ...call('n0', 'broadcast', [100, 102], [17, 17]),
+      ...call('n1', 'read', [910, 911], [null, []], { final: true }),
+    ]);
+    const text = linesFor('broadcast', { history: early }).join();
+    expect(text).to.include('n1').and.not.include('n2');
   });
 
   it('says that nobody sent it', () => {
     const other = message(101, 'n0', 'n2', { type: 'gossip', values: [3, 17] });
-    const [sentence] = linesFor('broadcast', { history, messages: [given, other] });
+    const [sentence] = explain(history, [given, other]);
     expectTold(storyOf(sentence), 'n1', 'n0', 'n2');
     expect(storyOf(sentence)).to.not.include(BROADCAST);
   });
@@ -47,7 +108,7 @@ describe('blame of a lost value', () => {
       ...call('n2', 'read', [910, 911], [null, []], { final: true }),
     ]);
     const lost = message(101, 'n0', 'n2', { type: 'broadcast', message: 17 }, { lost: 105 });
-    const [sentence] = linesFor('broadcast', { history: three, messages: [given, lost] });
+    const [sentence] = explain(three, [given, lost]);
     expectTold(sentence ?? '', 'n1');
     expectTold(storyOf(sentence), 'n2', BROADCAST);
     expect(tells(storyOf(sentence), 'n1')).to.equal(false);
@@ -68,13 +129,13 @@ describe('blame of a lost value', () => {
   it('says that the node was told and did not keep it, and is not fooled by message ids', () => {
     const told = message(200, 'n2', 'n1', { type: 'gossip', values: [17], msg_id: 5 });
     const id = message(150, 'n0', 'n1', { type: 'gossip', values: [4], msg_id: 17 });
-    const [sentence] = linesFor('broadcast', { history, messages: [given, id, told] });
+    const [sentence] = explain(history, [given, id, told]);
     expectTold(storyOf(sentence), 'n1', 'n2', 0.201);
   });
 
   it('does not blame a node for a value that came after its last read had begun', () => {
     const late = message(915, 'n2', 'n1', { type: 'gossip', values: [17] });
-    const [sentence] = linesFor('broadcast', { history, messages: [given, late] });
+    const [sentence] = explain(history, [given, late]);
     expectTold(storyOf(sentence), 'n1', 'n2', 0.916, 0.91);
   });
 
