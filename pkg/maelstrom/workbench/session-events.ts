@@ -11,6 +11,8 @@ export interface NodePort {
   kill(node: string): void;
   pause(node: string): void;
   resume(node: string): void;
+  /** The number of messages that are queued at a node, to be read or to be sent. */
+  backlog?(node: string): number;
   /** The output of a node after its last complete line. Absent if nodes do not write to a stream. */
   unfinished?(node: string): string;
 }

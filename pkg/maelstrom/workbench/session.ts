@@ -11,7 +11,7 @@ import { type RpcDefinition, validateReply } from './clients/rpc.ts';
 import { HistoryWriter } from './history-writer.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
-import { Network, QUEUE_MAX } from './network/network.ts';
+import { Network } from './network/network.ts';
 import { MessageRecorder } from './network/message-recorder.ts';
 import { parseNodeLine, quoteUnfinished } from './node-line.ts';
 import { Oddities, type Oddity } from './oddities.ts';
@@ -19,6 +19,7 @@ import { TaskScheduler } from './scheduler.ts';
 import type { NodePort, SessionOutcome, SessionPhase, SessionObserver } from './session-events.ts';
 import { startServices } from './services.ts';
 import type { TestSettings } from './settings.ts';
+import { StormDetector } from './storm-detector.ts';
 import { Workers } from './workers.ts';
 import type { WorkloadPlan, Workload } from './workloads/workload.ts';
 
@@ -41,6 +42,7 @@ export class Session {
   readonly oddities: Oddities;
   readonly #options: SessionOptions;
   readonly #network: Network;
+  readonly #storms: StormDetector;
   readonly #nemesis: Nemesis;
   readonly #workers: Workers;
   readonly #plan: WorkloadPlan;
@@ -67,12 +69,7 @@ export class Session {
       recorder: this.recorder,
       nodes: this.#nodes,
     });
-    this.#network.onOverflow = (endpoint) =>
-      this.#end({
-        kind: 'broken',
-        node: endpoint,
-        reason: `${QUEUE_MAX} messages wait for ${endpoint}: a flood`,
-      });
+    this.#storms = new StormDetector(settings.nemesis.includes('pause'));
     this.#plan = workload.plan(settings, random.fork('generator'));
     this.#workers = new Workers({
       settings,
@@ -118,10 +115,13 @@ export class Session {
       this.oddities.add(node, 'malformed', line, parsed.reason);
       return;
     }
-    const { src, dest } = parsed.message;
+    const { src, dest, body } = parsed.message;
     if (src !== node) this.oddities.add(node, 'foreign-source', line, `says that it is ${src}`);
     if (this.#network.hasEndpoint(dest)) {
       this.#network.send(parsed.message, { line, text: parsed.text });
+      this.#storms.record(body.type);
+      this.#checkBacklog(node);
+      this.#checkBacklog(dest);
     } else if (this.#wasClient(dest)) {
       this.oddities.add(node, 'late-reply', line, `the client ${dest} is gone`);
     } else {
@@ -136,6 +136,12 @@ export class Session {
 
   interrupt(reason: string): void {
     this.#end({ kind: 'interrupted', reason });
+  }
+
+  #checkBacklog(node: string): void {
+    const backlog = this.#network.backlog(node) + (this.#options.port.backlog?.(node) ?? 0);
+    const storm = this.#storms.check(backlog, this.history.invoked);
+    if (storm !== undefined) this.nodeFailed(node, storm);
   }
 
   #setUp(): void {
@@ -224,7 +230,7 @@ export class Session {
       if (this.#outcome !== undefined || this.#incarnations.get(node) !== incarnation) return;
       const reason = describeSetupFailure(rpc, answer, timeoutMs, this.#unfinished(node));
       if (reason === undefined) then();
-      else this.#end({ kind: 'broken', node, reason: `${node} ${reason}` });
+      else this.nodeFailed(node, reason);
     });
   }
 

@@ -42,9 +42,6 @@ interface QueuedMessage {
   readonly deadline: number;
 }
 
-/** The most messages that may wait for one recipient. Beyond that the run cannot continue. */
-export const QUEUE_MAX = 200_000;
-
 export class Network {
   readonly #options: NetworkOptions;
   readonly #faultRandom: Random;
@@ -55,8 +52,6 @@ export class Network {
   /** The probabilities of loss and duplication for messages between nodes. */
   loss = 0;
   duplication = 0;
-  /** Called once, with the name of the endpoint, when a queue is full. */
-  onOverflow: (endpoint: string) => void = () => {};
 
   constructor(options: NetworkOptions) {
     this.#options = options;
@@ -75,6 +70,11 @@ export class Network {
 
   hasEndpoint(endpoint: string): boolean {
     return this.#endpoints.has(endpoint);
+  }
+
+  /** The number of messages in flight to an endpoint. */
+  backlog(endpoint: string): number {
+    return this.#endpoints.get(endpoint)?.queue.size ?? 0;
   }
 
   /** Drops all messages to a dead endpoint, including those in transit, until it is registered again. */
@@ -123,7 +123,6 @@ export class Network {
     }
     const deadline = scheduler.now + drawLatency(latency, src, dest, random);
     endpoint.queue.push(deadline, { envelope, deadline });
-    if (endpoint.queue.size === QUEUE_MAX) this.onOverflow(dest);
     if (!endpoint.busy) this.#takeNext(dest, endpoint);
   }
 

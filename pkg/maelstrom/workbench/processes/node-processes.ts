@@ -57,6 +57,10 @@ export class NodeProcesses implements NodePort {
     this.#pending.add(found);
   }
 
+  backlog(node: string): number {
+    return this.#processes.get(node)?.backlog ?? 0;
+  }
+
   unfinished(node: string): string {
     return this.#processes.get(node)?.unfinished ?? '';
   }

@@ -201,7 +201,7 @@ describe('a session', () => {
       },
       { latency: { mean: 100, distribution: 'constant' } },
     );
-    expectBroken(session, 200_000, 'n1');
+    expectBroken(session, 'n1', '"spam"');
   });
 });
 

@@ -1,0 +1,18 @@
+import { expect } from 'chai';
+import { describe, it } from 'mocha';
+import { StormDetector } from '../../../../pkg/maelstrom/workbench/storm-detector.ts';
+
+describe('the storm detector', () => {
+  it('names the type of the latest messages, not of earlier heartbeats', () => {
+    const storms = new StormDetector(false);
+    for (let i = 0; i < 5000; i++) storms.record('heartbeat');
+    for (let i = 0; i < 900; i++) storms.record('rumor');
+    expect(storms.check(30_000, 5)).to.match(/"rumor" accounts for 900 of/);
+  });
+
+  it('allows a longer backlog after many operations, or if nodes are paused', () => {
+    expect(new StormDetector(false).check(30_000, 2000)).to.equal(undefined);
+    expect(new StormDetector(true).check(30_000, 5)).to.equal(undefined);
+    expect(new StormDetector(true).check(200_000, 2000)).to.be.a('string');
+  });
+});
