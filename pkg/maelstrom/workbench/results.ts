@@ -21,7 +21,7 @@ export function judgeTest(
 ): CheckResult {
   const { history } = session.history;
   const checks = {
-    stats: checkStats(history),
+    stats: checkStats(history, workload.mayRejectAll),
     availability: checkAvailability(history, settings.availability),
     net: session.recorder.statistics(countInvocations(history)),
     workload: workload.check(history, settings),
@@ -89,16 +89,20 @@ const MAY_ALL_FAIL = new Set(['crash', 'debug-topic-partitions']);
  * Counts operations by their result. Source: `jepsen.checker/stats`.
  * Valid if each function has at least one `ok`: a run in which every cas failed proves nothing.
  */
-export function checkStats(history: OperationHistory): CheckResult {
+export function checkStats(
+  history: OperationHistory,
+  mayRejectAll?: Workload['mayRejectAll'],
+): CheckResult {
   const all = history.filter(({ process, type }) => process !== 'nemesis' && type !== 'invoke');
   const byF = [...groupBy(all, ({ f }) => f)]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([f, ops]) => {
       const isValid = MAY_ALL_FAIL.has(f) || ops.some(({ type }) => type === 'ok');
-      return [f, { 'valid?': isValid, ...countFields(ops) }] as const;
+      const validity: Validity = isValid || (mayRejectAll?.(f, history) === true && 'unknown');
+      return [f, { 'valid?': validity, ...countFields(ops) }] as const;
     });
   return {
-    'valid?': byF.every(([, result]) => result['valid?']),
+    'valid?': worstValidity(byF.map(([, result]) => result['valid?'])),
     ...countFields(all),
     'by-f': Object.fromEntries(byF),
   };

@@ -6,8 +6,11 @@ import type { BigJson } from '../../json.ts';
 import { replyField, completeOk, statelessClient } from './operations.ts';
 import type { OperationProgram, Workload } from './workload.ts';
 import { jsonListOf } from '../checkers/values.ts';
+import { callsOf, type OperationHistory } from '../history.ts';
 
 const TIMEOUT_MIN_MS = 1000;
+/** A client guesses the old value about one time in five, so it can't plausibly miss more often than this. */
+const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {
   name: 'lin-kv',
@@ -45,10 +48,26 @@ export const linKvWorkload: Workload = {
       `--concurrency ${concurrency} is no multiple of it; say --concurrency 2n`
     );
   },
+  mayRejectAll,
   client: statelessClient({ read, write, cas }),
   plan: ({ nodes }, random) => ({ main: registerGenerator(nodes.length, random) }),
   check: checkLinearizable,
 };
+
+function mayRejectAll(f: string, history: OperationHistory): boolean {
+  const calls = callsOf(history).filter(({ invoke }) => invoke.f === f);
+  const writes = history.filter((op) => op.f === 'write' && op.type === 'ok');
+  return (
+    f !== 'write' &&
+    calls.length <= MISSES_MAX &&
+    calls.every(({ invoke, completion }) => {
+      const [error] = jsonListOf(completion?.error);
+      if (error !== 'key-does-not-exist') return f === 'cas' && error === 'precondition-failed';
+      const [key] = pairOf(invoke.value);
+      return !writes.some(({ index, value }) => index < invoke.index && pairOf(value)[0] === key);
+    })
+  );
+}
 
 function* read(value: BigJson): OperationProgram {
   const [key] = pairOf(value);

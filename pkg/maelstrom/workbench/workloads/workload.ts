@@ -63,6 +63,8 @@ export interface Workload {
   readonly timeoutMs?: (settings: TestSettings) => number;
   /** Returns what is wrong with the settings for this workload, with a remedy; undefined for valid settings. */
   readonly validate?: (settings: TestSettings) => string | undefined;
+  /** Whether a correct node could have rejected every `f` operation, which makes the run vacuous instead of invalid. */
+  readonly mayRejectAll?: (f: string, history: OperationHistory) => boolean;
   readonly client: () => WorkloadClient;
   readonly plan: (settings: TestSettings, random: Random) => WorkloadPlan;
   readonly check: (history: OperationHistory, settings: TestSettings) => CheckResult;
