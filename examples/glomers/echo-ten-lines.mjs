@@ -4,5 +4,5 @@
 import { runNode } from 'murmuration/maelstrom';
 
 runNode((node) => {
-  node.on('echo', (body) => ({ type: 'echo_ok', echo: body.echo }));
+  node.on('echo', async (body) => ({ type: 'echo_ok', echo: body.echo }));
 });

@@ -16,8 +16,7 @@
  * Partitions do not affect services. If the store does not reply in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/schema.ts';
-import type { Answer } from '../node/pending-requests.ts';
-import type { Node, Request } from '../node/node.ts';
+import type { Answer, Node, Request } from '../node/node.ts';
 import { RpcError } from '../node/rpc-error.ts';
 import { KeyValue, isMissing } from '../node/services.ts';
 

@@ -4,16 +4,16 @@
  *
  *     (node) => node.on('echo', ({ echo }) => ({ type: 'echo_ok', echo }))
  *
- * A node is a pure process: effects happen only after a handler or callback has returned, and the host performs them.
- * So the same program runs on stdin and stdout, over TCP and in the simulator.
+ * A node is a process: it collects the effects of a step, and the host performs them. So the same program runs on stdin
+ * and stdout, over TCP, and in the simulator. Code after an `await` runs between steps, which requires a `NodeDriver`.
  */
 import { millis, nodeId, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
 import type { Random } from '../../core/random.ts';
+import { RequestTable } from '../../core/request-table.ts';
 import { ERROR_KINDS } from '../errors.ts';
 import type { Body } from '../message.ts';
-import { PendingRequests, type Answer, type CallLimits } from './pending-requests.ts';
 import { envelope, type Envelope } from './envelope.ts';
 import { RpcError, toRpcError } from './rpc-error.ts';
 
@@ -23,8 +23,29 @@ export interface Request {
   readonly body: Body;
 }
 
-/** @returns the body of the reply, or undefined to reply later (`Node.reply`) or not at all. */
-export type Handler = (body: Body, request: Request) => Body | undefined;
+/** @returns the body of the reply or a promise for it, or nothing to reply later (`Node.reply`) or not at all. */
+export type Handler = (body: Body, request: Request) => Body | void | PromiseLike<Body | void>;
+
+/** The result of a call: the body of the reply, or the code and text of an error. A timeout has code 0. */
+export type Answer =
+  | { readonly ok: true; readonly body: Body }
+  | { readonly ok: false; readonly code: number; readonly text: string };
+
+export interface CallLimits {
+  /** The call fails if no reply has arrived after this many ms. Default: 5,000, like Maelstrom's clients. */
+  readonly deadlineMs?: number;
+  /** How often to resend the request, in ms. Retries have the same `msg_id`, so the request must be idempotent. */
+  readonly retryMs?: number;
+}
+
+/** What a node needs from its host to act between steps. */
+interface NodeDriver {
+  readonly now: () => Millis;
+  /** Requests a step, so that the host performs the effects that are waiting. */
+  readonly flush: () => void;
+  /** In virtual time, a program has its own `Promise` class and microtask queue. */
+  readonly Promise: PromiseConstructor;
+}
 
 /** Defines the behaviour of a node. */
 export type Program = (node: Node) => void;
@@ -37,9 +58,8 @@ interface NodeOptions {
   readonly incarnation: number;
   /** The random stream of this node. */
   readonly random: Random;
+  readonly driver?: NodeDriver;
 }
-
-const NO_TIME = millis(0);
 
 export class Node implements Process<Envelope> {
   readonly id: NodeId;
@@ -49,25 +69,29 @@ export class Node implements Process<Envelope> {
   readonly incarnation: number;
   readonly random: Random;
   readonly #handlers = new Map<string, Handler>();
-  readonly #calls = new PendingRequests();
+  readonly #calls = new RequestTable<(answer: Answer) => void>();
+  readonly #driver: NodeDriver | undefined;
   readonly #timers = new Map<string, () => void>();
   #view: () => JsonObject = () => ({});
   #timerCount = 0;
   #effects: Effect<Envelope>[] = [];
-  #now = NO_TIME;
+  #now = millis(0);
+  /** The program's setup counts as part of the first step. */
+  #isInStep = true;
 
-  constructor({ self, ids, incarnation, random }: NodeOptions, program: Program) {
+  constructor({ self, ids, incarnation, random, driver }: NodeOptions, program: Program) {
     this.id = self;
     this.ids = ids;
     this.others = ids.filter((id) => id !== self);
     this.incarnation = incarnation;
     this.random = random;
+    this.#driver = driver;
     program(this);
   }
 
   /** Milliseconds since the start of the process. */
   get now(): Millis {
-    return this.#now;
+    return this.#isInStep ? this.#now : (this.#driver?.now() ?? this.#now);
   }
 
   /** The number of calls that wait for a reply. */
@@ -75,14 +99,14 @@ export class Node implements Process<Envelope> {
     return this.#calls.size;
   }
 
-  /** Sets the handler for a message type. Errors that a handler throws are sent as replies. */
+  /** Sets the handler for a message type. If it throws or its promise is rejected, the reply is an error. */
   on(type: string, handler: Handler): this {
     this.#handlers.set(type, handler);
     return this;
   }
 
   send(to: string, body: Body): void {
-    this.#effects.push({ kind: 'send', to: nodeId(to), body: envelope(body) });
+    this.#perform({ kind: 'send', to: nodeId(to), body: envelope(body) });
   }
 
   /** Replies to a request, unless it has no `msg_id`. */
@@ -97,9 +121,39 @@ export class Node implements Process<Envelope> {
 
   /** Sends a request to another node or a service. `done` is called once, with the reply or at the deadline. */
   call(to: string, body: Body, done: (answer: Answer) => void, limits: CallLimits = {}): void {
-    const call = this.#calls.begin(nodeId(to), body, done, { ...limits, now: this.#now });
-    this.send(to, call.request);
-    this.#awaitReply(call.id);
+    const { deadlineMs = 5000, retryMs = Infinity } = limits;
+    const id = this.#calls.nextId();
+    const request = { ...body, msg_id: id };
+    const endsAt = this.now + deadlineMs;
+    const wait = (): void => {
+      const leftMs = endsAt - this.now;
+      if (leftMs <= 0) {
+        this.#calls.take(id);
+        return done({ ok: false, code: 0, text: `${to} has not answered "${body.type}" in time` });
+      }
+      this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
+        // A timer may fire slightly early, and there's no point in resending just before the deadline.
+        if (retryMs < leftMs && this.now < endsAt) this.send(to, request);
+        wait();
+      });
+    };
+    this.#calls.open(id, done);
+    this.send(to, request);
+    wait();
+  }
+
+  /** Like `call`, but resolves with the body of the reply. An error reply or a timeout rejects with an `RpcError`. */
+  rpc(to: string, body: Body, limits?: CallLimits): Promise<Body> {
+    return new (this.#driver?.Promise ?? Promise)((resolve, reject) => {
+      const done = (answer: Answer): void =>
+        answer.ok ? resolve(answer.body) : reject(new RpcError(answer.code, answer.text));
+      this.call(to, body, done, limits);
+    });
+  }
+
+  /** Resolves after a delay. */
+  sleep(ms: number): Promise<void> {
+    return new (this.#driver?.Promise ?? Promise)((resolve) => void this.after(ms, resolve));
   }
 
   /**
@@ -114,7 +168,7 @@ export class Node implements Process<Envelope> {
 
   /** Writes an entry to the node's log, which goes to stderr under a runner. */
   log(text: string, fields: JsonObject = {}): void {
-    this.#effects.push({ kind: 'emit', fact: { kind: 'log', text, ...fields } });
+    this.#perform({ kind: 'emit', fact: { kind: 'log', text, ...fields } });
   }
 
   /** Sets the function that summarizes the node's state for display. */
@@ -124,17 +178,10 @@ export class Node implements Process<Envelope> {
 
   step(event: Event<Envelope>, now: Millis): readonly Effect<Envelope>[] {
     this.#now = now;
-    switch (event.kind) {
-      case 'start':
-      case 'command':
-        break;
-      case 'message':
-        this.#receive(event.from, event.body.body);
-        break;
-      case 'timer':
-        this.#fire(event.timer);
-        break;
-    }
+    this.#isInStep = true;
+    if (event.kind === 'message') this.#receive(event.from, event.body.body);
+    if (event.kind === 'timer') this.#fire(event.timer);
+    this.#isInStep = false;
     const effects = this.#effects;
     this.#effects = [];
     return effects;
@@ -142,6 +189,12 @@ export class Node implements Process<Envelope> {
 
   view(): JsonObject {
     return this.#view();
+  }
+
+  #perform(effect: Effect<Envelope>): void {
+    this.#effects.push(effect);
+    // If other effects are waiting, a step has already been requested.
+    if (!this.#isInStep && this.#effects.length === 1) this.#driver?.flush();
   }
 
   #receive(from: NodeId, body: Body): void {
@@ -156,60 +209,46 @@ export class Node implements Process<Envelope> {
       this.refuse(request, new RpcError('not-supported', `${this.id} knows no "${type}"`));
       return;
     }
+    const succeed = (body: Body | void): void => {
+      if (body !== undefined) this.reply(request, body);
+    };
+    const fail = (error: unknown): void => {
+      const refusal = toRpcError(error);
+      this.refuse(request, refusal);
+      if (refusal.number === ERROR_KINDS.crash.code)
+        this.log(`the handler of "${type}" has thrown`, {
+          error: String(Object(error).stack ?? refusal.message),
+        });
+    };
     try {
-      const answer = handler(request.body, request);
-      if (answer !== undefined) this.reply(request, answer);
+      const result = handler(request.body, request);
+      if (isPromise(result)) result.then(succeed, fail);
+      else succeed(result);
     } catch (error) {
-      const answer = toRpcError(error);
-      this.refuse(request, answer);
-      if (answer.number === ERROR_KINDS.crash.code)
-        this.#logError(`the handler of "${type}" has thrown`, error);
+      fail(error);
     }
   }
 
   /** Completes the call. Late and repeated replies find no call, and are ignored. */
   #handleReply(id: number, body: Body): void {
-    const call = this.#calls.take(id);
-    if (call === undefined) return;
+    const done = this.#calls.take(id);
     this.#clearTimer(`call:${id}`);
-    if (body.type === 'error') {
-      const { code, text } = body;
-      call.done({
-        ok: false,
-        code: typeof code === 'number' ? code : ERROR_KINDS.crash.code,
-        text: typeof text === 'string' ? text : '',
-      });
-    } else {
-      call.done({ ok: true, body });
-    }
-  }
-
-  /** Fails the call if its deadline has passed; otherwise sets a timer for the next retry or the deadline. */
-  #awaitReply(id: number): void {
-    const call = this.#calls.get(id);
-    if (call === undefined) return;
-    const { to, request, retryMs, endsAt } = call;
-    const leftMs = endsAt - this.#now;
-    if (leftMs <= 0) {
-      this.#calls.take(id);
-      call.done({ ok: false, code: 0, text: `${to} has not answered "${request.type}" in time` });
-      return;
-    }
-    // A timer may fire slightly early: just before the deadline there is no reason to repeat the request.
-    const repeats = retryMs < leftMs;
-    this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
-      if (repeats && this.#now < endsAt) this.send(to, request);
-      this.#awaitReply(id);
+    if (body.type !== 'error') return done?.({ ok: true, body });
+    const { code, text } = body;
+    done?.({
+      ok: false,
+      code: typeof code === 'number' ? code : ERROR_KINDS.crash.code,
+      text: typeof text === 'string' ? text : '',
     });
   }
 
   #setTimer(timer: string, ms: number, callback: () => void): void {
     this.#timers.set(timer, callback);
-    this.#effects.push({ kind: 'setTimer', timer, afterMs: millis(ms) });
+    this.#perform({ kind: 'setTimer', timer, afterMs: millis(ms > 0 ? ms : 0) });
   }
 
   #clearTimer(timer: string): void {
-    if (this.#timers.delete(timer)) this.#effects.push({ kind: 'clearTimer', timer });
+    if (this.#timers.delete(timer)) this.#perform({ kind: 'clearTimer', timer });
   }
 
   #fire(timer: string): void {
@@ -217,10 +256,8 @@ export class Node implements Process<Envelope> {
     this.#timers.delete(timer);
     callback?.();
   }
+}
 
-  #logError(what: string, error: unknown): void {
-    this.log(what, {
-      error: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    });
-  }
+function isPromise(result: ReturnType<Handler>): result is PromiseLike<Body | void> {
+  return typeof Object(result).then === 'function';
 }

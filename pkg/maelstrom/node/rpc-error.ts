@@ -1,4 +1,4 @@
-/** An error of the protocol. A handler throws it, and the node sends it as the reply. */
+/** An error of the protocol. A handler throws it to send an error reply, and a failed `rpc` rejects with it. */
 import { LabError } from '../../core/errors.ts';
 import { ERROR_KINDS, type ErrorName } from '../errors.ts';
 import type { Body } from '../message.ts';
@@ -22,7 +22,8 @@ export class RpcError extends LabError {
 /** Converts what a handler has thrown: `malformed-request` for an invalid request, `crash` for unexpected errors. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
-  const text = error instanceof Error ? error.message : String(error);
+  // In virtual time, a program's errors come from another realm and fail `instanceof Error`.
+  const text = String(Object(error).message ?? error);
   const malformed = error instanceof LabError && error.code === 'ERR_BAD_SHAPE';
   return new RpcError(malformed ? 'malformed-request' : 'crash', text);
 }

@@ -4,15 +4,18 @@
  */
 import type { Program } from './node.ts';
 import { WallClock } from '../../net/wall-clock.ts';
-import { StdioNode } from './stdio-node.ts';
+import { serveOnStdio } from './stdio-node.ts';
 
 /**
  * Runs a program as a node on the standard streams of this process. Called by the main file of a node.
- * @param seed The seed of the program's random numbers. Each node has a stream of its own.
+ * @param seed Fixes the numbers of `node.random`, which still differ between nodes. By default, every process gets new ones.
  */
-export function runNode(program: Program, { seed = 0 }: { readonly seed?: number } = {}): void {
+export function runNode(
+  program: Program,
+  { seed = Math.floor(Math.random() * 2 ** 53) }: { readonly seed?: number } = {},
+): void {
   const clock = new WallClock();
   const streams = { input: process.stdin, output: process.stdout, errors: process.stderr };
   const incarnation = Math.floor(clock.epochMs);
-  new StdioNode(program, { streams, clock, incarnation, seed }).read();
+  serveOnStdio(program, { streams, clock, incarnation, seed });
 }

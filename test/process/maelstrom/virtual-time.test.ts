@@ -11,14 +11,18 @@ import { temporaryFolders } from '../../support/temporary.ts';
 const folder = temporaryFolders();
 
 /** @param top The code before `runNode`, which each node must have for itself. */
-async function simulate(top: string, handlers: string, options: string) {
-  const cwd = folder();
+function simulate(top: string, handlers: string, options: string, nodeOptions = '{}') {
   const source = `#!/usr/bin/env node
     import { runNode, KeyValue } from 'murmuration/maelstrom';
     ${top}
-    runNode((node) => { ${handlers} });`;
-  writeFileSync(join(cwd, 'node.mjs'), source, { mode: 0o755 });
-  const args = shellWords(`test --engine sim --bin node.mjs --seed 1 --out out ${options}`);
+    runNode((node) => { ${handlers} }, ${nodeOptions});`;
+  return simulateFile('node.mjs', source, options);
+}
+
+async function simulateFile(name: string, source: string, options: string) {
+  const cwd = folder();
+  writeFileSync(join(cwd, name), source, { mode: 0o755 });
+  const args = shellWords(`test --engine sim --bin ${name} --seed 1 --out out ${options}`);
   const said = await call('maelstrom', args, { cwd });
   return { ...said, cwd, problem: said.stdout.split(/What (?:went wrong|was odd):\n/)[1] ?? '' };
 }
@@ -84,11 +88,14 @@ describe('a search in virtual time', () => {
   });
 
   for (const [top, handler, ...told] of [
-    ['', 'try { setTimeout(() => {}, 1); } catch {}', 'setTimeout', 'node.after'],
-    ['', 'globalThis.setInterval(() => {}, 1);', 'setInterval', 'node.after'],
+    ['', 'try { fetch(); } catch {}', 'fetch'],
+    ['', 'new AbortController();', 'AbortController'],
+    ['', 'performance.mark();', 'performance.mark'],
+    ["import { once } from 'node:events';", 'once();', 'events.once'],
+    ['await null;', '', 'top-level await'],
     ["import fs from 'node:fs';", "fs.writeSync(1, '');", 'node:fs'],
     ['', "process.stdout.write('');", 'process.stdout'],
-    ['', 'crypto.randomUUID();', 'crypto.randomUUID', 'node.random'],
+    ['', 'crypto.randomUUID();', 'crypto.randomUUID', 'Math.random'],
   ]) {
     it(`refuses a program that uses ${told[0]}`, async () => {
       const { code, stderr } = await simulate(
@@ -98,6 +105,143 @@ describe('a search in virtual time', () => {
       );
       expect(code).to.equal(2);
       expectTold(stderr, 'node.mjs', ...told);
+    });
+  }
+});
+
+const proxy = (cas: string): string => `
+    const store = new KeyValue(node, 'lin-kv');
+    node.on('read', async ({ key }) => ({ type: 'read_ok', value: await store.read(key) }));
+    node.on('write', ({ key, value }) => store.write(key, value));
+    node.on('cas', ({ key, from, to }) => ${cas});`;
+
+describe('a search with vacuous runs', () => {
+  const STORE = '-w lin-kv --node-count 2 --concurrency 2n --time-limit 10';
+  const CORRECT = proxy('store.cas(key, from, to)');
+  const rejecting = (code: number): string => proxy(`({ type: 'error', code: ${code} })`);
+
+  // With seed 24, every cas expects the wrong value.
+  for (const seed of [23, 24]) {
+    it(`counts them separately and passes, starting from seed ${seed}`, async () => {
+      const { code, stdout } = await simulate('', CORRECT, `${STORE} --seed ${seed} --runs 2`);
+      expect(code, stdout).to.equal(0);
+      expect(stdout).to.include('1 valid run and 1 vacuous run');
+    });
+  }
+
+  it('is inconclusive if every run is vacuous', async () => {
+    const { code, stdout } = await simulate('', rejecting(22), `${STORE} --runs 3`);
+    expect(code, stdout).to.equal(2);
+    expect(stdout).to.include('3 vacuous runs');
+  });
+
+  for (const [what, error, options] of [
+    ['with an unrelated error', 11, ''],
+    ['although the key was written', 20, ''],
+    ['more often than chance allows', 22, '--rate 100'],
+  ] as const) {
+    it(`still fails a node that rejects every cas ${what}`, async () => {
+      expect((await simulate('', rejecting(error), `${STORE} ${options}`)).code).to.equal(1);
+    });
+  }
+});
+
+const generating = (id: string, before = ''): string =>
+  `node.on('generate', async () => { ${before}; return { type: 'generate_ok', id: ${id} }; });`;
+
+describe('a program in virtual time', () => {
+  const IDS = '-w unique-ids --node-count 2 --rate 500 --time-limit 1';
+  const KILLS = '-w unique-ids --node-count 2 --time-limit 20 --nemesis kill --nemesis-interval 1';
+  for (const [what, top, before] of [
+    ['busy-wait on the clock', '', 'for (const t = Date.now(); Date.now() === t; );'],
+    ['use its own globals', 'globalThis.own = 0;', 'assert.equal(++own, ++n)'],
+    ['read the date as a string', '', 'assert.match(Date(), / 202\\d /)'],
+    [
+      'use intervals and cancel timers',
+      '',
+      `clearTimeout(setTimeout(assert.fail, 1));
+      let ticks = 0, interval;
+      await new Promise((done) => (interval = setInterval(() => ++ticks === 3 && done(), 2)));
+      clearInterval(interval);
+      await node.sleep(10);
+      assert.equal(ticks, 3)`,
+    ],
+    [
+      'sleep with timers/promises',
+      "import { setTimeout as sleep } from 'node:timers/promises';",
+      'const t = node.now; await sleep(20); assert(node.now - t > 19)',
+    ],
+    [
+      'catch an RpcError as an Error',
+      '',
+      "assert(await new KeyValue(node, 'lin-kv').read('k').catch((e) => e instanceof Error))",
+    ],
+  ] as const) {
+    it(`can ${what}`, async () => {
+      const { code, stdout } = await simulate(
+        `import assert from 'node:assert'; let count = 0, n = 0; ${top}`,
+        generating('node.id + count++', before),
+        `${IDS} --availability total`,
+      );
+      expect(code, stdout).to.equal(0);
+    });
+  }
+
+  it('can log any value', async () => {
+    const { code, cwd } = await simulate(
+      'const loop = { big: 12n }; loop.self = loop;',
+      generating('Math.random()', "console.error(loop); node.log(loop); node.log('x', loop)"),
+      IDS,
+    );
+    expect(code).to.equal(0);
+    const lines = readFileSync(join(cwd, 'out/node-logs/n0.log'), 'utf8').split('\n');
+    for (const line of lines.slice(0, 3)) expect(line).to.include('12n').and.include('Circular');
+  });
+
+  it('sees a realistic date, so an ID that overflows 53 bits repeats', async () => {
+    const id = 'Date.now() * 1e6 + (count++ % 10) * 2 + node.ids.indexOf(node.id)';
+    expect((await simulate('let count = 0;', generating(id), IDS)).code).to.equal(1);
+  });
+
+  for (const [name, header, code] of [
+    ['node.cjs', "const { runNode } = require('murmuration/maelstrom');", 0],
+    ['node.cjs', "'use strict'; const { runNode } = require('murmuration/maelstrom');", 1],
+    ['node.mjs', "import { runNode } from 'murmuration/maelstrom';", 1],
+  ] as const) {
+    it(`exits with ${code} for an undeclared variable after ${header}`, async () => {
+      const source = `#!/usr/bin/env node
+        ${header} runNode((node) => { ${generating('id', 'id = Math.random()')} });`;
+      expect((await simulateFile(name, source, IDS)).code).to.equal(code);
+    });
+  }
+
+  for (const [options, code] of [
+    ['{}', 0],
+    ['{ seed: Date.now() }', 0],
+    ['{ seed: 7 }', 1],
+  ] as const) {
+    it(`${code === 0 ? 'gets new' : 'repeats its'} random numbers after a restart with ${options}`, async () => {
+      const handler = generating('String(node.random.float())');
+      expect((await simulate('', handler, KILLS, options)).code).to.equal(code);
+    });
+  }
+
+  it('is told first that it needs runNode', async () => {
+    const { code, stderr } = await simulateFile('node.ts', '#!/usr/bin/env node\nawait 1;', IDS);
+    expect(code).to.equal(2);
+    expect(stderr).to.include('runNode').and.not.include('await');
+  });
+
+  for (const latency of [0, 10]) {
+    it(`fails early in a message storm, with a latency of ${latency} ms`, async () => {
+      const { code, problem } = await simulate(
+        '',
+        `const spread = () => node.others.forEach((peer) => node.send(peer, { type: 'rumor' }));
+        node.on('rumor', spread).on('echo', spread);`,
+        `-w echo --node-count 3 --latency ${latency}`,
+      );
+      expect(code).to.equal(1);
+      expect(problem).to.match(/message storm.*"rumor"/);
     });
   }
 });

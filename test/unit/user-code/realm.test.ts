@@ -22,6 +22,13 @@ describe('a realm', () => {
     expect(Realm.owns(Realm.of(code).load())).to.equal(true);
   });
 
+  it('logs values that JSON cannot represent', () => {
+    const realm = Realm.of('const loop = { big: 1n }; loop.self = loop; console.log(loop, [2]);');
+    const lines: string[] = [];
+    realm.run({ now: 0, random: () => 0, log: (line) => lines.push(line) }, () => realm.load());
+    expect(lines.join()).to.match(/1n.*Circular.* \[2\]$/);
+  });
+
   it('owns no promise of the lab', () => {
     expect(Realm.owns(Promise.resolve())).to.equal(false);
   });

@@ -8,8 +8,7 @@
  */
 import type { BigJson } from '../../json.ts';
 import { asArray, asInteger } from '../../../wire/schema.ts';
-import type { Answer } from '../../node/pending-requests.ts';
-import type { Node, Request } from '../../node/node.ts';
+import type { Answer, Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
 import { KeyValue, isMissing, isOutdated } from '../../node/services.ts';
 import { kafkaEntriesFrom } from './log.ts';

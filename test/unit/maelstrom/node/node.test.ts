@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import type { Answer } from '../../../../pkg/maelstrom/node/pending-requests.ts';
-import type { Node } from '../../../../pkg/maelstrom/node/node.ts';
+import type { Answer, Node } from '../../../../pkg/maelstrom/node/node.ts';
 import { RpcError } from '../../../../pkg/maelstrom/node/rpc-error.ts';
 import { asInteger } from '../../../../pkg/wire/schema.ts';
 import { LoneNode } from '../../../support/maelstrom/maelstrom.ts';

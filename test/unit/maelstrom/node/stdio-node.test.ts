@@ -1,8 +1,9 @@
 import { PassThrough } from 'node:stream';
+import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import type { Program } from '../../../../pkg/maelstrom/node/node.ts';
-import { StdioNode } from '../../../../pkg/maelstrom/node/stdio-node.ts';
+import { serveOnStdio } from '../../../../pkg/maelstrom/node/stdio-node.ts';
 import { FakeClock } from '../../../support/fakes.ts';
 
 const INIT = {
@@ -16,6 +17,12 @@ const program: Program = (node) => {
   node.on('later', (_, request) => {
     node.after(10, () => node.reply(request, { type: 'later_ok' }));
     return undefined;
+  });
+  let count = 0;
+  node.on('count', async () => {
+    const before = await Promise.resolve(count);
+    count = before + 1;
+    return { type: 'count_ok', count };
   });
   node.on('type', ({ value }) => ({ type: 'type_ok', is: typeof value, value: value ?? null }));
 };
@@ -35,19 +42,17 @@ async function told(
 ): Promise<{ said: unknown[]; text: string; complaints: string; clock: FakeClock }> {
   const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const clock = new FakeClock();
-  new StdioNode(program, {
+  serveOnStdio(program, {
     streams: { input, output, errors },
     clock,
     incarnation: 1,
     seed: 1,
-  }).read();
-  for (const line of lines) {
-    input.write(`${typeof line === 'string' ? line : JSON.stringify(line)}\n`);
-  }
-  if (ended) input.end();
-  await new Promise((resolve) => {
-    setImmediate(resolve);
   });
+  const texts = lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line)));
+  input.write(`${texts.join('\n')}\n`);
+  if (ended) input.end();
+  // The node reads, handles, and writes in separate turns of the event loop.
+  for (let turn = 0; turn < 3; turn++) await setImmediate();
   const text = written(output).trim();
   return {
     text,
@@ -83,6 +88,11 @@ describe('a node on stdin and stdout', () => {
     const [, safe, large] = text.split('\n');
     expect(safe).to.contain('"is":"number","value":9007199254740991,');
     expect(large).to.contain('"is":"bigint","value":-18446744073709551617,');
+  });
+
+  it('runs promise callbacks before the next message of the same chunk', async () => {
+    const { said } = await told([INIT, ask('count', 2), ask('count', 3)]);
+    expect(said[2]).to.have.nested.property('body.count', 2);
   });
 
   it('keeps what comes before init', async () => {

@@ -1,0 +1,122 @@
+/**
+ * The Node.js globals and modules that a program sees in virtual time. Each one either works as in a real process or is
+ * refused, so a program never fails just because something is missing.
+ */
+import { Console } from 'node:console';
+import { createRequire } from 'node:module';
+import * as library from '../../maelstrom/index.ts';
+import type { Surroundings } from '../../maelstrom/virtual-nodes.ts';
+
+export const NODE_LIBRARY = 'murmuration/maelstrom';
+/** The date at the start of every run. It has to be realistic, because programs build IDs from it. */
+export const START_DATE_MS = Date.UTC(2026, 0, 1);
+
+/** These only compute. */
+const PURE_MODULES = /^(?:assert(?:\/strict)?|events|path|util)$/;
+const PURE_GLOBALS = { Buffer, TextDecoder, TextEncoder, URL, URLSearchParams, atob, btoa };
+/** These functions of the pure modules create promises that virtual time can't wait for. */
+const ASYNC_FUNCTIONS = /^(?:once|on|promisify|callbackify|rejects|doesNotReject)$/;
+const USE_LIBRARY = `use the functions of '${NODE_LIBRARY}' instead`;
+const USE_RANDOM = 'use Math.random() instead';
+
+interface GlobalsOptions extends Surroundings {
+  readonly argv: readonly string[];
+  readonly runNode: typeof library.runNode;
+  readonly refuse: (what: string, advice: string) => never;
+}
+
+type Global = typeof globalThis;
+type Callback = (...args: unknown[]) => void;
+
+/** @returns `global`, the global object of the program's realm. */
+export function installNodeGlobals(global: Global, options: GlobalsOptions): Global {
+  const { argv, now, write, log, runNode, refuse } = options;
+  /** An object that has only the `known` properties, and refuses the others. */
+  const partial = (name: string, known: object, advice = USE_LIBRARY): object =>
+    new Proxy(known, {
+      get: (_, key): unknown =>
+        key in known || typeof key === 'symbol' || key === '__esModule'
+          ? Reflect.get(known, key)
+          : refuse(`${name}.${key}`, advice),
+    });
+  const [stdout, stderr] = [streamTo(write), streamTo(log)];
+  const startedAt = now();
+  const clock = { now: () => now() - startedAt, timeOrigin: START_DATE_MS + startedAt };
+  const timers = timersOf(options);
+  const sleep = (ms: number, value: unknown): Promise<unknown> =>
+    new global.Promise((resolve) => void timers.setTimeout(resolve, ms, value));
+  const modules: Readonly<Record<string, unknown>> = {
+    [NODE_LIBRARY]: { ...library, runNode },
+    process: partial('process', { argv: [...argv], env: { ...process.env }, stderr }),
+    'timers/promises': { setTimeout: sleep, setImmediate: (value: unknown) => sleep(0, value) },
+    timers,
+  };
+  const require = (id: string): unknown => {
+    const name = id.replace(/^node:/, '');
+    if (name in modules) return modules[name];
+    if (!PURE_MODULES.test(name))
+      refuse(`the module ${id}`, name === 'crypto' ? USE_RANDOM : USE_LIBRARY);
+    return new Proxy(createRequire(import.meta.url)(id), {
+      get: (module, key): unknown =>
+        ASYNC_FUNCTIONS.test(String(key))
+          ? () => refuse(`${name}.${String(key)}`, 'use new Promise() instead')
+          : module[key],
+    });
+  };
+  Object.assign(global, PURE_GLOBALS, timers, {
+    global,
+    require,
+    process: modules['process'],
+    console: new Console({ stdout, stderr, ignoreErrors: false, colorMode: false }),
+    performance: partial('performance', clock),
+    crypto: partial('crypto', {}, USE_RANDOM),
+    fetch: () => refuse('fetch', USE_LIBRARY),
+    queueMicrotask: (task: Callback) => void global.Promise.resolve().then(task),
+  });
+  for (const name of [...Object.getOwnPropertyNames(globalThis), '__dirname', '__filename']) {
+    const get = (): never => refuse(name, USE_LIBRARY);
+    if (!(name in global)) Object.defineProperty(global, name, { get, set: get });
+  }
+  return global;
+}
+
+/** Just enough of a stream for `Console`. */
+function streamTo(writeLine: (line: string) => void): NodeJS.WritableStream {
+  const write = (text: unknown): void => String(text).trimEnd().split('\n').forEach(writeLine);
+  return Object({ write });
+}
+
+function clear(timer: unknown): void {
+  Object(timer).close?.();
+}
+
+function timersOf({ after }: Surroundings) {
+  const start =
+    (repeats: boolean) =>
+    (callback: Callback, ms?: unknown, ...args: unknown[]) => {
+      let cancel: (() => void) | undefined;
+      const timer = {
+        close: () => cancel?.(),
+        ref: () => timer,
+        unref: () => timer,
+        refresh() {
+          cancel?.();
+          // Node treats a delay that doesn't fit in 32 bits as 1 ms.
+          cancel = after(Number(ms) < 2 ** 31 ? Number(ms) : 1, () => {
+            if (repeats) timer.refresh();
+            callback(...args);
+          });
+          return timer;
+        },
+      };
+      return timer.refresh();
+    };
+  return {
+    setTimeout: start(false),
+    setInterval: start(true),
+    setImmediate: (callback: Callback, ...args: unknown[]) => start(false)(callback, 0, ...args),
+    clearTimeout: clear,
+    clearInterval: clear,
+    clearImmediate: clear,
+  };
+}
