@@ -140,7 +140,7 @@ export class Session {
 
   #checkBacklog(node: string): void {
     const backlog = this.#network.backlog(node) + (this.#options.port.backlog?.(node) ?? 0);
-    const storm = this.#storms.check(backlog, this.history.invoked);
+    const storm = this.#storms.check(backlog, this.history.invoked, this.scheduler.now);
     if (storm !== undefined) this.nodeFailed(node, storm);
   }
 

@@ -5,27 +5,28 @@ import type { BigJson } from '../json.ts';
 import { textOrJson } from './checkers/values.ts';
 
 /** How many messages may be queued at one node. The limit grows, because a node may resend all it knows at once. */
-const BACKLOG = { base: 20_000, perOperation: 100, max: 200_000 };
+const BACKLOG = { base: 20_000, perOperation: 100, perMsWithPauses: 10, max: 200_000 };
 const RECENT_MAX = 1000;
 
 export class StormDetector {
-  readonly #base: number;
+  readonly #perMs: number;
   /** A ring buffer with the types of the latest messages. */
   readonly #types: (BigJson | undefined)[] = [];
   #sent = 0;
 
   /** @param hasPauses Messages for a paused node pile up through no fault of the program. */
   constructor(hasPauses: boolean) {
-    this.#base = hasPauses ? BACKLOG.max : BACKLOG.base;
+    this.#perMs = hasPauses ? BACKLOG.perMsWithPauses : 0;
   }
 
   record(type: BigJson | undefined): void {
     this.#types[this.#sent++ % RECENT_MAX] = type;
   }
 
-  /** Describes the storm if a backlog is too long for the number of client operations so far. */
-  check(backlog: number, operations: number): string | undefined {
-    if (backlog < Math.min(BACKLOG.max, this.#base + BACKLOG.perOperation * operations)) return;
+  /** Describes the storm if a backlog is too long for the client operations and the time so far. */
+  check(backlog: number, operations: number, ms: number): string | undefined {
+    const limit = BACKLOG.base + BACKLOG.perOperation * operations + this.#perMs * ms;
+    if (backlog < Math.min(BACKLOG.max, limit)) return undefined;
     const [[type, sent] = ['', []]] = [...groupBy(this.#types, textOrJson)].toSorted(
       ([, a], [, b]) => b.length - a.length,
     );

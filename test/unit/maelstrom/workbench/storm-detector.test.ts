@@ -7,12 +7,13 @@ describe('the storm detector', () => {
     const storms = new StormDetector(false);
     for (let i = 0; i < 5000; i++) storms.record('heartbeat');
     for (let i = 0; i < 900; i++) storms.record('rumor');
-    expect(storms.check(30_000, 5)).to.match(/"rumor" accounts for 900 of/);
+    expect(storms.check(30_000, 5, 9000)).to.match(/"rumor" accounts for 900 of/);
   });
 
   it('allows a longer backlog after many operations, or if nodes are paused', () => {
-    expect(new StormDetector(false).check(30_000, 2000)).to.equal(undefined);
-    expect(new StormDetector(true).check(30_000, 5)).to.equal(undefined);
-    expect(new StormDetector(true).check(200_000, 2000)).to.be.a('string');
+    expect(new StormDetector(false).check(30_000, 2000, 0)).to.equal(undefined);
+    expect(new StormDetector(true).check(30_000, 5, 9000)).to.equal(undefined);
+    expect(new StormDetector(true).check(30_000, 5, 100)).to.be.a('string');
+    expect(new StormDetector(true).check(200_000, 2000, 9000)).to.be.a('string');
   });
 });
