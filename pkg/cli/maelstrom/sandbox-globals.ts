@@ -4,6 +4,8 @@
  */
 import { Console } from 'node:console';
 import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import promisedTimers from 'node:timers/promises';
 import * as library from '../../maelstrom/index.ts';
 import type { Surroundings } from '../../maelstrom/virtual-nodes.ts';
 
@@ -31,14 +33,16 @@ type Callback = (...args: unknown[]) => void;
 /** @returns `global`, the global object of the program's realm. */
 export function installNodeGlobals(global: Global, options: GlobalsOptions): Global {
   const { argv, now, write, log, runNode, refuse } = options;
-  /** An object that has only the `known` properties, and refuses the others. */
-  const partial = (name: string, known: object, advice = USE_LIBRARY): object =>
-    new Proxy(known, {
-      get: (_, key): unknown =>
-        key in known || typeof key === 'symbol' || key === '__esModule'
-          ? Reflect.get(known, key)
-          : refuse(`${name}.${key}`, advice),
-    });
+  /** Makes `known` refuse the properties that only `real` has. */
+  const partial = (prefix: string, known: object, real: object, advice = USE_LIBRARY): object => {
+    const names = Object.getOwnPropertyNames(real);
+    for (const inherited in real) names.push(inherited);
+    for (const name of names) {
+      const get = (): never => refuse(`${prefix}${name}`, advice);
+      if (!(name in known)) Object.defineProperty(known, name, { get, set: get });
+    }
+    return known;
+  };
   const [stdout, stderr] = [streamTo(write), streamTo(log)];
   const startedAt = now();
   const clock = { now: () => now() - startedAt, timeOrigin: START_DATE_MS + startedAt };
@@ -47,8 +51,8 @@ export function installNodeGlobals(global: Global, options: GlobalsOptions): Glo
     new global.Promise((resolve) => void timers.setTimeout(resolve, ms, value));
   const modules: Readonly<Record<string, unknown>> = {
     [NODE_LIBRARY]: { ...library, runNode },
-    process: partial('process', { argv: [...argv], env: { ...process.env }, stderr }),
-    'timers/promises': { setTimeout: sleep, setImmediate: (value: unknown) => sleep(0, value) },
+    process: partial('process.', { argv: [...argv], env: { ...process.env }, stderr }, process),
+    'timers/promises': partial('timers/promises.', { setTimeout: sleep }, promisedTimers),
     timers,
   };
   const require = (id: string): unknown => {
@@ -66,17 +70,16 @@ export function installNodeGlobals(global: Global, options: GlobalsOptions): Glo
   Object.assign(global, PURE_GLOBALS, timers, {
     global,
     require,
+    __filename: argv[1],
+    __dirname: dirname(argv[1] ?? ''),
     process: modules['process'],
     console: new Console({ stdout, stderr, ignoreErrors: false, colorMode: false }),
-    performance: partial('performance', clock),
-    crypto: partial('crypto', {}, USE_RANDOM),
+    performance: partial('performance.', clock, performance),
+    crypto: partial('crypto.', {}, crypto, USE_RANDOM),
     fetch: () => refuse('fetch', USE_LIBRARY),
     queueMicrotask: (task: Callback) => void global.Promise.resolve().then(task),
   });
-  for (const name of [...Object.getOwnPropertyNames(globalThis), '__dirname', '__filename']) {
-    const get = (): never => refuse(name, USE_LIBRARY);
-    if (!(name in global)) Object.defineProperty(global, name, { get, set: get });
-  }
+  partial('', global, globalThis);
   return global;
 }
 
@@ -97,6 +100,7 @@ function timersOf({ after }: Surroundings) {
       let cancel: (() => void) | undefined;
       const timer = {
         close: () => cancel?.(),
+        hasRef: () => true,
         ref: () => timer,
         unref: () => timer,
         refresh() {

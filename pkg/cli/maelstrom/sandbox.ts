@@ -75,6 +75,7 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
       seed: options?.seed ?? random.fork('seed').uint32(),
       incarnation: Math.floor(environment.date) + surroundings.incarnation,
       Promise: global.Promise,
+      onClockRead: now,
       adopt: global.structuredClone,
       run(step) {
         try {

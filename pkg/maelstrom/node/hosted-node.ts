@@ -23,6 +23,8 @@ export interface NodeSetup {
   readonly seed: number;
   /** The program's `Promise` class, if it runs in its own realm. */
   readonly Promise?: PromiseConstructor;
+  /** Called when the program reads `node.now` between steps. */
+  readonly onClockRead?: () => void;
 }
 
 interface HostedNodeOptions extends NodeSetup {
@@ -66,7 +68,10 @@ export class HostedNode {
     const { clock, incarnation, seed, log, congested } = this.#options;
     const random = Random.fromSeed(seed).fork(`node:${self}`);
     const driver = {
-      now: () => clock.now(),
+      now: () => {
+        this.#options.onClockRead?.();
+        return clock.now();
+      },
       flush: () => this.host?.command('flush', null),
       Promise: this.#options.Promise ?? Promise,
     };

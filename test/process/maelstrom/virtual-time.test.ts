@@ -92,6 +92,7 @@ describe('a search in virtual time', () => {
     ['', 'new AbortController();', 'AbortController'],
     ['', 'performance.mark();', 'performance.mark'],
     ["import { once } from 'node:events';", 'once();', 'events.once'],
+    ["import { hrtime } from 'node:process';", 'hrtime();', 'process.hrtime'],
     ['await null;', '', 'top-level await'],
     ["import fs from 'node:fs';", "fs.writeSync(1, '');", 'node:fs'],
     ['', "process.stdout.write('');", 'process.stdout'],
@@ -154,6 +155,7 @@ describe('a program in virtual time', () => {
   const KILLS = '-w unique-ids --node-count 2 --time-limit 20 --nemesis kill --nemesis-interval 1';
   for (const [what, top, before] of [
     ['busy-wait on the clock', '', 'for (const t = Date.now(); Date.now() === t; );'],
+    ['busy-wait on node.now', '', 'await null; for (const t = node.now; node.now < t + 1; );'],
     ['use its own globals', 'globalThis.own = 0;', 'assert.equal(++own, ++n)'],
     ['read the date as a string', '', 'assert.match(Date(), / 202\\d /)'],
     [
