@@ -16,12 +16,13 @@
  * Partitions do not affect services. If the store does not reply in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/schema.ts';
+import { errorBody } from '../errors.ts';
 import type { Answer, Node, Request } from '../node/node.ts';
-import { RpcError } from '../node/rpc-error.ts';
 import { KeyValue, isMissing } from '../node/services.ts';
 
 /** Two calls in a row must end within the 5 s for which clients wait. */
 const LIMITS = { deadlineMs: 2000 };
+const UNAVAILABLE = errorBody('temporarily-unavailable', 'seq-kv does not answer');
 
 export function seqKvCounterNode(node: Node): void {
   const store = new KeyValue(node, 'seq-kv', LIMITS);
@@ -67,17 +68,15 @@ export function seqKvCounterNode(node: Node): void {
     total += asInteger(delta, 'delta');
     write((answer) => {
       if (answer.ok) node.reply(request, { type: 'add_ok' });
-      else node.refuse(request, new RpcError('crash', 'seq-kv does not answer'));
+      else node.reply(request, errorBody('crash', 'seq-kv does not answer'));
     });
-    return undefined;
   });
 
   node.on('read', (_, request) => {
     write((answer) => {
       if (answer.ok) replyWithSum(node, store, request, total);
-      else node.refuse(request, unavailableError());
+      else node.reply(request, UNAVAILABLE);
     });
-    return undefined;
   });
 }
 
@@ -86,10 +85,7 @@ function replyWithSum(node: Node, store: KeyValue, request: Request, own: number
   let value = own;
   let pending = node.others.length;
   let failed = false;
-  const end = (): void => {
-    if (failed) node.refuse(request, unavailableError());
-    else node.reply(request, { type: 'read_ok', value });
-  };
+  const end = (): void => node.reply(request, failed ? UNAVAILABLE : { type: 'read_ok', value });
   if (pending === 0) end();
   for (const other of node.others) {
     store.read(`added:${other}`, (answer) => {
@@ -104,8 +100,4 @@ function replyWithSum(node: Node, store: KeyValue, request: Request, own: number
 function parseSubtotal(value: unknown): number {
   const [added] = asArray(value, 'seq-kv', 2);
   return asInteger(added, 'seq-kv');
-}
-
-function unavailableError(): RpcError {
-  return new RpcError('temporarily-unavailable', 'seq-kv does not answer');
 }

@@ -1,4 +1,5 @@
 /** A log of messages by offset, and the committed offsets. Entries never change. */
+import { getOrInsert } from '../../../core/maps.ts';
 import type { BigJson } from '../../json.ts';
 
 /** An entry in the form in which it is polled. */
@@ -47,12 +48,7 @@ export class KafkaLogs {
   readonly #logs = new Map<string, KafkaLog>();
 
   of(key: string): KafkaLog {
-    let log = this.#logs.get(key);
-    if (log === undefined) {
-      log = new KafkaLog();
-      this.#logs.set(key, log);
-    }
-    return log;
+    return getOrInsert(this.#logs, key, () => new KafkaLog());
   }
 
   poll(offsets: ReadonlyMap<string, number>): Record<string, KafkaEntry[]> {

@@ -7,6 +7,8 @@
  * several nodes append at the same time, all but one have to try again.
  */
 import type { BigJson } from '../../json.ts';
+import { getOrInsert } from '../../../core/maps.ts';
+import type { Body } from '../../message.ts';
 import { asArray, asInteger } from '../../../wire/schema.ts';
 import type { Answer, Node, Request } from '../../node/node.ts';
 import { RpcError } from '../../node/rpc-error.ts';
@@ -20,36 +22,54 @@ const LOG_MAX = 1_000_000;
 export function multiKafkaNode(node: Node): void {
   const store = new KeyValue(node, 'lin-kv', { deadlineMs: 3000 });
   const cells = new Map<string, Cell>();
-  const cell = (name: string): Cell => {
-    const known = cells.get(name) ?? new Cell(store, name);
-    cells.set(name, known);
-    return known;
-  };
+  const cell = (name: string): Cell => getOrInsert(cells, name, () => new Cell(store, name));
+  const reader = (kind: string) => (key: string, done: ValueCallback) =>
+    cell(`${kind}:${key}`).read(done);
 
-  const readLog = (key: string, done: ValueCallback): void => cell(`log:${key}`).read(done);
-  const readCommitted = (key: string, done: ValueCallback): void =>
-    cell(`committed:${key}`).read(done);
+  /** Starts an operation for each key at the same time, and replies when all have ended. */
+  const replyAfter = (
+    request: Request,
+    keys: Iterable<string>,
+    operation: (key: string, done: ValueCallback) => void,
+    bodyOf: (values: readonly (readonly [string, BigJson | undefined])[]) => Body,
+  ): void => {
+    const distinct = new Set(keys);
+    const values: (readonly [string, BigJson | undefined])[] = [];
+    let failed: Failure | undefined;
+    const replyIfDone = (): void => {
+      if (values.length < distinct.size) return;
+      if (failed === undefined) node.reply(request, bodyOf(values));
+      // The error is indefinite, because the failed request may have taken effect.
+      else node.refuse(request, new RpcError('crash', `lin-kv: ${failed.text}`));
+    };
+    replyIfDone();
+    for (const key of distinct) {
+      operation(key, (value, failure) => {
+        failed ??= failure;
+        values.push([key, value]);
+        replyIfDone();
+      });
+    }
+  };
 
   node.on('send', (body, request) => {
     const { key, message } = asSend(body);
-    const append = (log: BigJson | undefined): BigJson => [...messagesOf(log), message];
-    cell(`log:${key}`).update(append, (log, failure) => {
-      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
-      else node.reply(request, { type: 'send_ok', offset: messagesOf(log).length - 1 });
-    });
-    return undefined;
+    const append = (_: string, done: ValueCallback): void =>
+      cell(`log:${key}`).update((log) => [...messagesOf(log), message], done);
+    replyAfter(request, [key], append, ([entry]) => ({
+      type: 'send_ok',
+      offset: messagesOf(entry?.[1]).length - 1,
+    }));
   });
 
   node.on('poll', (body, request) => {
     const offsets = asOffsets(body);
-    forEachKey([...offsets.keys()], readLog, (logs, failure) => {
-      const msgs = [...logs].map(
-        ([key, log]) => [key, kafkaEntriesFrom(messagesOf(log), offsets.get(key))] as const,
-      );
-      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
-      else node.reply(request, { type: 'poll_ok', msgs: Object.fromEntries(msgs) });
-    });
-    return undefined;
+    replyAfter(request, offsets.keys(), reader('log'), (logs) => ({
+      type: 'poll_ok',
+      msgs: Object.fromEntries(
+        logs.map(([key, log]) => [key, kafkaEntriesFrom(messagesOf(log), offsets.get(key))]),
+      ),
+    }));
   });
 
   node.on('commit_offsets', (body, request) => {
@@ -60,50 +80,20 @@ export function multiKafkaNode(node: Node): void {
         committed !== undefined && asInteger(committed, key) >= offset ? undefined : offset;
       cell(`committed:${key}`).update(raise, done);
     };
-    forEachKey([...offsets.keys()], commit, (_, failure) => {
-      if (failure === undefined) node.reply(request, { type: 'commit_offsets_ok' });
-      else refuseAsIndefinite(node, request, failure);
-    });
-    return undefined;
+    replyAfter(request, offsets.keys(), commit, () => ({ type: 'commit_offsets_ok' }));
   });
 
   node.on('list_committed_offsets', (body, request) => {
-    forEachKey(asKeys(body), readCommitted, (committed, failure) => {
+    replyAfter(request, asKeys(body), reader('committed'), (committed) => {
       const offsets: Record<string, BigJson> = {};
       for (const [key, offset] of committed) if (offset !== undefined) offsets[key] = offset;
-      if (failure !== undefined) refuseAsIndefinite(node, request, failure);
-      else node.reply(request, { type: 'list_committed_offsets_ok', offsets });
+      return { type: 'list_committed_offsets_ok', offsets };
     });
-    return undefined;
   });
 }
 
-type ValueCallback = (value: BigJson | undefined, failure?: Answer) => void;
-
-/** Starts an operation for each key at the same time, and calls back once with all values. */
-function forEachKey(
-  keys: readonly string[],
-  each: (key: string, done: ValueCallback) => void,
-  then: (values: ReadonlyMap<string, BigJson | undefined>, failure?: Answer) => void,
-): void {
-  const values = new Map<string, BigJson | undefined>();
-  const distinct = new Set(keys);
-  let failed: Answer | undefined;
-  if (distinct.size === 0) then(values);
-  for (const key of distinct) {
-    each(key, (value, failure) => {
-      failed ??= failure;
-      values.set(key, value);
-      if (values.size === distinct.size) then(values, failed);
-    });
-  }
-}
-
-/** Replies with an indefinite error, as the failed request to `lin-kv` may have taken effect. */
-function refuseAsIndefinite(node: Node, request: Request, failure: Answer): void {
-  const reason = failure.ok ? '' : failure.text;
-  node.refuse(request, new RpcError('crash', `lin-kv: ${reason}`));
-}
+type Failure = Extract<Answer, { ok: false }>;
+type ValueCallback = (value: BigJson | undefined, failure?: Failure) => void;
 
 function messagesOf(log: BigJson | undefined): readonly BigJson[] {
   if (log === undefined) return [];
