@@ -92,31 +92,21 @@ async function runChallenge(
   challenge: GlomersChallenge,
   options: ChallengeRunOptions,
 ): Promise<readonly CheckResult[]> {
+  const { screen, signal } = options;
   const [program, ...variant] = challenge.ours;
   const bin = options.bin ?? packageFile(`#cmd/glomers/${program}`);
   const args = options.bin === undefined ? [...variant, ...options.args] : options.args;
   const path = findExecutable(bin);
   const results: CheckResult[] = [];
   for (const line of challenge.runs) {
-    if (options.signal.aborted) break;
+    if (signal.aborted) break;
     const seed = options.seed === undefined ? [] : ['--seed', String(options.seed)];
     const test = await parseTestSettings([...line.split(' '), ...seed], 'challenge');
-    options.screen.write(`challenge ${challenge.id}, ${challenge.title}: test ${line}\n`);
-    const stored = await runAndStoreTest({
-      ...test,
-      bin: path,
-      args,
-      out: undefined,
-      logStderr: false,
-      logJson: false,
-      logNetSend: false,
-      logNetRecv: false,
-      screen: options.screen,
-      signal: options.signal,
-    });
+    screen.write(`challenge ${challenge.id}, ${challenge.title}: test ${line}\n`);
+    const stored = await runAndStoreTest({ ...test, bin: path, args, screen, signal });
     const { folder, rateWarning } = stored;
-    for (const text of problemLines(stored)) options.screen.write(`${text}\n`);
-    options.screen.write(
+    for (const text of problemLines(stored)) screen.write(`${text}\n`);
+    screen.write(
       `${rateWarning === undefined ? '' : `${rateWarning}\n`}Pictures of this run, to open in a browser: ` +
         `${displayPath(folder)}/report.html, messages.svg, timeline.html\n`,
     );

@@ -40,6 +40,7 @@ const TOTALLY_AVAILABLE: Criterion = {
   measure: (results) => valueAt(results, ['availability', 'ok-fraction']),
   holds: (measured) => measured === 1,
 };
+const COST = 'messages an operation';
 const MESSAGES_PER_OP_PATH = ['net', 'servers', 'msgs-per-op'];
 
 const EFFICIENT_BROADCAST_OPTIONS =
@@ -91,26 +92,14 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
     title: 'Broadcast, fast',
     ours: ['broadcast.js'],
     runs: [EFFICIENT_BROADCAST_OPTIONS],
-    criteria: [
-      VALID,
-      NOTHING_LOST,
-      upperLimit('messages an operation', MESSAGES_PER_OP_PATH, 30),
-      latencyLimit('median latency, ms', '0.5', 400),
-      latencyLimit('maximum latency, ms', '1', 600),
-    ],
+    criteria: efficientBroadcast({ messages: 30, medianMs: 400, maxMs: 600 }),
   },
   {
     id: '3e',
     title: 'Broadcast, frugal',
     ours: ['broadcast.js', '--variant', 'batched'],
     runs: [EFFICIENT_BROADCAST_OPTIONS],
-    criteria: [
-      VALID,
-      NOTHING_LOST,
-      upperLimit('messages an operation', MESSAGES_PER_OP_PATH, 20),
-      latencyLimit('median latency, ms', '0.5', 1000),
-      latencyLimit('maximum latency, ms', '1', 2000),
-    ],
+    criteria: efficientBroadcast({ messages: 20, medianMs: 1000, maxMs: 2000 }),
   },
   {
     id: '4',
@@ -131,17 +120,14 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
     title: 'Log on two nodes',
     ours: ['kafka.js', '--variant', 'multi'],
     runs: [KAFKA_OPTIONS],
-    criteria: [VALID, informational('messages an operation', MESSAGES_PER_OP_PATH, 'no number')],
+    criteria: [VALID, messageCost('no number')],
   },
   {
     id: '5c',
     title: 'Log, efficient',
     ours: ['kafka.js', '--variant', 'efficient'],
     runs: [KAFKA_OPTIONS],
-    criteria: [
-      VALID,
-      informational('messages an operation', MESSAGES_PER_OP_PATH, 'fewer than 5b'),
-    ],
+    criteria: [VALID, messageCost('fewer than 5b')],
   },
   {
     id: '6a',
@@ -174,6 +160,18 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
   },
 ];
 
+function efficientBroadcast(
+  limits: Record<'messages' | 'medianMs' | 'maxMs', number>,
+): Criterion[] {
+  return [
+    VALID,
+    NOTHING_LOST,
+    upperLimit(COST, MESSAGES_PER_OP_PATH, limits.messages),
+    latencyLimit('median latency, ms', '0.5', limits.medianMs),
+    latencyLimit('maximum latency, ms', '1', limits.maxMs),
+  ];
+}
+
 function upperLimit(
   name: string,
   path: readonly string[],
@@ -193,8 +191,8 @@ function latencyLimit(name: string, quantile: string, limitMs: number): Criterio
 }
 
 /** A figure that is reported, but cannot fail. */
-function informational(name: string, path: readonly string[], wanted: string): Criterion {
-  return { name, wanted, measure: (results) => valueAt(results, path) };
+function messageCost(wanted: string): Criterion {
+  return { name: COST, wanted, measure: (results) => valueAt(results, MESSAGES_PER_OP_PATH) };
 }
 
 /** The value at a path; null when there is none. */

@@ -65,7 +65,7 @@ export const TEST_OPTIONS = {
   'log-net-send': flagOption('Show every message that is sent'),
   'log-net-recv': flagOption('Show every message that is received'),
   'test-count': {
-    ...numberOption('Number of runs, one after the other, until one is not valid'),
+    ...numberOption('Number of runs, one after the other, until one fails'),
     default: 1,
   },
   engine: {
@@ -75,7 +75,7 @@ export const TEST_OPTIONS = {
     choices: ['processes', 'sim'] as const,
     default: 'processes',
   },
-  runs: numberOption('The same as --test-count; with --engine sim, only the last run is stored'),
+  runs: numberOption('The same as --test-count; with --engine sim, only one run is stored'),
   'logging-json': flagOption('Write jepsen.log as JSON'),
   'leave-db-running': { ...flagOption('No effect here'), hidden: true },
   'no-ssh': { ...flagOption('No effect here'), hidden: true },

@@ -1,31 +1,27 @@
 /** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
 import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame, explanationLines } from '../../maelstrom/workbench/report/blame.ts';
-import { runTest } from '../../maelstrom/workbench/run.ts';
+import { runTest, type TestRunOptions } from '../../maelstrom/workbench/run.ts';
 import { lowRateWarning } from '../../maelstrom/workbench/report/rate-warning.ts';
 import type { TestSettings } from '../../maelstrom/workbench/settings.ts';
-import { StoreFolder } from '../../maelstrom/workbench/store.ts';
+import { createStoreFolder } from '../../maelstrom/workbench/store.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
-import type { Workload } from '../../maelstrom/workbench/workloads/workload.ts';
 import { SessionProgress } from './progress.ts';
 
-export interface StoredTestOptions {
-  readonly settings: TestSettings;
-  readonly workload: Workload;
-  /** Canonical path of the program, and its arguments. */
-  readonly bin: string;
-  readonly args: readonly string[];
-  readonly out: string | undefined;
-  readonly logStderr: boolean;
+export interface StoredTestOptions extends Pick<
+  TestRunOptions,
+  'settings' | 'workload' | 'bin' | 'args' | 'signal'
+> {
+  readonly out?: string | undefined;
+  readonly logStderr?: boolean;
   /** Whether `jepsen.log` is written as JSON. */
-  readonly logJson: boolean;
-  readonly logNetSend: boolean;
-  readonly logNetRecv: boolean;
+  readonly logJson?: boolean;
+  readonly logNetSend?: boolean;
+  readonly logNetRecv?: boolean;
   /** Default: with processes, in real time. */
   readonly run?: typeof runTest;
   /** Where progress is shown. */
   readonly screen: NodeJS.WriteStream;
-  readonly signal: AbortSignal;
 }
 
 export interface StoredTest {
@@ -40,18 +36,14 @@ export interface StoredTest {
 }
 
 export async function runAndStoreTest(options: StoredTestOptions): Promise<StoredTest> {
-  const { settings, workload, bin, args, screen, signal, run = runTest } = options;
+  const { settings, workload, bin, args, screen, run = runTest } = options;
   const startedAt = new Date();
-  const folder = StoreFolder.create(workload.name, options.out, startedAt);
+  const folder = createStoreFolder(workload.name, options.out, startedAt);
   const progress = new SessionProgress({ ...options, out: screen });
   try {
     const { session, results: judged } = await run({
-      settings,
-      workload,
-      bin,
-      args,
+      ...options,
       logs: folder.logs,
-      signal,
       observer: progress,
       onSession: (started) => progress.watch(started),
       onDiagnosticLine: (node, line) => {
@@ -66,7 +58,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     const finished = {
       workload: workload.name,
       options: { ...settingsToJson(settings), bin, args },
-      log: { startedAt, concurrency: settings.concurrency, json: options.logJson },
+      log: { startedAt, concurrency: settings.concurrency, json: options.logJson === true },
       history,
       journal,
       results,

@@ -9,8 +9,8 @@ import { canRedraw } from '../view/terminal.ts';
 
 interface ProgressOptions {
   readonly out: NodeJS.WriteStream;
-  readonly logNetSend: boolean;
-  readonly logNetRecv: boolean;
+  readonly logNetSend?: boolean;
+  readonly logNetRecv?: boolean;
 }
 
 /** The interval between redraws on a terminal, and between plain lines elsewhere. */

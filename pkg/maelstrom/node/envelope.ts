@@ -3,7 +3,7 @@
  * counts it. The host adds the addresses.
  */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
-import type { Body } from '../message.ts';
+import { isBody, type Body } from '../message.ts';
 import { isRecord } from '../../core/json.ts';
 
 export interface Envelope {
@@ -21,9 +21,5 @@ export function envelope(body: Body): Envelope {
  */
 export function parseEnvelope(message: unknown): Envelope | undefined {
   const body = isRecord(message) ? message['body'] : undefined;
-  return isPayload(body) && hasType(body) ? envelope(body) : undefined;
-}
-
-function hasType(body: unknown): body is Body {
-  return isRecord(body) && typeof body['type'] === 'string';
+  return isPayload(body) && isRecord(body) && isBody(body) ? envelope(body) : undefined;
 }

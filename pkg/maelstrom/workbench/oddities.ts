@@ -2,7 +2,8 @@
  * Oddities: protocol violations and other unexpected behaviour of nodes. They are counted by node and kind, and the
  * first few are stored with their line number. They do not affect the verdict, but show where to look for bugs.
  */
-import type { BigJson } from '../json.ts';
+import { getOrInsert } from '../../core/maps.ts';
+import type { BigJsonObject } from '../json.ts';
 
 export type Oddity =
   /** A line on stdout that is not a message. */
@@ -24,17 +25,17 @@ export type Oddity =
   /** A message to a client that answers none of its requests. */
   | 'unasked';
 
-interface OddityTally {
+type OddityTally = {
   count: number;
   /** `line 12: ...`, at most `EXAMPLES_MAX`. */
   readonly first: string[];
-}
+};
 
 /** The number of examples stored per kind and node. */
 const EXAMPLES_MAX = 5;
 
 export class Oddities {
-  readonly #nodes = new Map<string, Map<Oddity, OddityTally>>();
+  readonly #nodes = new Map<string, Record<string, OddityTally>>();
   /** Called for each stored example. */
   readonly #observe: (node: string, kind: Oddity, example: string) => void;
 
@@ -44,10 +45,8 @@ export class Oddities {
 
   /** @param line The number of the line in the node's standard output, from 1. */
   add(node: string, kind: Oddity, line: number | undefined, description: string): void {
-    const kinds = this.#nodes.get(node) ?? new Map<Oddity, OddityTally>();
-    this.#nodes.set(node, kinds);
-    const found = kinds.get(kind) ?? { count: 0, first: [] };
-    kinds.set(kind, found);
+    const kinds = getOrInsert(this.#nodes, node, () => ({}));
+    const found = (kinds[kind] ??= { count: 0, first: [] });
     found.count++;
     if (found.first.length >= EXAMPLES_MAX) return;
     const example = line === undefined ? description : `line ${line}: ${description}`;
@@ -56,14 +55,7 @@ export class Oddities {
   }
 
   /** By node and kind, for the results. Empty when there are none. */
-  summary(): { readonly [node: string]: { readonly [kind: string]: BigJson } } {
-    return Object.fromEntries(
-      [...this.#nodes].map(([node, kinds]) => [
-        node,
-        Object.fromEntries(
-          [...kinds].map(([kind, { count, first }]) => [kind, { count, first: [...first] }]),
-        ),
-      ]),
-    );
+  summary(): Readonly<Record<string, BigJsonObject>> {
+    return Object.fromEntries(this.#nodes);
   }
 }

@@ -44,16 +44,13 @@ function judgeOutcome(outcome: SessionOutcome | undefined, ofChecks: Validity): 
   return { error: outcome?.reason ?? 'the run did not end', 'valid?': 'unknown' };
 }
 
-/** `total`: all operations; a number: at least that fraction; undefined: no requirement. */
-type RequiredAvailability = 'total' | number | undefined;
-
 /**
  * Checks whether enough operations succeeded. `ok-fraction` is the fraction of client invocations that ended with `ok`,
  * or 1 if there were none. Source: Maelstrom, `checker.clj`.
  */
 export function checkAvailability(
   history: OperationHistory,
-  required: RequiredAvailability,
+  required: TestSettings['availability'],
 ): CheckResult {
   const invoked = countInvocations(history);
   const ok = history.filter(({ process, type }) => process !== 'nemesis' && type === 'ok').length;

@@ -1,4 +1,5 @@
 /** Runs a session with real programs, in real time. */
+import { setImmediate } from 'node:timers/promises';
 import { judgeTest } from './results.ts';
 import { NodeProcesses } from './processes/node-processes.ts';
 import { Session } from './session.ts';
@@ -38,98 +39,55 @@ const LATE_MS = 10;
 const WAIT_MAX_MS = 60_000;
 const WAIT_MIN_MS = 1;
 
+/** Drives a session and its processes with the real clock. No process is left afterwards. */
 export async function runTest(options: TestRunOptions): Promise<TestOutcome> {
-  const { settings, workload, signal } = options;
-  const live = new LiveRun(options);
-  const interrupt = (): void => live.interrupt(String(signal.reason));
+  const { settings, workload, observer, signal } = options;
+  const startedAt = performance.now();
+  const nowMs = (): number => performance.now() - startedAt;
+  let timer: NodeJS.Timeout | undefined;
+  let wake: (() => void) | undefined;
+  /** Runs the tasks that are due. Once the session has ended, the remaining tasks are dropped. */
+  const catchUp = (): void => {
+    if (session.outcome === undefined) session.scheduler.advance(nowMs(), LATE_MS);
+  };
+  const nodes = new NodeProcesses({
+    ...options,
+    onLine: (node, line) => {
+      catchUp();
+      session.fromNode(node, line);
+      wake?.();
+    },
+    onFailure: (node, reason) => {
+      session.nodeFailed(node, reason);
+      wake?.();
+    },
+  });
+  const session = new Session({ settings, workload, port: nodes, observer });
+  options.onSession(session);
+  const interrupt = (): void => {
+    session.interrupt(String(signal.reason));
+    wake?.();
+  };
   signal.addEventListener('abort', interrupt);
   try {
     if (signal.aborted) interrupt();
-    await live.finish();
+    session.start();
+    for (;;) {
+      catchUp();
+      nodes.flush();
+      if (session.outcome !== undefined) break;
+      const waitMs = Math.ceil(session.scheduler.nextAt - nowMs());
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+        timer = setTimeout(resolve, Math.min(WAIT_MAX_MS, Math.max(WAIT_MIN_MS, waitMs)));
+      });
+      clearTimeout(timer);
+      // Handle all events that have already arrived, so that messages to one node are written together.
+      await setImmediate();
+    }
   } finally {
     signal.removeEventListener('abort', interrupt);
+    await nodes.end();
   }
-  return { session: live.session, results: judgeTest(live.session, settings, workload) };
+  return { session, results: judgeTest(session, settings, workload) };
 }
-
-/** A session, its processes, and the clock that drives both. */
-class LiveRun {
-  readonly session: Session;
-  readonly #nodes: NodeProcesses;
-  readonly #startedAt = performance.now();
-  readonly #ended: Promise<void>;
-  #resolveEnded: () => void = ignore;
-  #timer: NodeJS.Timeout | undefined;
-  #immediate: NodeJS.Immediate | undefined;
-
-  constructor(options: TestRunOptions) {
-    const { settings, workload, observer } = options;
-    this.#ended = new Promise((resolve) => {
-      this.#resolveEnded = resolve;
-    });
-    this.#nodes = new NodeProcesses({
-      ...options,
-      onLine: (node, line) => this.#handleLine(node, line),
-      onFailure: (node, reason) => {
-        this.session.nodeFailed(node, reason);
-        this.#scheduleTick();
-      },
-    });
-    this.session = new Session({ settings, workload, port: this.#nodes, observer });
-    options.onSession(this.session);
-  }
-
-  /** Runs the session to its end. No process is left afterwards. */
-  async finish(): Promise<void> {
-    try {
-      this.session.start();
-      this.#tick();
-      await this.#ended;
-    } finally {
-      clearTimeout(this.#timer);
-      clearImmediate(this.#immediate);
-      await this.#nodes.end();
-    }
-  }
-
-  interrupt(reason: string): void {
-    this.session.interrupt(reason);
-    this.#scheduleTick();
-  }
-
-  #handleLine(node: string, line: string): void {
-    this.#catchUp();
-    this.session.fromNode(node, line);
-    this.#scheduleTick();
-  }
-
-  /** Schedules a tick after all events that have already arrived, so that messages to one node are written together. */
-  #scheduleTick(): void {
-    this.#immediate ??= setImmediate(() => this.#tick());
-  }
-
-  #tick(): void {
-    this.#immediate = undefined;
-    clearTimeout(this.#timer);
-    this.#catchUp();
-    this.#nodes.flush();
-    if (this.session.outcome !== undefined) {
-      this.#resolveEnded();
-      return;
-    }
-    const waitMs = Math.ceil(this.session.scheduler.nextAt - this.#nowMs());
-    const boundedMs = Math.min(WAIT_MAX_MS, Math.max(WAIT_MIN_MS, waitMs));
-    this.#timer = setTimeout(() => this.#tick(), boundedMs);
-  }
-
-  /** Runs the tasks that are due. Once the session has ended, the remaining tasks are dropped. */
-  #catchUp(): void {
-    if (this.session.outcome === undefined) this.session.scheduler.advance(this.#nowMs(), LATE_MS);
-  }
-
-  #nowMs(): number {
-    return performance.now() - this.#startedAt;
-  }
-}
-
-function ignore(): void {}

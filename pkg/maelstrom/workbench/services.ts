@@ -10,15 +10,13 @@ import type { Network } from './network/network.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
 
 /** A service processes one request at a time. The reply is a body without `in_reply_to`. */
-export interface WorkbenchService {
-  handle(src: string, request: AnyBody): Body;
-}
+export type WorkbenchService = (src: string, request: AnyBody) => Body;
 
 export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
-  'lin-kv': () => new LinearizableKv(),
-  'seq-kv': (random) => new SequentialKv(random),
-  'lww-kv': (random) => new LastWriteWinsKv(random),
-  'lin-tso': () => new TimestampOracle(),
+  'lin-kv': linearizableKv,
+  'seq-kv': sequentialKv,
+  'lww-kv': lastWriteWinsKv,
+  'lin-tso': timestampOracle,
 };
 
 /**
@@ -39,7 +37,7 @@ export function startServices(
       if (!network.hasEndpoint(src)) return;
       const { msg_id: msgId } = body;
       const reply = {
-        ...service.handle(src, body),
+        ...service(src, body),
         ...(msgId !== undefined && { in_reply_to: msgId }),
       };
       network.send({ src: name, dest: src, body: reply });
@@ -55,16 +53,13 @@ function isReply({ type, in_reply_to: id = null }: AnyBody): boolean {
 }
 
 /** `lin-kv`: linearizable. A single map that processes one request after the other. */
-class LinearizableKv implements WorkbenchService {
-  readonly #values = new Map<string, BigJson>();
-
-  handle(_src: string, request: AnyBody): Body {
-    const { written, reply } = applyKvRequest((key) => this.#values.get(key), request, {
-      creates: true,
-    });
-    if (written !== undefined) this.#values.set(written.key, written.value);
+function linearizableKv(): WorkbenchService {
+  const values = new Map<string, BigJson>();
+  return (_src, request) => {
+    const { written, reply } = applyKvRequest((key) => values.get(key), request, { creates: true });
+    if (written !== undefined) values.set(written.key, written.value);
     return reply;
-  }
+  };
 }
 
 const STATES_KEPT = 32;
@@ -73,60 +68,39 @@ const STATES_KEPT = 32;
  * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered from any
  * of them that is not older than what its sender has seen. A request that changes something is applied to the newest.
  */
-class SequentialKv implements WorkbenchService {
-  readonly #random: Random;
+function sequentialKv(random: Random): WorkbenchService {
   /** The versions of each key, ascending by the state that wrote them. */
-  readonly #versions = new Map<string, { readonly state: number; readonly value: BigJson }[]>();
+  const versions = new Map<string, { readonly state: number; readonly value: BigJson }[]>();
   /** The newest state, which equals the number of writes. */
-  #newest = 0;
+  let newest = 0;
   /** The latest state that each sender has seen. */
-  readonly #seen = new Map<string, number>();
-
-  constructor(random: Random) {
-    this.#random = random;
-  }
-
-  handle(src: string, request: AnyBody): Body {
-    const oldest = Math.max(this.#seen.get(src) ?? 0, this.#newest - STATES_KEPT + 1);
-    const state = oldest + this.#random.integer(this.#newest - oldest + 1);
-    const tried = this.#handleAt(state, request);
-    if (!this.#changes(tried, state)) {
-      this.#seen.set(src, state);
+  const seen = new Map<string, number>();
+  const lookUp = (key: string, state: number): BigJson | undefined =>
+    versions.get(key)?.findLast((version) => version.state <= state)?.value;
+  const handleAt = (state: number, request: AnyBody): KvOutcome =>
+    applyKvRequest((key) => lookUp(key, state), request, { creates: true });
+  const changes = ({ written }: KvOutcome, state: number): boolean =>
+    written !== undefined && jsonText(lookUp(written.key, state)) !== jsonText(written.value);
+  const write = (key: string, value: BigJson): void => {
+    const older = versions.get(key) ?? [];
+    // Of the versions older than all stored states, only the last can still be read.
+    const oldestReadable = older.findLastIndex(({ state }) => state <= newest - STATES_KEPT + 1);
+    versions.set(key, [...older.slice(Math.max(0, oldestReadable)), { state: newest, value }]);
+  };
+  return (src, request) => {
+    const oldest = Math.max(seen.get(src) ?? 0, newest - STATES_KEPT + 1);
+    const state = oldest + random.integer(newest - oldest + 1);
+    const tried = handleAt(state, request);
+    if (!changes(tried, state)) {
+      seen.set(src, state);
       return tried.reply;
     }
-    const { written, reply } = this.#handleAt(this.#newest, request);
+    const { written, reply } = handleAt(newest, request);
     // Even a write that changes nothing here was applied to the newest state, which its sender has now seen.
-    this.#newest++;
-    this.#seen.set(src, this.#newest);
-    if (written !== undefined) this.#write(written.key, written.value);
+    seen.set(src, ++newest);
+    if (written !== undefined) write(written.key, written.value);
     return reply;
-  }
-
-  #handleAt(state: number, request: AnyBody): KvOutcome {
-    return applyKvRequest((key) => this.#lookUp(key, state), request, { creates: true });
-  }
-
-  #changes({ written }: KvOutcome, state: number): boolean {
-    if (written === undefined) return false;
-    const before = this.#lookUp(written.key, state);
-    return before === undefined || jsonText(before) !== jsonText(written.value);
-  }
-
-  #lookUp(key: string, state: number): BigJson | undefined {
-    return this.#versions.get(key)?.findLast((version) => version.state <= state)?.value;
-  }
-
-  #write(key: string, value: BigJson): void {
-    const versions = this.#versions.get(key) ?? [];
-    // Of the versions older than all stored states, only the last can still be read.
-    const oldestReadable = versions.findLastIndex(
-      ({ state }) => state <= this.#newest - STATES_KEPT + 1,
-    );
-    this.#versions.set(key, [
-      ...versions.slice(Math.max(0, oldestReadable)),
-      { state: this.#newest, value },
-    ]);
-  }
+  };
 }
 
 /** The number in Maelstrom's code; its documentation says five. */
@@ -141,47 +115,36 @@ interface Replica {
  * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a random
  * one, where the later Lamport time wins for each key, and the request is applied to a random replica.
  */
-class LastWriteWinsKv implements WorkbenchService {
-  readonly #random: Random;
-  readonly #replicas: readonly Replica[] = Array.from({ length: REPLICAS }, () => ({
+function lastWriteWinsKv(random: Random): WorkbenchService {
+  const replicas = Array.from({ length: REPLICAS }, (): Replica => ({
     clock: 0,
     entries: new Map(),
   }));
-
-  constructor(random: Random) {
-    this.#random = random;
-  }
-
-  handle(_src: string, request: AnyBody): Body {
-    this.#merge(pick(this.#replicas, this.#random), pick(this.#replicas, this.#random));
-    const replica = pick(this.#replicas, this.#random);
+  return (_src, request) => {
+    mergeReplica(pick(replicas, random), pick(replicas, random));
+    const replica = pick(replicas, random);
     const lookUp = (key: string): BigJson | undefined => replica.entries.get(key)?.value;
     const { written, reply } = applyKvRequest(lookUp, request, { creates: false });
-    if (written !== undefined) {
-      replica.entries.set(written.key, { time: replica.clock, value: written.value });
-      replica.clock++;
-    }
+    if (written !== undefined)
+      replica.entries.set(written.key, { time: replica.clock++, value: written.value });
     return reply;
-  }
+  };
+}
 
-  /** Merges one replica into another. Of two writes with the same time, the source's wins. */
-  #merge(source: Replica, into: Replica): void {
-    into.clock = Math.max(into.clock, source.clock);
-    for (const [key, entry] of source.entries) {
-      const own = into.entries.get(key);
-      if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
-    }
+/** Merges one replica into another. Of two writes with the same time, the source's wins. */
+function mergeReplica(source: Replica, into: Replica): void {
+  into.clock = Math.max(into.clock, source.clock);
+  for (const [key, entry] of source.entries) {
+    const own = into.entries.get(key);
+    if (own === undefined || own.time <= entry.time) into.entries.set(key, entry);
   }
 }
 
 /** `lin-tso`: returns 0, 1, 2, ..., a new number for each request. */
-class TimestampOracle implements WorkbenchService {
-  #next = 0;
-
-  handle(_src: string, { type }: AnyBody): Body {
-    if (type !== 'ts') return notSupportedError(type);
-    return { type: 'ts_ok', ts: this.#next++ };
-  }
+function timestampOracle(): WorkbenchService {
+  let next = 0;
+  return (_src, { type }) =>
+    type === 'ts' ? { type: 'ts_ok', ts: next++ } : notSupportedError(type);
 }
 
 /** The reply to a request, and the write that the store has to apply. */

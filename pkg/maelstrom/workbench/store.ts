@@ -7,49 +7,35 @@ import { join, resolve } from 'node:path';
 import { errorText, LabError } from '../../core/errors.ts';
 import { linkFolder, localStamp, makeFolder, makeFreshFolder } from '../../trace/folder.ts';
 
-export class StoreFolder {
+interface StoreFolder {
   readonly path: string;
-  /** The top folder of the store; undefined when the user chose a folder. */
-  readonly #store: string | undefined;
-  readonly #workload: string;
-
-  private constructor(path: string, workload: string, store: string | undefined) {
-    this.path = path;
-    this.#workload = workload;
-    this.#store = store;
-  }
-
-  /**
-   * @param out The folder; undefined: a new folder in the store.
-   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or is not empty.
-   */
-  static create(workload: string, out: string | undefined, now: Date): StoreFolder {
-    const store = resolve('store');
-    const path = resolve(out ?? join(store, workload, folderNameOf(now)));
-    try {
-      const fresh = out === undefined ? makeFreshFolder(path) : makeEmptyFolder(path);
-      mkdirSync(join(fresh, 'node-logs'));
-      const folder = new StoreFolder(fresh, workload, out === undefined ? store : undefined);
-      folder.#link('current');
-      return folder;
-    } catch (error) {
-      throw new LabError('ERR_RUN_FOLDER', `cannot use the folder ${path}: ${errorText(error)}`);
-    }
-  }
-
-  get logs(): string {
-    return join(this.path, 'node-logs');
-  }
-
+  readonly logs: string;
   /** Must be called when the results are written. */
-  linkLatest(): void {
-    this.#link('latest');
-    this.#link(join(this.#workload, 'latest'));
-  }
+  readonly linkLatest: () => void;
+}
 
-  #link(name: string): void {
-    if (this.#store === undefined) return;
-    linkFolder(join(this.#store, name), this.path);
+/**
+ * @param out The folder; undefined: a new folder in the store.
+ * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or is not empty.
+ */
+export function createStoreFolder(
+  workload: string,
+  out: string | undefined,
+  now: Date,
+): StoreFolder {
+  const store = resolve('store');
+  const wanted = resolve(out ?? join(store, workload, folderNameOf(now)));
+  try {
+    const path = out === undefined ? makeFreshFolder(wanted) : makeEmptyFolder(wanted);
+    const link = (...names: readonly string[]): void => {
+      if (out === undefined) for (const name of names) linkFolder(join(store, name), path);
+    };
+    const logs = join(path, 'node-logs');
+    mkdirSync(logs);
+    link('current');
+    return { path, logs, linkLatest: () => link('latest', join(workload, 'latest')) };
+  } catch (error) {
+    throw new LabError('ERR_RUN_FOLDER', `cannot use the folder ${wanted}: ${errorText(error)}`);
   }
 }
 

@@ -85,9 +85,8 @@ function registerCall({ invoke, completion }: HistoryCall, values: Numbering): R
 function previousOk(calls: readonly HistoryCall[], op: Op): Op | undefined {
   return calls
     .flatMap(({ completion }) => (completion?.type === 'ok' ? [completion] : []))
-    .filter(({ index }) => index < op.index)
     .toSorted((a, b) => a.index - b.index)
-    .at(-1);
+    .findLast(({ index }) => index < op.index);
 }
 
 function opOrNull(op: Op | undefined): BigJsonObject | null {

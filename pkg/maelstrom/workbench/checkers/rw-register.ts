@@ -4,6 +4,7 @@
  * comes first. So fewer dependencies are found than with lists, and G0 hardly ever. Source:
  * `elle.rw-register` with `wfr-keys`, as Maelstrom uses it.
  */
+import { getOrInsert } from '../../../core/maps.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import type { Anomaly } from './transactions/anomalies.ts';
@@ -155,11 +156,8 @@ function externalWrites({ microOps }: Transaction): readonly MicroOp[] {
 
 function registerVersionsIn(transactions: readonly Transaction[]): readonly RegisterVersions[] {
   const keys = new Map<ValueKey, VersionGraph>();
-  const graphOf = (key: BigJson): VersionGraph => {
-    const graph = keys.get(jsonKeyOf(key)) ?? new VersionGraph(key);
-    keys.set(jsonKeyOf(key), graph);
-    return graph;
-  };
+  const graphOf = (key: BigJson): VersionGraph =>
+    getOrInsert(keys, jsonKeyOf(key), () => new VersionGraph(key));
   for (const transaction of transactions) {
     if (transaction.type === 'fail') continue;
     const reads = externalReads(transaction);

@@ -64,6 +64,6 @@ export function jsonListOf(value: BigJson | undefined): readonly BigJson[] {
 }
 
 /** The value if it is an object, otherwise an empty one. */
-export function jsonObjectOf(value: BigJson | undefined): BigJsonObject {
+export function jsonObjectOf(value: unknown): BigJsonObject {
   return isJsonObject(value) ? value : {};
 }

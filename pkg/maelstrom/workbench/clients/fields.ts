@@ -56,9 +56,7 @@ export function mapField(item: FieldType): FieldType {
   return {
     text: `{key: ${item.text}, ...}`,
     validate: (value) => {
-      if (!isJsonObject(value)) {
-        return `is no object: ${fieldText(value)}`;
-      }
+      if (!isJsonObject(value)) return `is no object: ${fieldText(value)}`;
       return firstProblem(Object.entries(value), item);
     },
   };

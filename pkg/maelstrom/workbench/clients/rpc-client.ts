@@ -54,9 +54,7 @@ export class RpcClient {
     });
     this.#answered = false;
     this.#pending = { resolve, cancel };
-    const { type, ...rest } = body;
-    const numbered = { type, ...rest, msg_id: msgId };
-    network.send({ src: this.endpoint, dest, body: numbered });
+    network.send({ src: this.endpoint, dest, body: { ...body, msg_id: msgId } });
   }
 
   close(): void {

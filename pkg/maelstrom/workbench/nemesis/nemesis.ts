@@ -16,12 +16,7 @@ export const FAULTS = ['partition', 'kill', 'pause', 'one-way', 'loss', 'duplica
 export type FaultName = (typeof FAULTS)[number];
 
 /** What the nemesis can do to the process of a node. */
-interface NodeControl {
-  kill(node: string): void;
-  restart(node: string): void;
-  pause(node: string): void;
-  resume(node: string): void;
-}
+type NodeControl = Record<'kill' | 'restart' | 'pause' | 'resume', (node: string) => void>;
 
 interface NemesisOptions {
   readonly faults: readonly FaultName[];
@@ -39,12 +34,19 @@ interface NemesisOptions {
 const LOSS = 0.2;
 const DUPLICATION = 0.2;
 
+/** A fault in progress. */
+interface ActiveFault {
+  /** What the history says about its start. */
+  readonly value: BigJson;
+  /** The nodes that it killed or paused. */
+  readonly targets?: readonly string[];
+  readonly undo: () => void;
+}
+
 export class Nemesis {
   readonly #options: NemesisOptions;
-  readonly #active = new Set<FaultName>();
-  /** The nodes affected by the last kill or pause. */
-  readonly #targets = new Map<FaultName, readonly string[]>();
-  #scheduled: Cancel[] = [];
+  readonly #active = new Map<FaultName, ActiveFault>();
+  readonly #scheduled = new Map<FaultName, Cancel>();
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -58,8 +60,7 @@ export class Nemesis {
 
   /** Cancels all scheduled actions, so that the current faults stay while the last operations of the main phase end. */
   freeze(): void {
-    for (const cancel of this.#scheduled) cancel();
-    this.#scheduled = [];
+    for (const cancel of this.#scheduled.values()) cancel();
   }
 
   /** Stops all faults, including inactive ones, as in Maelstrom. */
@@ -71,78 +72,57 @@ export class Nemesis {
   #schedule(fault: FaultName, random: Random, waitMs: number): void {
     const { scheduler, intervalMs } = this.#options;
     const cancel = scheduler.after(waitMs, () => {
-      this.#scheduled = this.#scheduled.filter((other) => other !== cancel);
       if (this.#active.has(fault)) this.#end(fault);
       else this.#begin(fault, random);
       this.#schedule(fault, random, random.uniform(0, 2 * intervalMs));
     });
-    this.#scheduled.push(cancel);
+    this.#scheduled.set(fault, cancel);
   }
 
   #begin(fault: FaultName, random: Random): void {
-    this.#active.add(fault);
-    this.#options.observe(`start-${fault}`, this.#inject(fault, random));
+    const active = this.#inject(fault, random);
+    this.#active.set(fault, active);
+    this.#options.observe(`start-${fault}`, active.value);
   }
 
-  #inject(fault: FaultName, random: Random): BigJson {
+  #inject(fault: FaultName, random: Random): ActiveFault {
     const { nodes, network, control } = this.#options;
+    const cut = (kind: string, grudges: Grudges): ActiveFault => {
+      network.cut(fault, grudges);
+      const links = Object.fromEntries([...grudges].map(([node, from]) => [node, [...from]]));
+      return { value: [kind, links], undo: () => network.heal(fault) };
+    };
+    const hit = (action: keyof NodeControl, undo: keyof NodeControl): ActiveFault => {
+      const target = pick(NEMESIS_TARGETS, random);
+      const targets = chooseTargets(target, nodes, random);
+      targets.forEach(control[action]);
+      return { value: [target, targets], targets, undo: () => targets.forEach(control[undo]) };
+    };
     switch (fault) {
       case 'partition': {
         const kind = pick(PARTITION_KINDS, random);
-        return [kind, this.#cut(fault, partitionGrudges(kind, nodes, random))];
+        return cut(kind, partitionGrudges(kind, nodes, random));
       }
       case 'one-way':
-        return ['one-way', this.#cut(fault, oneWayGrudges(nodes, random))];
+        return cut('one-way', oneWayGrudges(nodes, random));
       case 'kill':
-        return this.#applyToTargets(fault, random, (node) => control.kill(node));
+        return hit('kill', 'restart');
       case 'pause':
-        return this.#applyToTargets(fault, random, (node) => control.pause(node));
+        return hit('pause', 'resume');
       case 'loss':
         network.loss = LOSS;
-        return LOSS;
+        return { value: LOSS, undo: () => (network.loss = 0) };
       case 'duplicate':
         network.duplication = DUPLICATION;
-        return DUPLICATION;
+        return { value: DUPLICATION, undo: () => (network.duplication = 0) };
     }
-  }
-
-  #cut(fault: FaultName, grudges: Grudges): BigJson {
-    this.#options.network.cut(fault, grudges);
-    return Object.fromEntries([...grudges].map(([node, blocked]) => [node, [...blocked]]));
-  }
-
-  #applyToTargets(fault: FaultName, random: Random, apply: (node: string) => void): BigJson {
-    const target = pick(NEMESIS_TARGETS, random);
-    const nodes = chooseTargets(target, this.#options.nodes, random);
-    for (const node of nodes) apply(node);
-    this.#targets.set(fault, nodes);
-    return [target, nodes];
   }
 
   #end(fault: FaultName): void {
-    const { network, control, observe } = this.#options;
-    const targets = this.#targets.get(fault) ?? [];
-    this.#targets.delete(fault);
+    const active = this.#active.get(fault);
     this.#active.delete(fault);
-    switch (fault) {
-      case 'partition':
-      case 'one-way':
-        network.heal(fault);
-        break;
-      case 'kill':
-        for (const node of targets) control.restart(node);
-        break;
-      case 'pause':
-        for (const node of targets) control.resume(node);
-        break;
-      case 'loss':
-        network.loss = 0;
-        break;
-      case 'duplicate':
-        network.duplication = 0;
-        break;
-    }
-    observe(`stop-${fault}`, targets.length === 0 ? null : targets);
+    active?.undo();
+    this.#options.observe(`stop-${fault}`, active?.targets ?? null);
   }
 }
 

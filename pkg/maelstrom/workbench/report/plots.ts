@@ -59,7 +59,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
       caption:
         'Each mark is a request: when it was sent, and how long the answer took. Shades are faults.',
       y: latency,
-      series: rawSeries(points),
+      series: seriesByResult(points, scatter, Math.ceil(points.length / POINTS_MAX)),
     },
     {
       ...frame,
@@ -74,7 +74,7 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
       caption:
         'Counted when they ended. ok: it succeeded; fail: it did not happen; info: nobody knows.',
       y: { name: 'operations/s', fromZero: true },
-      series: rateSeries(points, windowS),
+      series: seriesByResult(points, (some) => ({ points: ratesOf(some, windowS) })),
     },
   ];
 }
@@ -105,24 +105,23 @@ function groupByFunction(
   return [...groupBy(points, ({ f }) => f)].toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** The colour shows the result, and the shape of the mark the function. */
-function rawSeries(points: readonly Point[]): readonly Series[] {
-  const step = Math.ceil(points.length / POINTS_MAX);
+/** One series for each function and result. The color shows the result, and the shape of the mark the function. */
+function seriesByResult(
+  points: readonly Point[],
+  draw: (some: readonly Point[]) => Pick<Series, 'points' | 'scattered'>,
+  step = 1,
+): readonly Series[] {
   return groupByFunction(points).flatMap(([f, all], variant) =>
     TYPES.flatMap((type): readonly Series[] => {
       const some = all.filter((point, i) => point.type === type && i % step === 0);
       if (some.length === 0) return [];
-      return [
-        {
-          name: `${f} ${type}`,
-          role: ROLES[type],
-          variant,
-          scattered: true,
-          points: some.map(({ began, latencyMs }) => [began, latencyMs]),
-        },
-      ];
+      return [{ name: `${f} ${type}`, role: ROLES[type], variant, ...draw(some) }];
     }),
   );
+}
+
+function scatter(points: readonly Point[]): Pick<Series, 'points' | 'scattered'> {
+  return { scattered: true, points: points.map(({ began, latencyMs }) => [began, latencyMs]) };
 }
 
 function quantileSeries(points: readonly Point[], windowS: number): readonly Series[] {
@@ -143,17 +142,9 @@ function quantileSeries(points: readonly Point[], windowS: number): readonly Ser
   });
 }
 
-function rateSeries(points: readonly Point[], windowS: number): readonly Series[] {
-  return groupByFunction(points).flatMap(([f, all], variant) =>
-    TYPES.flatMap((type): readonly Series[] => {
-      const some = all.filter((point) => point.type === type);
-      if (some.length === 0) return [];
-      const windows = groupBy(some, ({ ended }) => Math.floor(ended / windowS));
-      const last = Math.max(...windows.keys());
-      const rates = Array.from({ length: last + 1 }, (_, i) => {
-        return [(i + 0.5) * windowS, (windows.get(i)?.length ?? 0) / windowS] as const;
-      });
-      return [{ name: `${f} ${type}`, role: ROLES[type], variant, points: rates }];
-    }),
-  );
+function ratesOf(points: readonly Point[], windowS: number): Series['points'] {
+  const windows = groupBy(points, ({ ended }) => Math.floor(ended / windowS));
+  const rate = (i: number): number => (windows.get(i)?.length ?? 0) / windowS;
+  const length = Math.max(...windows.keys()) + 1;
+  return Array.from({ length }, (_, i) => [(i + 0.5) * windowS, rate(i)]);
 }

@@ -51,7 +51,7 @@ for (const name of ['lin-kv', 'seq-kv']) {
       for (let seed = 0; seed < 50; seed++) {
         const kv = service(name, seed);
         // Each client sees its own writes, so chance has no say here.
-        const answers = TABLE.map(([request]) => told(kv.handle('n0', request)));
+        const answers = TABLE.map(([request]) => told(kv('n0', request)));
         expect(answers).to.deep.equal(TABLE.map(([, answer]) => answer));
       }
     });
@@ -59,9 +59,9 @@ for (const name of ['lin-kv', 'seq-kv']) {
     it('creates a key by cas when asked to', () => {
       const kv = service(name);
       const create = { create_if_not_exists: true };
-      expect(told(kv.handle('n0', cas('x', 0, 7, create)))).to.deep.equal({ type: 'cas_ok' });
-      expect(told(kv.handle('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 7 });
-      expect(told(kv.handle('n0', cas('x', 0, 8, create)))).to.equal(22);
+      expect(told(kv('n0', cas('x', 0, 7, create)))).to.deep.equal({ type: 'cas_ok' });
+      expect(told(kv('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 7 });
+      expect(told(kv('n0', cas('x', 0, 8, create)))).to.equal(22);
     });
   });
 }
@@ -71,8 +71,8 @@ function readsOfAnother(name: string, seed: number): number[] {
   const kv = service(name, seed);
   const values: number[] = [];
   for (let i = 0; i < 100; i++) {
-    kv.handle('n0', write('x', i));
-    const reply = kv.handle('n1', read('x'));
+    kv('n0', write('x', i));
+    const reply = kv('n1', read('x'));
     values.push(reply.type === 'error' ? -1 : Number(reply['value']));
   }
   return values;
@@ -100,12 +100,12 @@ describe('seq-kv', () => {
   it('lets a request that changes something take place on the newest state', () => {
     for (let seed = 0; seed < 50; seed++) {
       const kv = service('seq-kv', seed);
-      kv.handle('n0', write('x', 1));
-      kv.handle('n0', write('x', 2));
+      kv('n0', write('x', 1));
+      kv('n0', write('x', 2));
       // On an old state this would have been possible: it is tried there and then decided here.
-      const reply = told(kv.handle('n1', cas('x', 1, 9)));
+      const reply = told(kv('n1', cas('x', 1, 9)));
       expect(reply).to.be.oneOf([20, 22]);
-      expect(told(kv.handle('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 2 });
+      expect(told(kv('n0', read('x')))).to.deep.equal({ type: 'read_ok', value: 2 });
     }
   });
 });
@@ -116,14 +116,14 @@ describe('lww-kv', () => {
     for (let seed = 0; seed < 50; seed++) {
       const kv = service('lww-kv', seed);
       for (let i = 0; i < 20; i++) {
-        kv.handle('n0', write('x', i));
-        const reply = kv.handle('n0', read('x'));
+        kv('n0', write('x', i));
+        const reply = kv('n0', read('x'));
         if (reply['value'] !== i) stale++;
       }
       // Requests are what makes replicas meet.
-      for (let i = 0; i < 100; i++) kv.handle('n1', read('y'));
-      const first = kv.handle('n0', read('x'));
-      const rest = Array.from({ length: 20 }, () => kv.handle('n0', read('x')));
+      for (let i = 0; i < 100; i++) kv('n1', read('y'));
+      const first = kv('n0', read('x'));
+      const rest = Array.from({ length: 20 }, () => kv('n0', read('x')));
       expect(rest).to.deep.equal(rest.map(() => first));
     }
     expect(stale).to.be.greaterThan(50);
@@ -131,15 +131,15 @@ describe('lww-kv', () => {
 
   it('does not create keys by cas', () => {
     const create = { create_if_not_exists: true };
-    expect(told(service('lww-kv').handle('n0', cas('x', 0, 7, create)))).to.equal(20);
+    expect(told(service('lww-kv')('n0', cas('x', 0, 7, create)))).to.equal(20);
   });
 });
 
 describe('lin-tso', () => {
   it('gives rising timestamps across clients', () => {
     const oracle = service('lin-tso');
-    const asked = ['n0', 'n1', 'n0'].map((src) => oracle.handle(src, { type: 'ts' }));
+    const asked = ['n0', 'n1', 'n0'].map((src) => oracle(src, { type: 'ts' }));
     expect(asked).to.deep.equal([0, 1, 2].map((ts) => ({ type: 'ts_ok', ts })));
-    expect(told(oracle.handle('n0', { type: 'read' }))).to.equal(10);
+    expect(told(oracle('n0', { type: 'read' }))).to.equal(10);
   });
 });

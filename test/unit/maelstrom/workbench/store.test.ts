@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { StoreFolder } from '../../../../pkg/maelstrom/workbench/store.ts';
+import { createStoreFolder } from '../../../../pkg/maelstrom/workbench/store.ts';
 import type { Fact } from '../../../support/facts.ts';
 import { expectRefused } from '../../../support/experiments/refusal.ts';
 
@@ -19,7 +19,7 @@ const NOW = new Date(2026, 10, 20, 14, 25, 1, 123);
 const NAME = '20261120T142501.123';
 
 function refused(out: string, ...told: readonly Fact[]): void {
-  expectRefused(() => StoreFolder.create('echo', out, NOW), 'ERR_RUN_FOLDER', ...told);
+  expectRefused(() => createStoreFolder('echo', out, NOW), 'ERR_RUN_FOLDER', ...told);
 }
 
 describe('the folder of a run of the workbench', () => {
@@ -37,15 +37,15 @@ describe('the folder of a run of the workbench', () => {
   });
 
   it('is a fresh one of the store, also within one millisecond', () => {
-    const first = StoreFolder.create('echo', undefined, NOW);
-    const second = StoreFolder.create('echo', undefined, NOW);
+    const first = createStoreFolder('echo', undefined, NOW);
+    const second = createStoreFolder('echo', undefined, NOW);
     expect(first.path).to.equal(join(top, 'store', 'echo', NAME));
     expect(second.path).to.equal(join(top, 'store', 'echo', `${NAME}-2`));
     expect(readdirSync(first.path)).to.deep.equal(['node-logs']);
   });
 
   it('is what `current` leads to, and `latest` once it is written', () => {
-    const folder = StoreFolder.create('echo', undefined, NOW);
+    const folder = createStoreFolder('echo', undefined, NOW);
     expect(readlinkSync('store/current')).to.equal(join('echo', NAME));
     expect(existsSync('store/latest')).to.equal(false);
     folder.linkLatest();
@@ -54,7 +54,7 @@ describe('the folder of a run of the workbench', () => {
   });
 
   it('is where the user wants it, which is in no store', () => {
-    const folder = StoreFolder.create('echo', 'a/b', NOW);
+    const folder = createStoreFolder('echo', 'a/b', NOW);
     folder.linkLatest();
     expect(folder.logs).to.equal(join(top, 'a', 'b', 'node-logs'));
     expect(readdirSync('.')).to.deep.equal(['a']);

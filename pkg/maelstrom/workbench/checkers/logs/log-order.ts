@@ -2,6 +2,7 @@
  * The order of messages in each log, as far as sends and polls reveal it. Source:
  * `jepsen.tests.kafka/version-orders`.
  */
+import { getOrInsert } from '../../../../core/maps.ts';
 import { compareNumbers, type Integer, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, type ValueKey } from '../values.ts';
 import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
@@ -24,11 +25,8 @@ export interface LogOrder {
 export function logOrdersOf(ops: LogOps): ReadonlyMap<string, LogOrder> {
   const logs = new Map<string, Map<Integer, Map<ValueKey, BigJson>>>();
   const record = (key: string, { offset, message }: LogEntry): void => {
-    const log = logs.get(key) ?? new Map<Integer, Map<ValueKey, BigJson>>();
-    logs.set(key, log);
-    const messages = log.get(offset) ?? new Map<ValueKey, BigJson>();
-    log.set(offset, messages);
-    messages.set(jsonKeyOf(message), message);
+    const log = getOrInsert(logs, key, () => new Map());
+    getOrInsert(log, offset, () => new Map()).set(jsonKeyOf(message), message);
   };
   for (const send of ops.sends) {
     const { key, message, offset } = send;

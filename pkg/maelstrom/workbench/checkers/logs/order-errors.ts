@@ -3,7 +3,7 @@
  * `jepsen.tests.kafka`, `int-poll-skip`, `poll-skip`, `nonmonotonic-poll`, `nonmonotonic-send`.
  */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
-import type { OperationHistory, Op } from '../../history.ts';
+import type { OperationHistory } from '../../history.ts';
 import { jsonListOf, opToJson } from '../values.ts';
 import { opsByProcess, pollExcerpt, type LogOps, type Poll, type LogSend } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
@@ -40,28 +40,17 @@ export function errorsBetweenPolls(
   orders: Orders,
 ): OrderErrors {
   const checker = new OrderChecker(orders);
-  const pollOf = new Map(polls.map((poll) => [poll.op, poll] as const));
-  for (const ops of opsByProcess(history)) {
-    let last = new Map<string, Poll>();
-    for (const op of ops) {
-      if (isAssignment(op)) last = keepAssignedKeys(last, op);
-      const poll = pollOf.get(op);
-      if (poll === undefined) continue;
-      for (const [key, entries] of poll.logs) {
-        const [first] = entries;
-        const before = last.get(key);
-        const lastEntry = before?.logs.get(key)?.at(-1);
-        if (first === undefined) continue;
-        if (before !== undefined && lastEntry !== undefined) {
-          checker.checkStep(key, lastEntry.message, first.message, () => ({
-            ops: [
-              pollExcerpt(before, key, lastEntry.message),
-              pollExcerpt(poll, key, first.message),
-            ],
-          }));
-        }
-        last.set(key, poll);
+  for (const [poll, last] of withPredecessors(history, polls)) {
+    for (const [key, [first]] of poll.logs) {
+      if (first === undefined) continue;
+      const before = last.get(key);
+      const lastEntry = before?.logs.get(key)?.at(-1);
+      if (before !== undefined && lastEntry !== undefined) {
+        checker.checkStep(key, lastEntry.message, first.message, () => ({
+          ops: [pollExcerpt(before, key, lastEntry.message), pollExcerpt(poll, key, first.message)],
+        }));
       }
+      last.set(key, poll);
     }
   }
   return checker;
@@ -76,20 +65,14 @@ export function nonmonotonicSends(
   orders: Orders,
 ): readonly BigJsonObject[] {
   const checker = new OrderChecker(orders);
-  const sendOf = new Map(sends.map((send) => [send.op, send] as const));
-  for (const ops of opsByProcess(history)) {
-    let last = new Map<string, LogSend>();
-    for (const op of ops) {
-      if (isAssignment(op)) last = keepAssignedKeys(last, op);
-      const send = sendOf.get(op);
-      if (send === undefined || op.type === 'fail') continue;
-      const before = last.get(send.key);
-      if (before !== undefined) {
-        const evidence = (): BigJsonObject => ({ ops: [opToJson(before.op), opToJson(op)] });
-        checker.checkStep(send.key, before.message, send.message, evidence);
-      }
-      last.set(send.key, send);
+  for (const [send, last] of withPredecessors(history, sends)) {
+    if (send.op.type === 'fail') continue;
+    const before = last.get(send.key);
+    if (before !== undefined) {
+      const evidence = (): BigJsonObject => ({ ops: [opToJson(before.op), opToJson(send.op)] });
+      checker.checkStep(send.key, before.message, send.message, evidence);
     }
+    last.set(send.key, send);
   }
   return checker.nonmonotonic;
 }
@@ -120,12 +103,20 @@ class OrderChecker implements OrderErrors {
   }
 }
 
-function isAssignment({ f, type }: Op): boolean {
-  return f === 'assign' && (type === 'ok' || type === 'info');
-}
-
-/** A client continues at its position for keys that stay assigned to it. */
-function keepAssignedKeys<T>(last: ReadonlyMap<string, T>, { value }: Op): Map<string, T> {
-  const assigned = new Set(jsonListOf(value));
-  return new Map([...last].filter(([key]) => assigned.has(key)));
+/** Yields the items of each process in order, with a map in which the caller keeps the previous item of each key. */
+function* withPredecessors<T extends Poll | LogSend>(
+  history: OperationHistory,
+  items: readonly T[],
+): Generator<readonly [T, Map<string, T>]> {
+  const itemOf = new Map(items.map((item) => [item.op, item]));
+  for (const ops of opsByProcess(history)) {
+    const last = new Map<string, T>();
+    for (const op of ops) {
+      // A client keeps its position only for keys that stay assigned to it.
+      if (op.f === 'assign' && (op.type === 'ok' || op.type === 'info'))
+        for (const key of last.keys()) if (!jsonListOf(op.value).includes(key)) last.delete(key);
+      const item = itemOf.get(op);
+      if (item !== undefined) yield [item, last];
+    }
+  }
 }

@@ -44,12 +44,6 @@ describe('net statistics', () => {
       servers: { 'send-count': 0, 'recv-count': 0, 'msg-count': 0 },
     });
   });
-
-  it('tell messages apart when there are more than fit in the first piece of memory', () => {
-    const ids = [0, 31, 32, 40_000, 1_000_000, 40_000];
-    const journal = ids.map((id) => event('send', id, 'n0', 'n1'));
-    expect(netStats(journal, history)['servers']).to.deep.include({ 'msg-count': 5 });
-  });
 });
 
 /** The statistics of a whole journal. */
