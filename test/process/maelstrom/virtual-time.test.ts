@@ -21,6 +21,8 @@ function simulate(top: string, handlers: string, options: string, nodeOptions = 
 
 async function simulateFile(name: string, source: string, options: string) {
   const cwd = folder();
+  // Node ignores this file, so it mustn't make a CommonJS program strict.
+  writeFileSync(join(cwd, 'tsconfig.json'), '{ "compilerOptions": { "strict": true } }');
   writeFileSync(join(cwd, name), source, { mode: 0o755 });
   const args = shellWords(`test --engine sim --bin ${name} --seed 1 --out out ${options}`);
   const said = await call('maelstrom', args, { cwd });
