@@ -89,36 +89,43 @@ function streamTo(writeLine: (line: string) => void): NodeJS.WritableStream {
   return Object({ write });
 }
 
-function clear(timer: unknown): void {
-  Object(timer).close?.();
-}
-
 function timersOf({ after }: Surroundings) {
-  const start =
+  /** Programs can also cancel a timer by its numeric ID. */
+  const byId: object[] = [];
+  const clear = (timer: unknown): void =>
+    void Object(typeof timer === 'object' ? timer : byId[Number(timer) - 1]).close?.();
+  const start = (delayMs: number, repeats: boolean, task: () => void): object => {
+    let cancel: (() => void) | undefined;
+    let id: number | undefined;
+    const timer = {
+      [Symbol.toPrimitive]: (): number => (id ??= byId.push(timer)),
+      close: () => cancel?.(),
+      hasRef: () => true,
+      ref: () => timer,
+      unref: () => timer,
+      refresh() {
+        cancel?.();
+        cancel = after(delayMs, () => {
+          if (repeats) timer.refresh();
+          task();
+        });
+        return timer;
+      },
+    };
+    return timer.refresh();
+  };
+  const delayed =
     (repeats: boolean) =>
     (callback: Callback, ms?: unknown, ...args: unknown[]) => {
-      let cancel: (() => void) | undefined;
-      const timer = {
-        close: () => cancel?.(),
-        hasRef: () => true,
-        ref: () => timer,
-        unref: () => timer,
-        refresh() {
-          cancel?.();
-          // Node treats a delay that doesn't fit in 32 bits as 1 ms.
-          cancel = after(Number(ms) < 2 ** 31 ? Number(ms) : 1, () => {
-            if (repeats) timer.refresh();
-            callback(...args);
-          });
-          return timer;
-        },
-      };
-      return timer.refresh();
+      // Node truncates a delay, and uses 1 ms if it's less than that or doesn't fit in 32 bits.
+      const delayMs = Number(ms) >= 1 && Number(ms) < 2 ** 31 ? Math.trunc(Number(ms)) : 1;
+      return start(delayMs, repeats, () => callback(...args));
     };
   return {
-    setTimeout: start(false),
-    setInterval: start(true),
-    setImmediate: (callback: Callback, ...args: unknown[]) => start(false)(callback, 0, ...args),
+    setTimeout: delayed(false),
+    setInterval: delayed(true),
+    setImmediate: (callback: Callback, ...args: unknown[]) =>
+      start(0, false, () => callback(...args)),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,

@@ -1,7 +1,7 @@
 /** Describes faults, deaths and the output of user code in words, for all views of a run. */
 
 import { ACTION_KINDS, type CutAction } from '../../faults/schedule.ts';
-import { count, names, percent } from '../../core/wording.ts';
+import { count, names, percent, shortList } from '../../core/wording.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { BandRole } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -10,6 +10,7 @@ import { HOST_FACTS, MASTER_FACTS } from '../../trace/facts.ts';
 import type { Timeline } from '../../trace/timeline.ts';
 import { USER_CODE_FACTS } from '../../user-code/facts.ts';
 import { duration } from '../../core/rounding.ts';
+import type { LinkFault } from '../../faults/link-switch.ts';
 
 type ActionKind = (typeof ACTION_KINDS)[number];
 
@@ -109,6 +110,16 @@ export function bandText(role: BandRole, nodes: readonly NodeId[]): string {
   if (role === 'dead')
     return `${namesOrCount(nodes)} ${nodes.length === 1 ? 'has' : 'have'} crashed`;
   return `${namesOrCount(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${FAULT_WORDS[role][0]}`;
+}
+
+/** Like `bandText`, but says which direction a one-way fault affects. */
+export function linkFaultText({ action, nodes }: LinkFault): string {
+  if (action.kind === 'partition' && action.direction !== 'both')
+    return `all messages ${action.direction === 'in' ? 'to' : 'from'} ${namesOrCount(nodes)} are dropped`;
+  if (action.kind !== 'cut') return bandText(action.kind, nodes);
+  if (typeof action.edges === 'number') return cutText(action.edges, nodes, true);
+  const edges = action.edges.map(([from, to]) => `from ${from} to ${to}`);
+  return `messages ${shortList(edges, NAMES_MAX)} are dropped`;
 }
 
 /** The names of a few nodes, or the number of many. */

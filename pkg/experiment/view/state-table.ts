@@ -30,12 +30,7 @@ export function statesFigures(
   const rows = fields.flatMap((field) => {
     const parts = differencesIn(field, format);
     const more = parts.length - DIFFERENCES_MAX;
-    const cells = parts
-      .slice(0, DIFFERENCES_MAX)
-      .map(([path, values]) => [
-        path,
-        ...values.map((value) => (value === undefined ? '' : truncate(format(value), CHARS_MAX))),
-      ]);
+    const cells = parts.slice(0, DIFFERENCES_MAX).map((part) => cellsOf(part, format));
     return more > 0 ? [...cells, [`${field[0]} (${more} more)`, ...shown.map(() => '…')]] : cells;
   });
   const share =
@@ -48,6 +43,17 @@ export function statesFigures(
       columns: ['state', ...shown.map(([node]) => node)],
       rows,
     },
+  ];
+}
+
+function cellsOf(field: Field, format: Format): readonly string[] {
+  const [path, values] = field;
+  // Rounding must not hide a difference.
+  const looksEqual = !hasConflict([path, values.map((value) => value && format(value))]);
+  const text = looksEqual && hasConflict(field) ? JSON.stringify : format;
+  return [
+    path,
+    ...values.map((value) => (value === undefined ? '' : truncate(text(value), CHARS_MAX))),
   ];
 }
 

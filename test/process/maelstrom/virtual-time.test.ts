@@ -156,6 +156,21 @@ describe('a program in virtual time', () => {
   const IDS = '-w unique-ids --node-count 2 --rate 500 --time-limit 1';
   const KILLS = '-w unique-ids --node-count 2 --time-limit 20 --nemesis kill --nemesis-interval 1';
   for (const [what, top, before] of [
+    [
+      'import a module dynamically',
+      '',
+      "await (await import('node:timers/promises')).setTimeout(1);",
+    ],
+    [
+      'cancel a timer by its ID',
+      '',
+      'clearTimeout(+setTimeout(() => { throw new Error(); }, 1)); await node.sleep(5);',
+    ],
+    [
+      'rely on the order of timers',
+      '',
+      "const order = []; setTimeout(() => order.push(2), 1.9); setTimeout(() => order.push(3), 1.1); setImmediate(() => order.push(1)); await node.sleep(5); if (order.join('') !== '123') throw new Error(order.join());",
+    ],
     ['busy-wait on the clock', '', 'for (const t = Date.now(); Date.now() === t; );'],
     ['busy-wait on node.now', '', 'await null; for (const t = node.now; node.now < t + 1; );'],
     ['use its own globals', 'globalThis.own = 0;', 'assert.equal(++own, ++n)'],

@@ -163,6 +163,25 @@ describe('the cause of a failure', () => {
     });
   }
 
+  it('names the direction of one-way faults, and hides internal events', async () => {
+    const schedule = [
+      { fault: 'partition', nodes: ['n4'], direction: 'out', atMs: 0, forMs: 5 },
+      { fault: 'cut', edges: ['n1 > n3'], atMs: 48, forMs: 5 },
+      { fault: 'crash', nodes: ['n4'], atMs: 30 },
+    ];
+    const experiment = experimentOf(
+      TOKEN,
+      { forMs: 200, f: 1, hideDeaths: true },
+      { faults: { schedule } },
+    );
+    const events = summaryIn(await figuresOf(experiment)).map(({ event }) => event);
+    expect(events).to.include.members([
+      'all messages from n4 are dropped for 5 ms',
+      'messages from n1 to n3 are dropped for 5 ms',
+    ]);
+    expect(events.join()).to.not.match(/hint|other step/);
+  });
+
   it('folds heartbeats, and has a row for a clock jump', async () => {
     const code = TOKEN.replace(
       'start(node) {',

@@ -37,6 +37,15 @@ describe('the table of states', () => {
     expect(rows).to.deep.equal([['all.x', '1', '2']]);
   });
 
+  it("doesn't round away a difference", () => {
+    const states = [
+      ['n1', { x: 1.2 }],
+      ['n2', { x: 1.4 }],
+    ] as const;
+    const [table] = statesFigures('States', states, (value) => Number(value).toFixed(0));
+    expect(table?.rows).to.deep.equal([['x', '1.2', '1.4']]);
+  });
+
   it('counts the differences that it leaves out', () => {
     const rows = rowsOf({ log: logOf(1, 1, 1, 1, 1, 1, 1) }, { log: logOf(2, 2, 2, 2, 2, 2, 2) });
     expect(rows?.at(-1)?.[0]).to.equal('log (2 more)');
