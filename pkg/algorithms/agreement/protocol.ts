@@ -5,62 +5,29 @@ import type { Explorable } from '../../core/process.ts';
 import { ALGORITHMS } from './models/registry.ts';
 import { withArithmetic } from './arithmetic.ts';
 import { AsyncValueProcess, SyncValueProcess } from './rounds/value-process.ts';
-import {
-  BINARY_SHAPE,
-  BinaryProcess,
-  parseBinaryMessage,
-  type BinaryMessage,
-} from './rounds/binary.ts';
-import {
-  DELPHI_SHAPE,
-  DelphiProcess,
-  parseDelphiMessage,
-  type DelphiMessage,
-} from './rounds/delphi.ts';
-import {
-  GRADECAST_SHAPE,
-  GradecastProcess,
-  parseGradecastMessage,
-  type GradecastMessage,
-} from './rounds/gradecast.ts';
+import { BINARY_PROTOCOL, type BinaryMessage } from './rounds/binary.ts';
+import { DELPHI_PROTOCOL, type DelphiMessage } from './rounds/delphi.ts';
+import { GRADECAST_PROTOCOL, type GradecastMessage } from './rounds/gradecast.ts';
 import type { Memory } from '../stable-storage.ts';
 import type { OwnRule } from './own-rule.ts';
 import type { AgreementPlan, Model } from './plan.ts';
-import type { RoundOptions } from './rounds/round-process.ts';
+import type { RoundProtocol } from './rounds/round-process.ts';
 import { parseValueMessage, VALUE_SHAPE, type ValueMessage } from './rounds/value-message.ts';
-import {
-  WitnessProcess,
-  parseWitnessMessage,
-  WITNESS_SHAPE,
-  type WitnessMessage,
-} from './rounds/witness.ts';
+import { WITNESS_PROTOCOL, type WitnessMessage } from './rounds/witness.ts';
 
-/** The process and the message parser of an algorithm. */
-interface Protocol {
-  /** Describes the expected messages in error messages. */
-  readonly expects: string;
-  /**
-   * Parses an incoming message.
-   * @returns undefined when the message is malformed. The process checks whether a value is a usable number,
-   *   since a liar may send NaN in a well-formed message.
-   */
-  readonly parse: (body: unknown) => AgreementMessage | undefined;
-  create<V>(options: RoundOptions<V>): Explorable<AgreementMessage>;
-}
-
-const SYNCHRONOUS: Protocol = {
+const SYNCHRONOUS: RoundProtocol<ValueMessage> = {
   expects: VALUE_SHAPE,
   parse: parseValueMessage,
   create: (options) => new SyncValueProcess(options),
 };
 
-const ASYNCHRONOUS: Protocol = {
+const ASYNCHRONOUS: RoundProtocol<ValueMessage> = {
   expects: VALUE_SHAPE,
   parse: parseValueMessage,
   create: (options) => new AsyncValueProcess(options),
 };
 
-export const PROTOCOLS: Readonly<Record<Model, Protocol>> = {
+export const PROTOCOLS: Readonly<Record<Model, RoundProtocol<AgreementMessage>>> = {
   'sync-crash': SYNCHRONOUS,
   'async-crash': ASYNCHRONOUS,
   'sync-byzantine': SYNCHRONOUS,
@@ -69,26 +36,10 @@ export const PROTOCOLS: Readonly<Record<Model, Protocol>> = {
   'sync-mixed': SYNCHRONOUS,
   'sync-fca': SYNCHRONOUS,
   'sync-graph': SYNCHRONOUS,
-  'async-witness': {
-    expects: WITNESS_SHAPE,
-    parse: parseWitnessMessage,
-    create: (options) => new WitnessProcess(options),
-  },
-  'sync-gradecast': {
-    expects: GRADECAST_SHAPE,
-    parse: parseGradecastMessage,
-    create: (options) => new GradecastProcess(options),
-  },
-  'async-binary': {
-    expects: BINARY_SHAPE,
-    parse: parseBinaryMessage,
-    create: (options) => new BinaryProcess(options),
-  },
-  'async-delphi': {
-    expects: DELPHI_SHAPE,
-    parse: parseDelphiMessage,
-    create: (options) => new DelphiProcess(options),
-  },
+  'async-witness': WITNESS_PROTOCOL,
+  'sync-gradecast': GRADECAST_PROTOCOL,
+  'async-binary': BINARY_PROTOCOL,
+  'async-delphi': DELPHI_PROTOCOL,
 };
 
 /** Whether the rounds of the algorithm end by the clock. */

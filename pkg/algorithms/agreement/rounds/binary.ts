@@ -13,10 +13,10 @@
  * t + 1 is that of Mostéfaoui, Moumen, Raynal 2014.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import { tryParse, messages, type TypeOf } from '../../../wire/schema.ts';
-import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundProcess, type RoundOptions } from './round-process.ts';
+import type { ReceivedValue } from '../inbox.ts';
+import { RoundProcess, type RoundProtocol } from './round-process.ts';
 import { valueOfRound } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
 import { getOrInsert } from '../../../core/maps.ts';
@@ -24,20 +24,16 @@ import { getOrInsert } from '../../../core/maps.ts';
 /** ECHO: the sender's value in `round`, or one that t + 1 nodes have echoed. ECHO2: n - t nodes have echoed it. */
 const binaryMessage = messages({ echo: valueOfRound, echo2: valueOfRound });
 export type BinaryMessage = TypeOf<typeof binaryMessage>;
-export const parseBinaryMessage = tryParse(binaryMessage);
 
-export const BINARY_SHAPE = 'a message {kind: echo | echo2, round, value}';
+export const BINARY_PROTOCOL: RoundProtocol<BinaryMessage> = {
+  expects: 'a message {kind: echo | echo2, round, value}',
+  parse: tryParse(binaryMessage),
+  create: (options) => new BinaryProcess(options),
+};
 
-export class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
-  readonly #ids: ReadonlySet<NodeId>;
+class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
   /** Rounds are never dropped, as slower nodes may still be in them. */
   readonly #rounds = new Map<number, EchoRound<V>>();
-  readonly #counters = zeroCounters();
-
-  constructor(options: RoundOptions<V>) {
-    super(options);
-    this.#ids = new Set(options.plan.ids);
-  }
 
   protected override sendValue(): void {
     const own = this.history[this.round];
@@ -47,24 +43,20 @@ export class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
   protected override receive(from: NodeId, { kind, round, value: json }: BinaryMessage): void {
     const value = this.arithmetic.parse(json);
     if (round > this.plan.maxRounds) {
-      this.#counters.beyond += 1;
-    } else if (value === undefined || !this.#ids.has(from)) {
-      this.#counters.malformed += 1;
+      this.irregular.beyond += 1;
+    } else if (value === undefined || !this.ids.has(from)) {
+      this.irregular.malformed += 1;
     } else {
-      if (round > this.round) this.#counters.early += 1;
-      if (round < this.round) this.#counters.late += 1;
+      if (round > this.round) this.irregular.early += 1;
+      if (round < this.round) this.irregular.late += 1;
       const votes = this.#roundState(round).receive(from, { kind, value });
-      if (votes === undefined) this.#counters.duplicate += 1;
+      if (votes === undefined) this.irregular.duplicate += 1;
       else this.#sendVotes(round, votes);
     }
   }
 
   protected override gather(): readonly ReceivedValue<V>[] | undefined {
     return this.#roundState(this.round).outcome;
-  }
-
-  protected override counters(): JsonObject {
-    return { ...this.#counters };
   }
 
   protected override ownFingerprint(): Json {
@@ -84,15 +76,7 @@ export class BinaryProcess<V> extends RoundProcess<V, BinaryMessage> {
   }
 
   #roundState(round: number): EchoRound<V> {
-    let echoes = this.#rounds.get(round);
-    if (echoes === undefined) {
-      const { toJson } = this.arithmetic;
-      const { n, f } = this.setting;
-      const key = (value: V): string => String(toJson(value));
-      echoes = new EchoRound<V>({ self: this.self, n, t: f, key });
-      this.#rounds.set(round, echoes);
-    }
-    return echoes;
+    return getOrInsert(this.#rounds, round, () => new EchoRound(this.voter));
   }
 }
 

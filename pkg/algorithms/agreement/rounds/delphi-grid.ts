@@ -34,7 +34,6 @@ import {
   HALF,
   ONE,
   ZERO,
-  add,
   compare,
   div,
   fraction,
@@ -42,8 +41,8 @@ import {
   mul,
   sub,
   sum,
+  type Rational,
 } from '../../../core/rational.ts';
-import type { Rational } from '../../../core/rational.ts';
 import { exactValue } from '../spread.ts';
 
 /** The parameters of the grid, as in the experiment and the plan. */
@@ -70,16 +69,12 @@ export function isCheckpoint(value: unknown): value is Checkpoint {
 }
 
 export class DelphiGrid {
-  readonly #rho0: Rational;
+  readonly rho0: Rational;
   readonly #delta: Rational;
 
   constructor({ rho0, delta }: DelphiSpec) {
-    this.#rho0 = exactValue('rational', rho0);
+    this.rho0 = exactValue('rational', rho0);
     this.#delta = exactValue('rational', delta);
-  }
-
-  get rho0(): Rational {
-    return this.#rho0;
   }
 
   /** L: the number of doublings from rho_0 to at least Delta. Levels are 0 .. L. */
@@ -162,17 +157,13 @@ export class DelphiGrid {
 
   /** rho_l: the distance between the checkpoints of a level. */
   #spacing(level: number): Rational {
-    return mul(this.#rho0, fraction(1n << BigInt(level)));
+    return mul(this.rho0, fraction(1n << BigInt(level)));
   }
 }
 
 /** How far outputs may lie outside the range of the honest inputs, if these have a spread of `inputSpread`. */
 export function validityRelaxation({ rho0 }: DelphiGrid, inputSpread: Rational): Rational {
   return max(rho0, inputSpread);
-}
-
-export function meanWeight(a: Rational, b: Rational): Rational {
-  return mul(add(a, b), HALF);
 }
 
 function floor({ n, d }: Rational): bigint {

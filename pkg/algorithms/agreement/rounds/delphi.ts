@@ -8,7 +8,7 @@
  * contains only the node's own output.
  */
 import type { NodeId } from '../../../core/ids.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import {
   tryParse,
   list,
@@ -19,17 +19,11 @@ import {
   type TypeOf,
   asInteger,
 } from '../../../wire/schema.ts';
-import { zeroCounters, type ReceivedValue } from '../inbox.ts';
+import type { ReceivedValue } from '../inbox.ts';
 import { nearestValue, rational } from '../arithmetic.ts';
 import { toText, type Rational, ZERO } from '../../../core/rational.ts';
-import { RoundProcess, type RoundOptions } from './round-process.ts';
-import {
-  DelphiGrid,
-  meanWeight,
-  isCheckpoint,
-  type Checkpoint,
-  type Weights,
-} from './delphi-grid.ts';
+import { RoundProcess, type RoundProtocol } from './round-process.ts';
+import { DelphiGrid, isCheckpoint, type Checkpoint, type Weights } from './delphi-grid.ts';
 import { EchoRound, type EchoVote } from './binary.ts';
 import { aValue } from './value-message.ts';
 import type { VoterOptions } from './reliable-broadcast.ts';
@@ -51,23 +45,18 @@ const bundleFields = {
 
 const delphiMessage = messages({ echo: bundleFields, echo2: bundleFields });
 export type DelphiMessage = TypeOf<typeof delphiMessage>;
-export const parseDelphiMessage = tryParse(delphiMessage);
 
-export const DELPHI_SHAPE =
-  'a message {kind: echo | echo2, round, values: [[checkpoint, weight], ...], restBut?: [checkpoint, ...]}';
+export const DELPHI_PROTOCOL: RoundProtocol<DelphiMessage> = {
+  expects:
+    'a message {kind: echo | echo2, round, values: [[checkpoint, weight], ...], restBut?: [checkpoint, ...]}',
+  parse: tryParse(delphiMessage),
+  create: (options) => new DelphiProcess(options),
+};
 
-export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
-  readonly #grid: DelphiGrid;
-  readonly #ids: ReadonlySet<NodeId>;
+class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
+  readonly #grid = new DelphiGrid(this.plan.delphi ?? { rho0: 1, delta: 1 });
   readonly #rounds = new Map<number, BundleRound>();
-  readonly #counters = zeroCounters();
   #weights: Weights = new Map();
-
-  constructor(options: RoundOptions<V>) {
-    super(options);
-    this.#grid = new DelphiGrid(options.plan.delphi ?? { rho0: 1, delta: 1 });
-    this.#ids = new Set(options.plan.ids);
-  }
 
   protected override onRoundStart(): void {
     const [input] = this.history;
@@ -87,15 +76,15 @@ export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
       if (value !== undefined) exact.push([checkpoint, value]);
     }
     if (round > this.plan.maxRounds) {
-      this.#counters.beyond += 1;
-    } else if (exact.length < values.length || !this.#ids.has(from)) {
-      this.#counters.malformed += 1;
+      this.irregular.beyond += 1;
+    } else if (exact.length < values.length || !this.ids.has(from)) {
+      this.irregular.malformed += 1;
     } else {
-      if (round > this.round) this.#counters.early += 1;
-      if (round < this.round) this.#counters.late += 1;
+      if (round > this.round) this.irregular.early += 1;
+      if (round < this.round) this.irregular.late += 1;
       const bundle = { kind, values: exact, ...(restBut === undefined ? {} : { restBut }) };
       const votes = this.#roundState(round).receive(from, bundle);
-      if (votes === undefined) this.#counters.malformed += 1;
+      if (votes === undefined) this.irregular.malformed += 1;
       else this.#sendBundles(round, votes);
     }
   }
@@ -110,10 +99,6 @@ export class DelphiProcess<V> extends RoundProcess<V, DelphiMessage> {
     this.emit({ kind: 'weights', round: this.round + 1, weights: listed });
     const output = this.#grid.output(weights);
     return [[this.self, output === undefined ? own : nearestValue(this.arithmetic, output)]];
-  }
-
-  protected override counters(): JsonObject {
-    return { ...this.#counters };
   }
 
   protected override ownFingerprint(): Json {
@@ -227,7 +212,7 @@ export class BundleRound {
       const [first] = outcome ?? [];
       const last = outcome?.at(-1);
       if (first === undefined || last === undefined) return undefined;
-      const weight = meanWeight(first[1], last[1]);
+      const weight = rational.midpoint(first[1], last[1]);
       if (weight.n !== 0n) weights.set(checkpoint, weight);
     }
     return weights;

@@ -25,8 +25,8 @@ import {
   asInteger,
   asNodeId,
 } from '../../../wire/schema.ts';
-import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundProcess, type RoundOptions } from './round-process.ts';
+import type { ReceivedValue } from '../inbox.ts';
+import { RoundProcess, type RoundProtocol } from './round-process.ts';
 import { aValue, valueOfRound } from './value-message.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
@@ -41,10 +41,13 @@ const quoteFields = { round: asInteger, quotes: list(quote, QUOTES_MAX) };
 /** `cast`: the sender's value. `heard`: the casts that it received. `vote`: the values that n - t nodes received. */
 const gradecastMessage = messages({ cast: valueOfRound, heard: quoteFields, vote: quoteFields });
 export type GradecastMessage = TypeOf<typeof gradecastMessage>;
-export const parseGradecastMessage = tryParse(gradecastMessage);
 
-export const GRADECAST_SHAPE =
-  'a message {kind: cast, round, value} or {kind: heard | vote, round, quotes: [[id, value], ...]}';
+export const GRADECAST_PROTOCOL: RoundProtocol<GradecastMessage> = {
+  expects:
+    'a message {kind: cast, round, value} or {kind: heard | vote, round, quotes: [[id, value], ...]}',
+  parse: tryParse(gradecastMessage),
+  create: (options) => new GradecastProcess(options),
+};
 
 /** The phases, named after their messages. */
 const PHASES = ['cast', 'heard', 'vote'] as const;
@@ -52,26 +55,16 @@ const LAST_PHASE = PHASES.length - 1;
 
 const DEADLINE_TIMER = 'deadline';
 
-export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
-  readonly #ids: ReadonlySet<NodeId>;
-  readonly #key: (value: V) => string;
+class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
   /** The messages of the current and later phases, by step (3 round + phase) and sender. */
   readonly #messagesByStep = new Map<number, Map<NodeId, GradecastMessage>>();
   /** Nodes that got a grade below 2, and so are known to be faulty. */
   readonly #caught = new Set<NodeId>();
   /** Nodes that missed a deadline, which proves a fault in this model. The node no longer waits for them. */
   readonly #silent = new Set<NodeId>();
-  readonly #counters = zeroCounters();
   #phase = 0;
   #startedAt: Millis | undefined;
   #deadlinePassed = false;
-
-  constructor(options: RoundOptions<V>) {
-    super(options);
-    const { toJson } = options.arithmetic;
-    this.#ids = new Set(options.plan.ids);
-    this.#key = (value) => String(toJson(value));
-  }
 
   protected override onRoundStart(): void {
     // The step depends on the phase: only now is the step before it the vote of the last round.
@@ -89,16 +82,16 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
   protected override receive(from: NodeId, message: GradecastMessage): void {
     const step = message.round * PHASES.length + PHASES.indexOf(message.kind);
     if (!this.acceptsValues || step < this.#step) {
-      this.#counters.late += 1;
+      this.irregular.late += 1;
     } else if (message.round > this.plan.maxRounds) {
-      this.#counters.beyond += 1;
+      this.irregular.beyond += 1;
     } else {
       const bySender = this.#messagesOf(step);
       if (bySender.has(from)) {
-        this.#counters.duplicate += 1;
+        this.irregular.duplicate += 1;
         return;
       }
-      if (step > this.#step) this.#counters.early += 1;
+      if (step > this.#step) this.irregular.early += 1;
       bySender.set(from, message);
     }
   }
@@ -132,8 +125,8 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
     this.addEffect({ kind: 'clearTimer', timer: DEADLINE_TIMER });
   }
 
-  protected override counters(): JsonObject {
-    return { ...this.#counters, caught: [...this.#caught] };
+  override view(): JsonObject {
+    return { ...super.view(), caught: [...this.#caught] };
   }
 
   protected override ownFingerprint(): Json {
@@ -178,15 +171,15 @@ export class GradecastProcess<V> extends RoundProcess<V, GradecastMessage> {
 
   /** Counts the values that this phase's messages attribute to each origin, one per sender. */
   #tally(): GradecastTally<V> {
-    const tally = new GradecastTally<V>(this.#key);
+    const tally = new GradecastTally(this.voter.key);
     for (const [from, message] of this.#messagesOf(this.#step)) {
       const quotes: readonly Quote[] =
         message.kind === 'cast' ? [[from, message.value]] : message.quotes;
       const quoted = new Set<NodeId>();
       for (const [origin, json] of quotes) {
         const value = this.arithmetic.parse(json);
-        if (value === undefined || !this.#ids.has(origin) || quoted.has(origin)) {
-          this.#counters.malformed += 1;
+        if (value === undefined || !this.ids.has(origin) || quoted.has(origin)) {
+          this.irregular.malformed += 1;
         } else {
           quoted.add(origin);
           tally.add(origin, value);
@@ -246,10 +239,7 @@ class GradecastTally<V> {
 
   add(origin: NodeId, value: V): void {
     const supports = getOrInsert(this.#supportByOrigin, origin, () => new Map());
-    const key = this.#key(value);
-    const support = supports.get(key);
-    if (support === undefined) supports.set(key, { value, count: 1 });
-    else support.count += 1;
+    getOrInsert(supports, this.#key(value), () => ({ value, count: 0 })).count += 1;
   }
 
   /** The most frequently reported value of `origin`; undefined when there is none. */

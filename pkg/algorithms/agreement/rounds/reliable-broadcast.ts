@@ -81,14 +81,10 @@ export class ReliableBroadcast<V> {
     const { origin, round } = step;
     const instance = this.#instanceOf(`${round}:${origin}`);
     if (instance === 'over') return NO_PROGRESS;
-    switch (step.kind) {
-      case 'init':
-        return from === origin && !instance.echoed ? this.#echo(instance, step) : NO_PROGRESS;
-      case 'echo':
-        return this.#countVote(instance, instance.echoes, from, step);
-      case 'ready':
-        return this.#countVote(instance, instance.readies, from, step);
-    }
+    if (step.kind !== 'init') return this.#countVote(instance, from, step);
+    if (from !== origin || instance.echoed) return NO_PROGRESS;
+    instance.echoed = true;
+    return this.#castVote(instance, { ...step, kind: 'echo' });
   }
 
   /** Everything that affects the processing of further messages, as plain data. */
@@ -102,17 +98,8 @@ export class ReliableBroadcast<V> {
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  #echo(instance: Instance<V>, step: BroadcastStep<V>): BroadcastProgress<V> {
-    instance.echoed = true;
-    return this.#castVote(instance, { ...step, kind: 'echo' });
-  }
-
-  #countVote(
-    instance: Instance<V>,
-    votes: Votes<V>,
-    from: NodeId,
-    step: BroadcastStep<V>,
-  ): BroadcastProgress<V> {
+  #countVote(instance: Instance<V>, from: NodeId, step: BroadcastStep<V>): BroadcastProgress<V> {
+    const votes = step.kind === 'echo' ? instance.echoes : instance.readies;
     if (!votes.add(from, step.value)) return NO_PROGRESS;
     const echoes = instance.echoes.countOf(step.value);
     const readies = instance.readies.countOf(step.value);
@@ -127,8 +114,7 @@ export class ReliableBroadcast<V> {
 
   /** Sends this node's echo or ready to all peers, and counts it locally too. */
   #castVote(instance: Instance<V>, own: BroadcastStep<V>): BroadcastProgress<V> {
-    const votes = own.kind === 'echo' ? instance.echoes : instance.readies;
-    const { send, delivered } = this.#countVote(instance, votes, this.#self, own);
+    const { send, delivered } = this.#countVote(instance, this.#self, own);
     return { send: [own, ...send], delivered };
   }
 

@@ -8,25 +8,19 @@
  */
 
 import { type Millis, type NodeId, compareNodeIds, millis, idSetOf } from '../../../core/ids.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import { Inbox, type ReceivedValue } from '../inbox.ts';
-import { RoundProcess, type RoundOptions } from './round-process.ts';
+import { RoundProcess } from './round-process.ts';
 import type { ValueMessage } from './value-message.ts';
 import { quorumOf } from '../rules.ts';
 import { ALGORITHMS } from '../models/registry.ts';
 
 export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
-  protected readonly inbox: Inbox<V>;
+  protected readonly inbox = new Inbox<V>(this.plan.maxRounds, this.irregular);
   /** May contain this node. */
-  readonly #senderSet: ReadonlySet<NodeId>;
+  readonly #senderSet = this.plan.speaksTo === undefined ? this.ids : idSetOf(this.senders);
   /** Frozen values of nodes that have decided, with the round from which they are valid. */
   readonly #halted = new Map<NodeId, { readonly round: number; readonly value: V }>();
-
-  constructor(options: RoundOptions<V>) {
-    super(options);
-    this.inbox = new Inbox<V>(options.plan.maxRounds);
-    this.#senderSet = idSetOf(this.plan.speaksTo === undefined ? this.plan.ids : this.senders);
-  }
 
   /** Called once the value of the current round has been sent. */
   protected abstract startTimer(now: Millis): void;
@@ -60,7 +54,7 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
     const isSelf = from === this.self && this.plan.speaksTo === undefined;
     const isSender = !isSelf && this.#senderSet.has(from);
     if (value === undefined || !isSender) {
-      this.inbox.counters.malformed += 1;
+      this.irregular.malformed += 1;
     } else if (message.kind === 'halted') {
       if (!this.#halted.has(from)) this.#halted.set(from, { round: message.round, value });
       if (message.round <= this.round) this.inbox.recordFrozen(from, value);
@@ -68,10 +62,6 @@ export abstract class ValueProcess<V> extends RoundProcess<V, ValueMessage> {
       this.inbox.record(message.round, from, value);
     }
     if (message.kind === 'again' && isSender) this.#resendValue(from, message.round);
-  }
-
-  protected override counters(): JsonObject {
-    return { ...this.inbox.counters };
   }
 
   protected override ownFingerprint(): Json {

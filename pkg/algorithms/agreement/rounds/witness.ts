@@ -13,10 +13,10 @@
  */
 
 import type { NodeId } from '../../../core/ids.ts';
-import type { Json, JsonObject } from '../../../core/json.ts';
+import type { Json } from '../../../core/json.ts';
 import { ReliableBroadcast, type BroadcastProgress } from './reliable-broadcast.ts';
-import { zeroCounters, type ReceivedValue } from '../inbox.ts';
-import { RoundProcess, type RoundOptions } from './round-process.ts';
+import type { ReceivedValue } from '../inbox.ts';
+import { RoundProcess, type RoundProtocol } from './round-process.ts';
 import { quorumOf } from '../rules.ts';
 import {
   tryParse,
@@ -29,27 +29,12 @@ import {
 import { valueOfRound } from './value-message.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
-  readonly #broadcast: ReliableBroadcast<V>;
-  readonly #ids: ReadonlySet<NodeId>;
+class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
+  readonly #broadcast = new ReliableBroadcast(this.voter);
   /** The delivered values of this round and later ones, by round. */
   readonly #delivered = new Map<number, Map<NodeId, V>>();
   /** The reports of each node for the same rounds, one per node and round. */
   readonly #reports = new Map<number, Map<NodeId, readonly NodeId[]>>();
-  readonly #counters = zeroCounters();
-
-  constructor(options: RoundOptions<V>) {
-    super(options);
-    const { ids, f } = options.plan;
-    const { toJson } = options.arithmetic;
-    this.#ids = new Set(ids);
-    this.#broadcast = new ReliableBroadcast<V>({
-      self: options.self,
-      n: ids.length,
-      t: f,
-      key: (value) => String(toJson(value)),
-    });
-  }
 
   protected override onRoundStart(): void {
     this.#delivered.delete(this.round - 1);
@@ -64,12 +49,12 @@ export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
 
   protected override receive(from: NodeId, message: WitnessMessage): void {
     if (message.round > this.plan.maxRounds) {
-      this.#counters.beyond += 1;
+      this.irregular.beyond += 1;
     } else if (message.kind === 'report') {
       this.#receiveReport(from, message.round, message.ids);
     } else {
       const value = this.arithmetic.parse(message.value);
-      if (value === undefined || !this.#ids.has(message.origin)) this.#counters.malformed += 1;
+      if (value === undefined || !this.ids.has(message.origin)) this.irregular.malformed += 1;
       else this.#applyProgress(this.#broadcast.receive(from, { ...message, value }));
     }
     this.#reportIfReady();
@@ -82,10 +67,6 @@ export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
     let witnesses = 0;
     for (const ids of reports.values()) if (ids.every((id) => delivered.has(id))) witnesses += 1;
     return witnesses < quorumOf(this.setting) ? undefined : [...delivered];
-  }
-
-  protected override counters(): JsonObject {
-    return { ...this.#counters };
   }
 
   protected override ownFingerprint(): Json {
@@ -105,9 +86,9 @@ export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
     if (delivered === undefined) return;
     const { origin, round, value } = delivered;
     if (round < this.round) {
-      this.#counters.late += 1;
+      this.irregular.late += 1;
     } else {
-      if (round > this.round) this.#counters.early += 1;
+      if (round > this.round) this.irregular.early += 1;
       entriesOfRound(this.#delivered, round).set(origin, value);
     }
   }
@@ -115,13 +96,13 @@ export class WitnessProcess<V> extends RoundProcess<V, WitnessMessage> {
   /** Stores a report. A report with too few nodes, or with duplicates, comes from a liar. */
   #receiveReport(from: NodeId, round: number, ids: readonly NodeId[]): void {
     const distinct = new Set(ids);
-    const isInvalid = distinct.size !== ids.length || ids.some((id) => !this.#ids.has(id));
+    const isInvalid = distinct.size !== ids.length || ids.some((id) => !this.ids.has(id));
     if (isInvalid || ids.length < quorumOf(this.setting)) {
-      this.#counters.malformed += 1;
+      this.irregular.malformed += 1;
     } else if (round < this.round) {
-      this.#counters.late += 1;
+      this.irregular.late += 1;
     } else if (entriesOfRound(this.#reports, round).has(from)) {
-      this.#counters.duplicate += 1;
+      this.irregular.duplicate += 1;
     } else {
       entriesOfRound(this.#reports, round).set(from, ids);
     }
@@ -168,7 +149,10 @@ const witnessMessage = messages({
   report: { round: asInteger, ids: list(asNodeId, IDS_MAX) },
 });
 export type WitnessMessage = TypeOf<typeof witnessMessage>;
-export const parseWitnessMessage = tryParse(witnessMessage);
 
-export const WITNESS_SHAPE =
-  'a message {kind: init | echo | ready, origin, round, value} or {kind: report, round, ids}';
+export const WITNESS_PROTOCOL: RoundProtocol<WitnessMessage> = {
+  expects:
+    'a message {kind: init | echo | ready, origin, round, value} or {kind: report, round, ids}',
+  parse: tryParse(witnessMessage),
+  create: (options) => new WitnessProcess(options),
+};

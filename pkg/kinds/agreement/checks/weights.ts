@@ -6,13 +6,12 @@
  *
  * Source: `algorithms/agreement/rounds/delphi-grid.ts`, `algorithms/agreement/rounds/binary.ts`.
  */
-import { nearestValue, withArithmetic } from '../../../algorithms/agreement/arithmetic.ts';
 import {
-  DelphiGrid,
-  meanWeight,
-  type Checkpoint,
-  type Weights,
-} from '../../../algorithms/agreement/rounds/delphi-grid.ts';
+  nearestValue,
+  rational,
+  withArithmetic,
+} from '../../../algorithms/agreement/arithmetic.ts';
+import { DelphiGrid, type Weights } from '../../../algorithms/agreement/rounds/delphi-grid.ts';
 import { ZERO, compare, fraction, toText, type Rational } from '../../../core/rational.ts';
 import { spread } from '../../../algorithms/agreement/spread.ts';
 import type { AgreementHistory, NodeHistory, RoundFact } from './history.ts';
@@ -87,8 +86,6 @@ function weightsIn(
 
 /** A weight equals one of them or the midpoint of two, as at most two weights exist at a time. */
 function followsFrom(weight: Rational, held: readonly Rational[]): boolean {
-  const distinct = [
-    ...new Map(held.map((value): [Checkpoint, Rational] => [toText(value), value])).values(),
-  ];
-  return distinct.some((a) => distinct.some((b) => compare(weight, meanWeight(a, b)) === 0));
+  const distinct = [...new Map(held.map((value) => [toText(value), value])).values()];
+  return distinct.some((a) => distinct.some((b) => compare(weight, rational.midpoint(a, b)) === 0));
 }

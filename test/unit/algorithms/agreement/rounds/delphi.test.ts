@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, it } from 'mocha';
 import {
   BundleRound,
-  parseDelphiMessage,
+  DELPHI_PROTOCOL,
   type Bundle,
 } from '../../../../../pkg/algorithms/agreement/rounds/delphi.ts';
 import {
@@ -192,13 +192,13 @@ describe('BundleRound', () => {
   });
 });
 
-describe('parseDelphiMessage', () => {
+describe('DELPHI_PROTOCOL.parse', () => {
   const body = { kind: 'echo', round: 2, values: [['3:-7', '1/2']], restBut: ['3:-7'] };
 
   it('takes what has the shape, and nothing else', () => {
-    expect(parseDelphiMessage(body)).to.deep.equal(body);
+    expect(DELPHI_PROTOCOL.parse(body)).to.deep.equal(body);
     const { restBut: _, ...bare } = body;
-    expect(parseDelphiMessage(bare)).to.deep.equal(bare);
+    expect(DELPHI_PROTOCOL.parse(bare)).to.deep.equal(bare);
     for (const wrong of [
       null,
       { ...body, kind: 'init' },
@@ -210,7 +210,7 @@ describe('parseDelphiMessage', () => {
       { ...body, restBut: ['x'] },
       { ...body, restBut: 3 },
     ]) {
-      expect(parseDelphiMessage(wrong), JSON.stringify(wrong)).to.equal(undefined);
+      expect(DELPHI_PROTOCOL.parse(wrong), JSON.stringify(wrong)).to.equal(undefined);
     }
   });
 });
