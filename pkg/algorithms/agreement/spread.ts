@@ -2,15 +2,25 @@
 import { withArithmetic, type ArithmeticName } from './arithmetic.ts';
 import { ZERO, compare, sub, type Rational } from '../../core/rational.ts';
 
+/** The lowest and the highest item, or undefined for an empty list. The first of equal items wins. O(length). */
+export function lowestAndHighest<T>(
+  items: readonly T[],
+  order: (a: T, b: T) => number,
+): { readonly low: T; readonly high: T } | undefined {
+  const [first] = items;
+  if (first === undefined) return undefined;
+  let [low, high]: [T, T] = [first, first];
+  for (const item of items) {
+    if (order(item, low) < 0) low = item;
+    if (order(item, high) > 0) high = item;
+  }
+  return { low, high };
+}
+
 /** The largest minus the smallest value; 0 for an empty list. O(length). */
 export function spread(values: readonly Rational[]): Rational {
-  let [low] = values;
-  let high = low;
-  for (const value of values) {
-    if (low !== undefined && compare(value, low) < 0) low = value;
-    if (high !== undefined && compare(value, high) > 0) high = value;
-  }
-  return low === undefined || high === undefined ? ZERO : sub(high, low);
+  const range = lowestAndHighest(values, compare);
+  return range === undefined ? ZERO : sub(range.high, range.low);
 }
 
 /**

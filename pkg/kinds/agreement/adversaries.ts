@@ -38,25 +38,22 @@ function sidesFor(
 ): Sides | undefined {
   const { liars, highSide } = config.faults;
   const wanted = liars === undefined ? undefined : LIARS[liars.strategy].sides;
-  if (wanted === 'cut') return cutSides(config, plan);
   if (wanted === 'everyone') return sidesOf(plan);
-  const correct = plan.ids.filter((id) => !plan.liars.includes(id));
-  return highSide !== undefined || scheduled
-    ? sidesOf({ ...plan, ids: correct }, highSide)
-    : undefined;
+  const honest = { ...plan, ids: plan.ids.filter((id) => !plan.liars.includes(id)) };
+  if (wanted === 'cut') return cutSides(config, plan) ?? sidesOf(honest);
+  return highSide !== undefined || scheduled ? sidesOf(honest, highSide) : undefined;
 }
 
 /**
- * The two groups that the liars can keep apart on the graph; the low side has the lowest input. If there are no
- * such groups, or the graph is too large to search, the nodes are split by input.
+ * The two groups that the liars can keep apart on the graph; the low side has the lowest input. Undefined if there are
+ * no such groups, or if the graph is too large to search.
  */
-function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides {
+function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides | undefined {
   const ids = nodeIds(config);
-  const correct = plan.ids.filter((id) => !plan.liars.includes(id));
   const graph = ids.length > DECIDABLE_NODES_MAX ? undefined : agreementGraphOf(config);
   const faulty = plan.liars.map((id) => ids.indexOf(id));
   const cut = graph === undefined ? undefined : cutBy(faulty, graph, plan.f + 1);
-  if (cut === undefined) return sidesOf({ ...plan, ids: correct });
+  if (cut === undefined) return undefined;
   const named = (group: readonly number[]): readonly NodeId[] => group.flatMap((i) => ids[i] ?? []);
   const [left, right] = [named(cut.left), named(cut.right)];
   const [lowest] = rankedByInput({ ...plan, ids: [...left, ...right] });

@@ -43,23 +43,23 @@ function standstill(
   if (ALGORITHMS[plan.model].timing === 'synchronous' || waiting.some(({ exhausted }) => exhausted))
     return undefined;
   const needed = ALGORITHMS[plan.model].quorum(settingOfPlan(plan));
-  const senders = activeSenders(history);
-  if (waiting.length === 0 || senders.length >= needed) return undefined;
+  const senders = activeSenders(history).length;
+  if (waiting.length === 0 || senders >= needed) return undefined;
   return {
     sentence:
-      `Each node waits for ${needed} values, its own included, but only ${count(senders.length, 'node')} still ` +
-      `${senders.length === 1 ? 'sends' : 'send'} any. So the nodes wait forever.`,
+      `Each node waits for ${needed} values, its own included, but only ${count(senders, 'node')} still ` +
+      `${senders === 1 ? 'sends' : 'send'} any. So the nodes wait forever.`,
   };
 }
 
 /** The nodes still sending at the end: living honest nodes, and liars that were heard at all. */
-function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeId[] {
+function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeHistory[] {
   const heard = new Set(
     honest.flatMap(({ rounds }) => rounds.at(-1)?.heard.map(([id]) => id) ?? []),
   );
-  return [...nodes.values()]
-    .filter(({ id, dead, byzantine }) => !dead && (!byzantine || heard.has(id)))
-    .map(({ id }) => id);
+  return [...nodes.values()].filter(
+    ({ id, dead, byzantine }) => !dead && (!byzantine || heard.has(id)),
+  );
 }
 
 /** The spread of the nodes that have to agree, in the last two rounds that all of them reached. */

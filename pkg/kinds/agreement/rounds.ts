@@ -3,12 +3,9 @@
  * ask here, so they cannot disagree.
  */
 import { fraction, max, type Rational } from '../../core/rational.ts';
-import type { AgreementExperiment } from './schema.ts';
+import { ROUNDS_LIMIT, type AgreementExperiment } from './schema.ts';
 import { inputSpread } from './numbers.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
-
-/** The highest `agreement.maxRounds` that the schema accepts. */
-const ROUNDS_MAX = 100_000;
 
 /** A generous bound on the spread that liars can feign. With `stop: local`, nodes count rounds for what they receive. */
 const FEIGNED_SPREAD = fraction(10n ** 10n);
@@ -45,7 +42,7 @@ export function guaranteedRounds(experiment: AgreementExperiment): number | unde
   const spread = inputSpread(experiment);
   const seen =
     isLocal && experiment.faults.liars !== undefined ? max(spread, FEIGNED_SPREAD) : spread;
-  const rounds = provenRounds(experiment, seen, ROUNDS_MAX);
+  const rounds = provenRounds(experiment, seen, ROUNDS_LIMIT);
   // With `stop: local`, the first round only estimates.
   return rounds !== undefined && isLocal ? rounds + 1 : rounds;
 }

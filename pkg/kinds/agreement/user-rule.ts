@@ -4,7 +4,7 @@ import { LabError, invariant } from '../../core/errors.ts';
 import { findLoopLine, runWithTimeLimit } from '../../user-code/loop-guard.ts';
 import { userCodeTimeouts, TimeLimitError } from '../../user-code/timeouts.ts';
 import { Realm, type ThrownError } from '../../user-code/realm.ts';
-import { dropOldest } from '../../core/maps.ts';
+import { dropOldest, getOrInsert } from '../../core/maps.ts';
 
 /** The rule did not give a number. The message says where, and for which values. */
 export class RuleError extends LabError {
@@ -41,10 +41,7 @@ export class UserRule {
    * @throws {RuleError} when the code has no rule.
    */
   static of(code: string, file = 'the rule'): UserRule {
-    const cached = UserRule.#cache.get(code);
-    if (cached !== undefined) return cached;
-    const rule = new UserRule(code, file);
-    UserRule.#cache.set(code, rule);
+    const rule = getOrInsert(UserRule.#cache, code, () => new UserRule(code, file));
     dropOldest(UserRule.#cache, CACHED_MAX);
     return rule;
   }

@@ -47,14 +47,10 @@ export function rescalingWarning(matrix: unknown, name: string): string | undefi
   const unit = decimals < ROUNDED_DECIMALS_MIN ? 0 : 10 ** -decimals;
   const sumsToOne = (line: readonly number[]): boolean =>
     Math.abs(total(line) - 1) <= (line.filter((entry) => entry !== 0).length * unit) / 2 + 1e-9;
-  if (rows.every(sumsToOne) || rows.some((row) => !(total(row) > 0))) return undefined;
+  const totals = rows.map(total);
+  if (rows.every(sumsToOne) || !totals.every((sum) => sum > 0)) return undefined;
   const [least, most] = [Math.min, Math.max].map((pick) =>
-    Number(
-      rows
-        .map(total)
-        .reduce((a, b) => pick(a, b))
-        .toPrecision(4),
-    ),
+    Number(totals.reduce((a, b) => pick(a, b)).toPrecision(4)),
   );
   const sums = least === most ? `${least}` : `between ${least} and ${most}`;
   const isColumnStochastic = rows.every((_, j) => sumsToOne(rows.map((row) => row[j] ?? 0)));

@@ -8,9 +8,9 @@
  */
 import { rational } from '../arithmetic.ts';
 import type { FaultMix, Model, AgreementSetting } from '../plan.ts';
-import { ONE, ZERO, compare, sub } from '../../../core/rational.ts';
-import type { Rational } from '../../../core/rational.ts';
+import { ONE, ZERO, compare, sub, type Rational } from '../../../core/rational.ts';
 import { getOrInsert } from '../../../core/maps.ts';
+import { lowestAndHighest } from '../spread.ts';
 
 /** A multiset of zeros and ones: the inputs of some nodes, or the values that a node has received. */
 export interface BitCounts {
@@ -96,10 +96,9 @@ function extremePairs(
   next: (held: NodeView) => Rational,
 ): readonly (readonly [low: NodeOutcome, high: NodeOutcome])[] {
   const [ofZeros, ofOnes] = [0, 1].map((own) =>
-    extremes(
-      views
-        .filter((held) => held.own === own)
-        .map((held): NodeOutcome => ({ held, value: next(held) })),
+    lowestAndHighest(
+      views.filter((held) => held.own === own).map((held) => ({ held, value: next(held) })),
+      (a, b) => compare(a.value, b.value),
     ),
   );
   const pairs = [
@@ -112,16 +111,6 @@ function extremePairs(
   return pairs.flatMap(([low, high]) =>
     low === undefined || high === undefined ? [] : [[low, high] as const],
   );
-}
-
-function extremes(steps: readonly NodeOutcome[]): Partial<Record<'low' | 'high', NodeOutcome>> {
-  let [low] = steps;
-  let high = low;
-  for (const step of steps) {
-    if (low !== undefined && compare(step.value, low.value) < 0) low = step;
-    if (high !== undefined && compare(step.value, high.value) > 0) high = step;
-  }
-  return low === undefined || high === undefined ? {} : { low, high };
 }
 
 type ScenarioSource = (n: number, f: number, crashing: number) => Scenario[];

@@ -1,5 +1,6 @@
 /** Closed ranges of exact numbers: the hulls that values must not leave. */
-import { add, compare, sub, type Rational } from '../../../core/rational.ts';
+import { lowestAndHighest } from '../../../algorithms/agreement/spread.ts';
+import { ZERO, add, compare, sub, type Rational } from '../../../core/rational.ts';
 
 export interface ExactRange {
   readonly low: Rational;
@@ -8,18 +9,11 @@ export interface ExactRange {
 
 /** The smallest range that holds all values; undefined for none. */
 export function exactRangeOf(values: readonly Rational[]): ExactRange | undefined {
-  const [first] = values;
-  if (first === undefined) return undefined;
-  let [low, high] = [first, first];
-  for (const value of values) {
-    if (compare(value, low) < 0) low = value;
-    if (compare(value, high) > 0) high = value;
-  }
-  return { low, high };
+  return lowestAndHighest(values, compare);
 }
 
 /** The range, extended by `margin` on both sides. */
-export function widenRange({ low, high }: ExactRange, margin: Rational): ExactRange {
+export function widenRange({ low, high }: ExactRange, margin = ZERO): ExactRange {
   return { low: sub(low, margin), high: add(high, margin) };
 }
 

@@ -132,9 +132,7 @@ function valuesFigure(
 
 /** The range of the honest inputs, widened by the validity margin of the algorithm. */
 function allowedRange({ plan, inputRange }: AgreementHistory): ExactRange {
-  const range = inputRange ?? { low: ZERO, high: ZERO };
-  const margin = validityMargin(plan)?.ofInputs;
-  return margin === undefined ? range : widenRange(range, margin);
+  return widenRange(inputRange ?? { low: ZERO, high: ZERO }, validityMargin(plan)?.ofInputs);
 }
 
 function valuesTitle(

@@ -76,11 +76,8 @@ function table(progress: AgreementProgress, config: AgreementConfig, width: numb
   const rows = rounds.map((round) => row(round, progress, scale(round.spread), layout));
   const shown = rows.length <= ROWS_MAX ? rows : [...rows.slice(0, 1), ...rows.slice(1 - ROWS_MAX)];
   if (shown.length < rows.length) shown.splice(1, 0, colours.dim('...'.padStart(ROUND_WIDTH)));
-  return [header(layout), ...shown];
-}
-
-function header(layout: Layout): string {
-  return colours.dim(cells('round', 'spread', BAR_TITLE, 'nodes', layout));
+  const header = colours.dim(cells('round', 'spread', BAR_TITLE, 'nodes', layout));
+  return [header, ...shown];
 }
 
 function row(

@@ -7,7 +7,7 @@ import { drawProgress } from './picture.ts';
 import { AgreementProgress, headline } from './progress.ts';
 import { agreementFigures } from './figures.ts';
 import { compare, toNumber, type Rational, fromText, ZERO } from '../../../core/rational.ts';
-import { exactReader, spread, exactValue } from '../../../algorithms/agreement/spread.ts';
+import { exactReader, spread, epsilonOf } from '../../../algorithms/agreement/spread.ts';
 import { count, joinWords } from '../../../core/wording.ts';
 import { formatRoundedUp, shortestBetween, formatShort } from '../../../core/rounding.ts';
 import { exactRangeOf } from '../checks/range.ts';
@@ -62,11 +62,8 @@ function agreementSentence(result: AgreementResult): string {
   const within = apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
     // The check may be open only because some decisions are not known.
-    const epsilon =
-      config.experiment === 'agreement'
-        ? exactValue(config.agreement.arithmetic, config.agreement.epsilon)
-        : undefined;
-    return compare(spread(decisions), epsilon ?? ZERO) <= 0
+    const epsilon = config.experiment === 'agreement' ? epsilonOf(config.agreement) : ZERO;
+    return compare(spread(decisions), epsilon) <= 0
       ? `${who} decided ${value}${within}${where}`
       : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${strays ? ', and some are outside the range of the honest inputs' : ''}${failuresText(result)}`;
   }
