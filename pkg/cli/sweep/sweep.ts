@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RunFolder } from '../../lab/run-folder.ts';
-import { UNSHARDED, shardText, type Shard } from '../../lab/shard.ts';
+import { shardText, type Shard } from '../../lab/shard.ts';
 import { expandSweep, type SweepCells } from '../../lab/sweep/expand.ts';
 import { RunsFile, type SweepRun } from '../../lab/sweep/runs-file.ts';
 import { FolderLock } from '../../lab/folder-lock.ts';
@@ -118,14 +118,10 @@ async function sweepInFolder(
   const interrupt = listenForInterrupt();
   const start = performance.now();
   const total = countRuns(plan);
-  if (!quiet)
-    out.write(
-      fitText(
-        notesText(config) +
-          printable(heading(config, { ...plan, total, known: runs.length, damaged })),
-        terminalWidth(out),
-      ),
-    );
+  if (!quiet) {
+    const text = notesText(config) + printable(heading(config, plan, runs.length, damaged));
+    out.write(fitText(text, terminalWidth(out)));
+  }
   try {
     await runSweep({
       ...plan,
@@ -193,23 +189,18 @@ function writeResults(folder: string, report: SweepReport, runs: readonly SweepR
 
 function heading(
   { name, engine }: ExperimentConfig,
-  {
-    cells,
-    repeat,
-    seed,
-    shard = UNSHARDED,
-    total,
-    known,
-    damaged,
-  }: SweepPlan & { readonly total: number; readonly known: number; readonly damaged: number },
+  plan: SweepPlan & { readonly shard: Shard },
+  known: number,
+  damaged: number,
 ): string {
+  const { cells, repeat, seed, shard } = plan;
   const resumed = known === 0 ? '' : `; ${known} runs are done already`;
   const lines = damaged === 1 ? '1 line' : `${damaged} lines`;
   const again =
     damaged === 0 ? '' : `runs.jsonl: ${lines} could not be read; what is missing is run again\n`;
   const seeds = `seeds ${seed} to ${seed + repeat - 1} in each`;
   const what = `${count(cells.length, 'combination')}, ${count(repeat, 'run')} of each`;
-  const part = shard.of === 1 ? '' : `; part ${shardText(shard)} has ${total} runs`;
+  const part = shard.of === 1 ? '' : `; part ${shardText(shard)} has ${countRuns(plan)} runs`;
   return `${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}`;
 }
 

@@ -48,17 +48,15 @@ export function namesOf({ path, symbol, name }: PlottedField): readonly string[]
 }
 
 function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
-  const values = new Map(cells.map(({ values: all }) => [JSON.stringify(all[path]), all[path]]));
-  const wordsOf = [
-    valueWords,
-    (value: unknown) => valueWords(withoutShared(value, [...values.values()])),
-  ].find((each) => {
-    const words = new Set([...values.values()].map(each));
-    return (
-      words.size === values.size && [...words].every(({ length }) => length <= LABEL_CHARACTERS_MAX)
-    );
+  const byJson = new Map(cells.map(({ values }) => [JSON.stringify(values[path]), values[path]]));
+  const values = [...byJson.values()];
+  const briefWords = (value: unknown): string => valueWords(withoutShared(value, values));
+  const wordsOf = [valueWords, briefWords].find((each) => {
+    const words = values.map(each);
+    const areShort = words.every(({ length }) => length <= LABEL_CHARACTERS_MAX);
+    return areShort && new Set(words).size === values.length;
   });
-  const areNumbers = [...values.values()].every((value) => typeof value === 'number');
+  const areNumbers = values.every((value) => typeof value === 'number');
   return {
     path,
     ...fieldWords(path),
