@@ -3,21 +3,19 @@ import { nodeId, type NodeId } from '../../../pkg/core/ids.ts';
 import type { Fact } from '../../../pkg/core/process.ts';
 import { Random } from '../../../pkg/core/random.ts';
 import { linkRules } from '../../../pkg/faults/link-rules.ts';
-import {
-  GossipAveraging,
-  type AveragingMode,
-} from '../../../pkg/algorithms/gossip/averaging/averaging.ts';
+import { GossipAveraging } from '../../../pkg/algorithms/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
 } from '../../../pkg/algorithms/gossip/averaging/message.ts';
 import { Host } from '../../../pkg/host/host.ts';
 import { SimNetwork } from '../../../pkg/sim/sim-network.ts';
+import type { AveragingProtocol } from '../../../pkg/algorithms/gossip/plan.ts';
 
-export const AVERAGING_MODES: readonly AveragingMode[] = ['push-sum', 'pairwise', 'push-pull'];
+export const AVERAGING_MODES: readonly AveragingProtocol[] = ['push-sum', 'pairwise', 'push-pull'];
 
 export interface AveragingRun {
-  readonly mode: AveragingMode;
+  readonly mode: AveragingProtocol;
   readonly n: number;
   readonly seed: number;
   readonly cycles: number;

@@ -56,8 +56,8 @@ export class AckTracker {
   readonly #settings: ReceiptSettings;
   /** The usual time until half of the acks for a rumor have arrived. */
   readonly #halfAckedMs: RunningMedian;
-  #pending: Map<RumorId, PendingRumor> | undefined;
-  #silentPeers: Map<NodeId, SilentPeer> | undefined;
+  readonly #pending = new Map<RumorId, PendingRumor>();
+  readonly #silentPeers = new Map<NodeId, SilentPeer>();
 
   constructor(settings: ReceiptSettings) {
     this.#settings = settings;
@@ -70,7 +70,7 @@ export class AckTracker {
 
   /** The number of rumors with missing acks. */
   get size(): number {
-    return this.#pending?.size ?? 0;
+    return this.#pending.size;
   }
 
   /**
@@ -79,8 +79,7 @@ export class AckTracker {
    */
   expect(name: RumorName, by: readonly NodeId[], now: number): void {
     const id = rumorId(name);
-    const pending = (this.#pending ??= new Map<RumorId, PendingRumor>());
-    pending.set(id, {
+    this.#pending.set(id, {
       name,
       missingAcks: by.length,
       bornAt: now,
@@ -102,12 +101,12 @@ export class AckTracker {
     now: number,
   ): { readonly news: boolean; readonly complete: boolean } {
     const { askMs } = this.#settings;
-    const [pending, silent] = [this.#pending?.get(id), this.#silentPeers?.get(from)];
+    const [pending, silent] = [this.#pending.get(id), this.#silentPeers.get(from)];
     if (pending === undefined || silent?.unacked.delete(id) !== true) {
       return { news: false, complete: false };
     }
     this.markAlive(from, now);
-    if (silent.unacked.size === 0) this.#silentPeers?.delete(from);
+    if (silent.unacked.size === 0) this.#silentPeers.delete(from);
     pending.quietUntil = now + QUIET_SHARE * askMs;
     const complete = this.#countAck(id, pending);
     // One sample per rumor: the last acks of a broadcast are always late.
@@ -120,7 +119,7 @@ export class AckTracker {
   /** Resets the backoff of a peer that has shown to be alive, so that its missing acks are requested again soon. */
   markAlive(from: NodeId, now: number): void {
     const { askMs } = this.#settings;
-    const silent = this.#silentPeers?.get(from);
+    const silent = this.#silentPeers.get(from);
     if (silent === undefined) return;
     silent.waitMs = askMs;
     silent.nextRequestAt = Math.min(silent.nextRequestAt, now + askMs);
@@ -133,7 +132,7 @@ export class AckTracker {
   takeDueRequests(now: number, ackDelayMs = 0): AckRequest[] {
     const { asksMax, askMsMax } = this.#settings;
     const requests: AckRequest[] = [];
-    for (const [to, silent] of this.#silentPeers ?? []) {
+    for (const [to, silent] of this.#silentPeers) {
       if (silent.nextRequestAt > now) continue;
       const names = this.#overdueRumors(silent, now, ackDelayMs);
       if (names.length === 0) continue;
@@ -147,18 +146,17 @@ export class AckTracker {
 
   /** The earliest time for the next request; Infinity when no acks are missing. */
   quietUntil(ackDelayMs: number): number {
-    for (const { bornAt } of this.#pending?.values() ?? [])
-      return bornAt + this.#ackTimeoutMs(ackDelayMs);
+    for (const { bornAt } of this.#pending.values()) return bornAt + this.#ackTimeoutMs(ackDelayMs);
     return Infinity;
   }
 
   /** Gives up rumors that are no longer stored, as they could not be sent any more. */
   giveUp(isStored: (id: RumorId) => boolean): void {
-    for (const id of this.#pending?.keys() ?? []) {
+    for (const id of this.#pending.keys()) {
       if (isStored(id)) continue;
-      this.#pending?.delete(id);
-      for (const [peer, { unacked }] of this.#silentPeers ?? []) {
-        if (unacked.delete(id) && unacked.size === 0) this.#silentPeers?.delete(peer);
+      this.#pending.delete(id);
+      for (const [peer, { unacked }] of this.#silentPeers) {
+        if (unacked.delete(id) && unacked.size === 0) this.#silentPeers.delete(peer);
       }
     }
   }
@@ -168,17 +166,17 @@ export class AckTracker {
    * @returns the rumors that all participants have now.
    */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): RumorId[] {
-    for (const [id, pending] of this.#pending ?? []) {
+    for (const [id, pending] of this.#pending) {
       pending.missingAcks += joined.length;
       for (const peer of joined) this.#silentPeer(peer).unacked.add(id);
     }
     const complete: RumorId[] = [];
     for (const peer of left) {
-      for (const id of this.#silentPeers?.get(peer)?.unacked ?? []) {
-        const pending = this.#pending?.get(id);
+      for (const id of this.#silentPeers.get(peer)?.unacked ?? []) {
+        const pending = this.#pending.get(id);
         if (pending !== undefined && this.#countAck(id, pending)) complete.push(id);
       }
-      this.#silentPeers?.delete(peer);
+      this.#silentPeers.delete(peer);
     }
     return complete;
   }
@@ -188,7 +186,7 @@ export class AckTracker {
     const bornBy = now - this.#ackTimeoutMs(ackDelayMs);
     const names: RumorName[] = [];
     for (const id of unacked) {
-      const pending = this.#pending?.get(id);
+      const pending = this.#pending.get(id);
       if (pending === undefined || pending.bornAt > bornBy) break;
       if (pending.quietUntil > now) continue;
       pending.requestedAt ??= now;
@@ -203,8 +201,7 @@ export class AckTracker {
   }
 
   #silentPeer(peer: NodeId): SilentPeer {
-    const silentPeers = (this.#silentPeers ??= new Map<NodeId, SilentPeer>());
-    return getOrInsert(silentPeers, peer, () => ({
+    return getOrInsert(this.#silentPeers, peer, () => ({
       unacked: new Set<RumorId>(),
       nextRequestAt: 0,
       waitMs: this.#settings.askMs,
@@ -217,6 +214,6 @@ export class AckTracker {
    */
   #countAck(id: RumorId, pending: PendingRumor): boolean {
     pending.missingAcks -= 1;
-    return pending.missingAcks === 0 && this.#pending?.delete(id) === true;
+    return pending.missingAcks === 0 && this.#pending.delete(id);
   }
 }

@@ -22,7 +22,8 @@ export class Acknowledgement {
   readonly #context: ReliableContext;
   readonly #repair: Repair;
   readonly #tracker: AckTracker;
-  readonly #queuedAcks = new IdBatches();
+  /** The acks that wait for the timer `ack`, by root. */
+  readonly #queuedAcks = new Map<NodeId, RumorName[]>();
 
   constructor(context: ReliableContext, repair: Repair) {
     this.#context = context;
@@ -57,14 +58,14 @@ export class Acknowledgement {
     const { effects, peers, settings } = this.#context;
     if (!settings.receipts || root === peers.self) return;
     if (peers.has(root) ? direct : root !== from) return;
-    this.#queuedAcks.add(root, name);
+    getOrInsert(this.#queuedAcks, root, () => []).push(name);
     effects.wakeAfter('ack', settings.ackMs);
   }
 
   /** Sends the queued acks. Called for the timer `ack`. */
   flushAcks(): void {
-    for (const [root, ids] of this.#queuedAcks.take())
-      this.#context.effects.send(root, { kind: 'ack', ids });
+    for (const [root, names] of this.#queuedAcks) this.#sendAck(root, names);
+    this.#queuedAcks.clear();
   }
 
   /** Records that a peer has these rumors. Only the ids of this node's own rumors matter. */
@@ -99,19 +100,25 @@ export class Acknowledgement {
 
   /** Handles an origin's `ask`: acknowledges the stored rumors, and treats the other ids as an offer. */
   receiveAckRequest(by: NodeId, ids: readonly IdSpan[]): void {
-    const { effects, store } = this.#context;
+    const { store } = this.#context;
     const [stored, lacking]: [RumorName[], RumorName[]] = [[], []];
     for (const name of namesIn(ids)) {
       (store.get(rumorId(name)) === undefined ? lacking : stored).push(name);
     }
-    stored.push(...this.#queuedAcks.takeFor(by));
-    if (stored.length > 0) effects.send(by, { kind: 'ack', ids: spansOf(stored.slice(-IDS_MAX)) });
+    stored.push(...(this.#queuedAcks.get(by) ?? []));
+    this.#queuedAcks.delete(by);
+    if (stored.length > 0) this.#sendAck(by, stored);
     this.#repair.receiveOffer(by, lacking);
   }
 
   /** Expects acks from the peers that joined, and no longer from those that left. */
   changePeers(left: readonly NodeId[], joined: readonly NodeId[]): void {
     for (const id of this.#tracker.changePeers(left, joined)) this.#reportComplete(id);
+  }
+
+  /** One message holds at most the latest `IDS_MAX` ids. */
+  #sendAck(to: NodeId, names: readonly RumorName[]): void {
+    this.#context.effects.send(to, { kind: 'ack', ids: spansOf(names.slice(-IDS_MAX)) });
   }
 
   #scheduleAckRequests(): void {
@@ -130,32 +137,5 @@ export class Acknowledgement {
   #reportComplete(id: RumorId): void {
     const { effects, peers } = this.#context;
     effects.emit({ kind: 'complete', id, nodes: peers.size });
-  }
-}
-
-/** Collects ids for a while and then sends them in one message per receiver: at most the latest `IDS_MAX`. */
-class IdBatches {
-  #byPeer: Map<NodeId, RumorName[]> | undefined;
-
-  add(peer: NodeId, name: RumorName): void {
-    const byPeer = (this.#byPeer ??= new Map<NodeId, RumorName[]>());
-    getOrInsert(byPeer, peer, () => []).push(name);
-  }
-
-  /** Removes and returns the ids for one receiver. */
-  takeFor(peer: NodeId): readonly RumorName[] {
-    const names = this.#byPeer?.get(peer) ?? [];
-    this.#byPeer?.delete(peer);
-    return names;
-  }
-
-  /** Removes and returns all ids, by receiver. */
-  take(): (readonly [peer: NodeId, ids: readonly IdSpan[]])[] {
-    const taken = Array.from(
-      this.#byPeer ?? [],
-      ([peer, names]) => [peer, spansOf(names.slice(-IDS_MAX))] as const,
-    );
-    this.#byPeer = undefined;
-    return taken;
   }
 }

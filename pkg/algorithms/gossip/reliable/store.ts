@@ -36,7 +36,8 @@ export interface Checksum {
 export class RumorStore {
   readonly #settings: StoreSettings;
   readonly #rumors = new Map<RumorId, StoredRumor>();
-  readonly #ids = new SpanSet();
+  /** The ids of all stored rumors. */
+  readonly ids = new SpanSet();
   #bytes = 0;
   #sum = 0;
 
@@ -56,7 +57,7 @@ export class RumorStore {
   add(rumor: StoredRumor): void {
     const { storeMax, storeBytesMax } = this.#settings;
     this.#rumors.set(rumor.id, rumor);
-    this.#ids.add(rumor.name);
+    this.ids.add(rumor.name);
     this.#updateTotals(rumor, 1);
     for (const oldest of this.#rumors.values()) {
       if (oldest === rumor) return;
@@ -72,18 +73,13 @@ export class RumorStore {
     }
   }
 
-  /** The ids of all stored rumors. */
-  get ids(): SpanSet {
-    return this.#ids;
-  }
-
   get checksum(): Checksum {
     return { count: this.#rumors.size, sum: this.#sum };
   }
 
   #remove(rumor: StoredRumor): void {
     this.#rumors.delete(rumor.id);
-    this.#ids.delete(rumor.name);
+    this.ids.delete(rumor.name);
     this.#updateTotals(rumor, -1);
   }
 

@@ -2,17 +2,15 @@ import { expect } from 'chai';
 import { describe, it } from 'mocha';
 import { nodeId } from '../../../../../pkg/core/ids.ts';
 import { Random } from '../../../../../pkg/core/random.ts';
-import {
-  GossipAveraging,
-  type AveragingMode,
-} from '../../../../../pkg/algorithms/gossip/averaging/averaging.ts';
+import { GossipAveraging } from '../../../../../pkg/algorithms/gossip/averaging/averaging.ts';
 import {
   parseAveragingMessage,
   type AveragingMessage,
 } from '../../../../../pkg/algorithms/gossip/averaging/message.ts';
 import { Stepper, factsIn, sendsIn } from '../../../../support/step.ts';
+import type { AveragingProtocol } from '../../../../../pkg/algorithms/gossip/plan.ts';
 
-function averaging(mode: AveragingMode, self = 'n1', value = 8) {
+function averaging(mode: AveragingProtocol, self = 'n1', value = 8) {
   const process = new GossipAveraging({
     mode,
     self: nodeId(self),
