@@ -2,11 +2,12 @@
 import { exactMean } from '../../core/rational.ts';
 import { isSampledStep } from '../../core/step-sampling.ts';
 import type { RunCurve, SpreadAxes } from '../../experiment/search/kind-search.ts';
-import type { GossipHistory } from './checks/history.ts';
+import { estimatesByCycle, type GossipHistory } from './checks/history.ts';
 import { spreadsOf } from './checks/rumor-spread.ts';
 import { hasStepsOfMs } from './crowd/delays.ts';
 import type { CrowdHistory } from './crowd/history.ts';
 import { isRoundBased } from './schema.ts';
+import { EARLY_SHARE } from './checks/graph-rounds.ts';
 
 /** A value that holds from each step on, in ascending order of steps. */
 type Steps = readonly (readonly [step: number, value: number])[];
@@ -14,18 +15,10 @@ type Steps = readonly (readonly [step: number, value: number])[];
 /** Every trace records at least the steps that `isSampledStep` picks with this density. */
 const STEPS_PER_DOUBLING = 32;
 
-/** Timers fire a little early, by at most this share of a round. */
-const EARLY_SHARE = 0.05;
-
 export function gossipCurve(history: GossipHistory): RunCurve | undefined {
   const { rumors, averaging } = history.plan;
   if (rumors === undefined) {
-    const survivors = [...history.nodes.values()].filter(({ dead }) => !dead);
-    const estimates = survivors.map(({ averages }): Steps => {
-      // A restarted node counts its cycles from 0 again, so we use its latest reports.
-      const byCycle = new Map(averages.map(({ cycle, value }) => [cycle, value]));
-      return [...byCycle].toSorted(([a], [b]) => a - b);
-    });
+    const estimates = history.survivors.map(estimatesByCycle);
     const inputs = Object.values(averaging?.inputs ?? {});
     if (inputs.length === 0) return undefined;
     return errorCurve(estimates, exactMean(inputs), Math.max(...inputs) - Math.min(...inputs));

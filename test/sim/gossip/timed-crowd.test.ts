@@ -110,7 +110,7 @@ describe('a crowd whose messages take time', () => {
         crowdOf({ mode: 'spec', fanOut }, { network: SLOW }),
         1,
       );
-      const { checks } = judgeCrowd(CrowdHistory.ofCrowd(judged, judged.crowd!, records));
+      const { checks } = judgeCrowd(CrowdHistory.of(judged, records));
       verdicts.push(checks.find(({ name }) => name === 'coverage')?.verdict);
     }
     expect(verdicts).to.deep.equal(['fail', 'pass', 'fail']);

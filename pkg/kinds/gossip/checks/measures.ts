@@ -9,7 +9,13 @@ import { pushMongeringReach } from '../../../algorithms/gossip/theory/residue.ts
 import { EXACT_NODES_MAX, roundsToInformAll } from '../../../algorithms/gossip/theory/rounds.ts';
 import { trafficOf } from '../../../checkers/traffic.ts';
 import { averagingReport, type AveragingReport } from './averaging.ts';
-import { measureCoverage, spreadsOf, type RumorSpread } from './rumor-spread.ts';
+import {
+  lastDeliveryAt,
+  lastDeliveryHop,
+  measureCoverage,
+  spreadsOf,
+  type RumorSpread,
+} from './rumor-spread.ts';
 import { expectedReach, wasStillSpreading } from './coverage.ts';
 import type { GossipHistory } from './history.ts';
 import { detectionsOf, falseAlarms, type NoticeCounts, noticeCounts } from './membership.ts';
@@ -106,40 +112,33 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
     (sum, [kind, count]) => sum + (kind === 'rumor' ? 0 : count),
     0,
   );
-  const hops = spreads.flatMap(({ delivered }) =>
-    delivered.size === 0 ? [] : [Math.max(...[...delivered.values()].map((fact) => fact.hops))],
-  );
-  const reach = measureCoverage(spreads);
+  const heard = spreads.filter(({ delivered }) => delivered.size > 0);
+  // Clocks are not exact, and nothing arrives before it was sent.
+  const delays = heard.map((spread) => Math.max(0, lastDeliveryAt(spread) - spread.at));
+  const onGraph = graphSpreadOf(history);
   return {
     rumors: spreads.length,
     fanOut: isRoundBased(plan.mode) ? 1 : fanOutOf(plan.fanOut, history.plan.ids.length),
-    ...reach,
+    ...measureCoverage(spreads),
     ...(wasStillSpreading(history) && { truncated: true }),
     payloadsPerDelivery: perDelivery(byKind['rumor'] ?? 0),
     controlPerDelivery: perDelivery(control),
-    lastHop: hops.length === 0 ? null : { mean: mean(hops), max: Math.max(...hops) },
-    lastDeliveryMs: durationQuantiles(spreads.flatMap(lastDeliveryDelay)),
+    lastHop: meanAndMax(heard.map(lastDeliveryHop)),
+    lastDeliveryMs: durationQuantiles(delays),
     completeMs: durationQuantiles(
       spreads.flatMap(({ at, completeAt }) => (completeAt === undefined ? [] : [completeAt - at])),
     ),
     theory: rumorTheory(history, plan, spreads),
-    ...(plan.topology !== undefined && { graph: totalReach(graphSpreadOf(history, plan).rumors) }),
+    ...(onGraph && { graph: totalReach(onGraph.rumors) }),
   };
-}
-
-function lastDeliveryDelay({ at, delivered }: RumorSpread): number[] {
-  if (delivered.size === 0) return [];
-  // Clocks are not exact, and nothing arrives before it was sent.
-  return [Math.max(0, ...[...delivered.values()].map((fact) => fact.at - at))];
 }
 
 /**
  * The rounds that a rumor took to reach all nodes, as a difference of round numbers. A rumor that starts during a round
  * is first sent in the next round, and a message arrives in the round in which it is sent.
  */
-function roundsTaken({ at, delivered }: RumorSpread, roundMs: number): number {
-  const last = Math.max(...[...delivered.values()].map((fact) => fact.at));
-  return Math.floor(last / roundMs) - Math.floor(at / roundMs);
+function roundsTaken(spread: RumorSpread, roundMs: number): number {
+  return Math.floor(lastDeliveryAt(spread) / roundMs) - Math.floor(spread.at / roundMs);
 }
 
 function rumorTheory(
@@ -172,7 +171,7 @@ function rumorTheory(
     kind: 'rounds',
     mean: meanOf(distribution),
     p99: quantileOf(distribution, 0.99),
-    measuredMean: rounds.length === 0 ? null : mean(rounds),
+    measuredMean: meanAndMax(rounds)?.mean ?? null,
   };
 }
 
@@ -208,8 +207,11 @@ function membershipMeasures(history: GossipHistory): MembershipMeasures {
   };
 }
 
-function mean(numbers: readonly number[]): number {
-  return numbers.reduce((sum, number) => sum + number, 0) / numbers.length;
+/** Returns null for an empty list. */
+export function meanAndMax(numbers: readonly number[]): { mean: number; max: number } | null {
+  if (numbers.length === 0) return null;
+  const total = numbers.reduce((sum, number) => sum + number, 0);
+  return { mean: total / numbers.length, max: Math.max(...numbers) };
 }
 
 /** Computes the quantiles by nearest rank; null for an empty list. */

@@ -12,7 +12,7 @@ import {
   averagingOutcome,
   factorPerCycle,
 } from '../checks/averaging.ts';
-import type { GossipHistory, GossipNodeHistory } from '../checks/history.ts';
+import { estimatesByCycle, type GossipHistory } from '../checks/history.ts';
 import {
   expectedImbalance,
   type GraphAveraging,
@@ -43,7 +43,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       series: nodes.map((node): Series => ({
         name: node.id,
         role: node.dead ? 'crashed' : 'correct',
-        points: estimatesOf(node),
+        points: estimatesByCycle(node).map(([x, y]) => [x, Number.isFinite(y) ? y : null]),
       })),
       levels: [{ name: 'mean of the inputs', y: mean, role: 'goal' }],
     },
@@ -102,14 +102,6 @@ export function imbalanceFigure(
       .map((share) => share * (squares[0] ?? 0)),
     theoryName: 'expected',
   });
-}
-
-/** The estimates by cycle. A restarted node counts its cycles from 0 again: its last estimates are used. */
-function estimatesOf({ averages }: GossipNodeHistory): Series['points'] {
-  const byCycle = new Map(averages.map(({ cycle, value }) => [cycle, value]));
-  return [...byCycle]
-    .toSorted(([a], [b]) => a - b)
-    .map(([cycle, value]) => [cycle, Number.isFinite(value) ? value : null]);
 }
 
 /** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */

@@ -3,7 +3,6 @@
  * estimates, and recent events. No line is wider than the terminal.
  */
 import colours from 'picocolors';
-import type { NodeId } from '../../../core/ids.ts';
 import type { GossipConfig } from '../schema.ts';
 import type { RunEvent } from '../../../experiment/run-event.ts';
 import { truncate, formatSignificant, wrap, runHeading } from '../../../experiment/view/text.ts';
@@ -62,26 +61,18 @@ export class GossipPicture {
     if (this.#config.membership === undefined) return [];
     const { ids } = this.#progress;
     return ids.flatMap((id) => {
-      const line = this.#memberLine(id, { always: ids.length <= NODES_MAX, width });
-      return line === undefined ? [] : [line];
+      const seen = this.#progress.tallyOf(id);
+      if (seen === undefined) return [];
+      const { alive, suspect, dead } = seen;
+      if (ids.length > NODES_MAX && suspect + dead === 0) return [];
+      // Truncate before coloring, because color codes take no width.
+      const text = truncate(
+        `  ${id.padEnd(6)} ${alive} see it alive, ${suspect} suspect it, ${dead} declared it dead`,
+        width,
+      );
+      if (dead > 0) return colours.red(text);
+      return suspect > 0 ? colours.yellow(text) : text;
     });
-  }
-
-  /** Truncates before colouring, as colour codes take no width. */
-  #memberLine(
-    id: NodeId,
-    { always, width }: { readonly always: boolean; readonly width: number },
-  ): string | undefined {
-    const seen = this.#progress.tallyOf(id);
-    if (seen === undefined) return undefined;
-    const { alive, suspect, dead } = seen;
-    if (!always && suspect + dead === 0) return undefined;
-    const text = truncate(
-      `  ${id.padEnd(6)} ${alive} see it alive, ${suspect} suspect it, ${dead} declared it dead`,
-      width,
-    );
-    if (dead > 0) return colours.red(text);
-    return suspect > 0 ? colours.yellow(text) : text;
   }
 
   #averageLines(): string[] {

@@ -6,7 +6,12 @@ import { graphFigures } from '../../../experiment/view/graph-figure.ts';
 import { CURVES_MAX, samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { indicesById, roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { GossipHistory } from '../checks/history.ts';
-import { spreadsOf, type RumorSpread, measureCoverage } from '../checks/rumor-spread.ts';
+import {
+  lastDeliveryHop,
+  spreadsOf,
+  type RumorSpread,
+  measureCoverage,
+} from '../checks/rumor-spread.ts';
 import type { NodeId } from '../../../core/ids.ts';
 
 /** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
@@ -138,7 +143,7 @@ function treesFigure(
   const places = indicesById(plan.ids);
   return {
     kind: 'trees',
-    title: `Rumor ${slowest.spread.id} needed at most ${count(depthOf(slowest), 'hop')}`,
+    title: `Rumor ${slowest.spread.id} needed at most ${count(lastDeliveryHop(slowest.spread), 'hop')}`,
     caption:
       'A line leads from a node to the nodes that heard the rumor from it first.' +
       samplingNote(shown.length, timelines.length, 'rumors'),
@@ -154,8 +159,4 @@ function treesFigure(
       ]),
     })),
   };
-}
-
-function depthOf({ spread }: RumorTimeline): number {
-  return [...spread.delivered.values()].reduce((most, { hops }) => Math.max(most, hops), 0);
 }

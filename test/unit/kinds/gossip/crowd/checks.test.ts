@@ -17,7 +17,7 @@ interface Run {
 
 const table = tablesOf(({ fields, lines }: Run) => {
   const plan = plannedAs('gossip', { nodes: { count: 2001 }, ...fields });
-  return CrowdHistory.ofCrowd(plan, plan.crowd!, recordsOf(lines));
+  return CrowdHistory.of(plan, recordsOf(lines));
 }, judgeCrowd);
 
 const spreads = (gossip: object, ...lines: Line[]): Run => ({ fields: { gossip }, lines });
