@@ -5,7 +5,7 @@
 import { nodeIds, liarIds, kindSetting } from '../schema/nodes.ts';
 import { delayBounds } from '../delays.ts';
 import type { CommonExperiment, KindName } from '../experiment.ts';
-import { restrictToNodes, nodesOfEntry, withNodes } from './subset.ts';
+import { restrictToNodes, nodesOfEntry } from './subset.ts';
 import type { ScheduleEntry } from '../schema/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
@@ -127,7 +127,10 @@ function* smallerEntries<C extends CommonExperiment>(config: C): Generator<C, vo
     const ids = nodesOfEntry(entry);
     for (const [place] of ids.entries()) {
       if (ids.length === 1) break;
-      yield withSchedule(config, schedule.with(index, withNodes(entry, ids.toSpliced(place, 1))));
+      yield withSchedule(
+        config,
+        schedule.with(index, { ...entry, nodes: ids.toSpliced(place, 1) }),
+      );
     }
     if (!('forMs' in entry) || entry.forMs === undefined || entry.forMs < 2) continue;
     const forMs = Math.floor(entry.forMs / 2);

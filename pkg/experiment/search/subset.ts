@@ -57,7 +57,7 @@ export function renumberNodes(config: CommonExperiment): object {
     }),
     faults: {
       ...config.faults,
-      schedule: schedule.map((entry) => withNodes(entry, nodesOfEntry(entry).map(rename))),
+      schedule: schedule.map((entry) => ({ ...entry, nodes: nodesOfEntry(entry).map(rename) })),
       ...(plan === undefined
         ? {}
         : { plan: plan.map((point) => ({ ...point, node: rename(point.node) })) }),
@@ -110,7 +110,7 @@ export function restrictToNodes(
       plan: plan.filter(({ node }) => keep.has(node)),
       schedule: schedule.flatMap((entry) => {
         const concerned = nodesOfEntry(entry).filter((id) => keep.has(id));
-        return concerned.length === 0 ? [] : [withNodes(entry, concerned)];
+        return concerned.length === 0 ? [] : [{ ...entry, nodes: concerned }];
       }),
       ...(liars === undefined || left.length === 0 ? {} : { liars: { ...liars, nodes: left } }),
     },
@@ -162,8 +162,4 @@ function ownSection(
 /** The nodes of an entry of a resolved schedule, which names them all. */
 export function nodesOfEntry({ nodes }: ScheduleEntry): readonly NodeId[] {
   return typeof nodes === 'object' ? nodes : [];
-}
-
-export function withNodes(entry: ScheduleEntry, nodes: readonly NodeId[]): ScheduleEntry {
-  return { ...entry, nodes };
 }

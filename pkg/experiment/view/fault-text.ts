@@ -1,7 +1,7 @@
 /** Describes faults, deaths and the output of user code in words, for all views of a run. */
 
 import { ACTION_KINDS, type CutAction } from '../../faults/schedule.ts';
-import { count, names, percent, shortList } from '../../core/wording.ts';
+import { wasOrWere, count, names, percent, shortList } from '../../core/wording.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { BandRole } from '../../report/page.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -93,8 +93,7 @@ export function summarizeFaults(faults: readonly FaultResult[]): string[] {
     if (what === 'cut') return `Links between ${namesOrCount([...nodes])} were cut`;
     if (what === 'clock') return `The clock of ${namesOrCount([...nodes])} jumped`;
     const kind = ACTION_KINDS.find((known) => known === what);
-    const were = nodes.size === 1 ? 'was' : 'were';
-    return `${namesOrCount([...nodes])} ${kind === undefined ? what : `${were} ${FAULT_WORDS[kind][0]}`}`;
+    return `${namesOrCount([...nodes])} ${kind === undefined ? what : `${wasOrWere(nodes.size)} ${FAULT_WORDS[kind][0]}`}`;
   });
 }
 

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Band } from '../../report/page.ts';
 import { bandText } from './fault-text.ts';
 import type { Timeline } from '../../trace/timeline.ts';
+import { getOrInsert } from '../../core/maps.ts';
 
 /** A band with the indices of the nodes that it covers. */
 export type NodeBand = Band & { readonly nodes: readonly number[] };
@@ -25,9 +26,7 @@ export function bandsOf(
     const [from, until] = [Math.min(end, roundPageMs(begin)), Math.min(end, roundPageMs(to))];
     // Nodes that are paused or overloaded together share a band.
     const key = role === 'pause' || role === 'burn' ? `${role} ${from} ${until}` : `${bands.size}`;
-    const band = bands.get(key) ?? { from, until, role, ids: [] };
-    band.ids.push(...nodes);
-    bands.set(key, band);
+    getOrInsert(bands, key, () => ({ from, until, role, ids: [] })).ids.push(...nodes);
   }
   return [...bands.values()].map(({ ids, ...band }) => ({
     ...band,

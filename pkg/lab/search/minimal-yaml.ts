@@ -3,9 +3,7 @@ import { Document, isScalar, visit } from 'yaml';
 import { validate } from '../../config/validate.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
-import { isRecord } from '../../core/json.ts';
-
-type Mapping = Readonly<Record<string, unknown>>;
+import { type UnknownRecord, isRecord } from '../../core/json.ts';
 
 /** The sections that all kinds have. They may be left out in part or as a whole. */
 const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as const;
@@ -17,16 +15,17 @@ const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as 
 export function minimalYaml(config: ExperimentConfig): string {
   const canonical = canonicalForm(config);
   const { sections, search } = kindOf(config);
-  let data: Mapping = { ...config };
-  const attempt = (candidate: Mapping): void => {
+  let data: UnknownRecord = { ...config };
+  const attempt = (candidate: UnknownRecord): void => {
     if (canonical !== undefined && canonicalForm(candidate) === canonical) data = candidate;
   };
   for (const name of ['nodes', ...sections, ...COMMON_SECTIONS]) {
     attempt(without(data, name));
     const section = data[name];
     if (Array.isArray(section)) {
+      // A node's address is often the default.
       const brief = section.map((entry: unknown) =>
-        isRecord(entry) ? withoutAddress(entry) : entry,
+        isRecord(entry) ? without(entry, 'ip', 'port') : entry,
       );
       attempt({ ...data, [name]: brief });
     }
@@ -52,11 +51,6 @@ function canonicalForm(data: unknown): string | undefined {
   return experiment === undefined ? undefined : JSON.stringify(experiment);
 }
 
-/** A node's entry without its address. */
-function withoutAddress(node: Mapping): Mapping {
-  return without(without(node, 'ip'), 'port');
-}
-
-function without(mapping: Mapping, key: string): Mapping {
-  return Object.fromEntries(Object.entries(mapping).filter(([other]) => other !== key));
+function without(mapping: UnknownRecord, ...keys: string[]): UnknownRecord {
+  return Object.fromEntries(Object.entries(mapping).filter(([key]) => !keys.includes(key)));
 }

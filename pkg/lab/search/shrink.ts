@@ -40,14 +40,14 @@ export async function shrink<K extends KindName>({
 }: ShrinkOptions<K>): Promise<ShrinkResult<K>> {
   let current = withExplicitNodes(config);
   let tries = 0;
-  const known = new Set([textOf(current)]);
+  const known = new Set([JSON.stringify(current)]);
   const { reductions, admits = () => true } = kindOf<K>(config).search.shrinking(current);
   const step = async (reduce: Reduction<K>): Promise<boolean> => {
     const offered = new Map<string, ExperimentConfig<K>>();
     function* candidates(): Generator<ExperimentConfig<K>, void> {
       for (const candidate of reduce(current)) {
         if (tries + offered.size >= triesMax || signal?.aborted === true) return;
-        const text = textOf(candidate);
+        const text = JSON.stringify(candidate);
         if (known.has(text) || offered.has(text)) continue;
         if (
           validate(candidate).experiment !== undefined &&
@@ -118,8 +118,4 @@ export async function findFirst<T>(
   };
   await Promise.all(Array.from({ length: width }, work));
   return found?.item;
-}
-
-function textOf(config: ExperimentConfig): string {
-  return JSON.stringify(config);
 }

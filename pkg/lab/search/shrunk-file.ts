@@ -57,19 +57,12 @@ export function unfinishedSentence({
 export function shrinkingSentences(found: Omit<Counterexample, 'config'>): readonly string[] {
   const { otherChecks, othersTried, othersFailing, ordered, needsOvertaking } = found;
   return [
-    ...(otherChecks === undefined
-      ? []
-      : [`The smallest case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`]),
-    ...[unfinishedSentence(found)].filter((sentence) => sentence !== undefined),
-    ...(othersTried === 0
-      ? []
-      : [
-          `In the simulator, the smallest case fails with ${othersFailing} of ${othersTried} other seeds.`,
-        ]),
-    ...(needsOvertaking === true
-      ? [
-          `With links that keep the order of messages (network.ordered: true), 0 of ${ordered?.tried} seeds failed.`,
-        ]
-      : []),
-  ];
+    otherChecks !== undefined &&
+      `The smallest case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`,
+    unfinishedSentence(found),
+    othersTried !== 0 &&
+      `In the simulator, the smallest case fails with ${othersFailing} of ${othersTried} other seeds.`,
+    needsOvertaking === true &&
+      `With links that keep the order of messages (network.ordered: true), 0 of ${ordered?.tried} seeds failed.`,
+  ].filter((sentence) => typeof sentence === 'string');
 }
