@@ -93,7 +93,7 @@ export function sequenceSteps(rows: readonly Row[], style: RowStyle): readonly S
   });
 }
 
-/** Joins texts into one line. If it's too long, the longest texts are cut, so that they don't hide the others. */
+/** Joins descriptions into one line. If it's too long, the longest ones are cut, so that they don't hide the others. */
 function briefLines(texts: readonly string[]): readonly string[] {
   const fits = (max: number): boolean =>
     texts.reduce((sum, { length }) => sum + Math.min(length, max) + 2, 0) <= BRIEF_CHARS_MAX;
