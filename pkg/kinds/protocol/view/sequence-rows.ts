@@ -9,7 +9,7 @@ import { isActive, triggerOf } from './key-steps.ts';
 import type { RunStep, Send } from './run-steps.ts';
 import { roundedJson, stateChanges, timerText } from './step-words.ts';
 
-export type Row = Pick<SequenceStep, 'role' | 'event'> & {
+export type DiagramRow = Pick<SequenceStep, 'role' | 'event'> & {
   readonly atMs: number;
   readonly ids: readonly string[];
   readonly step?: RunStep;
@@ -27,9 +27,12 @@ const [EVENT_CHARS_MAX, BRIEF_CHARS_MAX] = [400, 200];
 const TRIGGERS_MAX = 3;
 
 /** Replaces each sequence of two or more rows that aren't shown with a single row that summarizes it. */
-export function folded(rows: readonly Row[], isShown: (row: Row) => boolean): readonly Row[] {
-  const result: Row[] = [];
-  let hidden: Row[] = [];
+export function folded(
+  rows: readonly DiagramRow[],
+  isShown: (row: DiagramRow) => boolean,
+): readonly DiagramRow[] {
+  const result: DiagramRow[] = [];
+  let hidden: DiagramRow[] = [];
   for (const row of rows) {
     if (!isShown(row)) {
       hidden.push(row);
@@ -45,7 +48,7 @@ export function folded(rows: readonly Row[], isShown: (row: Row) => boolean): re
 }
 
 /** `… 22 beat messages and 9 beat timers, 30 to 661 ms, with no state change` */
-function gapText(rows: readonly Row[]): string {
+function gapText(rows: readonly DiagramRow[]): string {
   const steps = rows.flatMap(({ step }) => step ?? []);
   const changing = steps.filter(isActive).length;
   const triggers = [...groupBy(steps, triggerOf)].map(([name, same]) => count(same.length, name));
@@ -59,7 +62,10 @@ function gapText(rows: readonly Row[]): string {
   return `… ${joinWords(parts)}, ${[...times].join(' to ')} ms${isKnownIdle ? ', with no state change' : ''}`;
 }
 
-export function sequenceSteps(rows: readonly Row[], style: RowStyle): readonly SequenceStep[] {
+export function sequenceSteps(
+  rows: readonly DiagramRow[],
+  style: RowStyle,
+): readonly SequenceStep[] {
   const { nodes, isBrief } = style;
   const placesOf = (ids: readonly string[]): number[] =>
     [...new Set(ids)].map((id) => nodes.indexOf(id)).filter((place) => place >= 0);
