@@ -23,6 +23,11 @@ function write(folder: string, name: string, fields: object): string {
   return file;
 }
 
+/** Advice names the settings of the file that ran, and `config.yaml` has a schedule instead of `faults.random`. */
+function withoutAdvice(result: object): unknown {
+  return JSON.parse(JSON.stringify(result).replaceAll(/To start one in time, add [^"]*/g, ''));
+}
+
 /** One run, and the same again from its `config.yaml`. @param folder An empty one. */
 export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
   const file = write(folder, 'drawn.yaml', { ...drawn, trace: { level: 'full' } });
@@ -37,7 +42,12 @@ export async function tryRun(drawn: Drawn, folder: string): Promise<Tried> {
   try {
     const config = loadConfig({ file: join(folder, 'run/config.yaml') });
     const again = await keptRun(config, drawn.seed, join(folder, 'again'));
-    if (!isDeepStrictEqual([again.records, again.result], [records, result]))
+    if (
+      !isDeepStrictEqual(
+        [again.records, withoutAdvice(again.result)],
+        [records, withoutAdvice(result)],
+      )
+    )
       found.push('replay: config.yaml gives another run');
   } catch (error) {
     found.push(`replay: config.yaml is refused: ${errorText(error)}`);

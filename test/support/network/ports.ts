@@ -1,5 +1,6 @@
 /** Ports that a test owns: it asks the system for each, so that tests beside each other never meet. */
 import { createServer } from 'node:net';
+import { randomInt } from 'node:crypto';
 
 /** A port on which a server of the test ends every connection. */
 export async function occupyPort(): Promise<{ port: number; close(): Promise<void> }> {
@@ -12,11 +13,10 @@ export async function occupyPort(): Promise<{ port: number; close(): Promise<voi
   return { port, close: () => new Promise((resolve) => void server.close(() => resolve())) };
 }
 
-/** A port that was free just now: nobody listens there. */
+/** A port that nobody listens on. */
 export async function freePort(): Promise<number> {
-  const taken = await occupyPort();
-  await taken.close();
-  return taken.port;
+  const [port = 0] = await freePorts(1);
+  return port;
 }
 
 /** Tells whether somebody could listen there now. */
@@ -28,9 +28,12 @@ export function isFree(ip: string, port: number): Promise<boolean> {
   });
 }
 
-/** Different ports that were free just now. */
+/** Distinct free ports. They're below the ephemeral range, so the system won't hand them to another test meanwhile. */
 export async function freePorts(length: number): Promise<number[]> {
-  const taken = await Promise.all(Array.from({ length }, occupyPort));
-  await Promise.all(taken.map((each) => each.close()));
-  return taken.map(({ port }) => port);
+  const ports = new Set<number>();
+  while (ports.size < length) {
+    const port = randomInt(20_000, 32_000);
+    if (await isFree('127.0.0.1', port)) ports.add(port);
+  }
+  return [...ports];
 }
