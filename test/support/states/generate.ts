@@ -114,10 +114,10 @@ export function moduleOf({ code }: GeneratedProtocol, predicates: readonly Predi
   return `${code}
 export default {
   state: makeState,
-  start: (node) => node.after(1, 'step'),
+  start: (node) => node.after(50, 'step'),
   timer(node) {
     STEPS[node.state.step](node.state);
-    if (node.state.step < STEPS.length) node.after(1, 'step');
+    if (node.state.step < STEPS.length) node.after(50, 'step');
     else node.decide();
   },
 ${sections.join('\n')}
