@@ -47,7 +47,7 @@ export function folded(
   return result;
 }
 
-/** `… 22 beat messages and 9 beat timers, 30 to 661 ms, with no state change` */
+/** `… 22 beat messages and 9 beat timers, 30 to 661 ms, with no visible state change` */
 function gapText(rows: readonly DiagramRow[]): string {
   const steps = rows.flatMap(({ step }) => step ?? []);
   const changing = steps.filter(isActive).length;
@@ -59,7 +59,7 @@ function gapText(rows: readonly DiagramRow[]): string {
   const times = new Set([rows[0], rows.at(-1)].map((row) => Math.round(row?.atMs ?? 0)));
   const isKnownIdle =
     changing === 0 && steps.length > 0 && steps.every(({ after }) => after !== undefined);
-  return `… ${joinWords(parts)}, ${[...times].join(' to ')} ms${isKnownIdle ? ', with no state change' : ''}`;
+  return `… ${joinWords(parts)}, ${[...times].join(' to ')} ms${isKnownIdle ? ', with no visible state change' : ''}`;
 }
 
 export function sequenceSteps(
@@ -125,7 +125,7 @@ function effectTexts(step: RunStep, { endMs, isBrief }: RowStyle): readonly stri
       .map(({ name, afterMs }) => timerText(name, afterMs && Number(afterMs.toFixed(1)))),
   ];
   const isIdle = received !== undefined && after !== undefined && !isActive(step);
-  return isIdle ? ["doesn't change its state", ...texts] : texts;
+  return isIdle ? ['no visible state change', ...texts] : texts;
 }
 
 /** Equal messages to several nodes share a line. */
