@@ -33,8 +33,8 @@ const FAULT_WORDS: Readonly<Record<ActionKind, readonly [begins: string, ends: s
 const NAMES_MAX = 6;
 
 /**
- * Describes a `fault` record, such as `2.0 s: n2 is paused`; undefined for other records, and if nothing changes. Nodes
- * are left out if they are dead, or if another fault of the same kind goes on.
+ * Describes a `fault` record, such as `2.0 s: n2 is paused`; undefined for other records, and if nothing changes. It
+ * names only the nodes that it makes a difference to.
  * @param timeline It has read the trace up to this record.
  */
 export function faultText(record: TraceRecord, timeline: Timeline): string | undefined {
@@ -43,12 +43,9 @@ export function faultText(record: TraceRecord, timeline: Timeline): string | und
   const { action, turn } = fact;
   const begins = turn === 'begin';
   const kills = action.kind === 'crash' || action.kind === 'restart';
-  const ongoing = new Set(
-    timeline.disturbances.flatMap(({ kind, nodes, to }) =>
-      !begins && kind === action.kind && kind !== 'cut' && to === Infinity ? nodes : [],
-    ),
+  const nodes = fact.nodes.filter((id) =>
+    changesNode(action.kind, begins, id, record.at, timeline),
   );
-  const nodes = fact.nodes.filter((id) => kills || !(timeline.isDead(id) || ongoing.has(id)));
   if (nodes.length === 0) return undefined;
   const who = nodes.length <= NAMES_MAX ? nodes.join(', ') : `${nodes.length} nodes`;
   if (begins && kills)
@@ -57,6 +54,25 @@ export function faultText(record: TraceRecord, timeline: Timeline): string | und
   if (action.kind === 'cut') return withTimestamp(record, cutText(action.edges, nodes, begins));
   const text = FAULT_WORDS[action.kind][begins ? 0 : 1];
   return withTimestamp(record, `${who} ${nodes.length === 1 ? 'is' : 'are'} ${text}`);
+}
+
+/** Whether the start or end of a fault makes a difference to a node, given the other faults that affect it. */
+function changesNode(
+  kind: ActionKind,
+  begins: boolean,
+  id: NodeId,
+  atMs: number,
+  timeline: Timeline,
+): boolean {
+  if (kind === 'crash' || kind === 'restart') {
+    if (!begins) return timeline.isRestarting(id);
+    return !timeline.deaths.some((it) => it.id === id && it.from < atMs && it.to === Infinity);
+  }
+  if (timeline.isDead(id)) return false;
+  if (begins || kind === 'cut') return true;
+  const spans = timeline.disturbances.filter((it) => it.kind === kind && it.nodes.includes(id));
+  // Another fault of this kind may still be in effect, or a restart may have ended this one early.
+  return spans.length === 0 || Math.max(...spans.map(({ to }) => to)) === atMs;
 }
 
 export function clockJumpText(nodes: readonly NodeId[], ms: number): string {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { describe, it } from 'mocha';
-import { nodeId } from '../../../../pkg/core/ids.ts';
+import { MASTER, nodeId } from '../../../../pkg/core/ids.ts';
 import type { Json } from '../../../../pkg/core/json.ts';
 import { faultText } from '../../../../pkg/experiment/view/fault-text.ts';
 import { COMMON_FAULTS } from '../../../support/experiments/repeated-faults.ts';
@@ -14,13 +14,54 @@ const text = (fields: Readonly<Record<string, Json>>, at = 2000): string | undef
     new Timeline(),
   );
 
+/** The progress lines for faults that affect n1. A restart brings the node back as soon as it ends. */
+function linesOf(
+  ...faults: (readonly [kind: Parameters<typeof actionOf>[0], from: number, to: number])[]
+): string[] {
+  const timeline = new Timeline();
+  const turns = faults.flatMap(([kind, from, to], entry) => {
+    const fault = {
+      node: MASTER,
+      seq: 0,
+      kind: 'fault',
+      action: actionOf(kind),
+      nodes: ['n1'],
+      entry,
+    };
+    return [
+      { ...fault, turn: 'begin', at: from },
+      { ...fault, turn: 'heal', at: to },
+    ];
+  });
+  return turns
+    .toSorted((a, b) => a.at - b.at)
+    .flatMap((record) => {
+      timeline.observe(record);
+      const line = faultText(record, timeline);
+      if (record.turn === 'heal' && timeline.isRestarting(nodeId('n1')))
+        timeline.observe({ node: MASTER, seq: 0, at: record.at, kind: 'back', id: 'n1' });
+      return line ?? [];
+    });
+}
+
 describe('faultText', () => {
+  it('reports one crash and one restart when restarts overlap', () => {
+    const lines = linesOf(['restart', 400, 600], ['restart', 450, 500]);
+    expect(lines.map((line) => parseFloat(line))).to.deep.equal([0.4, 0.5]);
+  });
+
+  it('omits the end of a pause that a restart has already ended', () => {
+    const lines = linesOf(['pause', 650, 950], ['restart', 700, 720]);
+    expect(lines.map((line) => parseFloat(line))).to.deep.equal([0.65, 0.7, 0.72]);
+  });
+
   it('has words for the begin and the end of every fault', () => {
     for (const kind of COMMON_FAULTS) {
-      const fault = { action: actionOf(kind), nodes: ['n1'] };
-      const [begins, ends] = [text(fault), text({ ...fault, turn: 'heal' })];
-      for (const said of [begins, ends]) expectTold(said ?? '', 2000, 'n1');
-      expect(ends, kind).to.not.equal(begins);
+      const [begins, ends] = linesOf([kind, 2000, 3000]);
+      expectTold(begins ?? '', 2000, 'n1');
+      // A crash is permanent.
+      if (kind !== 'crash') expectTold(ends ?? '', 3000, 'n1');
+      expect(ends?.split(': ')[1], kind).to.not.equal(begins?.split(': ')[1]);
     }
   });
 
