@@ -4,6 +4,7 @@ import type { TraceRecord } from '../trace/record.ts';
 import { kindOf } from '../kinds/kind-lookup.ts';
 import type { ExperimentPlan, KindName } from '../experiment/experiment.ts';
 import { withoutMessages } from '../trace/messages.ts';
+import { MASTER } from '../core/ids.ts';
 
 /** The limit on facts plus pairs of nodes. Bisection judges a run about ten times, which is too slow above it. */
 const SIZE_MAX = 40_000;
@@ -13,6 +14,8 @@ interface FirstViolation {
   readonly step: TraceRecord;
   /** The check's finding at that record. */
   readonly finding: Finding;
+  /** True if the check points to this step, but fails only because of what happened later. */
+  readonly needsLaterSteps?: boolean;
 }
 
 /**
@@ -32,20 +35,25 @@ export function violationIn<K extends KindName>(
   const { checks, report } = kindOf<K>(plan);
   const known = checks.find(({ name }) => name === check);
   const facts = withoutMessages(records);
-  if (finding?.moment !== undefined) return violationAtMoment(facts, finding, finding.moment);
+  const failureIn = (some: readonly TraceRecord[]): Finding | undefined =>
+    report({ plan }, some).checks.find(({ name, verdict }) => name === check && verdict === 'fail');
+  const atMoment = (failure: Finding, moment: ViolationMoment): FirstViolation | undefined => {
+    const found = violationAtMoment(facts, failure, moment);
+    if (found === undefined || known !== undefined) return found;
+    // Keep the master's records, because an unfinished run or an unhealed fault would excuse the failure.
+    const earlier = facts.filter(({ at, node }) => at <= moment.at || node === MASTER);
+    return { ...found, needsLaterSteps: failureIn(earlier) === undefined };
+  };
+  if (finding?.moment !== undefined) return atMoment(finding, finding.moment);
   if (known !== undefined && known.final !== true) return undefined;
   if (facts.length + plan.ids.length ** 2 > SIZE_MAX) return undefined;
-  const failureAfter = (length: number): Finding | undefined =>
-    report({ plan }, facts.slice(0, length)).checks.find(
-      ({ name, verdict }) => name === check && verdict === 'fail',
-    );
-  let failure = failureAfter(facts.length);
+  let failure = failureIn(facts);
   if (failure === undefined) return undefined;
-  if (failure.moment !== undefined) return violationAtMoment(facts, failure, failure.moment);
+  if (failure.moment !== undefined) return atMoment(failure, failure.moment);
   let [passing, failing] = [0, facts.length];
   while (failing - passing > 1) {
     const middle = (passing + failing) >> 1;
-    const earlier = failureAfter(middle);
+    const earlier = failureIn(facts.slice(0, middle));
     if (earlier === undefined) passing = middle;
     else [failing, failure] = [middle, earlier];
   }

@@ -212,15 +212,35 @@ describe('the cause of a failure', () => {
     const after = rows.slice(rows.findLastIndex(({ changes }) => changes.length > 0));
     expect(after[0]?.changes).to.deep.equal(['state.isDeaf: false → true']);
     const pings = after.filter(({ received }) => received?.label === 'ping');
-    expect(pings.map(({ effects }) => effects)).to.deep.equal([["doesn't change its state"]]);
+    expect(pings.map(({ effects }) => effects)).to.deep.equal([['no visible state change']]);
   });
+
+  for (const [name, condition, lastMs] of [
+    ['ends at the moment that a check names, if it already fails there', 'true', 10],
+    ['continues past that moment if the check needs later events', 'facts.length > 1', 90],
+    ['continues past that moment if the check reads final states', 'nodes[0].state.ticks > 1', 90],
+  ] as const) {
+    it(name, async () => {
+      const code = `export default {
+        state: () => ({ ticks: 0 }),
+        start(node) { if (node.self === 'n1') for (const ms of [10, 90]) node.after(ms, 't' + ms); },
+        timer(node) { node.emit('tick', ++node.state.ticks); },
+        checks: {
+          quiet: ({ facts, nodes }) => (${condition} ? { text: 'ticked', at: facts[0].at, node: 'n1' } : true),
+        },
+      };`;
+      const rows = summaryIn(await figuresOf(experimentOf(code)));
+      const last = rows.findLast(({ role }) => role === 'step');
+      expect(last?.event).to.include(`t${lastMs}`);
+    });
+  }
 
   for (const [file, bug, seed, cause] of [
     [
       'generation',
       'wall clock',
       23,
-      /jumps back.*starts again.*n1 gets [^|]*"edition":2[^|]*\|doesn't change/,
+      /jumps back.*starts again.*n1 gets [^|]*"edition":2[^|]*\|no visible state change/,
     ],
     ['tombstones', 'grace', 4, /cut off.*→ removed.*"removedAt":null/],
   ] as const) {
