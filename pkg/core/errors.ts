@@ -26,7 +26,7 @@ export interface ConfigIssue {
   readonly source?: string;
   /** The value found, as text. */
   readonly value?: string;
-  /** The rule that the value breaks, and how to fix it. */
+  /** What's wrong and how to fix it. If it starts with `must` or `is missing`, the path is its subject. */
   readonly message: string;
 }
 
@@ -62,11 +62,14 @@ export function invariant(condition: unknown, message: string): asserts conditio
 }
 
 function formatIssue(file: string, issue: ConfigIssue): string {
+  const { path, value, message } = issue;
   const inFile = [file, issue.line, issue.column].filter((part) => part !== undefined).join(':');
   const place = issue.source ?? inFile;
-  const value = issue.value === undefined ? '' : ` = ${issue.value}`;
-  const field = issue.path === '' ? '' : ` ${issue.path}${value}:`;
-  return `${place}:${field} ${issue.message}`;
+  if (path === '') return `${place}: ${message}`;
+  if (!/^(?:must|is missing)\b/.test(message))
+    return `${place}: ${path}${value === undefined ? '' : ` = ${value}`}: ${message}`;
+  const got = value === undefined ? '' : `, but got ${value}`;
+  return `${place}: ${path} ${message.replace(/\.(?= [A-Z])|\.?$/, () => `${got}.`)}`;
 }
 
 /**
