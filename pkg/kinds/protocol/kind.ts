@@ -1,4 +1,4 @@
-/** The experiment kind for a user's protocol. */
+/** The experiment kind for custom protocols. */
 import type { Kind, PathChange } from '../../experiment/kind.ts';
 import { PROTOCOL_CHECKS } from './checks/registry.ts';
 import { exploreProtocol } from './explore/explore.ts';
@@ -87,7 +87,7 @@ function mapPaths(config: ProtocolConfig, change: PathChange): ProtocolConfig {
   };
 }
 
-/** Changes the path of the user's liar, if the experiment has one. */
+/** Rewrites the path to the custom Byzantine strategy, if the experiment has one. */
 function withLiarFile(config: ProtocolConfig, change: (file: string) => string): ProtocolConfig {
   const { liars } = config.faults;
   if (typeof liars?.strategy !== 'object') return config;

@@ -1,9 +1,9 @@
 /**
- * The one account of what the nodes of a user's protocol decided, and of what became of the requests of clients. The
- * monitor, the checks and the views all ask here.
+ * The single source of truth for node decisions and client request outcomes in a custom protocol. The monitor, the
+ * checks, and the views all read from it.
  *
- * A node's first decision counts, in whichever of its processes it was made. A client gets the first answer to its
- * request, from whichever node. Nothing depends on how the records of different nodes interleave.
+ * Only a node's first decision counts, even across restarts. A client gets the first response to its request, no matter
+ * which node sends it. The results don't depend on how records from different nodes are interleaved.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isSameJson, type Json } from '../../core/json.ts';
@@ -13,36 +13,36 @@ import { USER_CODE_FACTS } from '../../user-code/facts.ts';
 import type { PlannedRequest, ProtocolPlan } from '../../user-code/plan.ts';
 import { getOrInsert } from '../../core/maps.ts';
 
-/** A decision or an answer. */
+/** A decision or a response. */
 export interface LedgerEntry {
   readonly node: NodeId;
   readonly at: number;
   readonly value: Json;
 }
 
-/** What became of a request. Its times are undefined for what did not happen. */
+/** The outcome of a request. A timestamp is undefined if that event never happened. */
 export interface RequestFate extends PlannedRequest {
-  /** `open`: it was sent, and its client is still waiting. `unsent`: its turn had not come. */
+  /** An `open` request was sent, and its client is still waiting. An `unsent` request wasn't due yet. */
   readonly fate: 'answered' | 'lost' | 'open' | 'unsent';
-  /** When it reached its node. */
+  /** When the request reached its node. */
   readonly askedAt: number | undefined;
   readonly answer: LedgerEntry | undefined;
-  /** When its node died without having answered it. An answer may still have come later. */
+  /** When the node crashed without having responded. A response may still have arrived later. */
   readonly lostAt: number | undefined;
-  /** A later answer, which the client did not get, had another value. */
+  /** Whether a later response, which the client didn't receive, had a different value. */
   readonly isContradicted: boolean;
 }
 
 interface Account {
   readonly request: PlannedRequest;
   askedAt?: number;
-  /** In the order of their records. */
+  /** The responses, in trace order. */
   answers: LedgerEntry[];
-  /** A new process of its node knows nothing of it, or will never get it. */
+  /** Set if the node restarted, and its new process either forgot the request or will never receive it. */
   isDropped?: true;
 }
 
-/** The ids of the requests to one node that have no fate yet. */
+/** The IDs of a node's unresolved requests. */
 interface Backlog {
   readonly unsent: Set<number>;
   readonly open: Set<number>;
@@ -50,23 +50,22 @@ interface Backlog {
 
 const KINDS: ReadonlySet<string> = new Set(['decide', 'request', 'answer', 'resume']);
 
-/** By how much the clock of another process may date an answer before its request, in ms. */
+/** The maximum clock skew between processes, which can make a response appear to precede its request. */
 const CLOCK_ERROR_MS_MAX = 100;
 
 export class Ledger {
   readonly #timeline: Timeline;
   readonly #liars: readonly NodeId[];
   readonly #decisions = new Map<NodeId, LedgerEntry[]>();
-  /** By request id. */
   readonly #accounts: ReadonlyMap<number, Account>;
   readonly #backlogs = new Map<NodeId, Backlog>();
   readonly #resumed = new Set<NodeId>();
   readonly #resumedAfterDecision = new Set<NodeId>();
-  /** Several checks read this after the last record. */
+  /** Cached because several checks read it after the last record. */
   #requests: readonly RequestFate[] | undefined;
   #clockErrorMs = CLOCK_ERROR_MS_MAX;
 
-  /** @param timeline That of the same run. The caller feeds it. */
+  /** @param timeline The timeline for the same run. The caller is responsible for updating it. */
   constructor({ requests, liars }: Pick<ProtocolPlan, 'requests' | 'liars'>, timeline: Timeline) {
     this.#timeline = timeline;
     this.#liars = liars;
@@ -74,10 +73,7 @@ export class Ledger {
     for (const { id, node } of requests) this.#backlogOf(node).unsent.add(id);
   }
 
-  /**
-   * Reads the next record of the trace.
-   * @returns the request to which it gives a first answer, if it does.
-   */
+  /** Processes the next trace record. If this gives a request its first response, returns that request. */
   observe(record: TraceRecord): PlannedRequest | undefined {
     const { node, at, kind } = record;
     this.#requests = undefined;
@@ -99,29 +95,29 @@ export class Ledger {
     return this.#decisions.get(node)?.[0];
   }
 
-  /** All that a node decided, in order. It can decide once in each of its processes. */
+  /** Returns all of a node's decisions in order. A node can decide again after each restart. */
   decisionsOf(node: NodeId): readonly LedgerEntry[] {
     return this.#decisions.get(node) ?? [];
   }
 
-  /** Whether a new process of the node has started after its decision, and so could have changed it. */
+  /** Whether the node restarted after deciding, which gave it a chance to change its decision. */
   wasRestartedAfterDecision(node: NodeId): boolean {
     return this.#resumedAfterDecision.has(node);
   }
 
-  /** The first decision of a node that differs from the one that counts. */
+  /** Returns the earliest decision that differs from the node's first decision, if any. */
   changedDecisionOf(node: NodeId): LedgerEntry | undefined {
     const [first, ...later] = this.decisionsOf(node);
     return later.find(({ value }) => !isSameJson(value, first?.value ?? null));
   }
 
-  /** How many requests to a node have yet to be sent, and how many wait for an answer. O(1). */
+  /** Counts a node's unsent requests and the requests that are waiting for a response, in O(1) time. */
   backlogOf(node: NodeId): { readonly unsent: number; readonly open: number } {
     const { unsent, open } = this.#backlogOf(node);
     return { unsent: unsent.size, open: open.size };
   }
 
-  /** The next request of each waiting client of a node. */
+  /** Returns the next request from each of the node's closed-loop clients. */
   nextOfClients(node: NodeId): readonly PlannedRequest[] {
     const next = new Map<number, PlannedRequest>();
     for (const request of this.#unsentTo(node))
@@ -130,7 +126,7 @@ export class Ledger {
     return [...next.values()];
   }
 
-  /** All requests of the plan, in the order of their ids. */
+  /** All planned requests, sorted by ID. */
   get requests(): readonly RequestFate[] {
     return (this.#requests ??= [...this.#accounts.values()].map((account) =>
       this.#fateOf(account),
@@ -144,7 +140,7 @@ export class Ledger {
     const diedAt = this.#deathOf(account);
     const lostAt = diedAt !== undefined && diedAt < (answer?.at ?? Infinity) ? diedAt : undefined;
     const pending = askedAt === undefined ? 'unsent' : 'open';
-    // V8 is much faster if the spread comes last.
+    // V8 is much faster if the object spread comes last.
     return {
       fate: answer !== undefined ? 'answered' : lostAt === undefined ? pending : 'lost',
       askedAt,
@@ -155,7 +151,7 @@ export class Ledger {
     };
   }
 
-  /** When the process died that had the request, or should have got it. */
+  /** Returns the crash time of the process that received the request, or that should have received it. */
   #deathOf({ request, askedAt = Infinity, isDropped }: Account): number | undefined {
     const deaths = this.#timeline.deaths.filter(({ id }) => id === request.node);
     const death = deaths.find(({ from, to }) => from >= askedAt || to === Infinity);
@@ -167,13 +163,13 @@ export class Ledger {
     if (account === undefined) return undefined;
     const { request } = account;
     account.askedAt = at;
-    // The record of another node's answer may come first. But what was said before the request does not answer it.
+    // Another node's response can appear earlier in the trace, but one that really predates the request doesn't count.
     account.answers = account.answers.filter(
       (answer) => answer.node !== request.node && answer.at >= at - this.#clockErrorMs,
     );
     const { unsent, open } = this.#backlogOf(request.node);
     unsent.delete(id);
-    // In stored runs, a client may skip further requests after a restart.
+    // In stored runs, a client can skip additional requests after a restart.
     if (request.client !== undefined && this.#resumed.has(request.node)) {
       for (const earlier of unsent) {
         if (earlier > id) break;
@@ -195,8 +191,8 @@ export class Ledger {
   }
 
   /**
-   * A restart loses the requests that the old process had received, and those that were due before it was over. A
-   * waiting client loses only its next one, which may have been on its way, and then goes on.
+   * Drops the requests lost in a restart: any that the old process received, and any that came due before the restart
+   * finished. A closed-loop client only loses its next request, which may have been in flight, and then continues.
    */
   #dropBacklog(node: NodeId, since: number): void {
     const { unsent, open } = this.#backlogOf(node);

@@ -1,6 +1,6 @@
 /**
- * Plans a run of a user's protocol from the seed: bundles and validates the user's files, and draws inputs, requests
- * and crashes. For the simulator it also checks that an external program can start, as all nodes run on this machine.
+ * Plans a run of a custom protocol. Bundles and validates the user's files, and generates inputs, requests, and crashes
+ * from the seed. The simulator runs all nodes locally, so in that case we also verify that an external program exists.
  */
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -26,7 +26,7 @@ export const BUNDLE_FILE = 'protocol.js';
 export const CHECKS_FILE = 'checks.js';
 export const LIAR_FILE = 'liar.js';
 
-/** The exports of a protocol: `Protocol` in `pkg/user-code/index.ts`. */
+/** The exports of a protocol file. See `Protocol` in `pkg/user-code/index.ts`. */
 const PROTOCOL_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'message', 'timer', 'request', 'down', 'back'],
   others: ['needs', 'until', 'checks', 'invariants', 'sometimes', 'measures'],
@@ -34,7 +34,7 @@ const PROTOCOL_SHAPE: ExportShape = {
   example: '{ start(node) {...}, message(node, message, from) {...} }',
 };
 
-/** The exports of the file that `protocol.checks` names. */
+/** The exports of a `protocol.checks` file. */
 const CHECKS_SHAPE: ExportShape = {
   handlers: ['needs'],
   others: ['checks', 'invariants', 'sometimes', 'measures'],
@@ -42,7 +42,7 @@ const CHECKS_SHAPE: ExportShape = {
   example: '{ checks: { name(run) {...} } }',
 };
 
-/** The exports of a user's liar: `Liar` in `pkg/user-code/index.ts`. */
+/** The exports of a custom Byzantine strategy. See `Liar` in `pkg/user-code/index.ts`. */
 const LIAR_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'send', 'message', 'timer', 'down', 'back'],
   others: [],
@@ -51,10 +51,7 @@ const LIAR_SHAPE: ExportShape = {
   unsupported: ['needs', 'request', 'until', 'checks', 'invariants', 'measures'],
 };
 
-/**
- * The plan of a valid configuration.
- * @throws {LabError} `ERR_PROTOCOL` if the protocol cannot be loaded, or the experiment does not meet its `needs`.
- */
+/** @throws {LabError} `ERR_PROTOCOL` if the protocol can't be loaded or the experiment doesn't meet its `needs`. */
 export function protocolPlan(config: ProtocolConfig, context: PlanContext): ProtocolPlan {
   const {
     file,
@@ -130,7 +127,7 @@ function liarFields({ faults }: ProtocolConfig): Pick<ProtocolPlan, 'liarStrateg
   return { liarStrategy: 'own', liarCode };
 }
 
-/** The nodes that each node can send to; undefined on the complete graph. */
+/** Returns the nodes that each node can send to, or undefined for a complete graph. */
 function neighboursIn({
   protocol: { topology },
   nodes,
@@ -146,14 +143,16 @@ function neighboursIn({
   );
 }
 
-/** @throws {LabError} `ERR_PROTOCOL` if the program does not exist or is not executable. */
+/** @throws {LabError} `ERR_PROTOCOL` if the program doesn't exist or isn't executable. */
 function assertStartable([name = '']: readonly string[]): void {
   const isPath = name.includes('/');
   const folders = (process.env['PATH'] ?? '').split(delimiter);
   const candidates = isPath ? [name] : folders.map((folder) => join(folder, name));
   if (candidates.some(isExecutable)) return;
   const reason =
-    isPath && exists(name) ? `is not executable; run: chmod +x ${name}` : 'does not exist';
+    isPath && exists(name)
+      ? `isn't executable. To fix it, run: chmod +x ${name}`
+      : "doesn't exist.";
   throw new LabError('ERR_PROTOCOL', `protocol.program: ${name} ${reason}`);
 }
 

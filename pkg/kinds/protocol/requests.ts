@@ -1,4 +1,4 @@
-/** Plans the client requests of a user's protocol: those that the file lists, and those that `protocol.load` draws. */
+/** Plans a custom protocol's client requests, from both `protocol.requests` and `protocol.load`. */
 import type { NodeId } from '../../core/ids.ts';
 import { toPlainData } from '../../user-code/plain-data.ts';
 import type { PlannedRequest } from '../../user-code/plan.ts';
@@ -13,12 +13,12 @@ type Section = Pick<ProtocolConfig['protocol'], 'requests' | 'load'>;
 type Load = NonNullable<Section['load']>;
 
 interface Clients {
-  /** The nodes that clients may send requests to. */
+  /** The nodes that clients can send requests to. */
   readonly ids: readonly NodeId[];
   readonly random: Random;
 }
 
-/** The listed requests, followed by the drawn ones, numbered from 0. */
+/** Returns the listed requests followed by the generated ones, numbered from 0. */
 export function planRequests({ requests, load }: Section, clients: Clients): PlannedRequest[] {
   const given = requests.map(({ args, ...request }, i) => ({
     ...request,
@@ -28,7 +28,7 @@ export function planRequests({ requests, load }: Section, clients: Clients): Pla
   return [...given, ...drawn].map((request, id) => ({ id, ...request }));
 }
 
-/** Draws a fixed number of independent, uniform arrival times, so the gaps are about exponential. */
+/** Generates a fixed number of requests at independent, uniform times, so the gaps are roughly exponential. */
 function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest, 'id'>[] {
   const requests: Omit<PlannedRequest, 'id'>[] = [];
   const senders = sendersOf(load, ids);
@@ -43,7 +43,7 @@ function drawRequests(load: Load, { ids, random }: Clients): Omit<PlannedRequest
   return requests;
 }
 
-/** The possible senders of a request. Clients that wait for answers keep one node each; others are anonymous. */
+/** Lists the possible senders. Each closed-loop client is pinned to a node, and open-loop requests have no client. */
 function sendersOf(
   { clients }: Load,
   ids: readonly NodeId[],

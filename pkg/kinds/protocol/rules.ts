@@ -1,4 +1,4 @@
-/** The rules that span several fields of an experiment with a user's protocol. */
+/** Validation rules that involve more than one setting in a custom protocol experiment. */
 import { hasNode } from '../../experiment/schema/nodes.ts';
 import { checkFaultBudget } from '../../experiment/schema/rules/faults.ts';
 import { networkRules } from '../../experiment/schema/rules/network.ts';
@@ -15,25 +15,25 @@ import { RUN_MS } from '../../experiment/schema/sections/run.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
 import { roomForCrashes } from '../../experiment/deaths.ts';
 
-/** Stands for the file while other fields are wrong. */
+/** A placeholder for `protocol.file`, used while other settings are invalid. */
 export const PLACEHOLDER_FILE = '(none)';
 
 const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   {
-    doc: 'A protocol is either a `protocol.file` or a `protocol.program`.',
+    doc: 'Exactly one of `protocol.file` and `protocol.program` must be set.',
     reads: ['protocol.file', 'protocol.program'],
     check({ protocol: { file, program } }, refuse) {
       if ((file === undefined) !== (program === undefined) || file === PLACEHOLDER_FILE) return;
       refuse.withoutValue(
         'protocol',
         file === undefined
-          ? 'names no protocol: add file: ./mine.mjs, or program: [python3, ./mine.py]'
-          : 'has both a file and a program; leave one out',
+          ? 'No protocol is specified. Add file: ./mine.mjs or program: [python3, ./mine.py].'
+          : 'Both "file" and "program" are set. Remove one of them.',
       );
     },
   },
   {
-    doc: '`protocol.requests` name nodes of the experiment, and begin before `master.runMs`.',
+    doc: 'Each entry in `protocol.requests` must go to an existing node and be sent before `master.runMs`.',
     reads: ['nodes', 'protocol.requests', 'master.runMs'],
     check(experiment, refuse) {
       for (const [i, { node, atMs }] of experiment.protocol.requests.entries()) {
@@ -44,7 +44,7 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
     },
   },
   {
-    doc: '`protocol.forMs` is below `master.runMs`.',
+    doc: '`protocol.forMs` must be less than `master.runMs`.',
     reads: ['protocol.forMs', 'master.runMs'],
     check(experiment, refuse) {
       const { forMs } = experiment.protocol;
@@ -52,18 +52,21 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
     },
   },
   {
-    doc: '`protocol.settleMs` excludes `protocol.forMs`, and needs faults that begin with `atMs`.',
+    doc: "`protocol.settleMs` can't be combined with `protocol.forMs`, and requires an `atMs` for every scheduled fault.",
     reads: ['protocol.settleMs', 'protocol.forMs', 'faults.schedule'],
     check({ protocol: { settleMs, forMs }, faults }, refuse) {
       if (settleMs === undefined) return;
       if (forMs !== undefined)
-        refuse('protocol.settleMs', 'cannot be combined with forMs; remove one of them');
+        refuse('protocol.settleMs', 'Set either settleMs or forMs, but not both.');
       else if (faults.schedule.some(({ atMs }) => atMs === undefined))
-        refuse('protocol.settleMs', 'needs to know when the last fault begins; give each one atMs');
+        refuse(
+          'protocol.settleMs',
+          'This setting requires a known start time for the last fault. Set atMs on every entry in faults.schedule.',
+        );
     },
   },
   {
-    doc: 'Clients ask 10,000 times at most, and `protocol.load` ends before `master.runMs`.',
+    doc: '`protocol.load` can generate at most 10,000 requests, and must end before `master.runMs`.',
     reads: ['protocol.load', 'master.runMs'],
     check(experiment, refuse) {
       const { load } = experiment.protocol;
@@ -74,26 +77,30 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
         const rateMax = Math.floor((REQUESTS_MAX * 1000) / forMs);
         refuse(
           'protocol.load.rate',
-          `these are ${requests} requests, more than ${REQUESTS_MAX}: use ${rateMax} at most`,
+          `This rate generates ${requests} requests, but the limit is ${REQUESTS_MAX}. Lower it to ${rateMax} or less.`,
         );
       } else if (!Object.values(operations).some((share) => share > 0)) {
-        refuse('protocol.load.operations', 'no operation has a share above 0');
+        refuse(
+          'protocol.load.operations',
+          'At least one operation must have a weight greater than 0.',
+        );
       } else checkBeforeEnd(['protocol', 'load', 'forMs'], fromMs + forMs, experiment, refuse);
     },
   },
   {
-    doc: 'There is a graph of the kind `protocol.topology` on so many nodes.',
+    doc: '`protocol.topology` must be possible with the given number of nodes.',
     reads: ['nodes', 'protocol.topology'],
     check: (experiment, refuse) =>
       checkTopology(['protocol', 'topology'], experiment.protocol.topology, experiment, refuse),
   },
   {
-    doc: '`faults.plan` and `faults.liars` of a protocol name nodes of the experiment, each once, at most `protocol.f` of them.',
+    doc: 'For a custom protocol, `faults.plan` and `faults.liars` can list at most `protocol.f` nodes in total. Each node must exist and appear only once.',
     reads: ['nodes', 'protocol.f', 'faults.plan', 'faults.liars'],
-    check: (experiment, refuse) => checkFaultBudget(experiment, refuse, 'raise f, or name fewer'),
+    check: (experiment, refuse) =>
+      checkFaultBudget(experiment, refuse, 'raise protocol.f or list fewer nodes'),
   },
   {
-    doc: 'With `faults.random.crashes`, `protocol.f` leaves room for a crash.',
+    doc: '`faults.random.crashes` requires a `protocol.f` that allows at least one crash.',
     reads: [
       'nodes',
       'protocol.f',
@@ -112,18 +119,21 @@ const OWN_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
       refuse(
         'faults.random.crashes',
         isDueToF
-          ? `protocol.f = ${f} leaves no room for a crash${f === 0 ? '' : ' beside the liars'}; raise it, or leave this out`
-          : 'no node is left that could crash; add nodes, or leave this out',
+          ? `protocol.f is ${f}, which doesn't allow any crashes${f === 0 ? '' : ' in addition to the Byzantine nodes'}. Raise protocol.f or remove this setting.`
+          : 'There are no nodes left to crash. Add more nodes or remove this setting.',
       );
     },
   },
   {
-    doc: 'A protocol has no rounds that the lab knows: an entry of its `faults.schedule` begins with `atMs` or `whenDecided`.',
+    doc: "Murmuration doesn't track rounds in a custom protocol, so entries in `faults.schedule` must use `atMs` or `whenDecided`.",
     reads: ['faults.schedule'],
     check(experiment, refuse) {
       for (const [{ atRound }, path] of scheduleEntries(experiment)) {
         if (atRound !== undefined)
-          refuse.withoutValue([...path, 'atRound'], 'use atMs or whenDecided');
+          refuse.withoutValue(
+            [...path, 'atRound'],
+            "Murmuration doesn't track rounds in a custom protocol. Use atMs or whenDecided instead.",
+          );
       }
     },
   },
@@ -137,7 +147,7 @@ export const PROTOCOL_RULES: readonly ConfigRule<ProtocolExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-/** A protocol that runs for longer than the default of `master.runMs` gets that time on top of its own. */
+/** If the protocol would outlast the default `master.runMs`, extends that default by the protocol's duration. */
 export function addDefaultRunMs(data: unknown): void {
   const forMs = valueAt(data, ['protocol', 'forMs']) ?? valueAt(data, ['protocol', 'settleMs']);
   if (typeof forMs === 'number' && forMs >= RUN_MS)

@@ -1,7 +1,4 @@
-/**
- * The schema of an experiment with a user's protocol. Its `protocol` section names the protocol and the client
- * requests.
- */
+/** The schema for custom protocol experiments. The `protocol` section specifies the code and the client requests. */
 import * as z from 'zod';
 import { PROTOCOL_LIARS } from '../../user-code/plan.ts';
 import { LIAR_DOCS } from '../../user-code/liars.ts';
@@ -20,37 +17,36 @@ import { sweepSchema } from '../../experiment/schema/sections/sweep.ts';
 import { topologySchema } from '../../experiment/schema/sections/topology.ts';
 import { protocolRandomFaultsSchema } from '../../experiment/schema/sections/random-faults.ts';
 
-/** The limit on requests per run. */
 export const REQUESTS_MAX = 10_000;
 
 const request = z.strictObject({
-  atMs: millisSchema.meta({ description: 'When the client asks.', unit: 'ms' }),
-  node: nodeIdSchema.meta({ description: 'The node that it asks.' }),
-  name: z.string().min(1).max(100).meta({ description: 'What it asks for.' }),
-  args: z.json().default(null).meta({ title: 'any value', description: 'What it sends along.' }),
+  atMs: millisSchema.meta({ description: 'When the client sends the request.', unit: 'ms' }),
+  node: nodeIdSchema.meta({ description: 'The node that receives the request.' }),
+  name: z.string().min(1).max(100).meta({ description: 'The name of the operation.' }),
+  args: z.json().default(null).meta({ title: 'any value', description: 'The request arguments.' }),
 });
 
-/** Operations that `linearizable` judges. */
+/** The operations that the `linearizable` check supports. */
 export const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
 
 const load = z
   .strictObject({
-    rate: z.number().gt(0).max(100_000).meta({ description: 'Requests a second, of all clients.' }),
+    rate: z.number().gt(0).max(100_000).meta({ description: 'Total requests per second.' }),
     fromMs: millisSchema
       .default(0)
-      .meta({ description: 'When the first one may come.', unit: 'ms' }),
-    forMs: millisSchema.gt(0).meta({ description: 'For how long clients ask.', unit: 'ms' }),
+      .meta({ description: 'When clients start sending requests.', unit: 'ms' }),
+    forMs: millisSchema.gt(0).meta({ description: 'How long the load lasts.', unit: 'ms' }),
     operations: z
       .record(z.string().min(1).max(100), z.number().min(0))
       .default({ read: 1, write: 1 })
       .meta({
         description:
-          'How often each is asked for, relative to the others. The arguments are `{key}` for `read`, ' +
-          '`{key, from, to}` for `cas`, and `{key, value}` for all others; each value is written once.',
+          'The relative frequency of each operation. The arguments are `{key}` for `read`, ' +
+          '`{key, from, to}` for `cas`, and `{key, value}` for anything else. Every written value is unique.',
       }),
     keys: z.int().min(1).max(1000).default(5).meta({
       description:
-        'The number of keys. With more than some ten requests for one key at a time, `linearizable` takes too long and ends unknown.',
+        'The number of keys. If a key has more than about ten concurrent requests, the `linearizable` check takes too long and is inconclusive.',
     }),
     clients: z
       .int()
@@ -59,19 +55,19 @@ const load = z
       .optional()
       .meta({
         description:
-          'So many clients, each with a node of its own, ask one thing at a time: the next request waits for the ' +
-          'answer to the last. Default: nobody waits.',
+          'The number of clients. Each client is assigned to a node and waits for a response before it sends ' +
+          "its next request. Default: requests don't wait for earlier responses.",
       }),
     timeoutMs: millisSchema.gt(0).default(1000).meta({
-      description: 'How long one of these `clients` waits for an answer before it goes on.',
+      description: 'How long each of the `clients` waits for a response before it moves on.',
       unit: 'ms',
     }),
   })
   .optional()
   .meta({
     description:
-      'Requests of clients at random times, to random nodes. If all are `read`, `write` and `cas`, the check ' +
-      '`linearizable` judges their answers: the value read, and false for what was not done.',
+      'Sends client requests to random nodes at random times. If every operation is `read`, `write`, or `cas`, the ' +
+      '`linearizable` check verifies the responses. Respond to a read with the value, and to a failed operation with `false`.',
   });
 
 const protocolSchema = z
@@ -82,7 +78,7 @@ const protocolSchema = z
       .optional()
       .meta({
         description:
-          'The JavaScript or TypeScript file of the protocol, relative to the experiment file. It may import ' +
+          "The protocol's JavaScript or TypeScript file, relative to the experiment file. It can import " +
           'other files and packages.',
       }),
     program: z
@@ -92,8 +88,8 @@ const protocolSchema = z
       .optional()
       .meta({
         description:
-          'Instead of `file`: a program in any language with its arguments, such as `[python3, ./maximum.py]`. ' +
-          'It answers each event, a line of JSON, with a line of JSON. On several machines it has the same path on each.',
+          'An external program to run instead of `file`, with its arguments, such as `[python3, ./maximum.py]`. ' +
+          'It can be in any language. It reads each event as a line of JSON and responds with a line of JSON. If you use multiple machines, it must have the same path on all of them.',
       }),
     checks: z
       .string()
@@ -101,65 +97,66 @@ const protocolSchema = z
       .optional()
       .meta({
         description:
-          'A JavaScript or TypeScript file with `checks`, `invariants`, `measures` and `needs`, like those of a ' +
-          'protocol. It judges any `file` or `program`, besides what they demand themselves.',
+          'A JavaScript or TypeScript file that defines `checks`, `invariants`, `measures`, and `needs`, just as a ' +
+          'protocol does. They apply to any `file` or `program`, in addition to the checks that a `file` defines.',
       }),
     settings: z.json().default({}).meta({
       title: 'any value',
-      description: 'What the protocol finds in `node.settings`.',
+      description: 'Parameters that the protocol can read from `node.settings`.',
     }),
     topology: topologySchema.meta({
-      description: 'Who can send to whom, in the same forms as `agreement.topology`.',
+      description:
+        'Which nodes can send to each other. Accepts the same values as `agreement.topology`.',
     }),
     f: z
       .int()
       .min(0)
       .max(NODES_MAX - 1)
       .default(0)
-      .meta({ description: 'The most nodes that may crash or lie.' }),
+      .meta({ description: 'The maximum number of nodes that can crash or be Byzantine.' }),
     forMs: millisSchema.gt(0).optional().meta({
       description:
-        'How long the run lasts. Default: until all nodes have decided, or all requests are answered.',
+        'How long the run lasts. Default: until every node has decided or every request has a response.',
       unit: 'ms',
     }),
     settleMs: millisSchema.gt(0).optional().meta({
       description:
-        'Instead of `forMs`: the run ends this long after the last request, death, return or healing that happened.',
+        'Ends the run this long after the last request, crash, restart, or healed fault. Use it instead of `forMs`.',
       unit: 'ms',
     }),
     answerMs: millisSchema.gt(0).optional().meta({
       description:
-        'Each request is answered within so long. After a fault that can have delayed the answer, the time begins again.',
+        'The deadline for responding to each request. The countdown restarts after any fault that could have delayed the response.',
       unit: 'ms',
     }),
     watch: z.array(z.string()).min(1).max(100).optional().meta({
       description:
-        'The fields of the state that invariants read. Only these are recorded after each event, which is much faster for large states. Default: all.',
+        'The state fields that your invariants read. Only these fields are recorded after each event, which is much faster for large states. Default: all fields.',
     }),
     sendsMax: z.int().min(1).optional().meta({
       description:
-        'An honest node that sends more messages than this ends the run with an error. Default: no limit.',
+        'Ends the run with an error if an honest node sends more than this many messages. Default: no limit.',
       unit: 'messages',
     }),
     hideDeaths: z.boolean().optional().meta({
       description:
-        'With `true`, the lab does not tell nodes who died: `down` and `back` are never called. Default: it does.',
+        "If `true`, nodes aren't notified of crashes or restarts, so `down` and `back` are never called. Default: `false`.",
     }),
     twice: z.boolean().default(true).meta({
       description:
-        'Runs two copies of each node with the same events and compares them, to find what is not repeatable.',
+        'Detects nondeterminism by running two copies of each node with the same events and comparing them.',
     }),
     requests: z
       .array(request)
       .max(REQUESTS_MAX)
       .default([])
-      .meta({ description: 'What clients ask the nodes.' }),
+      .meta({ description: 'The requests that clients send to the nodes.' }),
     load,
   })
-  .meta({ description: 'A protocol of your own, and what its clients ask.' });
+  .meta({ description: 'Your protocol and its client requests.' });
 
 export const PROTOCOL_DOC =
-  'nodes run a protocol of your own, in JavaScript, TypeScript or any other language';
+  'nodes run a custom protocol written in JavaScript, TypeScript, or any other language';
 
 const liars = z
   .strictObject({
@@ -169,7 +166,7 @@ const liars = z
       .optional()
       .meta({
         title: `one of ${PROTOCOL_LIARS.join(', ')}, or {file: ./liar.mjs}`,
-        description: `How they lie. Default: \`equivocate\`; a search or a sweep draws one for each seed, as none finds everything. \`{file: ...}\`: a liar of your own ([more](bugs.md#byzantine-nodes)). ${Object.entries(
+        description: `The Byzantine strategy. Default: \`equivocate\`, but searches and sweeps pick one at random for each seed, because no single strategy finds every bug. To use a custom strategy, set \`{file: ...}\` ([details](bugs.md#byzantine-nodes)). ${Object.entries(
           LIAR_DOCS,
         )
           .map(([name, doc]) => `\`${name}\`: ${doc}`)
@@ -177,7 +174,7 @@ const liars = z
       }),
   })
   .optional()
-  .meta({ description: 'Byzantine nodes. They count against f.' });
+  .meta({ description: 'Byzantine nodes, which count toward `protocol.f`.' });
 
 const faults = gossipFaultsSchema
   .unwrap()

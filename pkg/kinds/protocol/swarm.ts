@@ -1,4 +1,4 @@
-/** Swarm testing of a user's protocol (`--swarm`): draws a variant of the experiment for each seed. */
+/** Swarm testing (`--swarm`) for custom protocols. Each seed gets a random variant of the experiment. */
 import { pick, type Random } from '../../core/random.ts';
 import type { Swarm } from '../../experiment/search/kind-search.ts';
 import { unmetNeed } from './needs.ts';
@@ -12,13 +12,13 @@ const DELAYS = [1, { min: 1, max: 5 }, { min: 1, max: 20 }, { min: 1, max: 60 },
 const LOAD_FACTORS = [0.1, 0.3, 1];
 const FAULT_FACTORS = [0.3, 1, 2];
 
-/** `answerMs` is chosen for the delays in the file. A variant has other delays, so it gets this multiple. */
+/** `answerMs` is tuned to the configured delays. Variants use other delays, so we relax it by this factor. */
 const DEADLINE_FACTOR = 10;
 
 /**
- * The swarm varies the number of nodes, the delays, and the numbers of requests and faults. It keeps the kinds of
- * faults, as these are what the protocol claims to tolerate. A bug often shows in only one such variant: a forgotten
- * vote needs two candidates at once, and therefore slow messages and few nodes.
+ * Varies the cluster size, the delays, and the numbers of requests and faults. The fault types stay the same, because
+ * they're what the protocol claims to tolerate. A bug often appears in only one variant. For example, a forgotten vote
+ * only matters with two simultaneous candidates, which takes slow messages and a small cluster.
  */
 export const protocolSwarm: Swarm<'protocol'> = {
   draw: drawVariant,
@@ -61,7 +61,7 @@ function drawVariant(base: ProtocolConfig, seed: number, random: Random): object
   };
 }
 
-/** Keeps the number of nodes per fault. A list of nodes or of inputs fits one number only. */
+/** Scales the cluster size with `f`, unless an explicit list of nodes or inputs fixes the size. */
 function drawNodes(base: ProtocolConfig, f: number): ProtocolConfig['nodes'] {
   const { nodes, protocol } = base;
   if (

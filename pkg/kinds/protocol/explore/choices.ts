@@ -1,44 +1,44 @@
-/** The random numbers of a node under the model checker: each way in which they can fall is a step of its own. */
+/** Supplies a node's random numbers during model checking. Each possible outcome becomes a separate step. */
 import { Random } from '../../../core/random.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
-/** One draw: which of how many possibilities was taken. */
+/** A random choice: the index of the option that was taken, and the number of options. */
 export interface Choice {
   readonly taken: number;
   readonly of: number;
-  /** The number, if it was `node.random()` or `Math.random()` that drew it. */
+  /** The value, if it came from `node.random()` or `Math.random()`. */
   readonly float?: number;
 }
 
-/** There are too many numbers to try them all. These stand for the rest. */
+/** We can't try every float, so we use these representative values. */
 export const FLOATS = [0, 0.5, 0.999999];
 
-/** `FLOATS`, followed by the further numbers that are tried to confirm that a draw is only jitter. */
+/** `FLOATS`, plus extra samples that we use to confirm that a random number is only timer jitter. */
 export const SAMPLES = [...FLOATS, 0.13, 0.27, 0.38, 0.62, 0.76, 0.88];
 
-/** Further draws of one step do not branch, so that a loop which waits for a lucky draw ends. */
+/** A step stops branching after this many choices, so that a loop that retries until it gets lucky can end. */
 const BRANCHING_MAX = 20;
 
 export class Choices implements Pick<Random, 'float' | 'integer'> {
-  /** A random number has affected more than the length of a timer. */
+  /** Whether a random float has affected anything besides a timer's duration. */
   hasDrawnFloats = false;
-  /** Some ways were not tried, as a step had too many. */
+  /** Whether some outcomes were skipped because a step had too many. */
   isPartial = false;
   #script: readonly number[] = [];
   #made: Choice[] = [];
   #fallback: Random | undefined;
 
-  /** The draws since `follow`, as far as they branch. */
+  /** The branching choices made since the last call to `follow`. */
   get made(): readonly Choice[] {
     return this.#made;
   }
 
-  /** Begins a step that takes these possibilities, and after them always the first. */
+  /** Starts a step that takes the options in `script`, and then takes the first option of every later choice. */
   follow(script: readonly number[]): void {
     [this.#script, this.#made, this.#fallback] = [script, [], undefined];
   }
 
-  /** The scripts that differ from this step's only in one of the draws that its own script left open. */
+  /** The scripts to try next. Each one changes a single choice that the current script didn't specify. */
   get alternatives(): readonly (readonly number[])[] {
     const taken = this.#made.map((choice) => choice.taken);
     return this.#made.flatMap(({ of }, place) =>

@@ -1,7 +1,7 @@
 /**
- * Model checking of a user's protocol, under the faults of its experiment. A state holds all that checks can see: the
- * local state of each node (`nodes.ts`), what has happened so far (`histories.ts`), and the messages in transit
- * (`transitions.ts`). What code never reads is left out; when it does read it, the search begins again.
+ * Model checks a custom protocol under its experiment's faults. A state contains everything that checks can see: each
+ * node's local state (`nodes.ts`), the history so far (`histories.ts`), and the messages in flight (`transitions.ts`).
+ * Data that user code hasn't read is omitted from the state. If the code does read it, the search restarts.
  */
 import { LabError } from '../../../core/errors.ts';
 import { joinWords, ellipsize } from '../../../core/wording.ts';
@@ -23,17 +23,17 @@ import { growthOf } from './growth.ts';
 
 type Task = ExploreTask<'protocol'>;
 
-/** @throws {LabError} `ERR_EXPLORE` for an external program, and if there is nothing to wait for. */
+/** @throws {LabError} `ERR_EXPLORE` if the protocol is an external program, or expects requests but has none. */
 export function exploreProtocol(task: Task): KindExploration {
   const { plan } = task.setup;
   if (plan.code === undefined) {
     const message =
-      'only protocols in JavaScript and TypeScript can be explored (protocol.file), not programs; try seeds with sim';
+      'The model checker supports JavaScript and TypeScript protocols (protocol.file), but not external programs. Use the sim command instead.';
     throw new LabError('ERR_EXPLORE', message);
   }
   if (plan.until === 'answered' && plan.requests.length === 0) {
     const message =
-      'the protocol waits for requests, but the experiment has none: add some to protocol.requests';
+      'The protocol waits for requests, but the experiment has none. Add some to protocol.requests.';
     throw new LabError('ERR_EXPLORE', message);
   }
   const guard = new Guard();
@@ -49,7 +49,7 @@ function* exploreAndLearn(task: Task, guard: Guard): KindExploration {
   }
 }
 
-/** @param reads Receives what the code reads. The result is worthless if that is more than the model knows. */
+/** @param reads Collects what user code reads. The result is invalid if it reads something the model omits. */
 function* exploreModel(
   task: Task,
   model: ExploredModel,
@@ -86,7 +86,7 @@ function* exploreModel(
       },
     };
     const { violation, ...found } = yield* searchStates(system, limits);
-    // The search that found a counterexample may have known more messages that must not be skipped.
+    // A replay can get stuck because we skipped a message that the original search had learned to keep.
     const stuckAt =
       found.complete && violation === undefined ? limits.prefix?.[found.depth] : undefined;
     if (stuckAt !== undefined) idle.keep((mail) => isAboutMail(stuckAt, mail, nodes));
@@ -108,7 +108,7 @@ function* exploreModel(
         ...doubtsAbout(model, nodes),
         model.crashes > model.plan.f &&
           judge.checkNames.includes('termination') &&
-          `Termination was not demanded of runs with more crashes than protocol.f = ${model.plan.f}. To demand it: --set protocol.f=${model.crashes}`,
+          `Termination wasn't checked in runs with more crashes than protocol.f (${model.plan.f}). To check it, add --set protocol.f=${model.crashes}`,
         ...doubtsAboutTimers(config, nodes, hasChecks),
         ...judge.doubts(found.complete && violation === undefined),
       ].filter((doubt) => doubt !== false),
@@ -134,7 +134,7 @@ function coverageOf(config: Task['config'], model: ExploredModel): Omit<Coverage
   };
 }
 
-/** What the protocol uses, and no state holds. */
+/** Lists anything that the protocol depends on but the model doesn't capture. */
 function doubtsAbout(
   { plan, reads }: ExploredModel,
   { choices, digest }: NodeSpace,
@@ -142,33 +142,33 @@ function doubtsAbout(
   const realm = Realm.of(plan.code ?? '');
   return [
     reads.has('clock') &&
-      'The protocol reads the time. Only one reading was tried, in which messages take no time.',
+      'The protocol reads the clock, but the checker only tried one timing, in which messages arrive instantly.',
     choices.hasDrawnFloats &&
-      `Of all random numbers, only ${joinWords(FLOATS.map(String))} were tried. Use node.pick instead, which is tried in full. Jitter is fine if the number goes straight into one timer, as in node.after(100 + 50 * Math.random(), name).`,
-    choices.isPartial && 'A step makes so many random choices that not all were tried.',
+      `The only random numbers tried were ${joinWords(FLOATS.map(String))}. Use node.pick instead, so that the checker can try every option. Jitter is fine if the number goes straight into one timer, as in node.after(100 + 50 * Math.random(), name).`,
+    choices.isPartial && 'A step makes too many random choices to try every combination.',
     ...[...digest.opaque].map(
       (kind) =>
-        `A node keeps ${kind}, whose content cannot be compared. Use plain data, methods or ordinary functions.`,
+        `A node stores ${kind}, whose contents can't be compared. Use plain data, methods, or ordinary functions.`,
     ),
     ...[...digest.hiddenThis].map(
       (source) =>
-        `A node keeps an arrow function whose "this" can't be read: ${ellipsize(source.replaceAll(/\s+/g, ' '), 80)}. Write const self = this above it, and use self.`,
+        `A node stores an arrow function whose "this" can't be inspected: ${ellipsize(source.replaceAll(/\s+/g, ' '), 80)}. Add const self = this above the function, and use self instead.`,
     ),
     ...realm
       .addedGlobals()
       .map(
         (name) =>
-          `The protocol stores ${name}, which all nodes would share. Keep it in node.state.`,
+          `The protocol sets ${name}, which all nodes would share. Store it in node.state instead.`,
       ),
     realm.hasPromises &&
-      'The protocol makes promises. A rejection that nobody handles would go unnoticed.',
+      "The protocol creates promises, and the checker can't detect unhandled rejections.",
     plan.answerMs !== undefined &&
-      'Requests had to be answered, but not in time. To do without the deadline: --set protocol.answerMs=null',
-    plan.sendsMax !== undefined && 'Messages were not counted (protocol.sendsMax).',
+      'The checker required responses but ignored their deadline. To remove the deadline, add --set protocol.answerMs=null',
+    plan.sendsMax !== undefined && "The message limit (protocol.sendsMax) wasn't checked.",
   ].filter((doubt) => doubt !== false);
 }
 
-/** Where a clock would make a difference to the timers that the protocol sets. */
+/** Lists the ways in which the protocol's timers could behave differently in a run with a clock. */
 function doubtsAboutTimers(
   config: Task['config'],
   { timerUse }: NodeSpace,
@@ -178,11 +178,11 @@ function doubtsAboutTimers(
   return [
     timerUse.overlaps &&
       hasPauses(config) &&
-      "No node was paused. A pause can change the order of a node's timers.",
+      "Pauses weren't tested, and they can change the order in which a node's timers fire.",
     timerUse.spins &&
-      'A node waits by setting a timer of 0 ms again and again, so in a run no time would pass. Use at least 1 ms.',
+      'A node busy-waits by repeatedly setting a 0 ms timer, so time would never advance in a run. Wait at least 1 ms.',
     hasChecks &&
       timerUse.longestMs >= forMs &&
-      `A timer of ${timerUse.longestMs} ms was allowed to fire, but a run ends after ${forMs} ms (protocol.forMs).`,
+      `The checker let a ${timerUse.longestMs} ms timer fire, but a run ends after ${forMs} ms (protocol.forMs).`,
   ].filter((doubt) => doubt !== false);
 }

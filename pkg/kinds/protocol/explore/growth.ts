@@ -1,4 +1,4 @@
-/** Finds out why a search hit its limit: which node has the most local states, and what varies most among them. */
+/** Diagnoses why a search hit its limit by finding the node with the most local states and what varies most. */
 import { itemAt } from '../../../core/item-at.ts';
 import { isRecord, type Json } from '../../../core/json.ts';
 import { count, formatInteger, joinWords } from '../../../core/wording.ts';
@@ -6,10 +6,10 @@ import type { Growth } from '../../../experiment/explore.ts';
 import { unescapeTimerName } from '../../../user-code/clients.ts';
 import type { Local, NodeSpace } from './nodes.ts';
 
-/** With fewer local states per node, the size of the search comes from their combinations. */
+/** Below this many local states per node, we blame the size of the search on interleavings instead. */
 const FEW_STATES = 30;
 
-/** Enough to tell which field grows, and few enough to take no time. */
+/** This many snapshots are enough to find the growing field, and are still quick to compare. */
 const COMPARED_MAX = 50_000;
 
 export function growthOf(nodes: NodeSpace): Growth | undefined {
@@ -30,7 +30,7 @@ export function growthOf(nodes: NodeSpace): Growth | undefined {
   if (locals.length < FEW_STATES)
     return growth(
       undefined,
-      ', and no node has more, so the states come from the ways to order messages and faults. Use fewer nodes, requests, or faults.',
+      ', and no node has more, so the large state space comes from interleavings of messages and faults. Use fewer nodes, requests, or faults.',
     );
   const snapshots = [...new Set(locals.map(({ state }) => state))];
   const memories = new Set(locals.map(({ memory }) => memory)).size;
@@ -42,7 +42,7 @@ export function growthOf(nodes: NodeSpace): Growth | undefined {
     );
     return growth(
       undefined,
-      `, mostly because of how its timers can overlap (${joinWords([...names].slice(0, 5))}). Bring their lengths closer together.`,
+      `, mostly because its timers can overlap in many ways (${joinWords([...names].slice(0, 5))}). Make their durations more similar.`,
     );
   }
   if (memories > 2 * snapshots.length)
@@ -60,7 +60,7 @@ export function growthOf(nodes: NodeSpace): Growth | undefined {
   );
 }
 
-/** The field with the most values. Its own fields are searched in turn, as long as one accounts for most of them. */
+/** Finds the field with the most distinct values, and descends into a subfield if it accounts for most of them. */
 function mostVaried(
   path: string,
   all: readonly (Json | undefined)[],
@@ -68,7 +68,7 @@ function mostVaried(
   const values = new Set(all.map((value) => JSON.stringify(value))).size;
   const records = all.filter((value) => isRecord(value));
   const keys = new Set(records.flatMap((record) => Object.keys(record)));
-  // A record that's used as a map grows by its keys.
+  // An object with this many keys is probably a map, so report the object as a whole.
   if (keys.size > FEW_STATES) return { path, values };
   const valuesOf = (key: string) => records.map((record) => record[key]);
   const [top] = [...keys]

@@ -1,27 +1,27 @@
 /**
- * Stops user code that never returns. A time limit for each call would make the search several times as slow, so many
- * calls share one. An aborted search may be left in any state. So it begins again, and this time the call that did not
- * return is not made.
+ * Stops user code that never returns. A time limit on every call would make the search several times slower, so calls
+ * run in batches that share one limit. Aborting a batch can leave the search in an inconsistent state, so we restart
+ * the search from scratch and avoid the hang the second time.
  */
 import type { Effect } from '../../../core/process.ts';
 import type { PausingSearch, SearchProgress } from '../../../sim/explore/search.ts';
 import { runGuarded, runOnce } from '../../../user-code/loop-guard.ts';
 import { TimeLimitError, userCodeTimeouts } from '../../../user-code/timeouts.ts';
 
-/** After this many ms, a batch takes no more states. */
+/** A batch stops taking new states after this long. */
 const BATCH_MS = 20;
 
 export class Guard {
-  /** The calls of user code since the search began. */
+  /** The number of calls into user code since the search started. */
   #calls = 0;
-  /** When the call began that is running now. */
+  /** When the current call started. */
   #calledAt: number | undefined;
   #batchMs = 1.2 * userCodeTimeouts.stepMs;
-  /** The first step that did not return: its number among the calls, and its report. */
+  /** The call index and error report of the first step that hung. */
   #hangingStep: { readonly call: number; readonly report: Effect<never> } | undefined;
   readonly #hangingChecks = new Set<number>();
 
-  /** @param begin Begins the search from scratch. It must make the same calls each time. */
+  /** @param begin Starts the search from scratch. It must make the same sequence of calls every time. */
   *run<Result>(begin: () => PausingSearch<Result>): PausingSearch<Result> {
     let search = begin();
     for (;;) {
@@ -32,12 +32,12 @@ export class Guard {
     }
   }
 
-  /** Runs a step of a node. One that does not return gives the fact `threw`. */
+  /** Runs one step of a node. A step that hangs produces a `threw` event. */
   step<M>(task: () => readonly Effect<M>[]): readonly Effect<M>[] {
     const hanging = this.#hangingStep;
     if (hanging === undefined || this.#calls < hanging.call) return this.#call(task);
     try {
-      // The same loop may be entered from many states before the search gets to report it.
+      // Many states can enter the same infinite loop before the search reports it, so use a short time limit.
       return this.#call(() => runOnce(task, userCodeTimeouts.stepMs / 30));
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
@@ -45,10 +45,7 @@ export class Guard {
     }
   }
 
-  /**
-   * Runs a check of the user.
-   * @throws {TimeLimitError} if it does not return.
-   */
+  /** @throws {TimeLimitError} if the user's check hangs. */
   check<T>(task: () => T): T {
     return this.#call(() => {
       if (this.#hangingChecks.has(this.#calls)) throw new TimeLimitError(Infinity);
@@ -86,7 +83,7 @@ export class Guard {
       else this.#batchMs *= 8;
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
-      // A process that was suspended has not had its time.
+      // If the process was suspended, the check didn't get its full time limit, so it may not have hung.
       if (hasHung() && error.ranMs >= userCodeTimeouts.stepMs / 2)
         this.#hangingChecks.add(this.#calls);
       else this.#batchMs *= 8;

@@ -1,4 +1,4 @@
-/** What the model checker tries for a user's protocol: the faults of its experiment, and what its code has been seen to read. */
+/** The model that the checker explores: the experiment's faults, plus whatever user code is known to read. */
 import { BACK, DOWN } from '../../../core/process.ts';
 import { faultsAskedBy, type FaultBounds } from '../../../experiment/coverage.ts';
 import type { ExploreTask } from '../../../experiment/explore.ts';
@@ -6,15 +6,15 @@ import type { ProtocolPlan } from '../../../user-code/plan.ts';
 import { Realm } from '../../../user-code/realm.ts';
 import { withVisibleThis } from '../../../user-code/memory-digest.ts';
 
-/** The prefix of a `Reading` that names a top-level variable which handlers change. */
+/** Prefixes a `Reading` that names a top-level variable modified by handlers. */
 export const CHANGED = 'changed:';
 
-/** The prefix of a `Reading` that holds the source of a stored arrow function which uses `this`. */
+/** Prefixes a `Reading` that contains the source of a stored arrow function that uses `this`. */
 export const ARROW = 'arrow:';
 
 /**
  * Something that the checker only tracks once user code turns out to use it. Handlers can read the `clock` and `up`.
- * Checks can read `facts`, and the `times` of requests, responses, and facts.
+ * Checks can read `facts`, and the `times` of requests, responses, and emitted events.
  */
 export type Reading =
   'clock' | 'up' | 'facts' | 'times' | `${typeof CHANGED | typeof ARROW}${string}`;
@@ -27,15 +27,15 @@ export function readingsWith(
 }
 
 export interface ExploredModel extends FaultBounds {
-  /** Without liars, and without the faults that a seed has planned. */
+  /** The plan, with its Byzantine nodes and seed-generated faults removed. */
   readonly plan: ProtocolPlan;
   readonly loss: boolean;
   readonly ordered: boolean;
-  /** The most equal messages that a node which repeats itself may have in transit. */
+  /** The maximum number of identical messages that a retransmitting node can have in flight. */
   readonly copies: number;
-  /** Nodes are told of deaths and returns. */
+  /** Whether nodes are notified of crashes and restarts. */
   readonly notifies: boolean;
-  /** The search follows a stored counterexample. */
+  /** Whether the search is replaying a stored counterexample. */
   readonly isReplay: boolean;
   readonly reads: ReadonlySet<Reading>;
 }

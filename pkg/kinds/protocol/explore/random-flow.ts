@@ -1,7 +1,7 @@
 /**
- * Follows random floats through a bundle's source, to show that they can only end up in the length of a timer. Sampling
- * can't show that, because it would miss a branch that's taken for one draw in a hundred. The analysis relies on the
- * bundler's formatting, and any statement that it doesn't recognize counts against the code.
+ * Traces random floats through a bundle's source to show that they only affect timer durations. Sampling can't show
+ * this, because it would miss a branch that's taken 1% of the time. The analysis relies on the bundler's formatting,
+ * and it's conservative: it fails if a random float reaches any statement that it doesn't recognize.
  */
 
 /** A name whose value depends on a random float, and the lines in which the name is in scope. */
@@ -9,7 +9,7 @@ interface Source {
   readonly name: string;
   readonly from: number;
   readonly to: number;
-  /** Methods are used as `owner.name`, and variables never are. */
+  /** Whether the name can be accessed as `owner.name`, which is true for methods but not for variables. */
   readonly isMember: boolean;
 }
 
@@ -17,7 +17,7 @@ const STRINGS = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|^\s*\/\/.*/gm;
 const ASSIGNMENT = /(?<![=!<>])=(?![=>])|`/;
 const BRANCH = /\?(?!\.)|&&|\|\|/;
 
-/** `const name = value;`, `name: value,`, and `return value;` */
+/** These patterns match `const name = value;`, `name: value,`, and `return value;`. */
 const VARIABLE = /^\s*(?:const|let|var) ([\w$]+) = (.*);$/;
 const ARROW_MEMBER = /^\s*([\w$]+)(?::| =) (\([^()]*\) => .*?)[,;]?$/;
 const RETURN = /^\s*return (.*);$/;
@@ -54,7 +54,7 @@ function hasNoEffects(expression: string, sources: readonly Source[]): boolean {
     ([, math]) => math === undefined,
   );
   const isPassedOn = calls.some(([, , , args]) => args?.split(/[^\w$]+/).some(isSource) ?? true);
-  // A random condition would decide whether these happen.
+  // In a branch, a random condition could determine whether these side effects happen.
   const hasOtherEffects =
     /\+\+|--|\bdelete\b/.test(body) || calls.some(([, , callee = '']) => !isSource(callee));
   return !ASSIGNMENT.test(body) && !isPassedOn && !(hasOtherEffects && BRANCH.test(body));
@@ -77,7 +77,7 @@ function splitTimerCall(
   return undefined;
 }
 
-/** The variable that a line declares, or the function that it returns from. */
+/** Finds the variable that a line declares, or the function that it returns from. */
 function definitionAt(
   lines: readonly string[],
   index: number,

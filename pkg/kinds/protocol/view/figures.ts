@@ -1,6 +1,4 @@
-/**
- * The figures of a user's protocol: states (if it has invariants), decisions, answer latencies, measures and messages.
- */
+/** Figures for a custom protocol: states (if it has invariants), decisions, latencies, measures, and messages. */
 import { count, quote } from '../../../core/wording.ts';
 import { isSameJson, type Json } from '../../../core/json.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -33,7 +31,7 @@ import {
 } from '../checks/linearizable.ts';
 import { requestText } from '../requests.ts';
 
-/** More answers would blur together. */
+/** With more responses than this, the dots would blur together. */
 const ANSWERS_MAX = 1000;
 
 export function protocolFigures(
@@ -44,7 +42,7 @@ export function protocolFigures(
   return [...contradictionFigures(history), ...figuresOf(history, records)];
 }
 
-/** The cause comes first. Curves of states and latencies stay only if they bear on the finding. */
+/** Shows the cause first, and only includes state and latency plots if they're relevant to the violation. */
 export function protocolFailureFigures(
   plan: ProtocolPlan,
   records: readonly TraceRecord[],
@@ -75,7 +73,7 @@ function figuresOf(history: ProtocolHistory, records: readonly TraceRecord[]): r
     liars: plan.liars,
     events: eventsOf(plan, records),
     matters: () => true,
-    meaning: 'a message that arrived',
+    meaning: 'a message that was delivered',
   });
   return [
     ...stateFigures(history, byNode, endMsOf(history.timeline)),
@@ -86,7 +84,7 @@ function figuresOf(history: ProtocolHistory, records: readonly TraceRecord[]): r
   ];
 }
 
-/** The operations that contradict each other, each from its request to its answer. */
+/** Draws the contradictory operations as bars that run from request to response. */
 function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] {
   const core = history.plan.asksRegisters ? contradictingRequests(history) : [];
   const last = lastAnswered(core);
@@ -96,10 +94,10 @@ function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] 
   const endMs = roundPageMs(end + margin);
   const stateOf = (request: InvokedRequest): string =>
     request === last
-      ? 'impossible answer'
+      ? 'impossible response'
       : request.answer === undefined
-        ? 'never answered'
-        : 'answered';
+        ? 'no response'
+        : 'completed';
   const rows = core.map((request) => ({
     name: `${request.node}: ${operationText(request)}`,
     spans: [
@@ -115,14 +113,14 @@ function contradictionFigures(history: ProtocolHistory): readonly SpansFigure[] 
       kind: 'spans',
       title:
         core.length === 1
-          ? 'No request explains this answer'
-          : `No order of these ${core.length} operations explains their answers`,
+          ? 'No request explains this response'
+          : `No ordering of these ${core.length} operations explains their responses`,
       caption:
-        'Each bar runs from a request to its answer. The operation must take effect at one moment in between.',
+        'Each bar runs from a request to its response. The operation must take effect at a single point in between.',
       fromMs: roundPageMs(Math.max(0, begin - margin)),
       endMs,
       minSpanPx: 7,
-      states: ['answered', 'impossible answer', 'never answered'],
+      states: ['completed', 'impossible response', 'no response'],
       groups: [{ name: '', bands: [], rows }],
     },
   ];
@@ -147,8 +145,8 @@ function decisionFigures({ honest, plan, ledger }: ProtocolHistory): readonly Ta
     {
       kind: 'table',
       title: `${decided.length === honest.length ? 'All' : `${decided.length} of`} ${count(honest.length, 'honest node')} ${what}`,
-      caption: `The input of each node, its decision, and when it decided.${samplingNote(shown.length, honest.length, 'nodes')}`,
-      columns: ['node', 'input', 'decision', 'after ms'],
+      caption: `Each node's input, decision, and decision time.${samplingNote(shown.length, honest.length, 'nodes')}`,
+      columns: ['Node', 'Input', 'Decision', 'Time (ms)'],
       rows: shown.flatMap(({ id }) => {
         const changed = ledger.changedDecisionOf(id);
         return [
@@ -178,14 +176,14 @@ function measureFigures(history: ProtocolHistory): readonly TableFigure[] {
     {
       kind: 'table',
       title: `${name}: ${value === null ? 'no value' : formatShort(value)}`,
-      caption: 'Numbers that your protocol computes (measures).',
-      columns: ['measure', 'value'],
+      caption: 'The values of the measures that your protocol defines.',
+      columns: ['Measure', 'Value'],
       rows: measures,
     },
   ];
 }
 
-/** Plots the latency of each answered request against the time at which it was sent. */
+/** Plots each completed request's latency against the time that it was sent. */
 function latencyFigures(
   { ledger }: ProtocolHistory,
   bands: readonly Band[],
@@ -204,21 +202,21 @@ function latencyFigures(
       kind: 'lines',
       title:
         answered.length === 1
-          ? `${unanswered === 0 ? 'The' : 'One'} request was answered within ${durationRoundedUp(median)}`
-          : `Half of the ${answered.length} answers came within ${durationRoundedUp(median)}`,
+          ? `${unanswered === 0 ? 'The' : 'One'} request got a response within ${durationRoundedUp(median)}`
+          : `Half of the ${answered.length} responses arrived within ${durationRoundedUp(median)}`,
       caption:
-        'Each dot is a request: when it was sent, and how long the answer took.' +
-        (unanswered === 0 ? '' : ` ${count(unanswered, 'request')} got no answer.`) +
+        'Each dot shows when a request was sent and how long the response took.' +
+        (unanswered === 0 ? '' : ` ${count(unanswered, 'request')} got no response.`) +
         samplingNote(shown.length, answered.length, 'requests'),
       x: { name: 'time', unit: 'ms' },
-      y: { name: 'answer after', unit: 'ms' },
+      y: { name: 'latency', unit: 'ms' },
       series: [],
       marks: shown.map(({ node, name, at, ms, value }) => ({
         x: roundPageMs(at),
         y: roundPageMs(ms),
         shape: 'dot',
         role: 'correct',
-        text: `${node} answered ${name}: ${stepValueText(value)}`,
+        text: `${node} responded to ${name} with ${stepValueText(value)}`,
       })),
       bands,
     },
@@ -245,13 +243,13 @@ function eventsOf(
       case 'decide':
         return event('decision', `decides ${stepValueText(value)}`);
       case 'request':
-        return event('other', `is asked to ${asked(id)}`);
+        return event('other', `gets a request: ${asked(id)}`);
       case 'answer':
-        return event('other', `answers ${asked(id)} with ${stepValueText(value)}`);
+        return event('other', `responds to ${asked(id)} with ${stepValueText(value)}`);
       case 'fact':
-        return event('other', `reports ${quote(name)} ${stepValueText(data)}`);
+        return event('other', `emits ${quote(name)} ${stepValueText(data)}`);
       case 'threw':
-        return event('violation', `failed: ${quote(text)}`);
+        return event('violation', `throws: ${quote(text)}`);
       default:
         return [];
     }

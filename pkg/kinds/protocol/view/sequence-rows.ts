@@ -17,7 +17,7 @@ export type DiagramRow = Pick<SequenceStep, 'role' | 'event'> & {
 
 export interface RowStyle {
   readonly nodes: readonly string[];
-  /** Messages that arrive later are shown as in flight. */
+  /** Messages that arrive after this time are shown as in flight. */
   readonly endMs: number;
   /** A brief row has one line for state changes and one for effects, and omits routine effects. */
   readonly isBrief: boolean;
@@ -26,7 +26,7 @@ export interface RowStyle {
 const [EVENT_CHARS_MAX, BRIEF_CHARS_MAX] = [400, 200];
 const TRIGGERS_MAX = 3;
 
-/** Replaces each sequence of two or more rows that aren't shown with a single row that summarizes it. */
+/** Replaces each sequence of two or more hidden rows with a single summary row. */
 export function folded(
   rows: readonly DiagramRow[],
   isShown: (row: DiagramRow) => boolean,
@@ -47,7 +47,7 @@ export function folded(
   return result;
 }
 
-/** `… 22 beat messages and 9 beat timers, 30 to 661 ms, with no visible state change` */
+/** Summarizes hidden rows, as in `… 22 beat messages, 30 to 661 ms, with no visible state change`. */
 function gapText(rows: readonly DiagramRow[]): string {
   const steps = rows.flatMap(({ step }) => step ?? []);
   const changing = steps.filter(isActive).length;
@@ -99,7 +99,7 @@ export function sequenceSteps(
   });
 }
 
-/** Joins descriptions into one line. If it's too long, the longest ones are cut, so that they don't hide the others. */
+/** Joins descriptions into one line. If it's too long, truncates the longest ones so that the rest stay visible. */
 function briefLines(texts: readonly string[]): readonly string[] {
   const fits = (max: number): boolean =>
     texts.reduce((sum, { length }) => sum + Math.min(length, max) + 2, 0) <= BRIEF_CHARS_MAX;
@@ -128,7 +128,7 @@ function effectTexts(step: RunStep, { endMs, isBrief }: RowStyle): readonly stri
   return isIdle ? ['no visible state change', ...texts] : texts;
 }
 
-/** Equal messages to several nodes share a line. */
+/** Describes a step's sends, merging identical messages to several nodes into one line. */
 function sendTexts(sends: readonly Send[], endMs: number): readonly string[] {
   const receiverText = ({ to, arrivedMs }: Send): string =>
     `${to}${arrivedMs === undefined ? ' (lost)' : arrivedMs > endMs ? ' (in flight)' : ''}`;

@@ -1,4 +1,4 @@
-/** Figures of node states over time, one per simple field. Nodes record states only if the protocol has invariants. */
+/** Plots each simple state field over time. Nodes only record their states if the protocol has invariants. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json } from '../../../core/json.ts';
 import { objectOf } from '../../../checkers/record-fields.ts';
@@ -8,24 +8,22 @@ import { samplingNote, sampleOf } from '../../../experiment/view/sample.ts';
 import { roundPageMs } from '../../../experiment/view/time-axis.ts';
 import type { ProtocolHistory, ProtocolNodeHistory } from '../checks/history.ts';
 
-/** More fields would be hard to compare. */
+/** More fields than this would be hard to compare. */
 const FIELDS_MAX = 4;
 
-/** A field with more distinct strings than this is not drawn as a category. */
+/** A field with more distinct values than this isn't treated as categorical. */
 const CATEGORIES_MAX = 8;
 
-/** So many nodes get a colour each. */
+/** With up to this many nodes, each node gets its own color. */
 const DISTINCT_MAX = 7;
-/** The limit on points per curve. */
 const POINTS_MAX = 1000;
 
-/** The limit on rows per figure. */
 const LANES_MAX = 30;
 
-/** A title lists at most this many changes of the holder of a state. */
+/** The maximum number of handoffs, such as leader changes, to list in a title. */
 const HOLDERS_MAX = 4;
 
-/** A shorter overlap of two holders of a state is not mentioned. */
+/** We only mention that two nodes held the same role if they overlapped for at least this long. */
 const OVERLAP_MS_MIN = 1;
 
 /** A band with the nodes that it affects. */
@@ -43,7 +41,7 @@ export function stateFigures(
     .slice(0, FIELDS_MAX);
 }
 
-/** Curves for a numeric field, lanes for a categorical one; undefined for other fields and for constant ones. */
+/** Draws curves for a numeric field and lanes for a categorical one. Skips constant fields and other types. */
 function figureOf(
   field: string,
   nodes: readonly ProtocolNodeHistory[],
@@ -80,7 +78,7 @@ function figureOf(
   };
 }
 
-/** A period in which a field of a node kept one value. */
+/** An interval during which a node's field kept the same value. */
 interface Stretch {
   readonly node: NodeId;
   readonly fromMs: number;
@@ -88,7 +86,7 @@ interface Stretch {
   readonly state: string;
 }
 
-/** One row per node, coloured by the value of the field. The title names the holders of a role such as leader. */
+/** Draws one row per node, colored by the field's value. The title says which nodes held a role such as leader. */
 function lanesFigure(
   field: string,
   nodes: readonly ProtocolNodeHistory[],
@@ -100,7 +98,7 @@ function lanesFigure(
   for (const { state, fromMs, untilMs } of stretches) {
     totals.set(state, (totals.get(state) ?? 0) + untilMs - fromMs);
   }
-  // The most common state is the least informative, so it goes last; the next most common says most.
+  // The most common state is the least interesting, so it goes last. The title describes the next most common one.
   const [usual = '', ...others] = [...totals].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
   const states = [...others, usual];
   return {
@@ -108,7 +106,7 @@ function lanesFigure(
     title:
       titleOf(/^(?:true|false)$/.test(usual) ? undefined : others[0], stretches) ??
       `The value of "${field}" at each node`,
-    caption: `Each row is a node, and its colour shows the value of "${field}". The shade behind shows planned faults.${overlapText(others[0], stretches)}${samplingNote(shown.length, nodes.length, 'nodes')}`,
+    caption: `Each row is a node, colored by the value of "${field}". Shaded areas show scheduled faults.${overlapText(others[0], stretches)}${samplingNote(shown.length, nodes.length, 'nodes')}`,
     endMs,
     states,
     groups: [
@@ -153,11 +151,11 @@ function titleOf(state: string | undefined, stretches: readonly Stretch[]): stri
   if (state === undefined || first === undefined) return undefined;
   if (more.length === 0) return `Only ${first} was ${state}`;
   if (more.length > HOLDERS_MAX)
-    return `${new Set(held).size} nodes were ${state}, in ${held.length} turns`;
+    return `${new Set(held).size} nodes took ${held.length} turns as ${state}`;
   return `First ${first} was ${state}, then ${more.join(', then ')}`;
 }
 
-/** A sentence about two nodes that held the same role at once, such as two leaders; empty if none did. */
+/** Describes two nodes that held the same role at the same time, such as two leaders. Empty if there were none. */
 function overlapText(state: string | undefined, stretches: readonly Stretch[]): string {
   const held = stretches.filter((stretch) => stretch.state === state);
   for (const a of held) {
@@ -174,7 +172,7 @@ function isCategory(value: Json): boolean {
   return typeof value === 'string' || typeof value === 'boolean';
 }
 
-/** The changes of a field, followed by its last value, which is extended to `endMs`. */
+/** Returns each change to a field, followed by a point that extends the last value to `endMs`. */
 function changesOf(
   states: ProtocolNodeHistory['states'],
   field: string,
