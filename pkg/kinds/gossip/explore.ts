@@ -1,6 +1,6 @@
 /**
- * Model checking of rumors: mode `spec`, which forwards a rumor at once, under every order of messages. The other
- * modes, membership and averaging depend on timers, and the explorer has no clock.
+ * Model checks rumor spreading under every message ordering. Only `spec` mode is supported, because it forwards rumors
+ * immediately. The other modes, membership, and averaging depend on timers, and the model checker has no clock.
  */
 import { names } from '../../core/wording.ts';
 import { LabError } from '../../core/errors.ts';
@@ -22,8 +22,8 @@ import { spreadsOf } from './checks/rumor-spread.ts';
 import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 
 /**
- * Lets as many nodes crash as the experiment does, at any moment.
- * @throws {LabError} `ERR_EXPLORE` if the experiment is a crowd or needs a clock.
+ * Allows the same number of crashes as the experiment, but at any point.
+ * @throws {LabError} `ERR_EXPLORE` if the experiment is a large-scale simulation or needs a clock.
  */
 export function* exploreGossip({
   config,
@@ -33,13 +33,13 @@ export function* exploreGossip({
 }: ExploreTask<'gossip'>): KindExploration {
   const { rumors, membership, averaging, ids, crowd } = fullPlan;
   if (crowd !== undefined) {
-    const message = `${crowd.nodes} nodes have too many orders of messages; try --set nodes.count=3`;
+    const message = `Can't model check ${crowd.nodes} nodes, because there are too many message orderings. Try --set nodes.count=3.`;
     throw new LabError('ERR_EXPLORE', message);
   }
   if (rumors?.mode !== 'spec' || membership !== undefined || averaging !== undefined) {
     const message =
-      'of gossip, only rumors in gossip.mode: spec can be explored, as everything else depends on time; ' +
-      'try --set gossip.mode=spec, without membership and averaging';
+      'The model checker only supports rumors in spec mode, because other gossip features depend on timing. ' +
+      'Use --set gossip.mode=spec and remove any membership or averaging section.';
     throw new LabError('ERR_EXPLORE', message);
   }
   // The payloads are never read.
@@ -63,18 +63,18 @@ export function* exploreGossip({
     limits,
   );
   const checks = ['exactly-once', ...(reachesAll ? ['coverage'] : [])];
-  const chance = `Nodes tell a rumor to random peers, and only the choices of this seed were tried; set gossip.fanOut to ${ids.length - 1}.`;
+  const chance = `Nodes forward rumors to random peers, and only this seed's choices were checked. To cover all peers, set gossip.fanOut to ${ids.length - 1}.`;
   return {
     ...found,
     covered: crashCoverage(config, { nodes: ids.length, crashes, checks }),
     doubts: [
       ...(sendsToAll ? [] : [chance]),
-      ...(isOnGraph ? ["The checker doesn't check coverage on a graph. Use sim for that."] : []),
+      ...(isOnGraph ? ["Coverage on a graph isn't model checked. Use sim to test it."] : []),
     ],
   };
 }
 
-/** A node whose relevant state, the rumors that it has, is tracked from the facts that it emits. */
+/** Wraps a node for the model checker. Its relevant state is the set of rumors it has, tracked from its events. */
 class ExploredNode implements Explorable<GossipNodeMessage> {
   readonly #process: Process<GossipNodeMessage>;
   readonly #knows = new Set<string>();
@@ -113,8 +113,8 @@ class ExploredNode implements Explorable<GossipNodeMessage> {
 }
 
 /**
- * Checks `exactly-once` in every state. If each node sends to all others, also checks that in a final state all living
- * nodes have every rumor that any of them has.
+ * Checks `exactly-once` in every state. If each node sends to all other nodes, also checks in final states that any
+ * rumor known to one live node is known to all live nodes.
  */
 function findViolation(
   plan: GossipPlan,
@@ -130,5 +130,7 @@ function findViolation(
     ({ origin, delivered, missed }) =>
       missed.length > 0 && [origin, ...delivered.keys()].some(isAlive),
   );
-  return lost === undefined ? undefined : `coverage: ${names(lost.missed)} never heard ${lost.id}`;
+  return lost === undefined
+    ? undefined
+    : `coverage: ${names(lost.missed)} never received rumor ${lost.id}`;
 }

@@ -1,4 +1,4 @@
-/** The schema of a gossip experiment, with its `gossip`, `membership` and `averaging` sections. */
+/** The schema for gossip experiments, including the `gossip`, `membership`, and `averaging` sections. */
 import * as z from 'zod';
 import {
   commonFields,
@@ -17,7 +17,6 @@ import { MEMBERSHIP_DEFAULTS } from '../../algorithms/membership/settings.ts';
 import type { MongeringMode } from '../../algorithms/gossip/mongering/settings.ts';
 import { randomFaultsSchema } from '../../experiment/schema/sections/random-faults.ts';
 
-/** The limits on the number of rumors in an experiment, and on their size. */
 const RUMORS_MAX = 100_000;
 const RUMOR_BYTES_MAX = 1_048_576;
 
@@ -39,8 +38,8 @@ const fanOut = z
         .max(100)
         .meta({
           description:
-            'ln n plus this, rounded up: with `spec`, all nodes hear a rumor with probability ' +
-            'exp(-e^-c).',
+            'Sets the fan-out to ln n + c, rounded up, where c is this value. In `spec` mode, a rumor then reaches all ' +
+            'nodes with probability exp(-e^-c).',
         }),
     }),
     z.strictObject({
@@ -50,82 +49,77 @@ const fanOut = z
         .lt(1)
         .meta({
           description:
-            'The probability that somebody misses a rumor with `spec`; the fan-out is computed ' +
-            'from it.',
+            'The acceptable probability that a rumor misses at least one node in `spec` mode. The fan-out is ' +
+            'computed from this value.',
         }),
     }),
   ])
   .default(DEFAULT_FAN_OUT)
   .meta({
-    title: 'a number from 0, log2, {ln: c} or {missing: probability}',
+    title: 'a non-negative integer, log2, {ln: c}, or {missing: probability}',
     description:
-      'How many others a node tells at a time. `log2`: of the number of nodes. A larger number is faster and more ' +
-      'reliable, and costs more messages. Push and pull always contact one.',
+      'The number of peers that a node sends a rumor to at a time. `log2` means log2 of the number of nodes. A larger ' +
+      'fan-out is faster and more reliable, but sends more messages. The push and pull modes always contact one peer.',
   });
 
 const messages = z
   .strictObject({
     count: z.int().min(1).max(RUMORS_MAX).default(10).meta({
-      description: 'How many rumors there are.',
+      description: 'The number of rumors to spread.',
       unit: 'rumors',
     }),
     perSecond: z.number().gt(0).max(100_000).default(20).meta({
-      description: 'How many start per second, at equal intervals. Use a large number for a burst.',
+      description: 'Rumors started per second, at regular intervals. Use a high rate for a burst.',
       unit: '1/s',
     }),
     bytes: z.int().min(0).max(RUMOR_BYTES_MAX).default(256).meta({
-      description: 'How large the content of each is.',
+      description: "The size of each rumor's payload.",
       unit: 'bytes',
     }),
     from: z
       .union([z.literal('all'), z.array(nodeIdSchema).min(1).max(NODES_MAX)])
       .default('all')
       .meta({
-        title: 'all, or a list of node ids',
-        description: 'Where they begin: these nodes take turns. Default: all.',
+        title: 'all, or a list of node IDs',
+        description: 'The nodes that take turns starting rumors. Default: all.',
       }),
   })
   .prefault({})
-  .meta({ description: 'The rumors.' });
+  .meta({ description: 'The rumors to spread.' });
 
 const stop = z
   .union([
     z.literal('never'),
     z.strictObject({
       heard: z.int().min(2).max(1000).meta({
-        description: 'A node stops spreading a rumor once it has heard it this many times.',
+        description: 'A node stops spreading a rumor once it has received it this many times.',
       }),
     }),
     z.strictObject({
       counter: z.int().min(1).max(1000).meta({
         description:
-          'A node stops spreading a rumor after telling it this many times (see `feedback`).',
+          'A node stops spreading a rumor after sending it this many times (see `feedback`).',
       }),
       feedback: z.boolean().default(true).meta({
-        description: 'Count only the times when the other node already knew the rumor.',
+        description: 'Only count a send if the recipient already knew the rumor.',
       }),
     }),
     z.strictObject({
-      coin: z
-        .int()
-        .min(1)
-        .max(1000)
-        .meta({
-          description:
-            'A node stops spreading a rumor with probability 1/k each time that it tells it (see ' +
-            '`feedback`).',
-        }),
+      coin: z.int().min(1).max(1000).meta({
+        description:
+          'Each time a node sends a rumor, it stops spreading it with probability 1/k (see `feedback`).',
+      }),
       feedback: z.boolean().default(true).meta({
-        description: 'Count only the times when the other node already knew the rumor.',
+        description: 'Only count a send if the recipient already knew the rumor.',
       }),
     }),
   ])
   .default('never')
   .meta({
-    title: 'never, {heard: k}, {counter: k} or {coin: k}',
+    title: 'never, {heard: k}, {counter: k}, or {coin: k}',
     description:
-      'Push, pull and push-pull: when a node stops spreading a rumor (Demers et al. 1987). ' +
-      '`never`: after `roundsMax` rounds.',
+      'When a node stops spreading a rumor in the push, pull, and push-pull modes (Demers et al. 1987). ' +
+      'With `never`, it only stops after `roundsMax` rounds.',
   });
 
 const userMode = z.strictObject({
@@ -134,12 +128,12 @@ const userMode = z.strictObject({
     .min(1)
     .meta({
       description:
-        'A JavaScript or TypeScript file, relative to the experiment file, that says whom a node tells ' +
-        'a rumor, and when: see [protocols.md](protocols.md#spread-rumors-your-way).',
+        'A JavaScript or TypeScript file that decides when a node forwards a rumor and to which peers. The path is ' +
+        'relative to the experiment file. See [protocols.md](protocols.md#spread-rumors-your-way).',
     }),
   settings: z.json().default({}).meta({
     title: 'any value',
-    description: 'What the file finds in `node.settings`.',
+    description: 'Settings for your code, available as `node.settings`.',
   }),
 });
 
@@ -151,17 +145,16 @@ const gossipSchema = z
       .meta({
         title: `one of ${GOSSIP_MODES.join(', ')}, or {file: ./mine.mjs}`,
         description:
-          'How a rumor spreads. `spec`: a node that hears it tells a few others, once, so ' +
-          'that some nodes may miss it; `push`, `pull`, `push-pull`: in rounds; `reliable`: ' +
-          'along trees, with announcements and digests that repair what is missing: every ' +
-          'node that is not cut off hears it, and the origin learns that; `{file: ./mine.mjs}`: as ' +
-          'your own code says.',
+          'How rumors spread. With `spec` (infect-and-die), each node forwards a rumor once to a few peers, so ' +
+          'some nodes may miss it. `push`, `pull`, and `push-pull` gossip in rounds. `reliable` sends rumors ' +
+          'along trees and repairs gaps with announcements and digests, so every connected node receives the ' +
+          'rumor and the origin gets confirmation. To run your own code, use `{file: ./mine.mjs}`.',
       }),
     fanOut,
     messages,
     roundMs: millisSchema.gt(0).default(100).meta({
       description:
-        'Push, pull and push-pull: how long a round lasts. At least twice the longest delay.',
+        'The length of a round in the push, pull, and push-pull modes. It should be at least twice the longest delay.',
       unit: 'ms',
     }),
     roundsMax: z
@@ -171,16 +164,16 @@ const gossipSchema = z
       .optional()
       .meta({
         description:
-          'Push, pull and push-pull: a node spreads a rumor for at most this many rounds. Default: 30; with a ' +
-          '`topology`, no limit.',
+          'The maximum number of rounds that a node spreads a rumor in the push, pull, and push-pull modes. Default: ' +
+          '30, or unlimited with a `topology`.',
         unit: 'rounds',
       }),
     stop,
     topology: drawnTopologySchema,
     settleMs: millisSchema.optional().meta({
       description:
-        'How long the run waits for rumors to spread after the last one starts. Default: 5000, but the simulator ' +
-        'continues while a rumor is still spreading, and so do round-based modes with a `topology`.',
+        'How long the run waits for rumors to spread after the last one starts. Default: 5000, but simulated runs ' +
+        'and round-based modes with a `topology` continue for as long as a rumor is still spreading.',
       unit: 'ms',
     }),
   })
@@ -189,9 +182,9 @@ const gossipSchema = z
     roundsMax: roundsMax ?? (gossip.topology === undefined ? 30 : ROUNDS_MAX),
   }))
   .optional()
-  .meta({ description: 'The rumors that are spread, and how. Left out: none.' });
+  .meta({ description: 'Configures rumor spreading. If omitted, no rumors are spread.' });
 
-/** The section `averaging`: nodes compute the mean of their inputs by gossip. */
+/** The `averaging` section, in which nodes use gossip to compute the mean of their inputs. */
 const averagingSchema = z
   .strictObject({
     protocol: z
@@ -199,12 +192,12 @@ const averagingSchema = z
       .default('push-pull')
       .meta({
         description:
-          '`push-sum`: each sends half of its sum and weight to another (Kempe et al. 2003); ' +
-          '`pairwise`: one asks another, and both take the mean (Boyd et al. 2006); `push-pull`: every ' +
-          'node does so once a cycle (Jelasity et al. 2005).',
+          'With `push-sum`, each node sends half of its sum and weight to a peer (Kempe et al. 2003). With ' +
+          '`pairwise`, a node contacts a peer and both adopt the mean of their values (Boyd et al. 2006). With ' +
+          '`push-pull`, every node starts one such exchange per cycle (Jelasity et al. 2005).',
       }),
     cycleMs: millisSchema.gt(0).default(100).meta({
-      description: 'How long a cycle lasts. At least four times the longest delay.',
+      description: 'The length of a cycle. It should be at least four times the longest delay.',
       unit: 'ms',
     }),
     cycles: z
@@ -214,25 +207,28 @@ const averagingSchema = z
       .optional()
       .meta({
         description:
-          'How many cycles there are. Default: 30. With a `topology`, the most there may be, 1,000,000 by default: the ' +
-          'run ends as soon as all estimates are within the `tolerance`.',
+          'The number of cycles. Default: 30. With a `topology`, this is an upper limit that defaults to 1,000,000, and ' +
+          'the run ends as soon as all estimates are within `tolerance`.',
         unit: 'cycles',
       }),
     topology: drawnTopologySchema,
     stop: z
       .strictObject({
-        below: z.number().gt(0).default(1e-10).meta({ description: 'By how little it moves.' }),
+        below: z.number().gt(0).default(1e-10).meta({
+          description: 'An estimate is stable if it changes by less than this amount in a cycle.',
+        }),
         cycles: z.int().min(1).max(1000).default(3).meta({
-          description: 'In how many cycles in a row. Cycles in which nothing comes do not count.',
+          description:
+            "The number of consecutive stable cycles required. Cycles in which nothing arrives don't count.",
           unit: 'cycles',
         }),
       })
       .optional()
       .meta({
         description:
-          'With `push-sum` and a `topology`: a node decides when its estimate hardly moves any more, and falls silent. ' +
-          'That promises nothing: the node may be far from the mean, and its neighbours may never decide. Default: no ' +
-          'node stops by itself.',
+          'Makes a node decide and stop sending once its estimate is stable. Requires `push-sum` and a `topology`. ' +
+          'This rule has no guarantees: the node may be far from the mean, and its neighbors may never decide. By ' +
+          "default, nodes don't stop on their own.",
       }),
     tolerance: z
       .number()
@@ -240,8 +236,8 @@ const averagingSchema = z
       .default(0.001)
       .meta({
         description:
-          'How far from the mean a node may end, as a share of the spread of the inputs, for the check ' +
-          '`average`.',
+          "How far a node's final estimate can be from the mean, as a fraction of the spread of the inputs. Used by " +
+          'the `average` check.',
       }),
   })
   .transform(({ cycles, ...averaging }) => ({
@@ -249,9 +245,9 @@ const averagingSchema = z
     cycles: cycles ?? (averaging.topology === undefined ? 30 : 1_000_000),
   }))
   .optional()
-  .meta({ description: 'Averaging of the inputs of the nodes. Left out: none.' });
+  .meta({ description: "Configures averaging of the nodes' inputs. If omitted, it's disabled." });
 
-/** The section `membership`: nodes find out who is alive. */
+/** The `membership` section, in which nodes track which of their peers are alive. */
 const membershipSchema = z
   .strictObject({
     probeMs: millisSchema
@@ -259,8 +255,8 @@ const membershipSchema = z
       .optional()
       .meta({
         description:
-          'Time between two probes that a node sends. A shorter time finds failures sooner ' +
-          `and costs more messages. Default: ${MEMBERSHIP_DEFAULTS.probeMs}.`,
+          "The interval between a node's probes. A shorter interval detects failures sooner " +
+          `but sends more messages. Default: ${MEMBERSHIP_DEFAULTS.probeMs}.`,
         unit: 'ms',
       }),
     timeoutMs: millisSchema
@@ -268,7 +264,7 @@ const membershipSchema = z
       .optional()
       .meta({
         description:
-          'How long a direct probe may take before others are asked to probe; below half ' +
+          'How long a node waits for a direct probe before asking other nodes to probe. It must be at most half ' +
           `of \`probeMs\`. Default: ${MEMBERSHIP_DEFAULTS.directMs}.`,
         unit: 'ms',
       }),
@@ -277,25 +273,21 @@ const membershipSchema = z
       .optional()
       .meta({
         description:
-          'How long a suspected node has at least to show that it is alive, after others have ' +
-          'confirmed the suspicion. A shorter time finds failures sooner, but slow nodes may ' +
+          "The minimum time that a suspected node has to prove it's alive, once other nodes have " +
+          'confirmed the suspicion. A shorter time detects failures sooner, but slow nodes may ' +
           `be declared dead. Default: ${MEMBERSHIP_DEFAULTS.suspicionMinMs}.`,
         unit: 'ms',
       }),
-    detectMs: millisSchema
-      .gt(0)
-      .default(3000)
-      .meta({
-        description:
-          'Every living node must notice within this time that a node has stopped (check ' +
-          '`detection`).',
-        unit: 'ms',
-      }),
+    detectMs: millisSchema.gt(0).default(3000).meta({
+      description:
+        'The time limit for every live node to detect that a node has stopped. Used by the `detection` check.',
+      unit: 'ms',
+    }),
   })
   .optional()
   .meta({
     description:
-      'SWIM with Lifeguard: probes, suspicions, refutations. Left out: all nodes are taken to be alive.',
+      'Configures failure detection using SWIM with Lifeguard (probes, suspicions, and refutations). If omitted, all nodes are assumed to be alive.',
   });
 
 export const GOSSIP_DOC = 'nodes spread rumors, detect failures, or compute averages';
@@ -307,9 +299,8 @@ export const gossipExperimentSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        'How long the run lasts. Default: until all there is to do is done, at most ' +
-        '`gossip.settleMs` after the last rumor began; with `membership`, 10 s after the last fault of ' +
-        'the schedule begins or heals.',
+        'How long the run lasts. By default, it ends when all work is done, at most `gossip.settleMs` after the ' +
+        'last rumor starts. With `membership`, it ends 10 s after the last scheduled fault starts or heals.',
       unit: 'ms',
     }),
   nodes: gossipNodesSchema,

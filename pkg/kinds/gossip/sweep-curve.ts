@@ -1,4 +1,4 @@
-/** The curve that a sweep keeps of a gossip run: how rumor coverage grows, or else how the averaging error shrinks. */
+/** The curve that a sweep stores for a gossip run: rumor coverage or, if there are no rumors, the averaging error. */
 import { exactMean } from '../../core/rational.ts';
 import { isSampledStep } from '../../core/step-sampling.ts';
 import type { RunCurve, SpreadAxes } from '../../experiment/search/kind-search.ts';
@@ -9,7 +9,7 @@ import type { CrowdHistory } from './crowd/history.ts';
 import { isRoundBased } from './schema.ts';
 import { EARLY_SHARE } from './checks/graph-rounds.ts';
 
-/** A value that holds from each step on, in ascending order of steps. */
+/** A step function, sorted by step. Each value applies until the next entry. */
 type Steps = readonly (readonly [step: number, value: number])[];
 
 /** Every trace records at least the steps that `isSampledStep` picks with this density. */
@@ -47,7 +47,7 @@ export function crowdCurve({ plan, rumors, cycles, living }: CrowdHistory): RunC
     return first && errorCurve(extremes, first.mean, first.most - first.least);
   }
   const shares = [...rumors.values()].map(({ steps, missed }): Steps => {
-    // The totals include nodes that crashed later. Crashes hit random nodes, so we scale to the survivors.
+    // The totals include nodes that crashed later. Crashes hit random nodes, so we can scale the totals to survivors.
     const perNode = (1 - missed / living) / steps.reduce((sum, { heard }) => sum + heard, 0);
     let informed = 0;
     return steps

@@ -1,6 +1,6 @@
 /**
- * A gossip mode that a user wrote: its file, its code in the plan and in the run folder, and the check that it did not
- * fail. The process that runs the mode on a node is in `user-mode-process.ts`.
+ * Loads a custom gossip mode, stores its code in the plan and the run folder, and checks that it didn't fail. The
+ * process that runs the mode on each node is in `user-mode-process.ts`.
  */
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { Outcome } from '../../checkers/check.ts';
@@ -13,12 +13,12 @@ import { exportsOf, type ExportShape } from '../../experiment/user-code/exports.
 import type { GossipHistory } from './checks/history.ts';
 import type { GossipConfig } from './schema.ts';
 
-/** The name of the file that replaces the user's file in a run folder. */
+/** The file name for the bundled user code in a run folder. */
 const BUNDLE_FILE = 'mode.js';
 
 type Mode = NonNullable<GossipConfig['gossip']>['mode'];
 
-/** `GossipMode` in `pkg/user-code/index.ts`. */
+/** Mirrors `GossipMode` in `pkg/user-code/index.ts`. */
 const MODE_SHAPE: ExportShape = {
   handlers: ['state', 'start', 'learned', 'again', 'message', 'timer'],
   others: [],
@@ -29,7 +29,7 @@ const MODE_SHAPE: ExportShape = {
 
 /**
  * Bundles the user's file and checks its exports.
- * @throws {LabError} `ERR_PROTOCOL` if the file does not export a gossip mode.
+ * @throws {LabError} `ERR_PROTOCOL` if the file doesn't export a gossip mode.
  */
 export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode {
   const code = bundle(file, 'gossip.mode.file');
@@ -37,7 +37,7 @@ export function loadUserMode({ file, settings }: Exclude<Mode, string>): OwnMode
   return { code, settings: toPlainData(settings, 'gossip.mode.settings') };
 }
 
-/** The bundled code of a user's mode; undefined for a built-in mode. */
+/** The bundled code for a custom mode, or undefined for a built-in mode. */
 export function userModeCode({ rumors }: GossipPlan): string | undefined {
   const mode = rumors?.mode;
   return typeof mode === 'object' ? mode.code : undefined;
@@ -50,7 +50,7 @@ export function withModeCode(plan: GossipPlan, change: (code: string) => string)
   return { ...plan, rumors: { ...rumors, mode } };
 }
 
-/** `no-errors`: no handler of the user's mode threw or hung. */
+/** The `no-errors` check: none of the custom mode's handlers threw an error or hung. */
 export function checkUserMode({ nodes, incompleteReason }: GossipHistory): Outcome {
   const handlers = [...nodes.values()].map(({ id, threw, view }) => ({
     id,

@@ -1,6 +1,6 @@
 /**
- * The measurements in the result of a gossip run, with the predictions of theory where it makes any. Times are in
- * milliseconds; null means that there was nothing to measure.
+ * The measurements in a gossip run's result, along with any theoretical predictions. Times are in milliseconds, and
+ * null means that there was nothing to measure.
  */
 import { fanOutOf } from '../../../algorithms/gossip/fan-out.ts';
 import type { RumorsPlan } from '../../../algorithms/gossip/plan.ts';
@@ -25,7 +25,6 @@ import { graphSpreadOf } from './graph-rounds.ts';
 import { isRoundBased } from '../schema.ts';
 import { groupBy } from '../../../core/maps.ts';
 
-/** The median, the 99th percentile and the maximum of several durations. */
 export interface DurationQuantiles {
   readonly p50: number;
   readonly p99: number;
@@ -34,38 +33,35 @@ export interface DurationQuantiles {
 
 export interface RumorMeasures {
   readonly rumors: number;
-  /** How many peers a node sends to at a time. A user's mode may ignore this setting. */
+  /** How many peers a node sends to at a time. A custom mode can ignore this setting. */
   readonly fanOut: number;
-  /** The mean share of nodes that a rumor reached, and the share of rumors that reached all nodes. */
+  /** The mean fraction of nodes that a rumor reached, and the fraction of rumors that reached all nodes. */
   readonly coverage: number;
   readonly all: number;
   /** The run ended while a rumor was still spreading, so coverage and times are lower bounds. */
   readonly truncated?: true;
-  /** Payload messages per delivery, at least 1. The relative message redundancy is this minus 1 (Plumtree, 4.1). */
+  /** Payload messages per delivery (at least 1). Subtract 1 to get the relative message redundancy (Plumtree, 4.1). */
   readonly payloadsPerDelivery: number | null;
-  /** Control messages of the protocol per delivery. */
+  /** Control messages per delivery. */
   readonly controlPerDelivery: number | null;
-  /** Last delivery hop: the most links that a rumor crossed to reach a node; mean and maximum over the rumors. */
+  /** The number of hops in a rumor's longest delivery path, as a mean and maximum over all rumors. */
   readonly lastHop: { readonly mean: number; readonly max: number } | null;
-  /** From the start of a rumor to its last delivery. */
+  /** The time from the start of a rumor to its last delivery. */
   readonly lastDeliveryMs: DurationQuantiles | null;
-  /** From the start of a rumor until its origin knew that all nodes had it. */
+  /** The time from the start of a rumor until its origin knew that all nodes had it. */
   readonly completeMs: DurationQuantiles | null;
   /**
-   * The exact prediction, which exists in undisturbed runs for `spec`; for push, pull and push-pull that never stop;
-   * and for push that stops by a counter or coin, unless `roundsMax` cuts it short.
+   * The exact prediction. It's available in fault-free runs for `spec`, for push, pull, and push-pull with no stop
+   * rule, and for push with a counter or coin stop rule as long as `roundsMax` doesn't stop it first.
    */
   readonly theory: RumorTheory | null;
-  /** Present with a `topology`. */
+  /** Only present if `topology` is set. */
   readonly graph?: GraphReach;
 }
 
 export type RumorTheory =
   | { readonly kind: 'reach'; readonly coverage: number; readonly all: number }
-  /**
-   * The rounds until all nodes have a rumor: predicted, and measured from the last deliveries. Above 1000 nodes, theory
-   * gives only the mean.
-   */
+  /** The predicted and measured rounds until all nodes have a rumor. Above 1,000 nodes, `p99` isn't available. */
   | {
       readonly kind: 'rounds';
       readonly mean: number;
@@ -74,9 +70,9 @@ export type RumorTheory =
     };
 
 export interface MembershipMeasures {
-  /** By stopped node: how long the other nodes took to notice. */
+  /** For each stopped node, how long the other nodes took to detect it. */
   readonly detectionMs: Readonly<Record<string, DurationQuantiles>>;
-  /** By stopped node: how many other nodes noticed, and how many lived on without. Absent in older results. */
+  /** For each stopped node, how many others detected it and how many survivors didn't. Missing from older results. */
   readonly noticed?: NoticeCounts;
   readonly falseSuspicions: number;
   readonly falseRemovals: number;
@@ -104,7 +100,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
   const { totals, uncounted } = trafficOf(history);
   const { byKind } = totals;
   const deliveries = spreads.reduce((sum, { delivered }) => sum + delivered.size, 0);
-  // The message counts of killed nodes are unknown.
+  // We don't have message counts for killed nodes.
   const perDelivery = (sent: number): number | null =>
     deliveries === 0 || uncounted.length > 0 ? null : sent / deliveries;
   const rumorKinds = Object.entries(byKind).filter(([kind]) => !kind.includes('.'));
@@ -113,7 +109,7 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
     0,
   );
   const heard = spreads.filter(({ delivered }) => delivered.size > 0);
-  // Clocks are not exact, and nothing arrives before it was sent.
+  // Clamp to 0, because clock error can make a message appear to arrive before it was sent.
   const delays = heard.map((spread) => Math.max(0, lastDeliveryAt(spread) - spread.at));
   const onGraph = graphSpreadOf(history);
   return {
@@ -134,8 +130,8 @@ function rumorMeasures(history: GossipHistory, plan: RumorsPlan): RumorMeasures 
 }
 
 /**
- * The rounds that a rumor took to reach all nodes, as a difference of round numbers. A rumor that starts during a round
- * is first sent in the next round, and a message arrives in the round in which it is sent.
+ * The number of rounds a rumor took to reach all nodes, computed from round numbers. A rumor that starts mid-round is
+ * first sent in the next round, and messages arrive in the same round they're sent.
  */
 function roundsTaken(spread: RumorSpread, roundMs: number): number {
   return Math.floor(lastDeliveryAt(spread) / roundMs) - Math.floor(spread.at / roundMs);
@@ -153,10 +149,10 @@ function rumorTheory(
   if (!isRoundBased(mode) || history.isDisturbed || ids.length > EXACT_NODES_MAX) return null;
   if (plan.topology !== undefined || stop.kind === 'heard' || wasStillSpreading(history))
     return null;
-  // Theory assumes that a message and its feedback arrive in the round in which it was sent.
+  // The model assumes that a message and its feedback both arrive in the round when the message was sent.
   if (4 * (history.plan.timing?.delayMs ?? 0) >= roundMs) return null;
   if (stop.kind !== 'never') {
-    // A node pushes for about log2(n) rounds before the stop rule takes effect, and a coin may take many tosses.
+    // A node pushes for about log2(n) rounds before the stop rule takes effect, and the coin rule can take many flips.
     const roundsNeeded = Math.log2(ids.length) + (stop.kind === 'coin' ? 5 : 1) * stop.k;
     if (mode !== 'push' || ids.length < 2 || plan.roundsMax < roundsNeeded) return null;
     const { coverage, all } = pushMongeringReach({ n: ids.length, stop, loss });
@@ -175,7 +171,7 @@ function rumorTheory(
   };
 }
 
-/** Whether nodes stay active for this many rounds of every rumor. They stop pulling when they haven't had news for a while. */
+/** Whether nodes stay active for this many rounds of each rumor. They stop pulling if nothing new arrives in time. */
 export function hasRoundsFor(
   { mode, publications, roundMs, roundsMax }: RumorsPlan,
   rounds: number,
@@ -214,7 +210,7 @@ export function meanAndMax(numbers: readonly number[]): { mean: number; max: num
   return { mean: total / numbers.length, max: Math.max(...numbers) };
 }
 
-/** Computes the quantiles by nearest rank; null for an empty list. */
+/** Computes quantiles with the nearest-rank method. Returns null for an empty list. */
 export function durationQuantiles(times: readonly number[]): DurationQuantiles | null {
   const sorted = times.toSorted((a, b) => a - b);
   const max = sorted.at(-1);

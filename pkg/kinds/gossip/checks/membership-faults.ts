@@ -1,6 +1,6 @@
 /**
- * What the faults of a run can have done to membership. A node is suspected only if a probe fails, so a fault matters
- * once it outlasts the timeout of a probe.
+ * Determines how a run's faults could have affected membership. A node is only suspected when a probe fails, so a fault
+ * only matters if it lasts longer than the probe timeout.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { GossipHistory } from './history.ts';
@@ -11,16 +11,16 @@ import type { Timeline } from '../../../trace/timeline.ts';
 import type { ViewChange } from './membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** A node that loses this share of its messages is indistinguishable from a dead one. */
+/** A node that loses this fraction of its messages is indistinguishable from a crashed node. */
 const SEVERE_LOSS_SHARE = 0.5;
 
-/** How long after a fault it may still cause a suspicion or a removal. */
+/** How long after it ends a fault can still cause a suspicion or a removal. */
 const AFTERMATH_MS = 5000;
 
-/** The shortest time in which a suspicion can expire if losses keep it from being refuted. */
+/** The minimum time for a suspicion to expire when message loss prevents it from being refuted. */
 const UNREFUTED_MS = 1000;
 
-/** An upper bound on the consecutive messages that it takes to notice a death. */
+/** An upper bound on the number of sequential messages needed to detect a crash. */
 const HOPS = 10;
 
 export class MembershipFaults {
@@ -34,7 +34,7 @@ export class MembershipFaults {
 
   constructor({ timeline, plan }: GossipHistory) {
     const { ids, membership, loss, delayMs = 0 } = plan;
-    // With this delay, a probe and its reply take at least a whole probe period.
+    // At this delay, a probe's round trip takes at least a full probe period.
     const lateMs = (membership?.probeMs ?? MEMBERSHIP_DEFAULTS.probeMs) / 2;
     this.#timeline = timeline;
     this.#ids = ids;
@@ -48,20 +48,20 @@ export class MembershipFaults {
   }
 
   /**
-   * Whether an accusation was justified: one of the two nodes had been away, or the network had been split. Any split
-   * counts, because accusations across it also spread to nodes that can reach the accused.
+   * Whether a suspicion or removal was justified because either node was down or the network was partitioned. Any
+   * partition counts, because suspicions raised across it also spread to nodes that can reach the suspect.
    */
   justifies({ id, observer, at }: ViewChange): boolean {
     const away = this.#timeline.absences.filter((span) => span.id === id || span.id === observer);
     const window = { from: at - AFTERMATH_MS, to: at };
-    // A dead process refuses connections at once, so its peers need no timeout.
+    // Connections to a crashed process fail immediately, so its peers don't have to wait for a timeout.
     return (
       [id, observer].some((node) => this.#timeline.wasDead(node, window)) ||
       this.#failsProbes([...away, ...this.#splits], window)
     );
   }
 
-  /** Whether some links were so bad shortly before this time that a living node looked dead. */
+  /** Whether some links were so degraded shortly before this time that a live node could look dead. */
   hadSevereLinks(at: number): boolean {
     return (
       this.#severeSpans.some((span) => overlaps(span, { from: at - UNREFUTED_MS, to: at })) &&
@@ -69,7 +69,7 @@ export class MembershipFaults {
     );
   }
 
-  /** Whether a node was dead, paused, overloaded, badly linked or cut off from `peer`, and so could not do its part. */
+  /** Whether a node was impaired by a crash, a pause, overload, degraded links, or a partition from `peer`. */
   wasInTrouble(id: NodeId, peer: NodeId, span: Span): boolean {
     const { links } = this.#timeline;
     const severe = getOrInsert(this.#severeSpansOf, id, () =>
@@ -79,7 +79,7 @@ export class MembershipFaults {
     return this.#timeline.wasDead(id, span) || this.#failsProbes(troubles, span);
   }
 
-  /** By how much lesser faults can have delayed a node, in ms; Infinity if it lost messages. */
+  /** The maximum delay, in ms, that minor faults could have caused on a node. Infinity if it lost messages. */
   delayOf(id: NodeId, span: Span): number {
     const { links } = this.#timeline;
     const { loss, delayMs } = links.worstQuality(id, this.#ids, span);
@@ -91,7 +91,7 @@ export class MembershipFaults {
     return [...this.#timeline.pauses, ...this.#timeline.burns].filter((span) => span.id === id);
   }
 
-  /** Whether the faults in this window, with the parts that began before it, together outlast a timeout. */
+  /** Whether the faults that overlap this window add up to a probe timeout, including any time before the window. */
   #failsProbes(faults: readonly Span[], window: Span): boolean {
     const touching = faults.filter((span) => overlaps(span, window));
     return coveredMs(touching, { from: 0, to: window.to }) >= this.#timeoutMs;

@@ -1,21 +1,21 @@
-/** Each node's view of the others over time: the basis of the membership checks. */
+/** Tracks each node's view of the other nodes over time, for use in the membership checks. */
 import type { NodeId } from '../../../core/ids.ts';
 import { isGone, type GossipHistory, type MemberFact } from './history.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** How an observer saw a member from `at` on. */
+/** An observer's view of a member, starting at time `at`. */
 export interface ViewChange extends MemberFact {
   readonly observer: NodeId;
 }
 
-/** The view changes of all nodes, in order of time. */
+/** The view changes of all nodes, in chronological order. */
 export function viewChanges({ nodes }: GossipHistory): readonly ViewChange[] {
   return [...nodes.values()]
     .flatMap(({ id: observer, members }) => members.map((fact) => ({ ...fact, observer })))
     .toSorted((a, b) => a.at - b.at);
 }
 
-/** A node's last known state of another node, if any. */
+/** The last state that `observer` recorded for `subject`, if any. */
 export function lastSeen(
   history: GossipHistory,
   observer: NodeId,
@@ -24,24 +24,24 @@ export function lastSeen(
   return history.nodes.get(observer)?.members.findLast(({ id }) => id === subject);
 }
 
-/** The number of different membership views among the participating nodes, from a given time on. */
+/** The number of distinct membership views among active nodes, starting at `atMs`. */
 interface ViewCount {
   readonly atMs: number;
   readonly distinct: number;
 }
 
 export interface ViewsReport {
-  /** The number of distinct sets of living members that nodes held, once they had learned of all members. */
+  /** The number of distinct sets of live members that nodes saw after discovering all members. */
   readonly ever: number;
-  /** The number of distinct views over time, limited to its first `CHANGES_MAX` changes. */
+  /** The number of distinct views over time, limited to the first `CHANGES_MAX` changes. */
   readonly overTime: readonly ViewCount[];
 }
 
 const CHANGES_MAX = 500;
 
 /**
- * Measures how well the nodes agreed on who is alive. If all nodes see the same changes in the same order, each change
- * adds one view. More views show that the nodes disagreed in between (Rapid, ATC 2018, section 7).
+ * Measures how well the nodes agreed on membership. If all nodes see the same changes in the same order, each change
+ * adds one view. Any extra views mean that the nodes disagreed along the way (Rapid, ATC 2018, section 7).
  */
 export function measureViews(history: GossipHistory): ViewsReport {
   const ever = new Set<string>();

@@ -1,25 +1,25 @@
-/** The time by which a rumor of mode `reliable` must have reached every node, and its origin must know that it has. */
+/** Computes the deadline for a rumor in `reliable` mode to reach every node and for its origin to confirm that. */
 import { duration } from '../../../core/rounding.ts';
 import { RELIABLE_DEFAULTS } from '../../../algorithms/gossip/reliable/settings.ts';
 import { lackOfTimeExcuse, neededMs } from '../../../checkers/time-left.ts';
 import type { GossipHistory } from './history.ts';
 import { dueAfterFaults } from '../../../experiment/recovery.ts';
 
-/** Without losses and faults, spreading ends within this time plus a few hops. */
+/** Without message loss or other faults, spreading finishes within this time plus a few hops. */
 const SPREAD_MS = 4000;
 
-/** The time that nodes may take to exchange missing rumors after they return. */
+/** How long nodes have to exchange missing rumors after an outage ends. */
 const REPAIR_MS = 8000;
 
-/** How long nodes may keep their raised timeouts after a period of late messages. */
+/** How long timeouts can stay elevated after a period of delayed messages. */
 const RELEARN_MS = 30_000;
 
-/** An upper bound on the consecutive hops that a rumor and its acknowledgement take. */
+/** An upper bound on the number of sequential hops for a rumor and its acknowledgment. */
 const HOPS = 10;
 
 export class RumorDeadline {
   readonly #history: GossipHistory;
-  /** The extra time allowed for losses and delays. */
+  /** Extra time to allow for message loss and delays. */
   readonly #slackMs: number;
 
   constructor(history: GossipHistory) {
@@ -28,27 +28,27 @@ export class RumorDeadline {
     this.#slackMs = neededMs({
       firstMs: HOPS * delayMs,
       retryMs: RELIABLE_DEFAULTS.askMsMax,
-      // One request and its reply.
+      // One request and one response.
       messages: 2,
       loss,
       events: history.rumors.length * ids.length,
     });
   }
 
-  /** When a rumor that started at this time must be complete. */
+  /** The deadline for a rumor that started at the given time. */
   dueOf(at: number): number {
     const slack = this.#slackMs;
     const times = { outageMs: REPAIR_MS + slack, impairmentMs: RELEARN_MS + slack };
     return dueAfterFaults(this.#history.timeline, at + SPREAD_MS + slack, times);
   }
 
-  /** The reason why a rumor that started at this time may still be incomplete; undefined if it had enough time. */
+  /** Explains why a rumor that started at this time could still be incomplete. Undefined if it had enough time. */
   excuseFor(at: number): string | undefined {
     const due = this.dueOf(at);
     const cutReason = lackOfTimeExcuse(this.#history, due);
     if (cutReason !== undefined) {
       return due < Infinity && this.#history.incompleteReason === undefined
-        ? `${cutReason}. Set ${this.#history.plan.timing?.hasForMs === true ? `forMs: ${1000 * Math.ceil(due / 1000)}` : `gossip.settleMs: ${this.#settleMs(due)}`}`
+        ? `${cutReason}. Set ${this.#history.plan.timing?.hasForMs === true ? `forMs=${1000 * Math.ceil(due / 1000)}` : `gossip.settleMs=${this.#settleMs(due)}`}`
         : cutReason;
     }
     if (this.#history.endsAt === Infinity) return undefined;
@@ -58,7 +58,7 @@ export class RumorDeadline {
       : undefined;
   }
 
-  /** The `gossip.settleMs`, rounded up to whole seconds, that makes the run last until `due`. */
+  /** The value of `gossip.settleMs` needed for the run to last until `due`, rounded up to a full second. */
   #settleMs(due: number): number {
     const last = Math.max(...this.#history.rumors.map(({ at }) => at));
     return 1000 * Math.ceil((due - last) / 1000);

@@ -1,4 +1,4 @@
-/** Tells whether a run ended while a rumor was still spreading, in which case its coverage and times are too low. */
+/** Detects whether a run ended while a rumor was still spreading, which makes its coverage and times too low. */
 import type { GossipPlan } from '../../../algorithms/gossip/plan.ts';
 import type { Outcome } from '../../../checkers/check.ts';
 import { duration } from '../../../core/rounding.ts';
@@ -26,7 +26,7 @@ export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRu
   // With long delays, copies can still be in flight after every node has stopped.
   const endsWithLastStop = isRoundBased(mode) && 4 * delayMs < roundMs;
   return rumors.some(({ startedAt, lastHeardAt, reachable, telling }) => {
-    // We don't know the pace of a custom mode, so once it has started to spread, a pause of half its time also ends it.
+    // A custom mode's pace is unknown, so we also consider a rumor finished once it's been idle as long as it spread.
     const hasPace = typeof mode === 'object' && lastHeardAt > startedAt;
     const paceMs = hasPace ? lastHeardAt - startedAt + 2 * delayMs : Infinity;
     const isRecent = lastHeardAt + Math.min(spreading.pauseMs, paceMs) > endsAt;
@@ -34,12 +34,12 @@ export function isTruncated({ plan, endsAt }: EndedRun, rumors: readonly FinalRu
   });
 }
 
-/** Marks the coverage of a truncated run. It's only inconclusive if the user didn't choose that time limit. */
+/** Notes that a run was truncated. The coverage check only becomes inconclusive if the user didn't set the limit. */
 export function asTruncated(outcome: Outcome, { plan, endsAt }: EndedRun): Outcome {
   if (outcome.verdict !== 'pass') return outcome;
-  const detail = `${outcome.detail} It was still spreading when the run ended after ${duration(endsAt)}.`;
+  const detail = `${outcome.detail} Gossip was still spreading when the run ended after ${duration(endsAt)}.`;
   if (plan.spreading?.limit === 'given') return { ...outcome, detail };
   const advice =
-    'Add --engine sim, which runs until it stops, or raise gossip.settleMs and master.runMs.';
+    'Add --engine sim to run until spreading stops, or raise gossip.settleMs and master.runMs.';
   return { verdict: 'unknown', detail: `${detail} ${advice}`, advice };
 }

@@ -1,13 +1,13 @@
-/** Summarizes averaging in runs so large that only sums and quantiles go into the trace. */
+/** Summarizes averaging in large-scale simulations, where the trace contains only sums and quantiles. */
 import type { Fact } from '../../../core/process.ts';
 import type { CrowdFact } from '../../../algorithms/gossip/facts.ts';
 
-/** The quantiles of the results that are recorded. */
+/** Which quantiles of the final estimates to record. */
 const QUANTILES = [0, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1] as const;
 
 export class AveragingTally {
   #cycles: number;
-  /** Both are indexed by node. A result is NaN until the node has finished. */
+  /** Both arrays are indexed by node. A node's result is NaN until it finishes. */
   readonly #inputs: Float64Array;
   readonly #results: Float64Array;
   /** These fields cover the reports since the last `endCycle`. */
@@ -24,7 +24,7 @@ export class AveragingTally {
   readonly #magnitude = new CompensatedSum();
   #ended = 0;
   #weightMin = Infinity;
-  /** The largest amount that any node held, sent or received, and the largest error in a node's mass balance. */
+  /** The largest amount that any node held, sent, or received, and the largest error in any node's mass balance. */
   #largest = 0;
   #balanceError = 0;
 
@@ -40,18 +40,18 @@ export class AveragingTally {
     return this.#ended;
   }
 
-  /** Declares this cycle the last one. */
+  /** Makes this the last cycle. */
   conclude(cycle: number): void {
     this.#cycles = cycle;
   }
 
-  /** @param fact A fact of the kind `average`. */
+  /** @param fact An `average` event. */
   observe(fact: Fact, node: number): void {
     const value = Number(fact['value']);
     const mass = Number(fact['mass']);
     this.#cycle = Number(fact['cycle']);
     this.#count += 1;
-    // B. P. Welford 1962: avoids subtracting large numbers.
+    // Welford's algorithm (1962) avoids subtracting large numbers.
     const distance = value - this.#mean;
     this.#mean += distance / this.#count;
     this.#squares += distance * (value - this.#mean);
@@ -62,10 +62,7 @@ export class AveragingTally {
     else if (this.#cycle === this.#cycles) this.#end(fact, node, { value, mass });
   }
 
-  /**
-   * Ends a cycle.
-   * @returns its statistics; undefined when no node has reported.
-   */
+  /** Ends a cycle and returns its statistics, or undefined if no node reported. */
   endCycle(): CrowdFact | undefined {
     if (this.#count === 0) return undefined;
     const fact: CrowdFact = {
@@ -85,7 +82,7 @@ export class AveragingTally {
     return fact;
   }
 
-  /** The totals of the nodes' final state and of their inputs. */
+  /** Returns the totals of the nodes' final states and inputs. */
   end(): CrowdFact {
     const results = this.#results.filter((value) => !Number.isNaN(value)).toSorted();
     const at = (share: number): number => results[Math.round(share * (results.length - 1))] ?? 0;
@@ -123,7 +120,7 @@ export class AveragingTally {
   }
 }
 
-/** Compensated summation, whose error does not grow with the number of terms (A. Neumaier 1974). */
+/** Compensated summation, whose error doesn't grow with the number of terms (Neumaier 1974). */
 class CompensatedSum {
   #sum = 0;
   #compensation = 0;

@@ -1,14 +1,14 @@
-/** Sums up what a user's mode emits and logs, in runs that are too large to record it. */
+/** Aggregates a custom mode's events and log lines in runs that are too large to record them individually. */
 import type { CrowdFact } from '../../../algorithms/gossip/facts.ts';
 import type { Fact } from '../../../core/process.ts';
 import { quote } from '../../../core/wording.ts';
 
-/** A name that contains the id of a node would give a million sums. */
+/** Without a limit, event names that include a node ID could create a million entries. */
 const EMITTED_NAMES_MAX = 100;
 
 interface Sum {
   count: number;
-  /** Of the facts whose data is a number. */
+  /** The number of events with numeric data. The statistics below cover only those events. */
   numbers: number;
   mean: number;
   least: number;

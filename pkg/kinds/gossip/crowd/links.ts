@@ -1,14 +1,14 @@
-/** The links of a crowd: they count messages, and lose or cut some. */
+/** The network links in a large-scale simulation. They count messages and apply message loss and cuts. */
 import type { EdgeCuts } from '../../../algorithms/gossip/edge-cuts.ts';
 import type { Random } from '../../../core/random.ts';
 
 export class CrowdLinks {
-  /** How many messages `network.loss` has dropped, and how many a cut. */
+  /** The number of messages dropped by `network.loss` and by cuts, respectively. */
   lost = 0;
   cut = 0;
-  /** The messages of idle nodes that count as received. */
+  /** The number of messages from idle nodes that were counted as received without being simulated. */
   skipped = 0;
-  /** A protocol has few kinds, so a list is faster than a map. */
+  /** A protocol has only a few message kinds, so a list is faster than a map. */
   readonly sent: { readonly kind: string; count: number }[] = [];
   readonly #loss: number;
   readonly #cuts: EdgeCuts;
@@ -20,7 +20,7 @@ export class CrowdLinks {
     this.#random = random;
   }
 
-  /** Counts a message. @returns whether it is dropped. */
+  /** Counts a message and returns whether it's dropped. */
   drops(from: number, to: number, kind: string): boolean {
     this.#count(kind, 1);
     if (this.#drawsLoss()) return true;
@@ -29,7 +29,7 @@ export class CrowdLinks {
     return true;
   }
 
-  /** Counts rumors that are not simulated, as they could change nothing. */
+  /** Counts rumor messages that we don't simulate because they can't have any effect. */
   skipRumors(messages: number): void {
     if (messages === 0) return;
     this.#count('rumor', messages);

@@ -1,6 +1,6 @@
 /**
- * The one process that stands for all nodes of a crowd. `at` puts a node on its seat. The nodes act in a reproducible
- * order, so they can share one random stream.
+ * In a large-scale simulation, all nodes share a single process object, and `at` selects the current node. Nodes run in
+ * a deterministic order, so they can also share one random stream.
  */
 import { GossipAveraging } from '../../../algorithms/gossip/averaging/averaging.ts';
 import type { SubProtocolMessage } from '../../../algorithms/gossip/node/message.ts';
@@ -22,7 +22,7 @@ export class SeatedProcess<P> {
     this.#process = process;
   }
 
-  /** The process of this node, until the next call. */
+  /** Returns the process for this node. It's only valid until the next call. */
   at(number: number): P {
     this.#seat.number = number;
     return this.#process;

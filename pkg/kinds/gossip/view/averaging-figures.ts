@@ -1,4 +1,4 @@
-/** The figures of averaging: the estimates of the nodes, and their variance against what theory expects. */
+/** Averaging figures, which show the nodes' estimates and compare their variance with the theoretical prediction. */
 import { percent, count } from '../../../core/wording.ts';
 import { smallestDistance, digitsFor } from '../../../core/digits.ts';
 import { expectedVarianceFactor } from '../../../algorithms/gossip/theory/averaging.ts';
@@ -36,7 +36,7 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
       kind: 'lines',
       title: averagingTitle(report),
       caption:
-        'Each line is a node: its estimate of the mean at the end of each cycle.' +
+        "Each line shows one node's estimate of the mean at the end of each cycle." +
         samplingNote(nodes.length, all.length, 'nodes'),
       x: { name: 'cycle', counted: true },
       y: { name: 'estimate' },
@@ -55,12 +55,12 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
               ? isWeighted
                 ? 'How unevenly the sum is distributed'
                 : 'How far apart the estimates are'
-              : `${paceText(report, measured)}; theory expects ${percent(factor)}`,
+              : `${paceText(report, measured)} (expected: ${percent(factor)})`,
           caption:
             (isWeighted
-              ? 'The mean square of the difference between what each node holds and its fair share (mass - weight x mean), on a logarithmic scale. '
+              ? "The mean squared difference between each node's mass and its fair share (weight × mean), on a logarithmic scale. "
               : 'The variance of the estimates, on a logarithmic scale. ') +
-            'Theory holds for many nodes; a few are faster.',
+            'The prediction assumes many nodes, and small clusters converge faster.',
           step: 'cycle',
           y: { name: isWeighted ? 'mean square' : 'variance' },
           measured: squares,
@@ -71,8 +71,8 @@ export function averagingFigures(history: GossipHistory): readonly Figure[] {
 }
 
 /**
- * The imbalance by cycle on a graph. It declines by no constant factor: differences between neighbours vanish fast,
- * those between regions slowly.
+ * Plots the imbalance per cycle on a graph. It doesn't shrink by a constant factor, because differences between
+ * neighbors disappear quickly while differences between regions take longer.
  */
 export function imbalanceFigure(
   history: AveragingRun,
@@ -86,12 +86,12 @@ export function imbalanceFigure(
   return declineFigure({
     title:
       nearAfter === null
-        ? `After ${count(last, 'cycle')}, one estimate is still ${formatShort(report.distance, 2)} off`
+        ? `After ${count(last, 'cycle')}, an estimate is still off by ${formatShort(report.distance, 2)}`
         : `All estimates are within the tolerance after ${count(nearAfter, 'cycle')}`,
     caption:
-      'The mean square of the difference between what each node holds and its fair share, on a logarithmic scale.' +
+      "The mean squared difference between each node's mass and its fair share, on a logarithmic scale." +
       (shares.length > 1
-        ? ` The expectation for this graph was computed for ${count(shares.length - 1, 'cycle')}.`
+        ? ` The expected curve for this graph was computed for ${count(shares.length - 1, 'cycle')}.`
         : ''),
     step: 'cycle',
     steps: cycles,
@@ -104,28 +104,28 @@ export function imbalanceFigure(
   });
 }
 
-/** Faults may remove part of the mass, and the nodes then agree on a value other than the mean. */
+/** Faults can remove some of the mass, in which case the nodes agree on a value other than the mean. */
 export function averagingTitle(report: AveragingReport): string {
   const { mean, settled, bias, distance, range } = report;
-  if (!Number.isFinite(distance + bias)) return 'The estimates become too large to compute with';
+  if (!Number.isFinite(distance + bias)) return 'The estimates overflow the floating-point range';
   switch (averagingOutcome(report)) {
     case 'mean':
-      return `All nodes come close to the mean of the inputs, ${formatMean(mean, report)}`;
+      return `All nodes converge to the mean of the inputs (${formatMean(mean, report)})`;
     case 'biased':
-      return `The nodes settle on ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
+      return `The nodes converge to ${formatMean(settled, report)}, which is ${formatShort(Math.abs(bias), 2)} ${bias > 0 ? 'above' : 'below'} the mean of the inputs`;
     case 'apart':
-      return `The estimates ${distance > range ? 'drift apart, and ' : ''}end up to ${formatRoundedUp(distance + Math.abs(bias))} away from the mean`;
+      return `The estimates ${distance > range ? 'diverge and ' : ''}finish as far as ${formatRoundedUp(distance + Math.abs(bias))} from the mean`;
   }
 }
 
-/** Formats a mean with enough digits to tell it from the inputs, and from the value on which the nodes settled. */
+/** Formats a mean with enough digits to distinguish it from the inputs and from the value the nodes converged to. */
 export function formatMean(value: number, report: AveragingReport): string {
   const bias = averagingOutcome(report) === 'biased' ? Math.abs(report.bias) : 0;
   return formatShort(value, digitsFor(value, smallestDistance(bias, report.range / 100), 5));
 }
 
-/** @param factor By which a cycle changed the imbalance or the variance. */
+/** @param factor The factor by which each cycle changed the imbalance or variance. */
 export function paceText({ imbalance }: AveragingReport, factor: number): string {
   const what = imbalance === undefined ? 'variance' : 'imbalance';
-  return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)}`;
+  return `Each cycle ${factor > 1 ? 'raises' : 'reduces'} the ${what} to ${percent(factor)} of its previous value`;
 }

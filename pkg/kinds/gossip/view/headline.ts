@@ -1,4 +1,4 @@
-/** One line that says what a gossip experiment does. */
+/** Builds a one-line description of a gossip experiment. */
 import { count, joinWords } from '../../../core/wording.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
 import { DEFAULT_FAN_OUT, isRoundBased, type GossipConfig } from '../schema.ts';
@@ -8,7 +8,7 @@ export function gossipHeadline(config: GossipConfig, seed: number): string {
   const { gossip, membership, averaging } = config;
   const parts = [
     ...(gossip === undefined ? [] : [`spread ${count(gossip.messages.count, 'rumor')}`]),
-    ...(membership === undefined ? [] : ['watch which of them are alive']),
+    ...(membership === undefined ? [] : ['detect failures']),
     ...(averaging === undefined ? [] : ['compute the mean of their inputs']),
   ];
   const how = [
@@ -30,7 +30,7 @@ function unusedFanOut({ mode, fanOut }: NonNullable<GossipConfig['gossip']>): re
   const isDefault =
     typeof fanOut === 'object' && 'ln' in fanOut && fanOut.ln === DEFAULT_FAN_OUT.ln;
   return isRoundBased(mode) && fanOut !== 1 && !isDefault
-    ? ['which contacts one peer in each round and ignores gossip.fanOut']
+    ? ['which contacts one peer per round and ignores gossip.fanOut']
     : [];
 }
 

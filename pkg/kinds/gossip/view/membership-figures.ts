@@ -1,4 +1,4 @@
-/** Figures of which nodes suspected which or declared them dead, and of their true states. */
+/** Figures that compare each node's actual state with when other nodes suspected it or declared it dead. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Figure, SpansFigure } from '../../../report/page.ts';
 import { namesOrCount } from '../../../experiment/view/fault-text.ts';
@@ -17,7 +17,7 @@ import { viewChanges } from '../checks/membership-views.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 import { wasOrWere } from '../../../core/wording.ts';
 
-/** More groups, or more rows in a group, would be hard to compare. */
+/** Beyond these limits, the groups and rows would be hard to compare. */
 const GROUPS_MAX = 24;
 const ROWS_MAX = 60;
 
@@ -52,12 +52,12 @@ export function membershipFigures(history: GossipHistory): readonly Figure[] {
       kind: 'spans',
       title: titleOf(history),
       caption:
-        'Each block is a node that had a problem, and the shade shows when. Each row is what another node believed ' +
-        'about it.' +
+        'Each block shows a node that was faulty or suspected, with faults shaded. Each row shows how another node ' +
+        'saw it.' +
         (neverSuspected.length === 0
           ? ''
           : ` No node ever suspected ${neverSuspected.length > 6 ? `the other ${neverSuspected.length} nodes` : namesOrCount(neverSuspected)}.`) +
-        samplingNote(shown.length, subjects.length, 'such nodes'),
+        samplingNote(shown.length, subjects.length, 'affected nodes'),
       endMs,
       groups: shown.map((id) => ({
         name: id,
@@ -75,11 +75,11 @@ interface BeliefContext {
   readonly bands: readonly NodeBand[];
   readonly places: ReadonlyMap<NodeId, number>;
   readonly endMs: number;
-  /** The false alarms, each as observer, member and time. */
+  /** The false alarms, keyed by observer, member, and time. */
   readonly mistakes: ReadonlySet<string>;
 }
 
-/** By member: the periods in which this observer suspected it or considered it dead. */
+/** For each member, the periods when this observer suspected it or considered it dead. */
 function beliefsOf(
   { id: observer, members }: GossipNodeHistory,
   { bands, places, endMs, mistakes }: BeliefContext,
@@ -87,7 +87,7 @@ function beliefsOf(
   const beliefs = new Map<NodeId, Spans[number][]>();
   const place = places.get(observer) ?? -1;
   const deaths = bands.filter(({ role, nodes }) => role === 'dead' && nodes.includes(place));
-  /** Dead nodes have no view. */
+  /** An observer's view ends when it crashes. */
   const lastsUntil = (from: number): number =>
     deaths.find((death) => death.from >= from)?.from ?? endMs;
   const open = new Map<NodeId, { readonly fromMs: number; readonly state: string }>();
@@ -120,14 +120,14 @@ function titleOf(history: GossipHistory): string {
   const stopped = history.plan.ids.filter((id) => Object.hasOwn(noticed, id));
   const unnoticed = stopped.filter((id) => noticed[id]?.notBy !== 0);
   if (unnoticed.length > 0)
-    return `Some nodes did not notice that ${namesOrCount(unnoticed)} had stopped`;
+    return `Some nodes didn't detect that ${namesOrCount(unnoticed)} had stopped`;
   if (detections.length > 0) {
     const slowest = detections.reduce((most, { ms }) => Math.max(most, ms), 0);
-    return `${namesOrCount(stopped)} stopped, and all others noticed within ${duration(slowest)}`;
+    return `${namesOrCount(stopped)} stopped, and all other nodes detected it within ${duration(slowest)}`;
   }
   const states = new Set(viewChanges(history).map(({ state }) => state));
-  if (states.has('dead')) return 'Nodes that could not reach each other declared each other dead';
+  if (states.has('dead')) return "Nodes that couldn't reach each other declared each other dead";
   return states.has('suspect')
-    ? 'Nodes were suspected, but none was declared dead'
+    ? 'Some nodes were suspected, but none were declared dead'
     : 'No node was suspected';
 }

@@ -1,6 +1,6 @@
 /**
- * The live picture of a gossip run on a terminal: the progress of rumors, the views of each node, the spread of the
- * estimates, and recent events. No line is wider than the terminal.
+ * The live terminal display for a gossip run. It shows rumor progress, membership views, the spread of the estimates,
+ * and recent events. Every line fits within the terminal's width.
  */
 import colours from 'picocolors';
 import type { GossipConfig } from '../schema.ts';
@@ -12,7 +12,7 @@ import { GossipProgress } from './progress.ts';
 const DEFAULT_COLUMNS = 80;
 const BAR_MAX = 40;
 const EVENTS_MAX = 8;
-/** Above this many nodes, only those that some node suspects or considers dead are shown. */
+/** With more nodes than this, we only show the ones that are suspected or considered dead. */
 const NODES_MAX = 12;
 
 export class GossipPicture {
@@ -31,7 +31,7 @@ export class GossipPicture {
   }
 
   draw(columns: number | undefined): string {
-    // The last column stays free: some terminals wrap as soon as it is written.
+    // Leave the last column empty, because some terminals wrap as soon as it's written to.
     const width = (columns || DEFAULT_COLUMNS) - 1;
     return [
       ...wrap(this.#head, width),
@@ -52,8 +52,8 @@ export class GossipPicture {
       '█'.repeat(Math.round(share * barWidth)).padEnd(barWidth, '·');
     const heard = published === 0 ? 0 : deliveries / (published * Math.max(1, of - 1));
     return [
-      `  started    ${bar(published / count)} ${published} of ${count} rumors`,
-      `  delivered  ${bar(heard)} ${deliveries} times, ${everywhere} to all nodes`,
+      `  Started:   ${bar(published / count)} ${published} of ${count} rumors`,
+      `  Delivered: ${bar(heard)} ${deliveries} times, ${everywhere} to all nodes`,
     ];
   }
 
@@ -67,7 +67,7 @@ export class GossipPicture {
       if (ids.length > NODES_MAX && suspect + dead === 0) return [];
       // Truncate before coloring, because color codes take no width.
       const text = truncate(
-        `  ${id.padEnd(6)} ${alive} see it alive, ${suspect} suspect it, ${dead} declared it dead`,
+        `  ${id.padEnd(6)} seen as alive by ${alive}, suspect by ${suspect}, dead by ${dead}`,
         width,
       );
       if (dead > 0) return colours.red(text);
@@ -79,20 +79,18 @@ export class GossipPicture {
     const { cycle, range } = this.#progress;
     if (this.#config.averaging === undefined || range === undefined) return [];
     const { cycles } = this.#config.averaging;
-    return [
-      `  cycle ${cycle} of ${cycles}: the estimates are at most ${formatSignificant(range, 3)} apart`,
-    ];
+    return [`  Cycle ${cycle} of ${cycles}: spread ${formatSignificant(range, 3)}`];
   }
 
   #status(): string {
     const { of, joined, connected, phase, cause } = this.#progress;
     switch (phase) {
       case 'starting':
-        return `starting: ${joined} of ${of} nodes have joined, ${connected} are connected to all others`;
+        return `Starting: ${joined} of ${of} nodes joined, ${connected} fully connected`;
       case 'running':
-        return 'running';
+        return 'Running';
       case 'ending':
-        return `the run ended because ${cause}`;
+        return `Finished: ${cause}`;
     }
   }
 }

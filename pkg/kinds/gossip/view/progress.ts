@@ -1,4 +1,4 @@
-/** The state of a gossip run in progress, shared by the plain lines and the terminal picture. */
+/** Tracks the state of a gossip run in progress, for both the plain output and the live terminal display. */
 import { type NodeId, MASTER } from '../../../core/ids.ts';
 import { nodeIds, isCrowd, nodeCount } from '../../../experiment/schema/nodes.ts';
 import type { GossipConfig } from '../schema.ts';
@@ -21,7 +21,7 @@ import { MASTER_FACTS } from '../../../trace/facts.ts';
 import { MEMBERSHIP_FACTS } from '../../../algorithms/membership/facts.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** How many other nodes consider a node alive, suspect or dead. */
+/** How many other nodes consider a node alive, suspect, or dead. */
 interface MemberTally {
   alive: number;
   suspect: number;
@@ -32,17 +32,17 @@ export class GossipProgress extends RunProgress {
   /** The number of nodes. */
   readonly of: number;
   readonly ids: readonly NodeId[];
-  /** The numbers of rumors started, of deliveries, and of rumors that have reached all nodes. */
+  /** Counts of started rumors, deliveries, and rumors that have reached all nodes. */
   published = 0;
   deliveries = 0;
   everywhere = 0;
-  /** The highest cycle of averaging that any node has finished. */
+  /** The highest averaging cycle that any node has finished. */
   cycle = 0;
   /** Notable events, one phrase each. */
   readonly events: string[] = [];
   readonly #heard = new Map<string, number>();
   readonly #values = new Map<NodeId, number>();
-  /** The spread of the estimates in a crowd, which reports on all nodes at once. */
+  /** The spread of the estimates in a large-scale simulation, where one record covers all nodes. */
   #range: number | undefined;
   /** Member states, by observer and then by member. */
   readonly #views = new Map<NodeId, Map<NodeId, string>>();
@@ -55,14 +55,14 @@ export class GossipProgress extends RunProgress {
     this.of = nodeCount(config);
   }
 
-  /** The spread of the latest estimates; undefined before the first report. */
+  /** The spread of the latest estimates. Undefined before the first report. */
   get range(): number | undefined {
     if (this.#values.size === 0) return this.#range;
     const values = [...this.#values.values()];
     return Math.max(...values) - Math.min(...values);
   }
 
-  /** How the other living nodes see a node; undefined without membership. */
+  /** How the other live nodes see this node. Undefined if membership is disabled. */
   tallyOf(id: NodeId): MemberTally | undefined {
     if (this.#views.size === 0) return undefined;
     const tally = { alive: 0, suspect: 0, dead: 0 };
@@ -105,7 +105,7 @@ export class GossipProgress extends RunProgress {
     if (heard === this.of - 1) this.everywhere += 1;
   }
 
-  /** Counts a step of a rumor in a crowd. Step 0 is the origin, which is not a delivery. */
+  /** Counts one step of a rumor in a large-scale simulation. Step 0 is the origin, so it isn't a delivery. */
   #onCrowdStep({ step, heard, lacking }: CrowdFact<'spread'>): void {
     if (step === 0) this.published += 1;
     else this.deliveries += heard;
@@ -124,9 +124,9 @@ export class GossipProgress extends RunProgress {
     const isDeclaredDead = tally.dead > 0 && tally.alive + tally.suspect === 0;
     if (isDeclaredDead && !this.#declaredDead.has(id)) {
       this.#declaredDead.add(id);
-      this.events.push(`all other nodes have declared ${id} dead`);
+      this.events.push(`All other nodes have declared ${id} dead`);
     } else if (tally.dead === 0 && this.#declaredDead.delete(id)) {
-      this.events.push(`no other node considers ${id} dead any more`);
+      this.events.push(`${id} is no longer considered dead by any node`);
     }
   }
 

@@ -1,4 +1,4 @@
-/** The figures of rumors: how many nodes know each rumor over time, and the tree along which it spread. */
+/** Rumor figures, which show how many nodes know each rumor over time and the tree along which it spread. */
 import { count } from '../../../core/wording.ts';
 import type { Figure, LinesFigure, Series, TreesFigure } from '../../../report/page.ts';
 import { durationRoundedUp } from '../../../core/rounding.ts';
@@ -14,13 +14,13 @@ import {
 } from '../checks/rumor-spread.ts';
 import type { NodeId } from '../../../core/ids.ts';
 
-/** The limit on points in all curves, and on edges in all trees: a page with more would be slow to load. */
+/** Limits the total number of curve points and tree edges, so that the page loads quickly. */
 const POINTS_MAX = 50_000;
 
-/** More steps in one curve would blur together. */
+/** With more steps than this, a curve's steps would blur together. */
 const STEPS_MAX = 200;
 
-/** A rumor with its deliveries in order of time, in ms since it started. */
+/** A rumor and its deliveries in chronological order. Times are in ms since the rumor started. */
 interface RumorTimeline {
   readonly spread: RumorSpread;
   readonly heard: readonly (readonly [node: NodeId, from: NodeId, afterMs: number])[];
@@ -28,7 +28,7 @@ interface RumorTimeline {
 
 export function rumorFigures(history: GossipHistory): readonly Figure[] {
   const timelines = spreadsOf(history).map(timelineOf);
-  // The rumor that missed the most nodes; among equals, the slowest.
+  // Pick the rumor that missed the most nodes, breaking ties in favor of the slowest.
   const [slowest] = timelines.toSorted(
     (a, b) => b.spread.ignorant.length - a.spread.ignorant.length || lastMs(b) - lastMs(a),
   );
@@ -61,7 +61,7 @@ function rumorGraphFigures(
       if (timeline.isDead(id)) return 'dead';
       return spread.delivered.has(id) ? 'heard' : 'ignorant';
     },
-    used: { edges, meaning: ` Over the blue lines, nodes first heard rumor ${spread.id}.` },
+    used: { edges, meaning: ` Blue lines show how rumor ${spread.id} first reached each node.` },
   });
 }
 
@@ -101,11 +101,11 @@ function informedFigure(
     kind: 'lines',
     title: titleOf(timelines, plan.ids.length),
     caption:
-      'How many nodes know a rumor, by the time since it started. Each line is a rumor; the bold one ' +
+      'The number of nodes that have received each rumor over time. The bold line is the rumor that ' +
       `${slowest.spread.ignorant.length > 0 ? 'missed the most nodes' : 'took the longest'}.` +
       samplingNote(shown.length, timelines.length, 'rumors'),
     x: { name: 'time since the rumor started', unit: 'ms' },
-    y: { name: 'nodes that know it', counted: true },
+    y: { name: 'nodes reached', counted: true },
     series: [
       ...shown
         .filter((timeline) => timeline !== slowest)
@@ -122,9 +122,9 @@ function titleOf(timelines: readonly RumorTimeline[], nodes: number): string {
   if (first !== undefined) {
     const { informed, ignorant } = first.spread;
     if (timelines.length > 1)
-      return `${missing.length} of ${timelines.length} rumors did not reach all nodes`;
+      return `${missing.length} of ${timelines.length} rumors didn't reach all nodes`;
     if (ignorant.length === 0) return 'No node survived';
-    return `The rumor did not reach all nodes: ${ignorant.length} of ${informed.length + ignorant.length} never heard it`;
+    return `The rumor missed ${ignorant.length} of ${informed.length + ignorant.length} nodes`;
   }
   const all = timelines.every(({ spread }) => spread.informed.length === nodes)
     ? 'all nodes'
@@ -133,7 +133,7 @@ function titleOf(timelines: readonly RumorTimeline[], nodes: number): string {
   const slowest = durationRoundedUp(times.at(-1) ?? 0);
   if (timelines.length === 1) return `The rumor reached ${all} within ${slowest}`;
   const half = durationRoundedUp(times[Math.ceil(times.length / 2) - 1] ?? 0);
-  return `Half of the rumors reached ${all} within ${half}, the slowest within ${slowest}`;
+  return `Half of the rumors reached ${all} within ${half}, and the slowest took ${slowest}`;
 }
 
 function treesFigure(
@@ -143,9 +143,9 @@ function treesFigure(
   const places = indicesById(plan.ids);
   return {
     kind: 'trees',
-    title: `Rumor ${slowest.spread.id} needed at most ${count(lastDeliveryHop(slowest.spread), 'hop')}`,
+    title: `Rumor ${slowest.spread.id} took at most ${count(lastDeliveryHop(slowest.spread), 'hop')}`,
     caption:
-      'A line leads from a node to the nodes that heard the rumor from it first.' +
+      'Each line connects a node to the peer that first delivered the rumor to it.' +
       samplingNote(shown.length, timelines.length, 'rumors'),
     nodes: plan.ids,
     chosen: shown.indexOf(slowest),
