@@ -1,4 +1,4 @@
-/** The fault `burn`: a node alternates between a busy loop and a short pause in which it handles input. */
+/** The `burn` fault: a node alternates between a busy loop and a short pause in which it handles input. */
 
 /** How long each busy loop lasts, in ms. */
 export const BUSY_MS = 200;
@@ -6,7 +6,7 @@ export const BUSY_MS = 200;
 /** The pause between two busy loops, in ms. */
 export const IDLE_MS = 1;
 
-/** Runs the busy loop in this process. The simulator imitates it with the same timing. */
+/** Runs the busy loop in this process. The simulator models it with the same timing. */
 export class Burner {
   #timer: NodeJS.Timeout | undefined;
 

@@ -1,4 +1,4 @@
-/** The catalogue of everything that an experiment file can name, with a line of help each, from the registries. */
+/** Lists everything that an experiment file can name, with one line of help for each. Built from the registries. */
 import { ALGORITHMS } from '../algorithms/agreement/models/registry.ts';
 import { NEIGHBOUR_RULES } from '../algorithms/agreement/neighbour-rules.ts';
 import { isAverage } from '../algorithms/agreement/plan.ts';
@@ -9,12 +9,12 @@ import { KIND_LIST } from '../kinds/kind-lookup.ts';
 
 export interface CatalogueEntry {
   readonly name: string;
-  /** The entry's category within its list; empty if the list has no categories. */
+  /** The entry's category within its list. Empty if the list has no categories. */
   readonly kind: string;
   readonly doc: string;
 }
 
-/** The lists by topic, in the order in which they are offered. */
+/** The lists by topic, in display order. */
 export const CATALOGUE = {
   experiments: KIND_LIST.map(([name, { doc }]) => ({ name, kind: '', doc })),
   algorithms: Object.values(ALGORITHMS).map(({ model, timing, doc }) => ({
@@ -33,7 +33,7 @@ export const CATALOGUE = {
     {
       name: '{file: ...}',
       kind: 'any graph',
-      doc: 'a rule of your own, in JavaScript or TypeScript',
+      doc: 'a custom rule written in JavaScript or TypeScript',
     },
   ],
   adversaries: ADVERSARIES.map(([name, { kind, doc }]) => ({ name, kind, doc })),

@@ -1,4 +1,4 @@
-/** Formats the lines of CSV files (RFC 4180). */
+/** Formats lines for CSV files (RFC 4180). */
 
 /**
  * Numbers keep all their digits, and values other than strings and numbers are written as JSON. A string that a

@@ -1,12 +1,12 @@
-/** Creates the engine that an experiment names. */
+/** Creates the engine that an experiment selects. */
 import type { LaunchPrefix } from '../runtime/hosts/launch.ts';
 import type { Engine } from './engine.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
- * Loads only the code of that engine.
- * @param logFolder Where nodes over TCP write their logs and their stable storage.
- * @param launch How programs are started on other hosts, if the experiment names any.
+ * Loads only the selected engine's code.
+ * @param logFolder Where TCP nodes write their logs and stable storage.
+ * @param launch How to start programs on other hosts, if the experiment uses any.
  */
 export async function engineFor(
   { engine }: Pick<ExperimentConfig, 'engine'>,

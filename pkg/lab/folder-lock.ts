@@ -1,8 +1,7 @@
 /**
- * Keeps a second process out of the folder of a sweep or of a part of a search. Each process appends a line to a
- * file of claims, and the first live process in that file holds the lock: all see appended lines in the
- * same order. So a killed process blocks no other, and if two begin at once, one gets in. This
- * works among the processes of one machine.
+ * Keeps a second process out of a sweep or search shard's folder. Each process appends a line to a claims file, and the
+ * first live process in the file holds the lock. Every process sees the lines in the same order, so exactly one wins if
+ * two start together, and a killed process never blocks another. This only works within one machine.
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +14,7 @@ interface Claim {
 }
 
 export class FolderLock {
-  /** The tokens of this process, to tell its claims from those of an earlier process with the same pid. */
+  /** This process's tokens, which distinguish its claims from those of an earlier process with the same PID. */
   static readonly #held = new Set<string>();
   readonly #path: string;
   readonly #token: string;
@@ -26,8 +25,8 @@ export class FolderLock {
   }
 
   /**
-   * @param path The file of claims; it exists while the lock is held.
-   * @throws {LabError} `ERR_RUN_FOLDER` when another process holds it.
+   * @param path The claims file, which exists while the lock is held.
+   * @throws {LabError} `ERR_RUN_FOLDER` if another process holds the lock.
    */
   static take(path: string): FolderLock {
     const token = randomUUID();
@@ -35,11 +34,11 @@ export class FolderLock {
     for (;;) {
       append(path, token);
       const claims = claimsIn(path);
-      // The previous holder may have removed the file with this claim in it.
+      // The previous holder may have removed the file after we appended our claim.
       if (!claims.some((claim) => claim.token === token)) continue;
       const holder = claims.find((claim) => FolderLock.#isAlive(claim));
       if (holder === undefined || holder.token === token) {
-        // A holder that has ended since the file was read may have removed it, and this claim with it.
+        // The holder may have exited since we read the file, removing the file and our claim with it.
         if (claimsIn(path).some((claim) => claim.token === token))
           return new FolderLock(path, token);
         continue;
@@ -47,8 +46,8 @@ export class FolderLock {
       FolderLock.#held.delete(token);
       throw new LabError(
         'ERR_RUN_FOLDER',
-        `process ${holder.pid} is at work in the same folder; wait until it has ended, or take another ` +
-          `--out (if ${holder.pid} is some other program, remove ${path})`,
+        `Process ${holder.pid} is already using this folder. Wait for it to finish, or choose a different ` +
+          `--out folder. If process ${holder.pid} is an unrelated program, remove ${path}.`,
       );
     }
   }

@@ -1,4 +1,4 @@
-/** Formats ids for a sentence, and shortens long lists. */
+/** Formats node IDs for a message, shortening long lists. */
 import { shortList } from '../core/wording.ts';
 import type { NodeId } from '../core/ids.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Faults that a user injects into a live run from its page, such as `{"fault": "pause", "nodes": ["n1"]}`: how a
- * request is parsed and applied, and how the faults are added to the experiment afterwards.
+ * Handles faults that a user injects into a live run from the browser, such as `{"fault": "pause", "nodes": ["n1"]}`.
+ * Parses and applies each request, and adds the faults to the experiment afterward.
  */
 import { LabError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -11,7 +11,7 @@ import type { ScheduledAction, ScheduledFault } from '../faults/schedule.ts';
 import type { FaultControl } from './fault-runner.ts';
 import { asRecord } from '../wire/schema.ts';
 
-/** The faults that a page offers; `restart` kills nodes until they are healed. */
+/** The faults that the page offers. `restart` keeps nodes down until the fault is healed. */
 const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
   crash: { kind: 'crash' },
   restart: { kind: 'restart' },
@@ -22,16 +22,16 @@ const ACTIONS: Readonly<Record<string, ScheduledAction>> = {
 type FaultRequest =
   { readonly action: ScheduledAction; readonly nodes: readonly NodeId[] } | 'heal';
 
-/** @throws {RangeError | ShapeError} when the body is not a valid request. */
+/** @throws {RangeError | ShapeError} if the body isn't a valid request. */
 export function parseFaultRequest(body: unknown, ids: readonly NodeId[]): FaultRequest {
   const { fault, nodes } = asRecord(body, 'order');
   if (fault === 'heal') return 'heal';
   const action = typeof fault === 'string' && Object.hasOwn(ACTIONS, fault) && ACTIONS[fault];
   if (typeof action !== 'object') {
-    throw new RangeError(`fault: expected heal, ${Object.keys(ACTIONS).join(', ')}`);
+    throw new RangeError(`"fault" must be one of: heal, ${Object.keys(ACTIONS).join(', ')}`);
   }
   const named = Array.isArray(nodes) ? ids.filter((id) => nodes.includes(id)) : [];
-  if (named.length === 0) throw new RangeError('nodes: expected at least one node of this run');
+  if (named.length === 0) throw new RangeError('"nodes" must list at least one node in this run');
   return { action, nodes: named };
 }
 
@@ -41,11 +41,10 @@ export function applyFaultRequest(request: FaultRequest, faults: FaultControl): 
 }
 
 /**
- * Adds the injected faults to the schedule, so that the run can be repeated. If necessary, it permits what
- * validation would otherwise reject: more faulty nodes than `f`, or a violated assumption of the model, which the
- * result then reports.
- * @param config With all random choices resolved.
- * @throws {LabError} `ERR_INJECTED` when no such experiment is valid: the run cannot be repeated.
+ * Adds the injected faults to the schedule so that the run can be reproduced. If necessary, it allows what validation
+ * would normally reject: more than `f` faulty nodes, or faults outside the fault model. The result reports either case.
+ * @param config The experiment, with all random choices resolved.
+ * @throws {LabError} `ERR_INJECTED` if no valid experiment has these faults, so the run can't be reproduced.
  */
 export function withInjectedFaults(
   config: ExperimentConfig,
@@ -60,14 +59,14 @@ export function withInjectedFaults(
   if (experiment !== undefined) return { ...experiment, name: config.name };
   const problems = attempts[0]?.problems ?? [];
   const text = problems.map(({ path, message }) => `${pathText(path)}: ${message}`).join('; ');
-  throw new LabError('ERR_INJECTED', `the faults that were added cannot be repeated: ${text}`);
+  throw new LabError('ERR_INJECTED', `The injected faults can't be reproduced: ${text}`);
 }
 
-/** An entry of `faults.schedule`. Times are rounded to a tenth of a millisecond. */
+/** Converts a fault to a `faults.schedule` entry. Times are rounded to a tenth of a millisecond. */
 function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object {
   const { kind, ...details } = action;
   const atMs = when.kind === 'time' ? roundToTenth(when.ms) : 0;
-  // A node that was never restarted has crashed.
+  // A restart that never healed is really a crash.
   const isCrash = kind === 'restart' && forMs === undefined;
   return {
     fault: isCrash ? 'crash' : kind,
@@ -80,7 +79,7 @@ function scheduleEntryOf({ action, nodes, when, forMs }: ScheduledFault): object
 
 const roundToTenth = (ms: number): number => Math.round(ms * 10) / 10;
 
-/** Allows more than `f` faults and, with `all`, runs outside the model, as far as the kind has these settings. */
+/** Allows more than `f` faults and, with `all`, runs outside the fault model, if the kind has those settings. */
 function withPermissions(
   config: { readonly experiment: string; readonly faults: object },
   what: 'faults' | 'all',

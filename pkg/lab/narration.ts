@@ -1,4 +1,4 @@
-/** Repeats a simulated run to see what its trace leaves out: messages, timers and whole states. */
+/** Replays a simulated run to recover what its trace leaves out: messages, timers, and full states. */
 import type { Narration, StepNote } from '../experiment/failed-run.ts';
 import type { RunPlan } from '../experiment/plan.ts';
 import { withoutMessages } from '../trace/messages.ts';
@@ -12,8 +12,8 @@ const ITEMS_MAX = 150_000;
 const REPEAT_MS_MAX = 10_000;
 
 /**
- * @param records Those of the run, which the repetition must match.
- * @returns undefined if the run is too long, or goes differently this time.
+ * @param records The original run's records, which the replay must match.
+ * @returns undefined if the run is too long or the replay diverges.
  */
 export async function narrate(
   plan: RunPlan,

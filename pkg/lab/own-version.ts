@@ -1,4 +1,4 @@
-/** The version of this process. It is read at startup, because another version may be installed while it runs. */
+/** This process's version. It's read at startup, because a different version may be installed while it's running. */
 import { NODE_PROGRAM } from '../runtime/program.ts';
 import { versionOf } from './control/version.ts';
 

@@ -1,4 +1,4 @@
-/** `report.html`: the outcome of a run as one self-contained page. */
+/** Reads and writes `report.html`, a self-contained page that shows the results of a run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -18,8 +18,8 @@ export function writeReport(folder: string, page: Page): string {
 }
 
 /**
- * Reads the data of a report.
- * @throws {Error} when the lab did not write the file.
+ * Reads the data embedded in a report.
+ * @throws {Error} if the file wasn't written by Murmuration.
  */
 export function readReport(path: string): Page {
   const [, data = ''] = /id="data">([^<]+)</.exec(readFileSync(path, 'utf8')) ?? [];

@@ -1,6 +1,6 @@
 /**
- * From an experiment and a seed to the one run that they stand for. Single runs, searches, sweeps and the playground
- * all plan here, so that a seed means the same to each.
+ * Turns an experiment and a seed into a concrete run. Single runs, searches, sweeps, and the playground all plan their
+ * runs here, so that a seed means the same thing everywhere.
  */
 import { LabError } from '../core/errors.ts';
 import type { ExperimentConfig, ExperimentPlan, KindName } from '../experiment/experiment.ts';
@@ -21,8 +21,8 @@ export async function resolveRun<K extends KindName>(
 }
 
 /**
- * How long the run lasts at least without its random faults, which are to fall inside it. Where the plan does not tell,
- * the beginning of that run is simulated. Up to the first fault, the real run is the same.
+ * Returns the run's minimum length without random faults, so that they can be scheduled within it. If the plan doesn't
+ * determine the length, we simulate the start of that run. The real run is identical up to its first fault.
  */
 async function lengthMsOf(config: ExperimentConfig, seed: number): Promise<number> {
   const random = randomFaultsOf(config);
@@ -36,7 +36,7 @@ async function lengthMsOf(config: ExperimentConfig, seed: number): Promise<numbe
     const lean = withTrace(search.lean?.without(calm) ?? calm, 'facts');
     return await simulatedMs(planRun({ ...lean, engine: 'sim' }, seed), limitMs);
   } catch (error) {
-    // A program may exist only on the machines of the nodes.
+    // An external program may only be installed on the nodes' machines.
     if (error instanceof LabError && config.engine === 'tcp') return limitMs;
     throw error;
   }
@@ -46,9 +46,9 @@ function withoutRandomFaults<C extends ExperimentConfig>(config: C): C {
   return { ...config, faults: { ...config.faults, random: undefined } };
 }
 
-/** The virtual time of a run, up to a limit. */
+/** Returns how long a run takes in virtual time, up to a limit. */
 async function simulatedMs(plan: RunPlan, limitMs: number): Promise<number> {
-  // A run over TCP loads the simulator only for this.
+  // Import lazily, because this is the only reason that a TCP run needs the simulator.
   const { simEngine } = await import('./sim/simulate.ts');
   const engine = simEngine({ fast: true, untilMs: limitMs });
   const { signal } = new AbortController();

@@ -1,4 +1,4 @@
-/** The folder of one run: `result.json`, `config.yaml` (resolved), `trace.jsonl`, `logs/<node>.log`. */
+/** A run folder holds `result.json`, the resolved `config.yaml`, `trace.jsonl`, and `logs/<node>.log`. */
 
 import { appendFileSync, mkdirSync, realpathSync, rmSync, createWriteStream } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -19,9 +19,9 @@ import { streamLog, type Log } from '../runtime/log.ts';
 interface RunFolderOptions {
   /** The experiment file, which must not be overwritten. */
   readonly source?: string;
-  /** What will be written there. Default: a run. */
+  /** What the folder will hold. Default: a run. */
   readonly holds?: 'run' | 'sweep' | 'search';
-  /** False: `runs/latest` is left alone until `markLatest`. */
+  /** If false, `runs/latest` isn't updated until `markLatest` is called. */
   readonly isLatest?: boolean;
   readonly now?: Date;
 }
@@ -35,8 +35,8 @@ export class RunFolder {
 
   /**
    * Creates the folder.
-   * @param out Its path. Default: `runs/<time>-<name>`, to which `runs/latest` then links.
-   * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or already holds results or a user's experiment.
+   * @param out The folder's path. Default: `runs/<time>-<name>`, with `runs/latest` linking to it.
+   * @throws {LabError} `ERR_RUN_FOLDER` if it can't be created, or already contains results or a user's experiment.
    */
   static create(
     out: string | undefined,
@@ -55,12 +55,12 @@ export class RunFolder {
       if (out === undefined && isLatest) folder.markLatest();
       return folder;
     } catch (error) {
-      const message = `cannot use the run folder ${wanted}: ${errorText(error)}`;
+      const message = `Can't use the run folder ${wanted}: ${errorText(error)}`;
       throw new LabError('ERR_RUN_FOLDER', message, { cause: error });
     }
   }
 
-  /** Links `latest`, beside this folder, to it. */
+  /** Points the `latest` link in the parent folder at this folder. */
   markLatest(): void {
     linkFolder(join(dirname(this.path), 'latest'), this.path);
   }
@@ -70,8 +70,8 @@ export class RunFolder {
   }
 
   /**
-   * Creates an empty folder for the logs of one of several runs. Logs are appended to, and the nodes' stable
-   * storage lies among them, so a run must not find the files of an earlier one.
+   * Creates an empty log folder for one of several runs. Logs are opened for appending, and the nodes' stable storage
+   * is kept with them, so a run must never see files from an earlier run.
    * @throws {LabError} `ERR_RUN_FOLDER`.
    */
   freshLogs(name: string): string {
@@ -104,12 +104,12 @@ export class RunFolder {
     }
   }
 
-  /** Appends a protocol's log entry to the log of its node. The trace has it too, so a failed write loses nothing. */
+  /** Appends a protocol's log entry to its node's log. It's also in the trace, so a failed write is harmless. */
   log(node: string, entry: object): void {
     try {
       appendFileSync(join(this.logs, `${node}.log`), `${JSON.stringify(entry)}\n`);
     } catch {
-      // Writing the trace reports problems with the disk.
+      // Disk problems are reported when the trace is written.
     }
   }
 
@@ -119,49 +119,53 @@ export class RunFolder {
   }
 }
 
-/** The name of the experiment file that the lab writes. Users may give their own the same name. */
+/** The name of the experiment file that Murmuration writes. A user's own file can have the same name. */
 const CONFIG = 'config.yaml';
 
 interface Ownership {
-  /** A file or folder whose presence shows that the lab wrote the `config.yaml` beside it. */
+  /** A file or folder whose presence shows that Murmuration wrote the `config.yaml` next to it. */
   readonly mark: string;
-  /** The file of the experiment that is about to be written into the folder. */
+  /** The source file of the experiment that's about to be written to the folder. */
   readonly source: string | undefined;
 }
 
 /**
- * Keeps the lab from overwriting a user's experiment.
- * @throws {Error} when the folder has a `config.yaml` that the lab must not replace.
+ * Guards against overwriting a user's experiment.
+ * @throws {Error} if the folder has a `config.yaml` that must not be replaced.
  */
 export function assertOwnFolder(path: string, { mark, source }: Ownership): void {
   const config = join(path, CONFIG);
   if (!exists(config)) return;
   if (source !== undefined && exists(source) && realpathSync(source) === realpathSync(config)) {
-    throw new Error(`its ${CONFIG} is the experiment itself, and would be replaced`);
+    throw new Error(
+      `The folder's ${CONFIG} is the experiment file itself and would be overwritten.`,
+    );
   }
   if (!exists(join(path, mark))) {
     throw new Error(
-      `it holds a ${CONFIG} which the lab has not written, and which would be replaced`,
+      `The folder contains a ${CONFIG} that Murmuration didn't create and would overwrite.`,
     );
   }
 }
 
 /**
- * Refuses to overwrite a run's result or the page of another kind of output. An interrupted sweep
- * may continue in its folder, and an interrupted search may start again.
+ * Guards against overwriting a run's result or the report for a different kind of output. An interrupted sweep can
+ * resume in its folder, and an interrupted search can start over.
  */
 function assertNoResults(path: string, holds: OutputKind): void {
   const found = outputKindIn(path);
   if (found === undefined || (found === holds && holds !== 'run')) return;
   const what = found === holds ? `another ${found}` : `a ${found}`;
-  throw new Error(`it holds the results of ${what}; name another folder, or remove this one`);
+  throw new Error(
+    `It already contains the results of ${what}. Choose a different folder or remove this one.`,
+  );
 }
 
 export function cannotWriteInFolder(path: string, cause: unknown): LabError {
-  return new LabError('ERR_RUN_FOLDER', `cannot write ${path}: ${errorText(cause)}`, { cause });
+  return new LabError('ERR_RUN_FOLDER', `Can't write ${path}: ${errorText(cause)}`, { cause });
 }
 
-/** Writes `logs/master.log` in the folder of a run. */
+/** Writes `logs/master.log` in a run folder. */
 interface MasterLog {
   readonly write: Log;
   /** Resolves when the file is closed. */
@@ -170,7 +174,7 @@ interface MasterLog {
 
 export function openMasterLog({ logs }: RunFolder): MasterLog {
   const stream = createWriteStream(join(logs, 'master.log'));
-  // Failing to write the log does not end the run.
+  // Failing to write the log doesn't end the run.
   stream.on('error', () => undefined);
   const closed = new Promise<void>((done) => void stream.once('close', done));
   return {

@@ -1,4 +1,4 @@
-/** Decides whether stored runs belong to an experiment, before they are continued or merged. */
+/** Checks that stored runs belong to an experiment before they're resumed or merged. */
 import { isAbsolute } from 'node:path';
 import { axesOf } from '../config/combinations.ts';
 import { mapPaths } from '../config/paths.ts';
@@ -10,30 +10,30 @@ import { WINDOW_MS } from '../experiment/schema/sections/random-faults.ts';
 import { differingCode, type CodeDigests } from './code/code-version.ts';
 import { shortList } from '../core/wording.ts';
 
-/** An experiment, and the content of the code that it names. Its tables are part of `config`. */
+/** An experiment and the hashes of the code that it references. Data from its CSV files is part of `config`. */
 export interface ExperimentVersion {
   readonly config: ExperimentConfig;
   readonly code: CodeDigests;
 }
 
-/** As read from a file. Earlier versions stored no digests. */
+/** An experiment version as read from a file. Earlier releases didn't store hashes. */
 interface StoredVersion {
   readonly config?: unknown;
   readonly code?: CodeDigests | undefined;
 }
 
-/** The most fields that a sentence lists. */
+/** The maximum number of settings to list in a message. */
 const LISTED_MAX = 4;
 
 /**
- * Says in a clause how two experiments differ; undefined if they are equal, apart from the number of runs of their
- * sweep and the places of their code. Fields that are newer than the stored one get their defaults.
+ * Returns a clause that describes how two experiments differ, or undefined if they match. Ignores a sweep's run count
+ * and the location of the code. Settings that were added after the experiment was stored get their defaults.
  */
 export function differenceOf(stored: StoredVersion, now: ExperimentVersion): string | undefined {
   const { experiment } = validate(stored.config);
-  if (experiment === undefined) return 'its experiment is not valid';
+  if (experiment === undefined) return 'the stored experiment is invalid';
   const before = { ...experiment, name: experiment.name ?? '' };
-  // Without digests, paths are all that tells the code apart.
+  // Without hashes, paths are the only way to tell whether the code is the same.
   const [a, b] =
     stored.code === undefined
       ? [withFullWindow(before), withFullWindow(now.config)]
@@ -51,7 +51,7 @@ function withoutPaths(config: ExperimentConfig): ExperimentConfig {
   return mapPaths(config, (path) => (isAbsolute(path) ? '' : path));
 }
 
-/** The versions without digests wrote the longest default of `faults.random.forMs` into the experiment. */
+/** Releases that didn't store hashes wrote the longest default for `faults.random.forMs` into the experiment. */
 function withFullWindow<C extends ExperimentConfig>(config: C): C {
   const random = randomFaultsOf(config);
   if (random === undefined) return config;
@@ -60,8 +60,8 @@ function withFullWindow<C extends ExperimentConfig>(config: C): C {
 }
 
 /**
- * The axes are compared as a list, because their order determines the numbers of the combinations. The notes on what was
- * read from files are sentences for people, and do not count.
+ * Compares sweep axes as a list, because their order determines how the combinations are numbered. Ignores the notes
+ * about data read from files, because they're only for display.
  */
 function comparableForm(config: ExperimentConfig): unknown {
   const fromFiles = config.fromFiles?.combinations;

@@ -1,11 +1,11 @@
-/** Collects the parts of a sweep or search from their folders, and checks that each is there once and finished. */
+/** Collects the parts of a sweep or search from their folders, and checks that each is finished and appears once. */
 import { LabError } from '../core/errors.ts';
 import { shardText, type Shard } from './shard.ts';
 import { groupBy } from '../core/maps.ts';
 
 export interface ShardResult {
   readonly shard: Shard;
-  /** The number of runs that are still to be done. */
+  /** The number of runs remaining. */
   readonly missing: number;
 }
 
@@ -15,10 +15,10 @@ interface FolderPart<T extends ShardResult> {
 }
 
 /**
- * @param read Reads the part in a folder. It throws a `LabError` when there is none, or it belongs to another sweep
- *   or search.
+ * @param read Reads the part in a folder. It throws a `LabError` if there's no part, or if the part belongs to a
+ *   different sweep or search.
  * @returns the parts in order.
- * @throws {LabError} `ERR_PARTS`, which lists every missing, duplicate, foreign or unfinished part.
+ * @throws {LabError} `ERR_PARTS`, listing every missing, duplicate, unrelated, or unfinished part.
  */
 export function collectParts<T extends ShardResult>(
   folders: readonly string[],
@@ -38,23 +38,24 @@ export function collectParts<T extends ShardResult>(
     missing === 0
       ? []
       : [
-          `${folder}: part ${shardText(shard)} is not finished (runs missing: ${missing}); run its command again`,
+          `${folder}: Part ${shardText(shard)} didn't finish (runs missing: ${missing}). Run its command again.`,
         ],
   );
   const problems = [...foreign, ...unfinished, ...coverageProblems(found)];
   if (problems.length > 0) {
-    const message = `the parts cannot be merged\n  ${problems.join('\n  ')}`;
+    const message = `Can't merge the parts:\n  ${problems.join('\n  ')}`;
     throw new LabError('ERR_PARTS', message);
   }
   return found.map(({ part }) => part).toSorted((a, b) => a.shard.part - b.shard.part);
 }
 
-/** Why the parts do not form a complete set. */
+/** Lists the reasons that the parts don't form a complete set. */
 function coverageProblems(found: readonly FolderPart<ShardResult>[]): readonly string[] {
   const divisions = groupFolders(found, ({ part }) => part.shard.of);
   if (divisions.size > 1) {
     return [...divisions].map(
-      ([of, folders]) => `${of === 1 ? 'complete' : `of ${of} parts`}: ${folders.join(', ')}`,
+      ([of, folders]) =>
+        `${of === 1 ? 'Not split' : `Split into ${of} parts`}: ${folders.join(', ')}`,
     );
   }
   return [...divisions.keys()].flatMap((of) => {
@@ -64,8 +65,8 @@ function coverageProblems(found: readonly FolderPart<ShardResult>[]): readonly s
     return [
       ...[...folders]
         .filter(([, same]) => same.length > 1)
-        .map(([part, same]) => `part ${part}/${of} is there more than once: ${same.join(', ')}`),
-      ...(missing.length === 0 ? [] : [`of ${of} parts these are missing: ${missing.join(', ')}`]),
+        .map(([part, same]) => `Part ${part}/${of} appears more than once: ${same.join(', ')}`),
+      ...(missing.length === 0 ? [] : [`Missing parts (out of ${of}): ${missing.join(', ')}`]),
     ];
   });
 }

@@ -1,20 +1,17 @@
-/** A shard is one of several parts of a sweep or a search. Each can run in its own process, on any machine. */
+/** A shard is one part of a sweep or search. Each shard can run in its own process, on any machine. */
 import * as z from 'zod';
 
 export interface Shard {
-  /** From 1. */
+  /** The part number, starting at 1. */
   readonly part: number;
-  /** How many parts there are. */
+  /** The total number of parts. */
   readonly of: number;
 }
 
-/** An undivided sweep or search is part 1 of 1. */
+/** An unsharded sweep or search is part 1 of 1. */
 export const UNSHARDED: Shard = { part: 1, of: 1 };
 
-/**
- * @param text Such as `3/8`.
- * @returns undefined when it is not a valid shard.
- */
+/** Parses a shard such as `3/8`. Returns undefined if it isn't valid. */
 export function parseShard(text: string): Shard | undefined {
   const [, part, of] = /^([1-9]\d{0,5})\/([1-9]\d{0,5})$/.exec(text) ?? [];
   const shard = { part: Number(part), of: Number(of) };
@@ -25,7 +22,7 @@ export function shardText({ part, of }: Shard): string {
   return `${part}/${of}`;
 }
 
-/** The field `shard` of an output file. An undivided sweep or search has none. */
+/** Returns the `shard` field for an output file. It's omitted for an unsharded sweep or search. */
 export function shardField(shard: Shard): { readonly shard?: string } {
   return shard.of === 1 ? {} : { shard: shardText(shard) };
 }
@@ -36,6 +33,6 @@ export const shardSchema = z
   .transform((text, context) => {
     const shard = parseShard(text);
     if (shard !== undefined) return shard;
-    context.addIssue('no part');
+    context.addIssue('must be a shard, such as 3/8');
     return z.NEVER;
   });

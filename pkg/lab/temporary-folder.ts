@@ -1,4 +1,4 @@
-/** Temporary folders that are removed when this process ends, even by a signal. */
+/** Temporary folders that are removed when this process exits, even if a signal ends it. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

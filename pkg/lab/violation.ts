@@ -6,7 +6,7 @@ import type { ExperimentPlan, KindName } from '../experiment/experiment.ts';
 import { withoutMessages } from '../trace/messages.ts';
 import { MASTER } from '../core/ids.ts';
 
-/** The limit on facts plus pairs of nodes. Bisection judges a run about ten times, which is too slow above it. */
+/** The limit on events plus node pairs. Bisection checks a run about ten times, which is too slow for larger runs. */
 const SIZE_MAX = 40_000;
 
 interface FirstViolation {
@@ -19,12 +19,12 @@ interface FirstViolation {
 }
 
 /**
- * Bisects the trace for the first record after which the check fails. This works only for checks whose violations are
- * final (`Check.final`). Checks that the kind does not list come from a user's protocol, and count as final, as
- * invariants are.
- * @param records The whole trace, in order of time.
- * @param finding That of the whole run, which may name the moment itself.
- * @returns undefined if the check passes, if it can judge only a whole run, or if the run is too large.
+ * Bisects the trace to find the first record after which the check fails. This only works for checks whose violations
+ * are final (`Check.final`). Any check that the kind doesn't list comes from a custom protocol, and is treated as
+ * final, like an invariant.
+ * @param records The whole trace, in time order.
+ * @param finding The finding for the whole run, which may already say when the violation happened.
+ * @returns undefined if the check passes, if it only applies to a complete run, or if the run is too large.
  */
 export function violationIn<K extends KindName>(
   plan: ExperimentPlan<K>,
@@ -62,7 +62,7 @@ export function violationIn<K extends KindName>(
   return { step, finding: failure };
 }
 
-/** The last record up to the moment that the check reports, from the node that it names, if any. */
+/** Finds the last record at or before the time that the check reports, from the node that it names, if any. */
 function violationAtMoment(
   facts: readonly TraceRecord[],
   failure: Finding,

@@ -1,29 +1,29 @@
 /**
- * Finds the files of an external program in any language: those that its command names, and what they import or read. An import
- * is recognized by name, not by syntax, so a file may be counted that is only mentioned.
+ * Finds the files of an external program in any language: the files on its command line, and the files that they import
+ * or read. Imports are detected by name rather than by parsing, so a file that's only mentioned may be included too.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, extname, isAbsolute, join, parse, resolve } from 'node:path';
 
-/** Larger files are not searched for imports. */
+/** Files larger than this aren't scanned for imports. */
 const SOURCE_BYTES_MAX = 1_000_000;
 const FILES_MAX = 2000;
 
-/** What a program or the lab writes, rather than what a program is made of. */
+/** Files that a program or Murmuration writes, as opposed to source files. */
 const OUTPUT = /\.(?:log|out|jsonl|html|svg|pyc)$/i;
 const DATA = /^\.|\.(?:ya?ml|json|[ct]sv|txt|dat|db|sqlite|md|png|pdf|lock)$/i;
 
 const EXTENSIONS: Readonly<Record<string, string>> = { python: '.py', node: '.js', ruby: '.rb' };
 
-/** Extensions whose files import each other. */
+/** JavaScript and TypeScript extensions. These files can import each other. */
 const SCRIPT = /^\.[cm]?[jt]s$/;
 
-/** Whether a file holds data rather than code. A program may read it, but may as well write it. */
+/** Whether a file holds data rather than code. A program may read such a file, but it may also write it. */
 export function isData(path: string): boolean {
   return DATA.test(basename(path));
 }
 
-/** @param command Its paths are absolute. */
+/** @param command The command line, with absolute paths. */
 export function programFiles(command: readonly string[]): readonly string[] {
   const paths = command.filter(
     (word) => isAbsolute(word) && (!OUTPUT.test(word) || word === command[0]),
@@ -40,7 +40,7 @@ export function programFiles(command: readonly string[]): readonly string[] {
   return [...found];
 }
 
-/** For a command without paths: the Python module of `-m`, or else the program itself. */
+/** Handles a command with no paths. Returns the Python module passed to `-m`, or else the executable itself. */
 function unnamedFiles([name = '', ...args]: readonly string[]): readonly string[] {
   const module = args.includes('-m') ? args[args.indexOf('-m') + 1] : undefined;
   const words = new Set([...(module?.split('.') ?? []), '__main__']);
@@ -54,18 +54,18 @@ function unnamedFiles([name = '', ...args]: readonly string[]): readonly string[
         .slice(0, 1);
 }
 
-/** @param roots Further folders in which the language may look. */
+/** @param roots Additional folders that the language may search for imports. */
 function importsOf(file: string, roots: readonly string[]): readonly string[] {
   if (isData(file) || statSync(file).size > SOURCE_BYTES_MAX) return [];
   const text = readFileSync(file, 'utf8');
   if (text.includes('\0')) return [];
   const [folder, extension] = [dirname(file), extensionOf(file, text)];
-  // A line that writes a file names an output, not an input.
+  // Ignore lines that write a file, because they name an output rather than an input.
   const code = text
     .replaceAll(/^\s*(?:#|\/\/|--)(?!include).*$/gm, '')
     .replaceAll(/>>?\s*[\w./"'-]+\.\w+/g, '')
     .replaceAll(/^.*(?:open\(.*["'][wax][bt+]*["']|(?:write|append)File).*$/gm, '');
-  // Such as './quorum.mjs', '../lib/quorum', or a folder that is added to the search path.
+  // Matches relative paths such as './quorum.mjs', '../lib/quorum', or a folder that's added to the search path.
   const quoted = [...code.matchAll(/["'](\.\.?(?:\/[\w.\-/]*)?)["']/g)].map(([, path = '']) =>
     resolve(folder, path),
   );
@@ -84,13 +84,13 @@ function importsOf(file: string, roots: readonly string[]): readonly string[] {
   ].filter((path) => !OUTPUT.test(path));
 }
 
-/** The extension of a script that may have none. */
+/** Returns a script's extension, or infers one from its shebang line. */
 function extensionOf(file: string, text: string): string {
   const interpreter = /^#!.*\b(python|node|ruby)/.exec(text)?.[1] ?? '';
   return extname(file) || (EXTENSIONS[interpreter] ?? '');
 }
 
-/** The files whose names are among the words, also in such folders below. Those of this language need no extension. */
+/** Finds the files named in `words`, descending into named folders. Same-language files match without an extension. */
 function mentionedIn(
   folder: string,
   words: ReadonlySet<string>,
@@ -104,7 +104,7 @@ function mentionedIn(
     const { name: stem, ext } = parse(name);
     const isLanguage = ext === extension || (SCRIPT.test(ext) && SCRIPT.test(extension));
     const isMentioned = words.has(stem) || (depth > 0 && (stem === '__init__' || stem === 'index'));
-    // A program may well mention its experiment or its manual.
+    // Programs often mention their experiment file or documentation, which aren't part of the code.
     const isNamed = !/^(?:|\.ya?ml|\.md)$/.test(ext) && words.has(name);
     return (isNamed || (isLanguage && isMentioned)) && isFile(path) ? [path] : [];
   });
@@ -121,7 +121,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return readdirSync(folder).toSorted();
   } catch {
-    // The program cannot import from a folder that cannot be read.
+    // The program can't import from an unreadable folder either.
     return [];
   }
 }

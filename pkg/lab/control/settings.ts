@@ -1,17 +1,17 @@
 /**
- * The master decides what the nodes do. A setting on the command line of a node is either about the node's own
- * connections, or must be the master's too: it would be ignored otherwise.
+ * Compares a node's settings with the master's. The master decides what the nodes do, so a setting on a node's command
+ * line must either apply to that node's own connections or match the master's. Otherwise, it would be ignored.
  */
 import { parsePath } from '../../config/overrides.ts';
 import { isMapping, valueAt } from '../../experiment/schema/problem.ts';
 import { digest } from '../../runtime/digest.ts';
 import { count } from '../../core/wording.ts';
 
-/** The fields that a node uses itself. */
+/** The settings that a node uses itself. */
 const OWN_FIELDS =
   /^(?:master|security|engine|name|sweep|network\.(?:frame|queue)BytesMax|nodes\.(?:\d+\.)?(?:ip|ports?|listen|hosts?))(?:\.|$)/;
 
-/** The fields that these arguments of `--set` give, and that only the master can put into effect. */
+/** Returns the settings in these `--set` arguments that only the master can apply. */
 export function settingsForMaster(
   config: object,
   sets: readonly string[],
@@ -24,7 +24,7 @@ export function settingsForMaster(
   );
 }
 
-/** A sentence on the first setting of a node that the master does not have. */
+/** Describes the first node setting that doesn't match the master's, if any. */
 export function settingMismatch(
   id: string,
   settings: Readonly<Record<string, string>>,
@@ -33,13 +33,13 @@ export function settingMismatch(
   const [path, text] =
     Object.entries(settings).find(([name, value]) => value !== textAt(config, name)) ?? [];
   if (path === undefined) return undefined;
-  return `${id} was started with ${path} = ${text}, but the master has ${textAt(config, path)}; give the master the same --set`;
+  return `${id} was started with ${path} = ${text}, but the master has ${textAt(config, path)}. Pass the same --set option to the master`;
 }
 
 const VALUE_CHARS_MAX = 60;
 const DIFFERENCES_SHOWN = 3;
 
-/** The fields of an experiment that only the master puts into effect. Long values are replaced by a hash. */
+/** Returns the experiment settings that only the master applies. Long values are replaced with a hash. */
 export function fieldsForMaster(config: object): Readonly<Record<string, string>> {
   const fieldsIn = (value: unknown, path: string): readonly (readonly [string, string])[] => {
     if (OWN_FIELDS.test(path) || path === 'fromFiles' || value === undefined) return [];
@@ -58,10 +58,7 @@ export function fieldsForMaster(config: object): Readonly<Record<string, string>
   return Object.fromEntries(fieldsIn(config, ''));
 }
 
-/**
- * A warning if a node's file differs from the master's experiment. It isn't an error, because the master's `--set`
- * options are a common reason.
- */
+/** Warns if a node's file differs from the master's. It's only a warning because `--set` often causes this. */
 export function fileMismatch(
   id: string,
   file: Readonly<Record<string, string>>,
@@ -81,7 +78,7 @@ export function fileMismatch(
     ...differences.slice(0, DIFFERENCES_SHOWN),
     ...(more > 0 ? [`and ${count(more, 'more difference')}`] : []),
   ];
-  return `${id}'s experiment differs from the master's, and the run uses the master's: ${shown.join('; ')}`;
+  return `${id}'s experiment differs from the master's, so the run uses the master's settings: ${shown.join('; ')}`;
 }
 
 function textAt(config: object, path: string): string {
@@ -89,7 +86,7 @@ function textAt(config: object, path: string): string {
 }
 
 function textOf(field: unknown): string {
-  // The paths of files differ between machines.
+  // Compare only file names, because paths differ between machines.
   return JSON.stringify(field ?? null, (_, value: unknown) =>
     typeof value === 'string' ? value.replace(/^(?:[A-Z]:)?[/\\].*[/\\]/, '') : value,
   );

@@ -1,7 +1,7 @@
 /**
- * Which version of the program a process runs. Master and nodes hand each other plans that are not
- * validated a second time, so all of them have to be of the same version. The handshake of links
- * does not compare versions: programs with services use the same links, and their nodes may differ.
+ * Identifies the Murmuration version that a process is running. The master and nodes exchange plans without
+ * revalidating them, so they must all run the same version. The link handshake doesn't compare versions, because
+ * programs built on the services library use the same links and can mix versions.
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,14 +10,14 @@ import type { NodeId } from '../../core/ids.ts';
 const VERSION = /^[\w.+-]{1,60}$/;
 
 /**
- * The version that the build has written beside the program of nodes: that of the package and a digest of the
+ * Reads the version that the build wrote next to the node program. It consists of the package version and a hash of the
  * program, such as `0.1.0+3f2a91c04e1b`.
  */
 export function versionOf(program: string): string {
   return readFileSync(join(dirname(program), 'version.txt'), 'utf8').trim();
 }
 
-/** Describes the mismatch if a node and its master report different versions; otherwise undefined. */
+/** Describes the mismatch if a node and its master report different versions. Returns undefined if they match. */
 export function versionMismatch(
   id: NodeId,
   versions: { readonly node: unknown; readonly master: unknown },
@@ -25,8 +25,8 @@ export function versionMismatch(
   const { node, master } = versions;
   if (node === master) return undefined;
   return (
-    `${id} runs ${describeVersion(node)}, and the master runs ${describeVersion(master)}: ` +
-    'install the same version on all hosts'
+    `${id} is running ${describeVersion(node)}, but the master is running ${describeVersion(master)}. ` +
+    'Install the same version on every host'
   );
 }
 

@@ -1,12 +1,12 @@
-/** The kinds of faults, with the words for them. */
+/** The fault kinds and their display names. */
 import type { FaultKind } from '../../experiment/common-result.ts';
 import type { CountedFault } from '../../experiment/schema/sections/random-faults.ts';
 
 interface FaultKindInfo {
-  /** What is counted in one run; absent if a number would not count what `many` names. */
+  /** The singular name. Absent if the per-run count isn't a count of what `many` describes. */
   readonly one?: string;
   readonly many: string;
-  /** Its field in `faults.random`. */
+  /** The matching setting in `faults.random`. */
   readonly random?: CountedFault;
 }
 
@@ -23,10 +23,10 @@ export const FAULT_KIND_INFO: Readonly<Record<FaultKind, FaultKindInfo>> = {
   duplicate: { many: 'duplicated messages' },
   reorder: { many: 'reordered messages' },
   delay: { many: 'added delays' },
-  lie: { many: 'lies' },
+  lie: { many: 'Byzantine faults' },
 };
 
-/** In the order in which they are listed. */
+/** The fault kinds in display order. */
 export const FAULT_KINDS = Object.keys(FAULT_KIND_INFO).filter(
   (kind): kind is FaultKind => kind in FAULT_KIND_INFO,
 );

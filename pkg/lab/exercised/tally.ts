@@ -1,29 +1,29 @@
-/** Adds up what the runs of a search or a sweep have exercised, and derives the verdict of all from it. */
+/** Totals what the runs in a search or sweep exercised, and derives the overall verdict. */
 import * as z from 'zod';
 import type { Verdict } from '../../checkers/check.ts';
 import type { Exercised, FaultCounts, FaultKind } from '../../experiment/common-result.ts';
 import type { Sightings } from '../../experiment/search/kind-search.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 
-/** What a search or a sweep keeps of each run. */
+/** What a search or sweep keeps from each run. */
 export interface RunSummary {
   readonly verdict: Verdict;
-  /** The run is `unknown` only because it tested too little. */
+  /** The run is `unknown` only because it didn't test what it was meant to. */
   readonly vacuous?: true | undefined;
-  /** Absent in runs that an earlier version has stored. */
+  /** Absent in runs stored by an earlier version. */
   readonly exercised?: Exercised | undefined;
   readonly seen?: Sightings | undefined;
 }
 
-/** Numbers of runs. Parts add up to the same numbers as the whole. */
+/** Run counts. Adding up the totals of all shards gives the same result as an unsharded run. */
 export interface Totals {
   readonly tally: Tally;
-  /** How many of the unknown runs tested too little. */
+  /** How many of the `unknown` runs were vacuous. */
   readonly vacuous: number;
   readonly exercised: Exercised;
-  /** How many runs do not say what they exercised, as an earlier version made them. */
+  /** How many runs came from an earlier version that didn't record what they exercised. */
   readonly unreported: number;
-  /** For each condition of `sometimes`, the number of runs that met it. */
+  /** The number of runs that met each `sometimes` condition. */
   readonly seen: Counts;
 }
 
@@ -89,10 +89,7 @@ export function runCount({ tally }: Pick<Totals, 'tally'>): number {
   return tally.pass + tally.fail + tally.unknown;
 }
 
-/**
- * The verdict of many runs, before asking whether they did all that was wanted. Runs that tested too little do no harm,
- * as long as another one passed.
- */
+/** The overall verdict, before gaps are considered. Vacuous runs don't matter as long as another run passed. */
 export function verdictOfRuns({ tally, vacuous }: Pick<Totals, 'tally' | 'vacuous'>): Verdict {
   if (tally.fail > 0) return 'fail';
   return tally.pass > 0 && tally.unknown === vacuous ? 'pass' : 'unknown';
@@ -119,7 +116,7 @@ function countsBy(of: (field: keyof FaultCounts) => number): FaultCounts {
 
 const count = z.int().min(0);
 
-/** `Exercised`, as `search.json` and `runs.jsonl` store it. */
+/** `Exercised` as it's stored in `search.json` and `runs.jsonl`. */
 export const exercisedSchema: z.ZodType<Exercised> = z.object({
   faults: z.record(z.string(), z.object({ planned: count, began: count, effective: count })),
   missed: z.record(z.string(), count),

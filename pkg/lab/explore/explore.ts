@@ -1,4 +1,4 @@
-/** Model-checks an experiment of any kind, and derives the verdict from what was found and what was left out. */
+/** Model checks an experiment of any kind, and derives a verdict from what was found and what was left out. */
 import type { Verdict } from '../../checkers/check.ts';
 import { LabError } from '../../core/errors.ts';
 import { faultsLeftOut, type Coverage, type GivenBounds } from '../../experiment/coverage.ts';
@@ -12,23 +12,23 @@ import type { Growth } from '../../experiment/explore.ts';
 
 export interface ExploreSettings extends GivenBounds, ResourceLimits {
   readonly states?: number | undefined;
-  /** The events of a counterexample. Only runs that begin with them are tried. */
+  /** The events of a counterexample. Only runs that start with these events are explored. */
   readonly replay?: readonly string[] | undefined;
 }
 
 export interface ExploreReport extends Exploration {
   readonly verdict: Verdict;
   readonly covered: Coverage;
-  /** A sentence for each thing that the experiment or the code uses, and the search has left out. */
+  /** One sentence for each feature that the experiment or its code uses but the model checker left out. */
   readonly leftOut: readonly string[];
-  /** What has ended a search that is not complete. */
+  /** The limit that stopped an incomplete search. */
   readonly stoppedBy?: ExploreLimit;
   readonly growth?: Growth | undefined;
 }
 
 /**
- * Pauses every few milliseconds, so that the caller can show the progress and receive signals.
- * @throws {LabError} `ERR_EXPLORE` if this experiment cannot be explored.
+ * Yields every few milliseconds so that the caller can show progress and handle signals.
+ * @throws {LabError} `ERR_EXPLORE` if this experiment can't be model checked.
  */
 export function* exploreExperiment<K extends KindName>(
   config: ExperimentConfig<K>,
@@ -37,7 +37,7 @@ export function* exploreExperiment<K extends KindName>(
 ): PausingSearch<ExploreReport> {
   const { explore } = kindOf<K>(config);
   if (explore === undefined) {
-    const message = `explore does not support ${config.experiment}; try random seeds instead, with sim`;
+    const message = `The model checker doesn't support ${config.experiment} experiments. Use the sim command to test random seeds instead.`;
     throw new LabError('ERR_EXPLORE', message);
   }
   const { states: statesMax = STATES.usual, replay: prefix } = settings;
@@ -66,5 +66,5 @@ export function* exploreExperiment<K extends KindName>(
 function replayText(prefix: readonly string[], { depth, complete }: Exploration): string {
   return depth < prefix.length && complete
     ? `Step ${depth + 1} of the counterexample can no longer happen: ${prefix[depth]}.`
-    : 'Only runs that begin with the steps of the counterexample were tried.';
+    : 'Only runs that start with the steps of the counterexample were explored.';
 }

@@ -1,4 +1,4 @@
-/** What ends a search that would go on for too long: its states, its time, its memory, or the user. */
+/** The limits that stop a long model-checking run: state count, time, memory, and user interrupts. */
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
@@ -9,13 +9,13 @@ export const SECONDS = 3600;
 
 export interface ResourceLimits {
   readonly seconds?: number | undefined;
-  /** Of the whole process, in MB. Default: half of what it may use. */
+  /** The memory limit for the whole process, in MB. Default: half of the memory available to it. */
   readonly memory?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 const LOOK_EVERY_MS = 20;
-/** Beyond this share of its heap, V8 does little but collect garbage, and may give up at any moment. */
+/** Above this fraction of the heap limit, V8 spends most of its time collecting garbage and can abort at any time. */
 const HEAP_SHARE_MAX = 0.8;
 
 export class ResourceWatch {
@@ -32,7 +32,7 @@ export class ResourceWatch {
     this.#signal = signal;
   }
 
-  /** Looks at the limits, unless it has just done so. @returns whether it has looked. */
+  /** Checks the limits, unless they were checked very recently. Returns true if it checked them. */
   look(): boolean {
     const now = performance.now();
     if (now < this.#looksAt) return false;

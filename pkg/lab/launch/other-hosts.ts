@@ -1,12 +1,12 @@
-/** Checks that an experiment's hosts and the launch command fit together. */
+/** Checks that an experiment's hosts are consistent with the launch command. */
 import { LabError } from '../../core/errors.ts';
 import { parseLaunch, type LaunchPrefix } from '../../runtime/hosts/launch.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
 /**
  * @param launch The command that starts programs on a host, such as `ssh {host}`.
- * @returns the parsed command; undefined when all nodes run on this machine.
- * @throws {LabError} `ERR_LAUNCH` for hosts without a command, or the reverse, or an invalid command.
+ * @returns the parsed command, or undefined if all nodes run on this machine.
+ * @throws {LabError} `ERR_LAUNCH` if there are hosts but no command, a command but no hosts, or an invalid command.
  */
 export function launchFor(
   { engine, nodes }: Pick<ExperimentConfig, 'engine' | 'nodes'>,
@@ -16,18 +16,18 @@ export function launchFor(
   const hasHosts = isCounted ? nodes.hosts !== undefined : nodes.some((node) => node.host);
   if (launch === undefined) {
     if (engine === 'sim' || !hasHosts) return undefined;
-    const missing = `nodes run on other machines; say how programs start there: --launch 'ssh {host}'`;
+    const missing = `Some nodes run on other machines. Specify how to start programs there, for example --launch 'ssh {host}'.`;
     throw new LabError('ERR_LAUNCH', missing);
   }
   const prefix = parseLaunch(launch);
   if (engine === 'sim') {
-    throw new LabError('ERR_LAUNCH', '--launch is for real processes: add --engine tcp');
+    throw new LabError('ERR_LAUNCH', '--launch only works with real processes. Add --engine tcp.');
   }
   if (!hasHosts) {
     const remedy = isCounted
-      ? `add nodes.hosts, or --set 'nodes.hosts=[alpha, beta]'`
-      : `add host to the nodes, or --set 'nodes[0].host=alpha'`;
-    throw new LabError('ERR_LAUNCH', `--launch needs hosts: ${remedy}`);
+      ? `Add nodes.hosts to the experiment, or pass --set 'nodes.hosts=[alpha, beta]'`
+      : `Add a host setting to the nodes, or pass --set 'nodes[0].host=alpha'`;
+    throw new LabError('ERR_LAUNCH', `--launch requires at least one host. ${remedy}.`);
   }
   return prefix;
 }

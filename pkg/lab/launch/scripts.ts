@@ -1,4 +1,4 @@
-/** `--print-scripts`: one launch script per process, to be run by hand in any order. */
+/** Implements `--print-scripts`, which writes one launch script per process to be run manually in any order. */
 import { createServer } from 'node:net';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -14,28 +14,27 @@ import { shellWord } from './shell.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { planRun } from '../planner.ts';
 
-/** The least time to wait for nodes to join, as a person starts them one by one. */
+/** The minimum time to wait for nodes to join. It's long because a person starts them one at a time. */
 const BY_HAND_JOIN_MS = 600_000;
 
 interface ScriptOptions {
   readonly config: ExperimentConfig;
-  /** The file of the experiment. */
+  /** The path to the experiment file. */
   readonly source: string;
   readonly folder: string;
 }
 
 /**
- * Writes `config.yaml` with the files that it names, `secret`, `master.sh` and one `<node>.sh` per
- * node.
+ * Writes `config.yaml` and the files it references, `secret`, `master.sh`, and one `<node>.sh` per node.
  * @returns instructions for the user.
- * @throws {LabError} `ERR_SCRIPTS` when the folder cannot be written, or holds a user's experiment.
+ * @throws {LabError} `ERR_SCRIPTS` if the folder can't be written or contains a user's experiment.
  */
 export async function printScripts({ config, source, folder }: ScriptOptions): Promise<string> {
   const port = config.master.port === 0 ? await freePort() : config.master.port;
   const joinMs = Math.max(config.master.joinMs, BY_HAND_JOIN_MS);
   const fixed: ExperimentConfig = { ...config, master: { ...config.master, port, joinMs } };
   const path = resolve(folder);
-  // The files that the run needs do not depend on the seed.
+  // Any seed will do, because the files that the run needs don't depend on it.
   const plan = planRun(fixed, fixed.seed ?? 0);
   const ids = nodeIds(fixed);
   try {
@@ -50,18 +49,18 @@ export async function printScripts({ config, source, folder }: ScriptOptions): P
     writeScript(join(path, 'master.sh'), 'master.js', '');
     for (const id of ids) writeScript(join(path, `${id}.sh`), 'node.js', ` --id ${id}`);
   } catch (error) {
-    throw new LabError('ERR_SCRIPTS', `cannot write the scripts to ${path}: ${errorText(error)}`);
+    throw new LabError('ERR_SCRIPTS', `Can't write the scripts to ${path}: ${errorText(error)}`);
   }
   return [
     `Wrote ${ids.length + 1} scripts to ${path}: master.sh, ${ids[0]}.sh ... ${ids.at(-1)}.sh`,
-    `Run each in its own terminal, in any order, within ${fixed.master.joinMs / 1000} s.`,
-    'On another host: copy the folder there, set MURMURATION to where the program is installed there, and',
-    'give addresses that the hosts can reach to master.ip and the nodes in its config.yaml.',
+    `Run each script in its own terminal, in any order, within ${fixed.master.joinMs / 1000} s.`,
+    'To use another host, copy the folder there and set MURMURATION to the install directory on that host.',
+    'Then, in config.yaml, set master.ip and the node addresses to addresses that every host can reach.',
     '',
   ].join('\n');
 }
 
-/** Removes the scripts of an earlier experiment, which may have had other nodes. */
+/** Removes node scripts left by an earlier experiment, which may have had different nodes. */
 function removeNodeScripts(folder: string): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (!entry.isFile() || !entry.name.endsWith('.sh')) continue;
@@ -71,10 +70,7 @@ function removeNodeScripts(folder: string): void {
   }
 }
 
-/**
- * The scripts look for the run's files in their own folder, and for the program at its current
- * path.
- */
+/** Writes a script that looks for the run's files in its own folder, and for Murmuration at its current path. */
 function writeScript(file: string, launcher: string, options: string): void {
   const program = dirname(dirname(packageFile(`#cmd/${launcher}`)));
   const script = `#!/bin/sh
@@ -85,15 +81,12 @@ exec node "\${MURMURATION:-$program}/cmd/${launcher}" --config "$here/config.yam
   writeFileSync(file, script, { mode: 0o755 });
 }
 
-/**
- * A port that is free here now. If it is taken where and when the master starts, the master reports
- * that.
- */
+/** Finds a port that's currently free on this machine. If it's taken when the master starts, the master says so. */
 async function freePort(): Promise<number> {
   const server = createServer();
   return new Promise((done, fail) => {
     server.once('error', (error) =>
-      fail(new LabError('ERR_SCRIPTS', `cannot find a free port: ${errorText(error)}`)),
+      fail(new LabError('ERR_SCRIPTS', `Can't find a free port: ${errorText(error)}`)),
     );
     server.listen(0, '127.0.0.1', () => {
       const address = server.address();

@@ -1,4 +1,4 @@
-/** The secret of processes that are started by hand: a file that only its owner can read. */
+/** Manages the shared secret for manually started processes. It's kept in a file that only its owner can read. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,11 +6,11 @@ import { SECRET_CHARACTERS_MIN, freshSecret } from '../../runtime/secret.ts';
 import { LabError, errorCode, errorText } from '../../core/errors.ts';
 
 /**
- * Reads the secret, and creates the default file if it is missing. Whichever process comes first
- * creates it, so the processes can be started in any order.
+ * Reads the secret, creating the default file if it's missing. Whichever process starts first creates the file, so the
+ * processes can be started in any order.
  *
- * @param secretFile The file; undefined: `.murmuration-secret` beside the experiment's file.
- * @param warn Called when others on this machine can read the file.
+ * @param secretFile The file to read. Default: `.murmuration-secret` next to the experiment file.
+ * @param warn Called if other users on this machine can read the file.
  * @throws {LabError} `ERR_SECRET`.
  */
 export function readSecret(
@@ -24,27 +24,27 @@ export function readSecret(
   try {
     secret = readFileSync(file, 'utf8').trim();
   } catch (error) {
-    throw new LabError('ERR_SECRET', `cannot read the secret ${file}: ${errorText(error)}`);
+    throw new LabError('ERR_SECRET', `Can't read the secret file ${file}: ${errorText(error)}`);
   }
   if (secret.length < SECRET_CHARACTERS_MIN) {
     throw new LabError(
       'ERR_SECRET',
-      `the secret in ${file} is shorter than ${SECRET_CHARACTERS_MIN} characters`,
+      `The secret in ${file} must be at least ${SECRET_CHARACTERS_MIN} characters long.`,
     );
   }
   if (isSharedWithOthers(file))
-    warn(`others can read the secret in ${file}; chmod 600 ${file} makes it private`);
+    warn(`Other users can read the secret in ${file}. To make it private, run: chmod 600 ${file}`);
   return secret;
 }
 
-/** Whether other users have access to the file. Windows has no such permission bits, and reports them as set. */
+/** Whether other users can access the file. Windows doesn't have these permission bits and reports them as set. */
 function isSharedWithOthers(file: string): boolean {
   return process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0;
 }
 
 /**
- * Writes a fresh secret into a file that only its owner can read, unless the file exists. The file appears
- * atomically, so that a process that starts at the same moment never reads half of it.
+ * Writes a new secret to a file that only its owner can read, unless the file already exists. The file is created
+ * atomically, so a process that starts at the same time never reads a partial secret.
  */
 export function writeSecret(file: string): void {
   if (existsSync(file)) return;
@@ -54,7 +54,7 @@ export function writeSecret(file: string): void {
     linkSync(draft, file);
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return;
-    throw new LabError('ERR_SECRET', `cannot write the secret ${file}: ${errorText(error)}`);
+    throw new LabError('ERR_SECRET', `Can't write the secret file ${file}: ${errorText(error)}`);
   } finally {
     rmSync(draft, { force: true });
   }

@@ -1,10 +1,10 @@
 /**
- * Measures the offsets of the nodes' clocks from the master's, so that the times in the trace are comparable. Hosts
- * are off by 20 ms and more, and about one fresh process in a hundred on a busy machine by 17 to 200 ms.
+ * Measures each node's clock offset from the master, so that trace timestamps are comparable. Hosts can be off by 20 ms
+ * or more, and on a busy machine about one new process in a hundred is off by 17 to 200 ms.
  *
- * The master requests a node's time. The node reads its clock between request and reply, so the offset from their
- * midpoint is wrong by at most half the round trip, however asymmetric the delays are. Of several round trips the
- * shortest counts (D. Mills 1985, RFC 958, and 1991, "Internet time synchronization").
+ * The master requests a node's time, and the node reads its clock between the request and the response. The offset from
+ * the midpoint is therefore accurate to within half the round trip, however asymmetric the delays are. We keep the
+ * sample with the shortest round trip (D. Mills 1985, RFC 958, and 1991, "Internet time synchronization").
  */
 import type { NodeId } from '../../core/ids.ts';
 
@@ -16,28 +16,28 @@ interface ClockOffset {
 }
 
 interface SurveyPort {
-  /** The master's clock, in ms since 1970. */
+  /** The master's clock, in ms since the Unix epoch. */
   readonly now: () => number;
-  /** Requests a node's time; undefined when the node does not answer. */
+  /** Requests a node's time. Resolves to undefined if the node doesn't respond. */
   readonly requestTime: (id: NodeId) => Promise<number | undefined>;
 }
 
-/** The most round trips per node. */
+/** The maximum number of round trips per node. */
 const ROUND_TRIPS_MAX = 5;
 
-/** An error this small needs no further round trips. */
+/** Stop measuring a node once its error is this small. */
 const PRECISE_ENOUGH_MS = 0.25;
 
-/** No new pass over the nodes begins after this time, in ms. */
+/** Don't start another pass over the nodes after this many ms. */
 const SURVEY_MS = 500;
 
-/** How many nodes are queried at a time. Queued replies would lengthen the round trips. */
+/** How many nodes to query at a time. Queued responses would inflate the round-trip times. */
 const CONCURRENT_MAX = 4;
 
 /**
- * An offset within the measurement error counts as 0: processes of one machine mostly share a
- * clock, and a busy machine measures badly.
- * @returns the offsets of the nodes that answered.
+ * Treats an offset within the measurement error as 0, because processes on one machine usually share a clock and
+ * measurements on a busy machine are noisy.
+ * @returns the offsets of the nodes that responded.
  */
 export async function surveyClocks(
   ids: readonly NodeId[],
@@ -61,7 +61,7 @@ function zeroIfInsignificant({ offsetMs, errorMs }: ClockOffset): ClockOffset {
   return size > errorMs ? { offsetMs, errorMs } : { offsetMs: 0, errorMs: errorMs + size };
 }
 
-/** Makes one round trip, and keeps its offset if it is the most precise so far. */
+/** Makes one round trip and keeps its offset if it's the most precise so far. */
 async function measureOffset(
   id: NodeId,
   { now, requestTime }: SurveyPort,

@@ -1,6 +1,6 @@
 /**
- * Detects deaths, and reports them to the supervisor. There are three signs: the process of a
- * launched node exits, the link to a node stays down, or a node stops answering heartbeats (`heartbeat.ts`).
+ * Detects crashed nodes and reports them to the supervisor. A node is considered dead if its launched process exits,
+ * its link stays down, or it stops responding to heartbeats (`heartbeat.ts`).
  */
 import type { NodeId } from '../../core/ids.ts';
 import { describeProcessEnd, type ProcessEnd } from '../../runtime/launcher.ts';
@@ -11,10 +11,10 @@ import { type Death } from '../supervisor.ts';
 import type { FaultRunner } from '../fault-runner.ts';
 import type { NodeEntry } from './node-table.ts';
 
-/** How long a dead process's last messages may still be in transit, in ms. */
+/** How long a dead process's last messages can still be in flight, in ms. */
 const LAST_MESSAGES_MS = 200;
 
-/** How long the link to a node may be down before the node counts as dead, in ms. */
+/** How long a node's link can be down before the node is declared dead, in ms. */
 const LINK_LOST_MS = 2000;
 
 export class Deaths {
@@ -32,9 +32,9 @@ export class Deaths {
       watched: () => run.nodes.idsIn('ready', 'running').filter((id) => !faults.isPaused(id)),
       ping: (id) => run.port.ping(id, run.options.setup.runMs),
       onSilent: (id, ms) => {
-        // Other runs end at a set time, so a silent node cannot block them.
+        // A run with no fault limit ends at a set time, so an unresponsive node can't block it.
         if (supervisor.monitor.budget.f < Infinity)
-          this.declareDead(id, `it does not answer for ${ms} ms`);
+          this.declareDead(id, `it didn't respond for ${ms} ms`);
       },
       onUnreachable: (id, forMs, isBack) =>
         run.recorder.record({ kind: 'unreachable', id, forMs, isBack }),
@@ -59,7 +59,7 @@ export class Deaths {
   async linkDown(id: NodeId): Promise<void> {
     this.#run.waits.recheck();
     const entry = this.#run.nodes.get(id);
-    // A person may start it again, as long as the master waits for nodes to join.
+    // A manually started node can be started again while the master is still waiting for nodes to join.
     const isReplaceable = this.#run.phase === 'joining' && !this.#run.port.launchesNodes;
     if (entry === undefined || isReplaceable) return;
     const { process } = entry;
@@ -67,28 +67,28 @@ export class Deaths {
     const isBack = (): boolean => this.#run.phase === 'over' || this.#run.port.isConnected(id);
     const back = await this.#run.waits.within(timeoutMs, isBack);
     if (!back && entry.process === process)
-      this.declareDead(id, `its link is down for ${timeoutMs} ms`);
+      this.declareDead(id, `its link was down for ${timeoutMs} ms`);
   }
 
-  /** A node has carried out its planned crash. It counts as dead now, however long its process stays. */
+  /** Handles a node's planned crash. The node counts as dead from now on, even if its process is still running. */
   crashed(entry: NodeEntry): void {
     if (this.#run.phase !== 'over' && entry.fire('crash'))
-      this.#report(entry.id, { cause: 'it crashed by plan', planned: true, willRestart: false });
+      this.#report(entry.id, { cause: 'it crashed as planned', planned: true, willRestart: false });
   }
 
-  /** The schedule has killed a node. Only if it was dead already is there no death to wait for. */
+  /** Handles a scheduled kill. If the node was already dead, no exit will follow, so the kill is reported here. */
   killed(entry: NodeEntry): void {
     const willRestart = entry.process.kill?.willRestart === true;
     if (!entry.is('dead', 'crashed')) return;
     this.#supervisor.died(entry.id, {
-      cause: 'it was killed by the schedule',
+      cause: 'it was killed by the fault schedule',
       planned: true,
       willRestart,
     });
     this.#run.waits.recheck();
   }
 
-  /** @param byItself The process ended on its own, not by SIGKILL, so its death was not planned. */
+  /** @param byItself The process exited on its own rather than from SIGKILL, so the crash wasn't planned. */
   declareDead(id: NodeId, cause: string, byItself = false): void {
     const entry = this.#run.nodes.get(id);
     const isReported = entry?.is('crashed') === true;
@@ -108,7 +108,7 @@ export class Deaths {
       nodes.reachable.filter((other) => other !== id),
     );
     if (this.#run.startedAt === undefined) {
-      waits.abort(`${id} was lost before the experiment began: ${death.cause}`);
+      waits.abort(`${id} was lost before the experiment started: ${death.cause}`);
     } else if (death.planned || !this.#run.isInterrupted) {
       this.#supervisor.died(id, death);
       const { overBudget } = this.#supervisor;

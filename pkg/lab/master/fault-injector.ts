@@ -1,4 +1,4 @@
-/** Carries out the faults of the schedule, with signals to launched processes and messages to nodes. */
+/** Applies scheduled faults by signaling launched processes and sending messages to nodes. */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { Signal } from '../../runtime/launcher.ts';
 import { FaultRunner, type FaultPort } from '../fault-runner.ts';
@@ -6,17 +6,17 @@ import type { RunContext } from './run-context.ts';
 import type { NodeEntry } from './node-table.ts';
 
 interface FaultEvents {
-  /** It is time to restart a killed node. */
+  /** Called when it's time to restart a killed node. */
   readonly restartDue: (id: NodeId) => void;
   readonly killed: (entry: NodeEntry) => void;
 }
 
 export class FaultInjector {
-  /** Decides when each fault begins and ends. */
+  /** Decides when each fault starts and ends. */
   readonly runner: FaultRunner;
   readonly #run: RunContext;
   readonly #events: FaultEvents;
-  /** A function for each pending timer, which cancels it. */
+  /** The cancel function of each pending timer. */
   readonly #timers = new Set<() => void>();
 
   constructor(run: RunContext, events: FaultEvents) {
@@ -25,7 +25,7 @@ export class FaultInjector {
     this.runner = new FaultRunner(run.options.schedule, this.#faultPort());
   }
 
-  /** Lets a ready node begin, under the faults that are in force. One that is being killed takes no step. */
+  /** Starts a ready node with the currently active faults. A node that's being killed isn't started. */
   release(entry: NodeEntry): void {
     const { port, clock } = this.#run;
     const { id } = entry;
@@ -34,28 +34,28 @@ export class FaultInjector {
     if (faults.length > 0) port.send(id, { kind: 'links', faults });
     for (const other of this.runner.pausedNodes)
       port.send(id, { kind: 'pause', id: other, on: true });
-    // Its peers may have been told of its pause before they had a link to it.
+    // Announce the pause again, because its peers may have heard about it before they had a link to this node.
     if (entry.process.isRestart && this.runner.isPaused(id))
       this.#run.tellRunning({ kind: 'pause', id, on: true });
     if (this.runner.isBurning(id)) port.send(id, { kind: 'burn', on: true });
     port.sendGo(id, clock.epochMs);
   }
 
-  /** A node holds back its events, so its process can be stopped, unless the pause is over already. */
+  /** Stops a node's process once the node is holding back its events, unless the pause has already ended. */
   stopProcess(id: NodeId): void {
     if (this.runner.isPaused(id)) this.signal(id, 'SIGSTOP');
   }
 
   signal(id: NodeId, name: Signal): void {
-    // A node that has already died needs no signal.
+    // There's no need to signal a node that has already crashed.
     if (this.#run.port.signal(id, name) || this.#run.port.launchesNodes) return;
     if (this.#run.nodes.get(id)?.is('dead', 'crashed') === true) return;
     this.#run.waits.abort(
-      `cannot send ${name} to ${id}: the lab reaches only nodes that it has launched`,
+      `the master couldn't send ${name} to ${id} (it can only signal nodes that it launched)`,
     );
   }
 
-  /** Heals what can be healed, and begins no more faults. */
+  /** Heals every fault that can be healed, and starts no new faults. */
   end(): void {
     this.runner.end();
     for (const cancel of this.#timers) cancel();
@@ -76,7 +76,7 @@ export class FaultInjector {
       kill: (id, willRestart) => this.#kill(id, willRestart),
       revive: (id) => this.#events.restartDue(id),
       suspend: (id) => {
-        // Which events wait in the sockets of a stopped process cannot be seen.
+        // We can't see what's waiting in a stopped process's sockets, so assume that the pause has an effect.
         this.runner.heldEvent(id);
         this.#run.tellRunning({ kind: 'pause', id, on: true });
       },

@@ -1,9 +1,9 @@
 /**
- * Detects nodes that stop answering while their links are up: a host that loses power closes no connection. Each
- * node is pinged regularly and must answer in time.
+ * Detects nodes that stop responding while their links are still up. For example, a host that loses power doesn't close
+ * its connections. Each node is pinged regularly and must respond in time.
  *
- * Time is counted in beats of the master, so that no node is blamed when the master itself stalls. If answers are
- * slow in general, as on a busy machine, nodes get more time.
+ * Time is counted in the master's beats, so that nodes aren't blamed when the master itself stalls. If responses are
+ * slow in general, such as on a busy machine, nodes get more time.
  */
 import { millis, type NodeId } from '../../core/ids.ts';
 import type { Clock } from '../../host/transport.ts';
@@ -11,28 +11,27 @@ import type { Clock } from '../../host/transport.ts';
 /** The interval between beats, in ms. */
 const BEAT_MS = 1000;
 
-/** A node that has not answered for this many beats is dead. */
+/** A node is declared dead if it doesn't respond for this many beats. */
 const SILENT_BEATS = 15;
 
-/** The limit rises to this multiple of the slowest answer of any node, if that is longer. */
+/** The limit grows to this multiple of the slowest response from any node, if that's longer. */
 const SLOWEST_ANSWER_FACTOR = 4;
 
 interface HeartbeatOptions {
   readonly clock: Clock;
-  /** Nodes that have to answer now. */
+  /** The nodes that are currently expected to respond. */
   readonly watched: () => readonly NodeId[];
-  /** Resolves with true when the node answers; with false, or never, when it does not. */
+  /** Resolves to true if the node responds. Otherwise, resolves to false or never settles. */
   readonly ping: (id: NodeId) => Promise<boolean>;
-  /** The node has not answered for `ms`. */
+  /** Called when the node hasn't responded for `ms`. */
   readonly onSilent: (id: NodeId, ms: number) => void;
-  /** The node was unreachable for about `ms`. Now it answers again, or the run is over. */
+  /** Called when a node that was unreachable for about `ms` responds again, or when the run ends. */
   readonly onUnreachable: (id: NodeId, ms: number, isBack: boolean) => void;
 }
 
-/** A ping that has not been answered yet. */
 interface PendingPing {
   beats: number;
-  /** False: the request has failed, and is sent again at the next beat. */
+  /** False if the request failed. It's resent on the next beat. */
   inFlight: boolean;
 }
 
@@ -61,7 +60,7 @@ export class Heartbeat {
   #beat(): void {
     const { watched, onSilent } = this.#options;
     const ids = watched();
-    // Nodes that are not watched for a while start with a fresh count.
+    // Reset the count for nodes that aren't currently being watched.
     this.#pending = new Map([...this.#pending].filter(([id]) => ids.includes(id)));
     const beatsMax = Math.max(SILENT_BEATS, SLOWEST_ANSWER_FACTOR * this.#slowestBeats);
     for (const id of ids) {
@@ -87,7 +86,7 @@ export class Heartbeat {
 
   #close(id: NodeId, { beats }: PendingPing, isBack: boolean): void {
     this.#pending.delete(id);
-    // The node may have been unreachable ever since it answered the previous ping.
+    // The node may have been unreachable ever since it responded to the previous ping.
     if (beats > 0) this.#options.onUnreachable(id, (beats + 2) * BEAT_MS, isBack);
   }
 }

@@ -1,4 +1,4 @@
-/** The master's own node of the services layer. */
+/** Creates the master's own node in the services layer. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Hosts } from '../../runtime/hosts/hosts.ts';
 import { NODE_PROGRAM } from '../../runtime/program.ts';
@@ -8,7 +8,7 @@ import { asNodeId } from '../../wire/schema.ts';
 import type { NodeEvents } from './environment.ts';
 import { filesOf, type MasterOptions } from './options.ts';
 
-/** @returns a node that does not listen yet. */
+/** @returns a node that isn't listening yet. */
 export function createNetworkNode(
   options: MasterOptions,
   hosts: Hosts | undefined,
@@ -21,7 +21,7 @@ export function createNetworkNode(
     run,
     secret,
     security,
-    // The lab's nodes have all the code that they need.
+    // Experiment nodes already have all the code they need.
     shippedCode: false,
     // The master decides which nodes are dead.
     membership: false,

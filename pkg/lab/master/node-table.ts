@@ -4,16 +4,16 @@ import { StateMachine, type Transitions } from '../../core/state-machine.ts';
 import type { NodeAddress } from '../control/messages.ts';
 
 type NodeState =
-  /** It is booting, or has yet to be started by hand. */
+  /** The node is booting, or is waiting to be started manually. */
   | 'starting'
-  /** Its address is known. */
+  /** The node's address is known. */
   | 'joined'
-  /** It has the setup, and waits for `go`. */
+  /** The node has the setup and is waiting for `go`. */
   | 'ready'
   | 'running'
-  /** It has carried out its planned crash. The process stays until its last messages are delivered. */
+  /** The node has carried out its planned crash. Its process keeps running until its last messages are delivered. */
   | 'crashed'
-  /** It was told that the experiment is over, and owes its message counts. */
+  /** The node was told that the experiment ended, but hasn't reported its message counts yet. */
   | 'draining'
   | 'drained'
   | 'dead';
@@ -22,7 +22,7 @@ type NodeEvent = 'join' | 'ready' | 'go' | 'crash' | 'drain' | 'report' | 'die' 
 
 const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
   starting: { join: 'joined', die: 'dead' },
-  // Before the run, a node that was started by hand may be started again.
+  // Before the run starts, a manually started node can be restarted and join again.
   joined: { join: 'joined', ready: 'ready', die: 'dead' },
   ready: { go: 'running', die: 'dead' },
   running: { crash: 'crashed', drain: 'draining', die: 'dead' },
@@ -32,21 +32,21 @@ const TRANSITIONS: Transitions<NodeState, NodeEvent> = {
   dead: { restart: 'starting' },
 };
 
-/** One process of a node. A restart replaces it, so reports about an older process change nothing. */
+/** One of a node's processes. A restart replaces it, so late reports about an older process have no effect. */
 export interface Incarnation {
   readonly isRestart: boolean;
   address?: NodeAddress;
-  /** The schedule's latest order to kill it. */
+  /** The schedule's most recent request to kill this process. */
   kill?: { readonly willRestart: boolean };
-  /** The launcher has seen it end. That may come before or after it is declared dead. */
+  /** The launcher saw the process exit. This can happen before or after the node is declared dead. */
   hasExited?: true;
-  /** Once it has drained: the nodes from which it got no `fin`. */
+  /** The peers that never sent `fin` to this process. Set once it has drained. */
   missing?: readonly NodeId[];
 }
 
 export class NodeEntry extends StateMachine<NodeState, NodeEvent> {
   readonly id: NodeId;
-  /** How many of its records have arrived, and how many of those are also in its stable storage. */
+  /** How many of the node's records have arrived, and how many of those are also in its stable storage. */
   records = 0;
   memorable = 0;
   #process: Incarnation = { isRestart: false };
@@ -74,7 +74,7 @@ export class NodeTable {
     this.#entries = new Map(ids.map((id) => [id, new NodeEntry(id)]));
   }
 
-  /** The entry of a node of the experiment; undefined for unknown ids. */
+  /** Returns undefined for an ID that isn't part of the experiment. */
   get(id: NodeId): NodeEntry | undefined {
     return this.#entries.get(id);
   }
@@ -88,12 +88,12 @@ export class NodeTable {
     return this.in(...states).map(({ id }) => id);
   }
 
-  /** The nodes that have a process to which messages can be sent. */
+  /** The nodes that have a process that can receive messages. */
   get reachable(): NodeId[] {
     return this.idsIn('joined', 'ready', 'running', 'crashed', 'draining', 'drained');
   }
 
-  /** The addresses of the nodes that take part in the experiment, or are about to. */
+  /** The addresses of the nodes that are taking part in the experiment or are about to. */
   liveAddresses(): NodeAddress[] {
     return this.in('joined', 'ready', 'running').flatMap(({ process }) => process.address ?? []);
   }

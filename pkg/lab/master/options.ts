@@ -1,4 +1,4 @@
-/** The options of a run's master. */
+/** Options for the master. */
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 import type { NodePlace } from '../../experiment/schema/nodes.ts';
@@ -14,29 +14,26 @@ import type { ChildFiles } from '../../runtime/child-nodes.ts';
 import type { FaultControl } from '../fault-runner.ts';
 import type { RunObserver } from '../../experiment/run-event.ts';
 
-/**
- * How the nodes are started: by the master, each writing a log into a folder, or nowhere; or by
- * hand, in any order.
- */
+/** How nodes are started: by the master, with an optional folder for their logs, or manually in any order. */
 export type NodeStart =
   | {
       readonly by: 'master';
       readonly logFolder?: string | undefined;
-      /** How programs are started on the hosts that the experiment names. */
+      /** How to start programs on the experiment's hosts. */
       readonly launch?: LaunchPrefix | undefined;
     }
   | { readonly by: 'hand' };
 
 export interface MasterOptions {
   readonly setup: RunSetup;
-  /** The experiment, with which the settings of nodes that are started by hand are compared. */
+  /** The experiment. The settings of manually started nodes are compared against it. */
   readonly config?: object;
   /** The fields of the trace's first record. */
   readonly header: JsonObject;
-  /** Where each node is to listen; port 0 takes a free one. */
+  /** Where each node should listen. Port 0 picks a free port. */
   readonly nodes: readonly NodePlace[];
   readonly ip: string;
-  /** Where the master listens, if it is not `ip`. */
+  /** The address that the master listens on, if it's different from `ip`. */
   readonly listen?: string | undefined;
   readonly port: number;
   readonly run: string;
@@ -44,16 +41,16 @@ export interface MasterOptions {
   readonly security: SecurityMode;
   readonly limits: LinkLimits;
   readonly allowOverBudget: boolean;
-  /** Faults that begin while the run goes on. */
+  /** The faults that start during the run. */
   readonly schedule: readonly ScheduledFault[];
   readonly start: NodeStart;
-  /** If set, a user may inject any fault into any node during the run. */
+  /** If set, a user can inject any fault into any node during the run. */
   readonly control?: (faults: FaultControl) => void;
   readonly observe: RunObserver;
   readonly log: Log;
 }
 
-/** The paths of a node's log and, if it may be restarted, of its stable storage. */
+/** Returns the paths to a node's log and, if the node can be restarted, its stable storage. */
 export function filesOf({ start, schedule, control }: MasterOptions, id: NodeId): ChildFiles {
   if (start.by === 'hand' || start.logFolder === undefined) return { log: devNull };
   const durable =

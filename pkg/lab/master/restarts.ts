@@ -1,7 +1,7 @@
 /**
- * Restarts killed nodes. When the new process joins, it gets the setup and learns how much of its trace the master
- * has, and the other nodes get its address. Once it is ready, it gets the current faults, the start time and
- * what it has missed. It does not wait for its links, because other nodes may be paused.
+ * Restarts killed nodes. When the new process joins, the master sends it the setup and says how much of its trace has
+ * arrived, and sends its address to the other nodes. Once it's ready, it receives the active faults, the start time,
+ * and any notices it missed. It doesn't wait for its links to come up, because other nodes may be paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeAddress } from '../control/messages.ts';
@@ -14,7 +14,7 @@ export class Restarts {
   readonly #run: RunContext;
   readonly #faults: FaultInjector;
   readonly #supervisor: Supervisor;
-  /** How many processes have taken the place of a dead one. */
+  /** The number of restarts so far. */
   #count = 0;
 
   constructor(run: RunContext, faults: FaultInjector, supervisor: Supervisor) {
@@ -32,9 +32,9 @@ export class Restarts {
     const { kill } = process;
     const isDead = (): boolean =>
       entry.is('dead') && (process.hasExited === true || !port.launchesNodes);
-    // If it is killed again in the meantime, the later fault decides whether it restarts.
+    // If the node is killed again in the meantime, the later fault decides whether it restarts.
     const isCancelled = (): boolean => this.#run.phase !== 'running' || entry.process.kill !== kill;
-    // The old process dies quickly, but a busy machine may report that late.
+    // The old process exits quickly, but a busy machine can be slow to report it.
     await waits.within(options.setup.runMs, () => isCancelled() || isDead());
     if (isCancelled() || !isDead()) return;
     entry.fire('restart');
@@ -42,9 +42,9 @@ export class Restarts {
     port.start(id);
   }
 
-  /** Sends the setup to a new process that has joined, and its address to the other nodes. */
+  /** Sends the setup to a newly joined process, and sends its address to the other nodes. */
   introduce({ id, process, records, memorable }: NodeEntry, address: NodeAddress): void {
-    // It may have been killed again before there was a process to kill.
+    // The node may have been killed again before there was a process to kill.
     if (process.kill !== undefined) this.#faults.signal(id, 'SIGKILL');
     if (process.kill !== undefined || this.#run.phase !== 'running') return;
     const restart = ++this.#count;
@@ -54,7 +54,7 @@ export class Restarts {
     this.#run.port.sendSetup(id, addresses, { records, memorable, restart });
   }
 
-  /** Lets a new process that is ready rejoin the experiment, unless it is killed or the run ends in the meantime. */
+  /** Lets a ready process rejoin the experiment, unless it's killed or the run ends in the meantime. */
   async resume(entry: NodeEntry): Promise<void> {
     const { port, recorder, waits } = this.#run;
     const { id, process } = entry;

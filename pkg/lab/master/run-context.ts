@@ -1,4 +1,4 @@
-/** What the parts of the master share during a run: its clock, the nodes and the trace. */
+/** The state that the master's components share during a run: the clock, the nodes, and the trace. */
 import { MASTER } from '../../core/ids.ts';
 import type { MonitorFact } from '../../experiment/run-monitor.ts';
 import type { MasterFact } from '../../trace/facts.ts';
@@ -10,7 +10,7 @@ import { NodeTable } from './node-table.ts';
 import type { MasterOptions } from './options.ts';
 import { WaitSet } from './wait-set.ts';
 
-/** See `master.ts`. Nodes are restarted only while the run is `running`, and deaths count until it is `over`. */
+/** See `master.ts`. Nodes are only restarted in the `running` phase, and crashes count until the `over` phase. */
 type Phase = 'joining' | 'connecting' | 'running' | 'draining' | 'over';
 
 export class RunContext {
@@ -21,13 +21,13 @@ export class RunContext {
   readonly nodes: NodeTable;
   readonly waits: WaitSet;
 
-  /** When the trace began, by `wallMs`. */
+  /** When the trace started, as measured by `wallMs`. */
   startedAt: number | undefined;
   phase: Phase = 'joining';
-  /** The user has ended the run. The same signal may have hit the nodes, so their deaths no longer count. */
+  /** The user interrupted the run. The same signal may have reached the nodes, so their crashes no longer count. */
   isInterrupted = false;
 
-  /** @param onRecord Gets each record that the master writes. */
+  /** @param onRecord Called with each record that the master writes. */
   constructor(
     options: MasterOptions,
     clock: RunClock,
@@ -46,17 +46,17 @@ export class RunContext {
     this.recorder = new Recorder(MASTER, () => clock.now(), publish);
   }
 
-  /** The time in milliseconds since 1970. Unlike the clock, it is never set back. */
+  /** The time in ms since the Unix epoch. Unlike `clock`, it's never reset. */
   get wallMs(): number {
     return this.clock.epochMs + this.clock.now();
   }
 
-  /** Sends a message to some nodes. Default: to all that can be reached. */
+  /** Sends a message to the given nodes, or to every reachable node by default. */
   broadcast(message: ToNode, ids = this.nodes.reachable): void {
     for (const id of ids) this.port.send(id, message);
   }
 
-  /** Sends a message to the running nodes. The others learn what they have missed when they start. */
+  /** Sends a message to the running nodes. The other nodes catch up when they start. */
   tellRunning(message: ToNode): void {
     this.broadcast(message, this.nodes.idsIn('running'));
   }

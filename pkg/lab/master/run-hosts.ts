@@ -1,6 +1,6 @@
 /**
- * The other machines of a run. Before any node is started, each host is checked: can nodes run there, and can they
- * reach the master? The check also yields the address by which other hosts reach that host.
+ * Manages the other machines in a run. Before any node starts, each host is checked to make sure that it can run nodes
+ * and reach the master. The check also finds the address that other hosts can use to reach it.
  */
 import { existsSync } from 'node:fs';
 import { errorText } from '../../core/errors.ts';
@@ -13,17 +13,17 @@ import { NODE_PROGRAM } from '../../runtime/program.ts';
 import { addressText, type NodeInfo } from '../../services/node-info.ts';
 import type { ExperimentPlan } from '../../experiment/experiment.ts';
 
-/** Remedies for error messages. */
-const INSTALL_REMEDY = 'protocol.program has to be installed on each host as it is here';
+/** Suggested fixes for error messages. */
+const INSTALL_REMEDY = 'Install protocol.program on every host the same way as on this machine';
 const ADDRESS_REMEDY =
-  'set master.ip to an address of this machine that all hosts reach, and master.port to an open port';
+  'Set master.ip to an address where every host can reach this machine, and master.port to an open port';
 
 export class RunHosts {
   readonly agents: Hosts;
   readonly #names: readonly string[];
-  /** The address of each host, by name; '' is the master's own machine. */
+  /** Each host's address, by name. The name '' is the master's own machine. */
   readonly #ips = new Map<string, string>();
-  /** Hosts that have not answered. */
+  /** The hosts that haven't responded yet. */
   readonly #pending: Set<string>;
 
   constructor(prefix: LaunchPrefix, nodes: readonly NodePlace[]) {
@@ -38,7 +38,7 @@ export class RunHosts {
 
   /**
    * Starts the agents and checks their hosts.
-   * @returns the problems found; '' when nodes can run on all hosts.
+   * @returns the problems found, or '' if every host can run nodes.
    */
   async open({ ip, port }: NodeInfo, plan: ExperimentPlan): Promise<string> {
     const command = 'program' in plan ? (plan.program ?? []) : [];
@@ -51,15 +51,15 @@ export class RunHosts {
         const agent = this.agents.on(host);
         const found = await agent.check({ command, files, master: { ip, port } });
         const { missing, unreached, ip: local } = found;
-        // A host that is the master's own machine has the master's address.
+        // If the host is really the master's own machine, use the master's address.
         this.#ips.set(host, local === undefined || isLoopback(local) ? ip : local);
         if (missing.length > 0) {
-          problems.push(`${host} has no ${missing.join(' and no ')}`);
+          problems.push(`${host} is missing ${missing.join(' and ')}`);
           remedies.add(INSTALL_REMEDY);
         }
         if (unreached !== undefined) {
           const address = addressText({ ip, port });
-          problems.push(`${host} cannot reach the master at ${address} (${unreached})`);
+          problems.push(`${host} can't reach the master at ${address} (${unreached})`);
           remedies.add(ADDRESS_REMEDY);
         }
       } catch (error) {
@@ -69,10 +69,10 @@ export class RunHosts {
       return problems.join('; ');
     };
     const problems = await Promise.all(this.#names.map(check));
-    return [mergeProblems(this.#names, problems), ...remedies].join(': ');
+    return [mergeProblems(this.#names, problems), ...remedies].join('. ');
   }
 
-  /** The configuration with which a node of the experiment is started. */
+  /** Returns the configuration for starting one of the experiment's nodes. */
   nodeInfoFor(place: NodePlace): NodeInfo {
     const { host = '', ip, listen } = place;
     const isAddress = !isLoopback(ip) && ip !== wildcardAddress(ip);
@@ -94,12 +94,12 @@ function mergeProblems(hosts: readonly string[], problems: readonly string[]): s
   }
   return [...alike.values()]
     .map(({ text, others }) =>
-      others.length === 0 ? text : `${text}; the same for ${others.join(', ')}`,
+      others.length === 0 ? text : `${text} (same problem on ${others.join(', ')})`,
     )
     .join('; ');
 }
 
-/** The wildcard address to listen on. A name may have both IPv4 and IPv6 addresses. */
+/** The wildcard address to listen on. A hostname can have both IPv4 and IPv6 addresses. */
 export function wildcardAddress(ip: string): string {
   return isIp(ip) && !ip.includes(':') ? '0.0.0.0' : ANY_ADDRESS;
 }

@@ -1,6 +1,6 @@
 /**
- * Notices when the whole run stands still, as it does after Ctrl-Z or on a sleeping laptop. The heartbeat can't see
- * that, because the master stops too, but deadlines and the planned end keep following the clock.
+ * Detects when the whole run is suspended, such as after Ctrl-Z or while a laptop sleeps. The heartbeat can't detect
+ * this because the master stops too, but deadlines and the planned end time still follow the clock.
  */
 import { millis } from '../../core/ids.ts';
 import type { Clock } from '../../host/transport.ts';
@@ -10,13 +10,13 @@ const TICK_MS = millis(100);
 /** After SIGCONT, we know that the process was stopped, so even a short gap counts. */
 const STOP_MIN_MS = 200;
 
-/** Sleep sends no signal, so it has to be told from a busy master: the gap is long, and uses almost no CPU time. */
+/** Sleep doesn't send a signal. It differs from a busy master in that the gap is long and uses almost no CPU time. */
 const SLEEP = { minMs: 2500, cpuShareMax: 0.02 };
 
-/** What the operating system says about the master's process. */
+/** Information from the operating system about the master's process. */
 export interface ProcessMonitor {
   readonly cpuMs: () => number;
-  /** Calls the listener whenever the process continues after a stop. Returns a function that removes it. */
+  /** Calls the listener whenever the process resumes after being stopped. Returns a function that removes it. */
   readonly onContinue: (listener: () => void) => () => void;
 }
 

@@ -1,18 +1,15 @@
-/**
- * The master's waits: each has a timeout, names what it waits for, and ends when the run is
- * aborted.
- */
+/** Tracks the master's waits. Each wait has a timeout, reports what it's waiting for, and ends if the run aborts. */
 import { millis } from '../../core/ids.ts';
 import { duration } from '../../core/rounding.ts';
 import type { Clock } from '../../host/transport.ts';
 
-/** Thrown from a wait of the master that has timed out or was aborted. It ends the run. */
+/** Thrown when one of the master's waits times out or is aborted. It ends the run. */
 export class RunEnded extends Error {}
 
 export class RunTimedOut extends RunEnded {
-  /** @param awaited What the master was waiting for, as the end of a sentence. */
+  /** @param awaited What the master was waiting for, phrased to follow "waiting for". */
   constructor(waitedMs: number, awaited: string) {
-    super(`it had waited ${duration(waitedMs)} for ${awaited}`);
+    super(`it timed out after ${duration(waitedMs)} waiting for ${awaited}`);
   }
 }
 
@@ -30,12 +27,12 @@ export class WaitSet {
     this.#clock = clock;
   }
 
-  /** Evaluates the conditions of all waits again. Call it after each change of state. */
+  /** Reevaluates the condition of every wait. Call this after each state change. */
   recheck(): void {
     for (const waiter of this.#waiters) if (waiter.reached()) waiter.wake(true);
   }
 
-  /** Resolves with true as soon as `reached` holds, with false after `ms`. Never rejects. */
+  /** Resolves to true as soon as `reached` holds, or to false after `ms`. Never rejects. */
   within(ms: number, reached: () => boolean): Promise<boolean> {
     if (reached()) return Promise.resolve(true);
     return new Promise((resolve) => {
@@ -53,8 +50,8 @@ export class WaitSet {
   }
 
   /**
-   * @param awaited What is waited for, as the end of a sentence; called only when the wait fails.
-   * @throws {RunEnded} when the run was aborted, or `reached` does not hold within `ms`.
+   * @param awaited Describes what we're waiting for, phrased to follow "waiting for". Only called if the wait fails.
+   * @throws {RunEnded} if the run was aborted, or if `reached` doesn't hold within `ms`.
    */
   async until(
     reached: () => boolean,
@@ -67,13 +64,13 @@ export class WaitSet {
     if (!done) throw new RunTimedOut(ms, await awaited());
   }
 
-  /** Aborts the run, which ends every pending `until`. The first cause counts. */
+  /** Aborts the run, which ends every pending `until`. Only the first cause is kept. */
   abort(cause: string): void {
     this.#abortCause ??= cause;
     this.recheck();
   }
 
-  /** @throws {RunEnded} when the run was aborted. */
+  /** @throws {RunEnded} if the run was aborted. */
   throwIfAborted(): void {
     if (this.#abortCause !== undefined) throw new RunEnded(this.#abortCause);
   }

@@ -1,4 +1,4 @@
-/** Runs a node that a user has started by hand. It dials the master, and starts no processes of its own. */
+/** Runs a node that a user started manually. The node dials the master and doesn't start any other processes. */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import type { Fact } from '../../core/process.ts';
 import type { SecurityMode } from '../../net/security-mode.ts';
@@ -10,13 +10,13 @@ import { TcpNode } from '../../runtime/tcp-node.ts';
 import { OWN_VERSION } from '../own-version.ts';
 import { LabNode, type NodeEnd } from './lab-node.ts';
 
-/** What a node must know to join, from its scripts or its command line. */
+/** What a node needs in order to join, taken from its launch script or command line. */
 interface JoinOptions {
   readonly id: NodeId;
-  /** Where to listen; port 0 takes a free one. */
+  /** Where to listen. Port 0 picks a free port. */
   readonly ip: string;
   readonly port: number;
-  /** Where to listen, if others reach it by another address. */
+  /** The address to listen on, if it's different from the one that other nodes dial. */
   readonly listen?: string | undefined;
   readonly master: { readonly ip: string; readonly port: number };
   readonly security: SecurityMode;
@@ -24,13 +24,13 @@ interface JoinOptions {
   /** How long to wait for the master to come up and send the setup. */
   readonly joinMs: number;
   readonly limits: LinkLimits;
-  /** The fields that the node's command line sets, and that the master must have too. */
+  /** The settings from the node's command line, which the master must have too. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** All fields of the node's experiment. If the master's differ, `warn` is called. */
+  /** The settings in the node's experiment file. `warn` is called if they differ from the master's. */
   readonly file?: Readonly<Record<string, string>>;
   readonly warn?: (text: string) => void;
   readonly log: Log;
-  /** Gets each fact of the node. */
+  /** Called with each event that the node records. */
   readonly observe?: (fact: Fact) => void;
   /** Aborting makes the node leave the run, with the signal's reason. */
   readonly signal?: AbortSignal;
@@ -38,7 +38,7 @@ interface JoinOptions {
 
 /**
  * Joins a run and takes part in it until it ends. Resolves when the node is closed.
- * @throws {LabError} when the node cannot listen.
+ * @throws {LabError} if the node can't listen.
  */
 export async function joinRun(options: JoinOptions): Promise<NodeEnd> {
   const { id, ip, port, listen, secret, security, joinMs, limits, log, signal } = options;

@@ -1,6 +1,6 @@
 /**
- * A node's link to its master. It carries control messages and trace records, and has the timeouts that keep a node
- * from outliving its run: one for a link that stays down, and a deadline for whatever the node waits for.
+ * A node's link to its master, which carries control messages and trace records. Two timeouts keep a node from
+ * outliving its run: one for a link that stays down, and a deadline for whatever the node is waiting for.
  */
 import { MASTER, millis, type NodeId } from '../../core/ids.ts';
 import type { Transport } from '../../host/transport.ts';
@@ -16,15 +16,15 @@ export interface MasterLinkOptions {
   /** The version of the node's program. */
   readonly version: string;
   readonly master: NodeInfo;
-  /** The node was started by hand, so it must dial the master and send `join`. */
+  /** The node was started manually, so it must dial the master and send `join`. */
   readonly byHand: boolean;
-  /** See `join`. */
+  /** See the `join` message. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   readonly file?: Readonly<Record<string, string>> | undefined;
 }
 
 interface MasterLinkPort {
-  /** Why the last dial of the master failed, if it did. */
+  /** Why the last attempt to dial the master failed, if it did. */
   readonly dialFailure: () => string | undefined;
   /** Called when the link has been down for too long, or the deadline has passed. */
   readonly onTimeout: (reason: string) => void;
@@ -50,11 +50,11 @@ export class MasterLink {
     this.#port = port;
   }
 
-  /** Opens the channel for records, and dials the master if the node was started by hand. */
+  /** Opens the records channel, and dials the master if the node was started manually. */
   open(): void {
     const { master, byHand } = this.#options;
     const { mesh } = this.#node;
-    // Records leave first, so that the trace is never behind what peers have received.
+    // Send records first, so that the trace never lags behind what peers have received.
     mesh.writeFirstTo(MASTER);
     // The master sends nothing on this channel.
     this.#records = mesh.transport(RECORDS_CHANNEL, String);
@@ -78,20 +78,20 @@ export class MasterLink {
 
   linkDown(): void {
     this.#lostTimer ??= setTimeout(() => {
-      this.#port.onTimeout(`the master has been gone for ${MASTER_LOST_MS} ms`);
+      this.#port.onTimeout(`the master has been unreachable for ${MASTER_LOST_MS} ms`);
     }, MASTER_LOST_MS);
   }
 
   /**
    * Replaces the deadline.
-   * @param awaited What the node waits for, as the end of a sentence.
+   * @param awaited What the node is waiting for, phrased to follow "waiting for".
    */
   setDeadline(ms: number, awaited: string): void {
     clearTimeout(this.#deadline);
     this.#deadline = setTimeout(() => {
       const failure = this.#node.mesh.isConnected(MASTER) ? undefined : this.#port.dialFailure();
       const detail = failure === undefined ? '' : ` (${failure})`;
-      this.#port.onTimeout(`waited ${ms} ms for ${awaited}${detail}`);
+      this.#port.onTimeout(`timed out after ${ms} ms waiting for ${awaited}${detail}`);
     }, ms);
   }
 
@@ -111,8 +111,8 @@ export class MasterLink {
 }
 
 /**
- * Peers cannot dial a wildcard address, so they get this end of the link to the master. If that is a loopback address,
- * the node runs on the master's machine, whose name may mean loopback only there.
+ * Peers can't dial a wildcard address, so announce the local address of the link to the master. If that's a loopback
+ * address, the node is on the master's machine, so use the master's hostname, which may resolve to loopback only there.
  */
 export function announcedIp(localIp: string, masterIp: string): string {
   return isLoopback(localIp) && !isIp(masterIp) ? masterIp : localIp;

@@ -1,6 +1,6 @@
 /**
- * A node's records and stable storage. Facts go to the master as they happen; those that must
- * survive a restart are written to disk first.
+ * Manages a node's trace records and stable storage. Events are sent to the master as they happen, and any event that
+ * must survive a restart is written to disk first.
  */
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
 import {
@@ -20,7 +20,7 @@ import { RecordPatches } from '../../trace/patches.ts';
 interface NodeRecorderOptions {
   readonly id: NodeId;
   readonly now: () => number;
-  /** The file for stable storage; absent: nothing is kept. */
+  /** The file for stable storage. If absent, nothing is persisted. */
   readonly memoryFile: string | undefined;
   readonly sendRecord: (record: TraceRecord) => void;
 }
@@ -28,7 +28,7 @@ interface NodeRecorderOptions {
 export class NodeRecorder {
   readonly #recorder: Recorder;
   readonly #storage: StableStorage | undefined;
-  /** What the previous process saved, but the master did not get. */
+  /** Events that the previous process saved but the master never received. */
   #unsent: Fact[] = [];
 
   constructor({ id, now, memoryFile, sendRecord }: NodeRecorderOptions) {
@@ -45,8 +45,8 @@ export class NodeRecorder {
   }
 
   /**
-   * Reads what the previous process saved. The facts that had not reached the master go ahead of the next record: only
-   * then does this process have the clock of the run.
+   * Reads what the previous process saved. Events that never reached the master are sent just before the next record,
+   * because this process doesn't have the run's clock until then.
    */
   recover({ records, memorable }: Pick<Resume, 'records' | 'memorable'>): Memory {
     const facts = this.#storage?.read() ?? [];
@@ -57,9 +57,9 @@ export class NodeRecorder {
 }
 
 /**
- * The facts that must survive a restart: a fact is written before anything that follows from it is sent.
- * A file per node, JSON lines; used only where the schedule restarts the node. Lines are appended and not
- * synced: they survive the death of the process, which is what the lab injects, but not that of the machine.
+ * Stores the events that must survive a restart. Each event is written before any message that depends on it is sent.
+ * There's one JSON Lines file per node, used only if the schedule restarts the node. Lines are appended without
+ * syncing, so they survive a process crash, which is what Murmuration injects, but not a machine crash.
  */
 export class StableStorage {
   readonly #path: string;
@@ -72,7 +72,7 @@ export class StableStorage {
     if (mustRemember(fact)) appendFileSync(this.#path, `${JSON.stringify(fact)}\n`);
   }
 
-  /** Reads all facts, in order. An incomplete last line is removed from the file, because more will be appended. */
+  /** Reads all events in order. Truncates an incomplete last line, because more lines will be appended. */
   read(): readonly Fact[] {
     const bytes = readFileSync(this.#path, { flag: 'a+' });
     const end = bytes.lastIndexOf('\n') + 1;
@@ -85,7 +85,7 @@ export class StableStorage {
   }
 }
 
-/** The state that a restarted process recovers from these facts. */
+/** The state that a restarted process recovers from these events. */
 export function memoryOf(facts: readonly Fact[]): Memory {
   return facts.reduce(remember, EMPTY_MEMORY);
 }

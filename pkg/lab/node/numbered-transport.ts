@@ -1,9 +1,9 @@
 /**
- * Assigns ids to a node's messages, for the trace. Messages arrive in the order in which they were
- * sent, so both ends of a link count them and get the same ids, without sending them.
+ * Assigns IDs to a node's messages for the trace. Messages arrive in the order they were sent, so both ends of a link
+ * can count them and get the same IDs without sending the IDs over the wire.
  *
- * When one of two processes is restarted, their link begins again. The ids on the new link continue
- * at the number of the restart times 10^9: after the second restart of a run, at 2000000001.
+ * When either process restarts, the link starts over. IDs on the new link are offset by the restart number times 10^9.
+ * For example, they start at 2000000001 after the second restart in a run.
  */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { Transport, TransportHandlers } from '../../host/transport.ts';
@@ -22,7 +22,7 @@ export class NumberedTransport<M> implements Transport<M> {
   readonly #restartOf: (peer: NodeId) => number;
   readonly #links = new Map<NodeId, Counts>();
 
-  /** @param restartOf The restart with which the current link to a peer began; 0 for a first one. */
+  /** @param restartOf Returns the number of the restart that created the current link to a peer, or 0 if none did. */
   constructor(inner: Transport<M>, restartOf: (peer: NodeId) => number) {
     this.#inner = inner;
     this.#restartOf = restartOf;

@@ -1,13 +1,12 @@
 /**
- * Holds back the events of the experiment while the schedule pauses a node. The master also stops the process, but a
- * signal has no place in the order of its messages: a process that is continued would act before it reads that the run
- * is over.
+ * Holds back experiment events while a node is paused. The master also stops the process, but signals aren't ordered
+ * with its messages, so without this gate, a resumed process would take steps before learning that the run had ended.
  */
 import type { Clock, Transport } from '../../host/transport.ts';
 
 export class PauseGate {
   #isClosed = false;
-  /** Few, because the process is stopped for most of a pause. */
+  /** This queue stays short, because the process is stopped for most of a pause. */
   #waiting: (() => void)[] = [];
 
   /** Closes the gate, or opens it and runs the waiting events in order. */
@@ -22,7 +21,7 @@ export class PauseGate {
     else event();
   }
 
-  /** The same clock, with timers that wait at the gate. They can be cancelled while they wait. */
+  /** Wraps a clock so that its timers wait at the gate. A timer can be canceled while it waits. */
   clock(inner: Clock): Clock {
     return {
       now: () => inner.now(),
@@ -37,7 +36,7 @@ export class PauseGate {
     };
   }
 
-  /** The same transport, with messages that wait at the gate. */
+  /** Wraps a transport so that incoming messages wait at the gate. */
   transport<M>(inner: Transport<M>): Transport<M> {
     return {
       send: (to, body, holdMs) => inner.send(to, body, holdMs),

@@ -1,7 +1,4 @@
-/**
- * A node's view of its peers: which still lack a link, which are alive, and which may still send messages of the
- * experiment.
- */
+/** A node's view of its peers: which aren't connected yet, which are alive, and which may still send messages. */
 import type { NodeId } from '../../core/ids.ts';
 import { isPreferredDialer } from '../../net/dialer.ts';
 import type { TcpNode } from '../../runtime/tcp-node.ts';
@@ -9,41 +6,41 @@ import type { ControlMessage, NodeAddress } from '../control/messages.ts';
 import { addressText } from '../../services/node-info.ts';
 import { sendControl } from '../control/services.ts';
 
-/** How long the last messages of a dead process may take to be read, in ms. */
+/** How long to keep reading a dead process's last messages, in ms. */
 const LAST_MESSAGES_MS = 1000;
 
 /**
- * The errors for an address without a listener or without a route. A busy machine does not cause them, because the
+ * The error codes for an address with no listener or no route. A busy machine doesn't cause these errors, because the
  * kernel accepts connections on behalf of the process.
  */
 const REFUSALS: ReadonlySet<string> = new Set(['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH']);
 
-/** After the same refusal for this many ms, further attempts are pointless. */
+/** Give up after dialing has failed with the same error for this many ms. */
 const REFUSED_MS = 5000;
 
-/** How many unreachable nodes a message names. */
+/** The maximum number of unreachable nodes to list in a message. */
 const NAMED_MAX = 3;
 
 export class RunPeers {
   readonly #self: NodeId;
   readonly #node: TcpNode;
-  /** Peers to which a link is still missing. */
+  /** Peers that aren't connected yet. */
   readonly #connecting = new Set<NodeId>();
-  /** Peers that are not known to be dead. */
+  /** Peers that aren't known to be dead. */
   readonly #living = new Map<NodeId, NodeAddress>();
-  /** Live peers that have not sent `fin`. */
+  /** Live peers that haven't sent `fin`. */
   readonly #unfinished = new Set<NodeId>();
   /** The nodes that the schedule has paused, which may include this one. */
   readonly #paused = new Set<NodeId>();
-  /** Peers whose link has failed. They may be alive, but their messages in flight are lost. */
+  /** Peers whose link has failed. They may be alive, but their in-flight messages are lost. */
   readonly #failedLinks = new Set<NodeId>();
-  /** Why the last dial of each peer failed, and since when dials have failed for that reason. */
+  /** Why the last attempt to dial each peer failed, and when attempts started failing for that reason. */
   readonly #dialFailures = new Map<NodeId, { readonly reason: string; readonly since: number }>();
   /** Dead nodes whose last messages may still arrive, each with a function that ends the wait. */
   readonly #lastMessages = new Map<NodeId, () => void>();
-  /** The restart that put this process in the place of a dead one; 0 for a first process. */
+  /** The number of the restart that created this process, or 0 for the node's first process. */
   #ownRestart = 0;
-  /** The latest restart number of each peer that has restarted since this process began. */
+  /** The latest restart number of each peer that has restarted since this process started. */
   readonly #restarts = new Map<NodeId, number>();
 
   constructor(self: NodeId, node: TcpNode) {
@@ -60,14 +57,14 @@ export class RunPeers {
     return this.#unfinished.size === 0;
   }
 
-  /** Nodes whose `fin` has not arrived, although they are not known to be dead. */
+  /** Nodes that haven't sent `fin` even though they aren't known to be dead. */
   get missing(): readonly NodeId[] {
     return [...this.#unfinished, ...this.#failedLinks];
   }
 
   /**
-   * Adds the peers of the setup. Nodes of `ids` that have no address are dead, temporarily or permanently.
-   * @param restart Above 0: this process replaces a dead one, and the peers may not know that yet.
+   * Adds the peers from the setup. Any node in `ids` that has no address is down, either temporarily or permanently.
+   * @param restart Greater than 0 if this process replaces a dead one, which the peers may not know yet.
    */
   addAll(ids: readonly NodeId[], addresses: readonly NodeAddress[], restart: number): void {
     this.#ownRestart = restart;
@@ -85,8 +82,8 @@ export class RunPeers {
   }
 
   /**
-   * Notes that the schedule pauses a node, or lets it go on. Messages wait on its links meanwhile, which is no reason
-   * to slow the sender down or to give up.
+   * Records that the schedule paused or resumed a node. Messages queue up on a paused node's links, and that shouldn't
+   * throttle the sender or make it give up.
    */
   setPaused(id: NodeId, on: boolean): void {
     if (on) this.#paused.add(id);
@@ -102,7 +99,7 @@ export class RunPeers {
 
   /**
    * Adds the new process of a restarted peer.
-   * @param restart The number of this restart within the run.
+   * @param restart This restart's sequence number within the run.
    */
   addRestarted(peer: NodeAddress, restart: number): void {
     this.#restarts.set(peer.id, restart);
@@ -110,12 +107,12 @@ export class RunPeers {
     this.setPaused(peer.id, false);
   }
 
-  /** The number of the restart, of either side, with which the current link to a peer began; 0 for a first link. */
+  /** The number of the restart, on either end, that created the current link to a peer, or 0 for the original link. */
   linkRestart(id: NodeId): number {
     return this.#restarts.get(id) ?? this.#ownRestart;
   }
 
-  /** Adds a peer, and dials it if this node is the one to dial. */
+  /** Adds a peer, and dials it if this node is the designated dialer. */
   add(peer: NodeAddress): void {
     const { id } = peer;
     this.linkDown(id);
@@ -129,32 +126,32 @@ export class RunPeers {
     );
   }
 
-  /** Notes a failed dial. The mesh keeps trying. */
+  /** Records a failed attempt to dial a peer. The mesh keeps retrying. */
   dialFailed(id: NodeId, reason: string): void {
     const last = this.#dialFailures.get(id);
     const since = last?.reason === reason ? last.since : performance.now();
     this.#dialFailures.set(id, { reason, since });
   }
 
-  /** Whether dials of a live peer have been refused for so long that further attempts are pointless. */
+  /** Whether connections to a live peer have been refused for so long that there's no point in retrying. */
   isRefusedBy(id: NodeId): boolean {
     const { reason = '', since = Infinity } = this.#dialFailures.get(id) ?? {};
     const isLong = performance.now() - since >= REFUSED_MS;
     return isLong && REFUSALS.has(reason) && this.#connecting.has(id);
   }
 
-  /** Why the last dial of a peer failed, if it did. */
+  /** Why the last attempt to dial a peer failed, if it did. */
   dialFailure(id: NodeId): string | undefined {
     return this.#dialFailures.get(id)?.reason;
   }
 
-  /** Describes the first few peers that this node cannot reach, with address and reason; '' for none. */
+  /** Lists the first few peers that this node can't reach, with the address and reason. Empty if there are none. */
   get unreached(): string {
     const found = [...this.#connecting].flatMap((id) => {
       const address = this.#living.get(id);
       if (address === undefined || !isPreferredDialer(this.#self, id)) return [];
       // If a firewall drops the packets, an attempt fails without an error.
-      return `${id} at ${addressText(address)} (${this.dialFailure(id) ?? 'no answer'})`;
+      return `${id} at ${addressText(address)} (${this.dialFailure(id) ?? 'no response'})`;
     });
     return found.slice(0, NAMED_MAX).join(', ');
   }
@@ -182,7 +179,7 @@ export class RunPeers {
 
   /**
    * Removes a dead peer.
-   * @param mayReturn Another process may take its place.
+   * @param mayReturn Whether another process can replace it.
    */
   remove(id: NodeId, mayReturn = true): void {
     const disconnect = (): void => {
@@ -193,10 +190,10 @@ export class RunPeers {
     };
     const timer = setTimeout(disconnect, LAST_MESSAGES_MS).unref();
     this.#lastMessages.get(id)?.();
-    // Its last messages are still read, until its death closes the connection.
+    // Keep reading the peer's last messages until its exit closes the connection.
     if (this.#node.mesh.isConnected(id)) this.#lastMessages.set(id, disconnect);
     else disconnect();
-    this.#node.forget(id, 'it is dead');
+    this.#node.forget(id, 'it has crashed');
     this.#living.delete(id);
     this.#unfinished.delete(id);
     this.#connecting.delete(id);
