@@ -1,7 +1,7 @@
-/** A planned crash, which any kind of experiment may have. */
+/** Planned crashes, which every experiment kind supports. */
 import type { NodeId } from './ids.ts';
 
-/** `node` dies once it has sent `afterSends` messages of the experiment. */
+/** `node` crashes after sending `afterSends` protocol messages. */
 export interface CrashPoint {
   readonly node: NodeId;
   /** At least 1. */

@@ -1,11 +1,11 @@
 /**
- * Errors with a stable `code`. There are three kinds: an operational error (`LabError`: a peer, a socket, a
- * timeout), a bad configuration (`ConfigError`) and a bug (`InvariantError`).
+ * Errors with a stable `code`: `LabError` for operational errors (such as a failed peer, socket, or timeout),
+ * `ConfigError` for invalid configurations, and `InvariantError` for bugs.
  */
 
-/** Something went wrong outside the program's control; the message names what and where. */
+/** An operational error, outside the program's control. The message says what went wrong and where. */
 export class LabError extends Error {
-  /** Stable, for scripts and tests, for example `ERR_FRAME_TOO_BIG`. */
+  /** A stable identifier for scripts and tests, such as `ERR_FRAME_TOO_BIG`. */
   readonly code: string;
   constructor(code: string, message: string, options?: { readonly cause?: unknown }) {
     super(message, options);
@@ -16,15 +16,15 @@ export class LabError extends Error {
 
 /** One problem in an experiment file. */
 export interface ConfigIssue {
-  /** The path of the field, such as `agreement.f`; '' for the whole file. */
+  /** The setting's path, such as `agreement.f`. Empty if the issue concerns the whole file. */
   readonly path: string;
-  /** 1-based line in the file, when the value comes from one. */
+  /** The 1-based line number, if the value came from a file. */
   readonly line?: number;
-  /** 1-based column, for errors of the file's syntax. */
+  /** The 1-based column number, for syntax errors. */
   readonly column?: number;
-  /** Where the value came from when not from the file: `--set agreement.f=9`. */
+  /** Where the value came from, if not from the file. For example, `--set agreement.f=9`. */
   readonly source?: string;
-  /** The value found, as text. */
+  /** The offending value, formatted as a string. */
   readonly value?: string;
   /** What's wrong and how to fix it. If it starts with `must` or `is missing`, the path is its subject. */
   readonly message: string;
@@ -42,7 +42,7 @@ export class ConfigError extends LabError {
   }
 }
 
-/** An invariant of the program is violated, which is a bug. The run cannot be trusted any more. */
+/** An internal invariant was violated. This is a bug, and the run can no longer be trusted. */
 export class InvariantError extends Error {
   readonly code = 'ERR_INVARIANT';
   constructor(message: string) {
@@ -51,10 +51,7 @@ export class InvariantError extends Error {
   }
 }
 
-/**
- * Asserts that `condition` holds.
- * @throws {InvariantError} when it does not. The error is caught only to end the run.
- */
+/** Throws an `InvariantError` unless `condition` holds. Catch the error only to end the run. */
 export function invariant(condition: unknown, message: string): asserts condition {
   if (condition === false || condition === undefined || condition === null || condition === 0) {
     throw new InvariantError(message);
@@ -73,8 +70,8 @@ function formatIssue(file: string, issue: ConfigIssue): string {
 }
 
 /**
- * The message of any thrown value; never empty. An `AggregateError`, which Node throws when a name has several
- * addresses and none answers, has no message of its own, so those of its parts are joined.
+ * Returns a nonempty message for any thrown value. If a host has several addresses and all of them fail, Node.js throws
+ * an `AggregateError` with no message, so we join the messages of the underlying errors.
  */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return thrownText(error);
@@ -89,17 +86,17 @@ export function errorText(error: unknown): string {
 /** Any value can be thrown, including one whose conversion to a string is empty or throws. */
 function thrownText(value: unknown): string {
   try {
-    return String(value) || 'an empty text was thrown';
+    return String(value) || 'An empty string was thrown';
   } catch {
-    return 'something without a text was thrown';
+    return "The thrown value can't be converted to a string";
   }
 }
 
 const UNKNOWN_CODE = 'ERR_UNKNOWN';
 
-/** The stable code of anything that was thrown: ours, Node's (`ECONNREFUSED`), or `ERR_UNKNOWN`. */
+/** Returns the stable code of any thrown value: our own code, a Node.js code (`ECONNREFUSED`), or `ERR_UNKNOWN`. */
 export function errorCode(error: unknown): string {
-  // In a context of `node:vm`, such as jest's, the errors of Node's own modules are no instances of `Error`.
+  // In a `node:vm` context, such as Jest's, errors from Node.js built-in modules fail `instanceof Error`.
   const isError =
     error instanceof Error || Object.prototype.toString.call(error) === '[object Error]';
   const code: unknown = isError ? Reflect.get(Object(error), 'code') : undefined;
@@ -107,20 +104,20 @@ export function errorCode(error: unknown): string {
 }
 
 const FILE_LIMIT =
-  'This process may not open as many files as it needs; raise the limit: ulimit -n 1024';
-const DISK_FULL = 'Make room on the disk, or write to another one';
+  'The process ran out of file descriptors. To raise the limit, run: ulimit -n 1024';
+const DISK_FULL = 'Free up some disk space, or write to a different disk';
 
-/** Remedies for exhausted system resources, which only the user can provide, by error code. */
+/** Suggested fixes for system resource errors, by error code. Only the user can fix these. */
 const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['EMFILE', FILE_LIMIT],
   ['ENFILE', FILE_LIMIT],
   ['ENOSPC', DISK_FULL],
   ['EDQUOT', DISK_FULL],
-  ['EFBIG', 'A file may not become as large as this; raise the limit: ulimit -f unlimited'],
-  ['EROFS', 'Write to a disk that can be written to'],
+  ['EFBIG', 'The file exceeds the size limit. To raise the limit, run: ulimit -f unlimited'],
+  ['EROFS', 'The file system is read-only. Choose a writable location'],
 ]);
 
-/** Advice for an error that the machine caused, such as a full disk; undefined for any other error. */
+/** Returns a suggested fix for a system error, such as a full disk, or undefined for any other error. */
 export function remedyFor(error: unknown): string | undefined {
   return REMEDIES.get(errorCode(error));
 }

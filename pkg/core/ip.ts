@@ -1,9 +1,9 @@
-/** Checks of network addresses. Browsers validate experiments too, so this file does not use `node:net`. */
+/** IP address helpers. Experiments are also validated in the browser, so this file doesn't use `node:net`. */
 
 const BYTE = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
 const IPV4 = new RegExp(`^${BYTE}(?:\\.${BYTE}){3}$`);
 
-/** Whether a text is an IPv4 address, or an IPv6 address without a zone. */
+/** Whether a string is an IPv4 address, or an IPv6 address without a zone. */
 export function isIp(text: string): boolean {
   return isIpv4(text) || (/^[\da-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]`));
 }
@@ -13,7 +13,7 @@ export function isLoopback(ip: string): boolean {
   return ip === 'localhost' || ip === '::1' || (isIpv4(ip) && ip.startsWith('127.'));
 }
 
-/** `localhost` is 127.0.0.1, also where the system prefers ::1. Other names may mean something else on each machine. */
+/** Maps `localhost` to 127.0.0.1, even if the system prefers ::1. Other names can vary by machine, so they're kept. */
 export function resolveLocalhost(ip: string): string {
   return ip === 'localhost' ? '127.0.0.1' : ip;
 }

@@ -5,6 +5,6 @@ import { InvariantError } from './errors.ts';
 export function itemAt<T>(list: ArrayLike<T>, index: number): T {
   const item = list[index];
   if (item === undefined)
-    throw new InvariantError(`a list of length ${list.length} has no item at index ${index}`);
+    throw new InvariantError(`No item at index ${index} in a list of length ${list.length}`);
   return item;
 }

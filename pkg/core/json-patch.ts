@@ -1,11 +1,11 @@
-/** The difference of two JSON values as a JSON Patch (RFC 6902), with the operations `add`, `remove` and `replace`. */
+/** Computes and applies JSON Patches (RFC 6902). Only the `add`, `remove`, and `replace` operations are supported. */
 import { isRecord, setField, type Json, type JsonObject, isArray } from './json.ts';
 
 export type Operation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: Json }
   | { readonly op: 'remove'; readonly path: string };
 
-/** The operations that turn `before` into `after`. Parts that both share are not visited. */
+/** Returns the operations that turn `before` into `after`. Subtrees that they share by reference are skipped. */
 export function diff(before: Json, after: Json, path = ''): readonly Operation[] {
   if (before === after) return [];
   if (isArray(before) && isArray(after)) return diffLists(before, after, path);
@@ -30,7 +30,7 @@ function diffLists(before: readonly Json[], after: readonly Json[], path: string
     operations.push({ op: 'remove', path: `${path}/${i}` });
     changed += 1;
   }
-  // If the items have moved, the list is shorter than its operations.
+  // If most items changed (for example, because they shifted), replacing the list gives a smaller patch.
   const isRewritten = changed > 2 && changed > after.length / 2;
   return isRewritten ? [{ op: 'replace', path, value: after }] : operations;
 }
@@ -55,7 +55,7 @@ function diffObjects(before: JsonObject, after: JsonObject, path: string): Opera
   return operations;
 }
 
-/** JavaScript sorts such keys by itself. */
+/** JavaScript always enumerates integer keys in numeric order, regardless of insertion order. */
 function isIndex(key: string): boolean {
   return /^(?:0|[1-9]\d{0,8})$/.test(key);
 }
@@ -63,8 +63,8 @@ function isIndex(key: string): boolean {
 type Container = Json[] | Record<string, Json>;
 
 /**
- * Applies a patch. `before` stays as it is, and shares its unchanged parts with the result.
- * @returns undefined if the patch is malformed, or does not fit.
+ * Applies a patch without modifying `before`. The result shares any unchanged subtrees with `before`.
+ * @returns undefined if the patch is malformed or doesn't match `before`.
  */
 export function applyPatch(before: Json, patch: Json): Json | undefined {
   if (!isArray(patch)) return undefined;
@@ -83,7 +83,7 @@ export function applyPatch(before: Json, patch: Json): Json | undefined {
   return root[''];
 }
 
-/** The container under `key`. It is replaced by a copy, unless it is one already. */
+/** Returns a writable copy of the container at `key`, and stores it in `parent`. Each container is copied only once. */
 function ownCopy(parent: Container, key: string, copies: Set<unknown>): Container | undefined {
   const child: unknown = Object.hasOwn(parent, key) ? Reflect.get(parent, key) : undefined;
   if (!isContainer(child)) return undefined;

@@ -1,26 +1,25 @@
-/** Data that survives a round trip through JSON. Facts, views and commands consist of it. */
+/** Data that survives a round trip through JSON. Used for events, views, and commands. */
 export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** A JSON object. */
 export type JsonObject = { readonly [key: string]: Json };
 
-/** An object with text keys whose values are not checked yet. */
+/** An object with string keys whose values haven't been validated yet. */
 export type UnknownRecord = Readonly<Record<string, unknown>>;
 
-/** Whether a value is an object, and neither null nor a list. */
+/** Whether a value is an object other than null or an array. */
 export function isRecord(value: Json | undefined): value is JsonObject;
 export function isRecord(value: unknown): value is UnknownRecord;
 export function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Narrows without the `any` that `Array.isArray` gives. */
+/** Like `Array.isArray`, but narrows to `unknown[]` instead of `any[]`. */
 export function isArray(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
 }
 
-/** Whether two values are equal, whatever the order of their keys. */
+/** Whether two values are deeply equal, ignoring key order. */
 export function isSameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (Array.isArray(a) && Array.isArray(b))
@@ -43,7 +42,7 @@ export function copyJson(value: unknown): unknown {
   return copy;
 }
 
-/** Sets a field, even one named `__proto__`, for which an assignment would change the prototype instead. */
+/** Sets a field, even if it's named `__proto__`, where a plain assignment would change the prototype. */
 export function setField<T>(object: Record<string, T>, key: string | number, value: T): void {
   if (key !== '__proto__') object[key] = value;
   else Object.defineProperties(object, Object.getOwnPropertyDescriptors({ [key]: value }));

@@ -1,4 +1,4 @@
-/** Splits a stream of text into lines, wherever its chunks end. */
+/** Splits streamed text into lines, regardless of chunk boundaries. */
 
 /** Receives a line without its `\n`, and its number, starting at 1. */
 type LineHandler = (text: string, number: number) => void;

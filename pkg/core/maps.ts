@@ -1,6 +1,6 @@
 /** Helpers for maps. Node 20 lacks `Map.groupBy` and `Map.prototype.getOrInsertComputed`. */
 
-/** The items by key. Keys and items keep their order. */
+/** Groups items by key, preserving the order of both keys and items. */
 export function groupBy<T, Key>(
   items: Iterable<T>,
   keyOf: (item: T) => Key,
@@ -15,7 +15,7 @@ export function groupBy<T, Key>(
   return groups;
 }
 
-/** The value for a key, which is created and stored first if the map has none. */
+/** Returns the value for a key, creating and inserting it first if it's missing. */
 export function getOrInsert<Key, Value>(
   map: Map<Key, Value>,
   key: Key,
@@ -26,7 +26,7 @@ export function getOrInsert<Key, Value>(
   return value;
 }
 
-/** Deletes the entries that were inserted first, until at most `sizeMax` are left. */
+/** Deletes the oldest entries until at most `sizeMax` remain. */
 export function dropOldest<Key>(map: Map<Key, unknown>, sizeMax: number): void {
   if (map.size <= sizeMax) return;
   for (const key of map.keys()) {
@@ -47,7 +47,7 @@ export function setBounded<Key, Value>(
   dropOldest(map, sizeMax);
 }
 
-/** A new object with the same keys and transformed values. */
+/** Returns a new object with the same keys and transformed values. */
 export function mapValues<A, B>(
   record: Readonly<Record<string, A>>,
   change: (value: A, key: string) => B,

@@ -1,4 +1,4 @@
-/** Caches what is computed from an object that never changes, for as long as the object lives. */
+/** Memoizes a function of an immutable object. Each result is kept until its key is garbage collected. */
 export function memoizeWeakly<Key extends object, Value>(
   compute: (key: Key) => Value,
 ): (key: Key) => Value {

@@ -1,7 +1,4 @@
-/**
- * Assigns ids to requests and keeps the pending ones. A request can be taken only once, so a late or duplicate
- * reply finds nothing.
- */
+/** Assigns request IDs and tracks pending requests. A request can be taken only once, so duplicates are ignored. */
 export class RequestTable<Request> {
   readonly #open = new Map<number, Request>();
   #lastId: number;
@@ -14,7 +11,7 @@ export class RequestTable<Request> {
     return this.#open.size;
   }
 
-  /** Allocates an ID. A request that expects no answer need not be opened. */
+  /** Allocates an ID. You don't have to call `open` for a request that doesn't expect a response. */
   nextId(): number {
     return ++this.#lastId;
   }
@@ -27,19 +24,19 @@ export class RequestTable<Request> {
     return this.#open.get(id);
   }
 
-  /** Removes a request. @returns undefined when it is not open. */
+  /** Removes and returns a request. Returns undefined if it isn't pending. */
   take(id: number): Request | undefined {
     const request = this.#open.get(id);
     this.#open.delete(id);
     return request;
   }
 
-  /** The open requests, oldest first. */
+  /** Returns the pending requests, oldest first. */
   values(): Iterable<Request> {
     return this.#open.values();
   }
 
-  /** The open requests with their ids. Requests may be taken during the iteration. */
+  /** Returns the pending requests with their IDs. It's safe to call `take` while iterating. */
   entries(): Iterable<readonly [number, Request]> {
     return this.#open.entries();
   }

@@ -1,14 +1,14 @@
-/** Rounds numbers for sentences: briefly, but never so that a result looks better than it was measured. */
+/** Rounds numbers for display. The output is short, but never makes a result look better than it was. */
 import { fromText, toNumber } from './rational.ts';
 import { digitsFor } from './digits.ts';
 
-/** The most digits shown of a value that is not compared with another. More would not help the reader. */
+/** The maximum number of digits for a value that isn't compared with another. More wouldn't help the reader. */
 const DIGITS_MAX = 5;
 
 /** Enough digits to identify any double. */
 const DOUBLE_DIGITS = 17;
 
-/** Reads a value of the trace, which is a number or a fraction as text; undefined for anything else. */
+/** Reads a trace value, which is a number or a fraction string. Returns undefined for anything else. */
 export function numberOf(json: unknown): number | undefined {
   if (typeof json === 'number') return json;
   const exact = typeof json === 'string' ? fromText(json) : undefined;
@@ -22,7 +22,7 @@ export function formatShort(value: number, digits = 4): string {
   const plain = String(rounded);
   if (size === 0 || (size >= 1e-5 && size < 1e6)) return plain;
   const scientific = rounded.toExponential().replace('e+', 'e');
-  // Padding zeros would be mistaken for measured digits.
+  // Zeros added as padding would look like significant digits.
   const isKnown = size >= 1 && digits > Math.log10(size);
   return isKnown && plain.length < scientific.length ? plain : scientific;
 }
@@ -37,8 +37,8 @@ export function formatRoundedUp(value: number, digits = 2): string {
 }
 
 /**
- * The number with the fewest digits from `low` to `high`. It stands for values that are too close to list, and is no
- * further from any of them than `low` is from `high`. If `low` equals `high`, that value is rounded.
+ * Formats the number between `low` and `high` that has the fewest digits. It represents values that are too close
+ * together to list, and is within `high - low` of each one. If `low` equals `high`, that value is rounded instead.
  * @param resolution The smallest difference that must remain visible, such as epsilon.
  */
 export function shortestBetween(low: number, high: number, resolution = 0): string {
@@ -51,7 +51,7 @@ export function shortestBetween(low: number, high: number, resolution = 0): stri
   return formatShort(middle, digitsMax);
 }
 
-/** A duration for people: `340 ms`, `23 s`. */
+/** Formats a duration, such as `340 ms` or `23 s`. */
 export function duration(ms: number): string {
   return ms < 1000 ? `${formatShort(ms, 3)} ms` : `${formatShort(ms / 1000, 3)} s`;
 }

@@ -1,6 +1,6 @@
-/** A finite state machine that is given as a table. */
+/** A table-driven finite state machine. */
 
-/** For each state, the events that it accepts and the states to which they lead. */
+/** Maps each state and accepted event to the next state. */
 export type Transitions<State extends string, Event extends string> = Readonly<
   Record<State, Readonly<Partial<Record<Event, State>>>>
 >;
@@ -18,7 +18,7 @@ export class StateMachine<State extends string, Event extends string> {
     return states.includes(this.#state);
   }
 
-  /** @returns false, and stays in its state, if that state does not accept the event. */
+  /** Applies an event. If the current state doesn't accept it, returns false and leaves the state unchanged. */
   fire(event: Event): boolean {
     const next = this.#transitions[this.#state][event];
     if (next !== undefined) this.#state = next;

@@ -1,7 +1,7 @@
 /**
- * English phrases that are part of a stored format. Don't reword them: files that released versions wrote must keep
- * their meaning, and `test/fixtures/stored` has a sample of each. Nothing depends on the words of any other
- * message, although views shorten some of them at a period or a colon.
+ * English phrases that are part of a stored format. Don't reword them, because files written by released versions must
+ * keep their meaning. `test/fixtures/stored` has a sample of each. No code depends on the wording of any other message,
+ * although views truncate some messages at a period or a colon.
  */
 
 /** Reads the `cause` in the last record of a trace that predates the fields `plannedMs` and `timedOut`. */
@@ -21,7 +21,7 @@ export function withoutModelLabel(detail: string): string {
   return detail.replace(/ \[outside its model .*\]$/, '');
 }
 
-/** The key in `seen`, in searches and sweeps, for the built-in condition that some request got a response. */
+/** The `seen` key (in `sim` and sweep output) for the built-in condition that some request got a response. */
 export const SEEN_ANSWER = 'an answer';
 
 /** How `ERR_NO_METHOD` names a service. Released nodes look for this in the errors that their peers send. */
@@ -32,7 +32,7 @@ export function quotedService(name: string): string {
 const ALL_LOST = 'the messages in transit are lost';
 const TOLD = 'is told that';
 
-/** The points within a step at which a node can crash, by the kind of record that it wrote last. */
+/** The points within a step at which a node can crash, keyed by the kind of its last record. */
 const CRASH_POINTS: Readonly<Record<string, string>> = {
   save: 'after saving',
   decide: 'after deciding',
