@@ -1,45 +1,45 @@
-/** Which nodes of a run count as faulty, and how many may. The supervisor and the checks of all kinds ask here. */
+/** Determines which nodes count as faulty and how many are allowed. Used by the supervisor and by the checks. */
 import type { NodeId } from '../core/ids.ts';
 import { count, names } from '../core/wording.ts';
 
-/** What has happened to the processes of one node so far. */
+/** A node's crashes and restarts so far. */
 export interface NodeFailures {
   readonly id: NodeId;
   readonly dead: boolean;
-  /** It is dead only until a restart that is under way. */
+  /** The node is down, but a restart is in progress. */
   readonly isRestarting: boolean;
   readonly restarts: number;
-  /** It is dead, and the experiment did not kill it. */
+  /** The node is down, and the experiment didn't kill it. */
   readonly diedUnplanned: boolean;
 }
 
-/** The plans of most kinds have these fields. */
+/** The plan fields that define the budget. Most experiment kinds have them. */
 interface BudgetFields {
   readonly f: number;
   readonly liars: readonly NodeId[];
-  /** Default: all liars. */
+  /** Defaults to `liars`. */
   readonly byzantine?: readonly NodeId[];
-  /** A node stays faulty after its restart. */
+  /** A node still counts as faulty after it restarts. */
   readonly countsRestarts?: true;
   readonly outsideModel?: string;
-  /** f limits the faulty nodes that each other node hears, by the receivers in `speaksTo`. */
+  /** If set, f limits the number of faulty in-neighbors of each nonfaulty node. `speaksTo` lists the edges. */
   readonly fPer?: 'neighbourhood';
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
 }
 
 export class FaultBudget {
-  /** For kinds in which any number of nodes may fail. */
+  /** For experiment kinds in which any number of nodes can fail. */
   static readonly UNLIMITED = new FaultBudget({ f: Infinity, liars: [] });
 
   readonly f: number;
-  /** They count against f, whether they lie or only omit messages. */
+  /** These nodes count against f, whether they forge messages or only omit them. */
   readonly liars: readonly NodeId[];
-  /** The liars to which no check applies. */
+  /** The subset of `liars` that is exempt from all checks. */
   readonly byzantine: readonly NodeId[];
-  /** Why no guarantee holds, if the experiment leaves its model on request. */
+  /** Why the guarantees don't apply, if the experiment is deliberately outside the fault model. */
   readonly outsideModel: string | undefined;
   readonly #countsRestarts: boolean;
-  /** The receivers of each node, if f is per neighbourhood. */
+  /** Each node's out-neighbors, if f is per neighborhood. */
   readonly #receivers: BudgetFields['speaksTo'];
 
   constructor({
@@ -59,7 +59,7 @@ export class FaultBudget {
     this.#countsRestarts = countsRestarts === true;
   }
 
-  /** The nodes that count against f. Each counts once, however many faults it has. */
+  /** Returns the nodes that count against f. A node counts once, no matter how many faults it has. */
   faultyAmong(nodes: readonly NodeFailures[]): readonly NodeId[] {
     const isFaulty = ({ id, dead, isRestarting, restarts }: NodeFailures): boolean =>
       this.liars.includes(id) ||
@@ -67,7 +67,7 @@ export class FaultBudget {
     return nodes.filter(isFaulty).map(({ id }) => id);
   }
 
-  /** The number that f limits: all faulty nodes, or the most that one of the others hears. */
+  /** Returns the number that f limits: the total number of faulty nodes, or the most in any one neighborhood. */
   countAmong(nodes: readonly NodeFailures[]): number {
     const faulty = this.faultyAmong(nodes);
     const receivers = this.#receivers;
@@ -78,13 +78,13 @@ export class FaultBudget {
     return Math.max(0, ...heard.values());
   }
 
-  /** Says in a clause that unplanned deaths have made more than f nodes faulty; undefined if they have not. */
+  /** Returns a clause that explains how unplanned crashes broke the budget, or undefined if they didn't. */
   excessAmong(nodes: readonly NodeFailures[]): string | undefined {
     const killed = nodes.filter(({ diedUnplanned }) => diedUnplanned).map(({ id }) => id);
     if (killed.length > 0 && this.#receivers !== undefined)
-      return `${names(killed)} crashed unexpectedly, and the graph was checked only for its liars`;
+      return `${names(killed)} crashed unexpectedly, and the graph was validated only for the nodes in faults.liars`;
     const faulty = killed.length === 0 ? 0 : this.faultyAmong(nodes).length;
     if (faulty <= this.f) return undefined;
-    return `${names(killed)} crashed unexpectedly, which makes ${count(faulty, 'faulty node')}, and f = ${this.f}`;
+    return `${names(killed)} crashed unexpectedly, for a total of ${count(faulty, 'faulty node')} (limit: ${this.f})`;
   }
 }

@@ -1,24 +1,23 @@
-/** The history of one node: the facts that it reported, in its own order, and what the master recorded about it. */
+/** One node's history: the events that it reported, in order, and the master's records about it. */
 import type { NodeId } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { TraceRecord } from '../trace/record.ts';
 import { type Counts, HOST_FACTS } from '../trace/facts.ts';
 
-/** Reads the facts that all kinds of experiments share. Subclasses read the facts of their own kind. */
+/** Reads the events common to all experiment kinds. Subclasses read the kind-specific events. */
 export class ProcessHistory {
   readonly id: NodeId;
   readonly counts: Counts[] = [];
   /** The node's last record before a planned crash. */
   crash: { readonly afterSends: number; readonly at: number } | undefined;
-  /** Set when the master recorded that the process is dead. */
+  /** Set once the master records that the process has exited. */
   gone: { readonly planned: boolean; readonly cause: string } | undefined;
-  /** How often the node was restarted after a death. */
   restarts = 0;
   /** Peers whose link was closed. Messages in flight on such a link, or sent later, are lost. */
   readonly severed = new Set<NodeId>();
-  /** The summary that the process reported when it ended. */
+  /** The state summary that the process reported when it exited. */
   view: JsonObject = {};
-  /** Facts at an impossible place, such as after a decision or a crash. */
+  /** Describes events that occurred at an impossible point, such as after a decision or a crash. */
   readonly misplaced: string[] = [];
 
   constructor(id: NodeId) {
@@ -29,29 +28,29 @@ export class ProcessHistory {
     return this.crash !== undefined || this.gone !== undefined;
   }
 
-  /** The node was killed without warning, by the schedule or from outside, so its last facts and counts are lost. */
+  /** The node was killed without warning, by the schedule or externally, so its last events and counts are lost. */
   get diedAbruptly(): boolean {
     return this.crash === undefined && this.gone !== undefined;
   }
 
-  /** How much the node sent is unknown, because its counts, or those from before a restart, were lost in a crash. */
+  /** Whether a crash wiped out some or all of the node's message counts, so that we don't know how much it sent. */
   get uncounted(): boolean {
     if (this.counts.at(-1)?.isComplete === true) return false;
     return this.restarts > 0 || this.diedAbruptly || (this.dead && this.counts.length === 0);
   }
 
-  /** How many messages of a liar were not those of an honest node; undefined if the trace does not say. */
+  /** How many of a Byzantine node's messages deviated from the protocol. Undefined if the trace doesn't say. */
   get lies(): number | undefined {
     const { lies } = this.view;
     return typeof lies === 'number' ? lies : undefined;
   }
 
-  /** Killed from outside the experiment. */
+  /** Whether something other than the experiment killed the node. */
   get diedUnplanned(): boolean {
     return this.crash === undefined && this.gone?.planned === false;
   }
 
-  /** @returns false when the record cannot be read. */
+  /** @returns false if the record is malformed. */
   observe(record: TraceRecord): boolean {
     if (this.crash !== undefined && record.kind !== 'counts') {
       this.misplaced.push(`${this.id} recorded "${record.kind}" after it had crashed`);
@@ -66,10 +65,7 @@ export class ProcessHistory {
     return true;
   }
 
-  /**
-   * Reads a fact that is specific to the kind of experiment.
-   * @returns false when the record cannot be read.
-   */
+  /** Reads an event that is specific to the experiment kind. Returns false if the record is malformed. */
   protected read(_record: TraceRecord): boolean {
     return true;
   }

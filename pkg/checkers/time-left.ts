@@ -1,30 +1,29 @@
 /**
- * Decides whether an event that did not happen is a violation, or whether the run ended too early for it. A protocol
- * that resends lost messages may need several attempts, so it is given time for as many attempts as make it unlikely
- * that all of them fail.
+ * Decides whether a missing event is a violation or the run simply ended too early. A protocol that resends lost
+ * messages may need several attempts, so we allow enough attempts that they're very unlikely to all fail.
  */
 import { duration } from '../core/rounding.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { RunHistory } from './run-history.ts';
 
-/** A missing event is a violation if a correct program would miss it, in a whole run, with a lower probability. */
+/** A missing event is a violation only if a correct program would miss it with less than this probability per run. */
 export const FALSE_ALARM_PROBABILITY = 1e-6;
 
-/** How soon a protocol makes something happen. */
+/** How quickly a protocol produces an expected event. */
 interface ProtocolPace {
-  /** The longest time until the event when no message is lost. */
+  /** The maximum time until the event if no messages are lost. */
   readonly firstMs: number;
-  /** The longest time between two attempts. */
+  /** The maximum time between attempts. */
   readonly retryMs: number;
   /** How many messages must all arrive for an attempt to succeed. */
   readonly messages: number;
-  /** The share of messages that are lost. */
+  /** The fraction of messages that are lost. */
   readonly loss: number;
   /** How many events of this kind are expected in the run. */
   readonly events: number;
 }
 
-/** The time after which the event has almost certainly happened, if only message loss delays it. */
+/** Returns the time by which the event has almost certainly happened, assuming that only message loss delays it. */
 export function neededMs({ firstMs, retryMs, messages, loss, events }: ProtocolPace): number {
   if (loss === 0) return firstMs;
   const attemptFailure = 1 - (1 - loss) ** messages;
@@ -35,8 +34,8 @@ export function neededMs({ firstMs, retryMs, messages, loss, events }: ProtocolP
 }
 
 /**
- * Why a missing event may only have lacked time, as a clause; undefined if there was enough time, so that its absence
- * is a violation.
+ * Returns a clause that explains why there may not have been enough time for a missing event. Returns undefined if
+ * there was enough time, which makes the missing event a violation.
  * @param due The latest time at which the event should have happened, in ms since the start of the run.
  * @param observedUntil The last time at which the event could have been observed.
  */
