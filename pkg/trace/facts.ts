@@ -1,6 +1,6 @@
 /**
- * The facts that runs of all kinds have: those of the master, and those of a node's host. Each kind of experiment
- * declares its own beside its protocol, in a file `facts.ts`.
+ * The events common to all runs, which are recorded by the master and by each node's host. Each experiment kind
+ * declares its own events in a `facts.ts` file next to its protocol.
  */
 import { DIRECTIONS } from '../faults/schedule.ts';
 import {
@@ -29,7 +29,7 @@ import { NETWORK_FAULTS } from '../faults/link-rules.ts';
 const edgeList = list(pair(asNodeId, asNodeId), Infinity);
 const share = { share: asNumber };
 
-/** What a fault does to links. */
+/** The faults that affect links. */
 export const LINK_ACTIONS = {
   partition: { direction: oneOf(...DIRECTIONS) },
   cut: {
@@ -44,7 +44,7 @@ export const LINK_ACTIONS = {
 };
 
 export const MASTER_FACTS = declareFacts({
-  /** The first record. The checks take the plan from it. */
+  /** The first record. The checks read the plan from it. */
   run: {
     version: optional(natural),
     experiment: optional(anyText),
@@ -55,10 +55,10 @@ export const MASTER_FACTS = declareFacts({
   },
   /** How far each node's clock is ahead of the master's. */
   clocks: { offsets: byName(object({ offsetMs: asNumber, errorMs: asNumber })) },
-  /** An entry of the schedule begins or heals. */
+  /** A scheduled fault starts or heals. */
   fault: {
     turn: oneOf('begin', 'heal'),
-    /** Its place in the schedule. Older traces lack it. */
+    /** The fault's index in the schedule. Missing from older traces. */
     entry: optional(natural),
     action: messages({
       crash: {},
@@ -69,30 +69,30 @@ export const MASTER_FACTS = declareFacts({
       ...LINK_ACTIONS,
     }),
     nodes: list(asNodeId, Infinity),
-    /** It heals only because the run is over. */
+    /** The fault healed only because the run ended. */
     over: optional(asBoolean),
   },
-  /** The process of a node is dead. */
+  /** A node's process has exited. */
   gone: { id: asNodeId, planned: optional(asBoolean), cause: optional(anyText) },
-  /** A new process continues the work of a killed one. */
+  /** A new process has replaced a killed one. */
   back: { id: asNodeId },
-  /** A living node did not answer for a while. */
+  /** A live node didn't respond for a while. */
   unreachable: { id: asNodeId, forMs: asNumber, isBack: optional(asBoolean) },
-  /** The master, and presumably the whole run, stood still until now. */
+  /** The master, and presumably the whole run, was suspended until now. */
   suspended: { forMs: asNumber },
   /** The last record. */
   end: {
     orderly: asBoolean,
     cause: optional(anyText),
-    /** The run ended because this time had passed. */
+    /** The run ended because this planned duration elapsed. */
     plannedMs: optional(asNumber),
     /** The run was stopped because a wait, such as `master.runMs`, timed out. Older traces say so only in `cause`. */
     timedOut: optional(asBoolean),
-    /** When the experiment was over. Older traces lack it. */
+    /** When the experiment ended. Missing from older traces. */
     runMs: optional(asNumber),
-    /** The entries of the schedule that began, but touched no message and held back no event. */
+    /** The schedule entries that started but didn't affect any message or delay any event. */
     idleFaults: optional(list(natural, Infinity)),
-    /** The settings of `network` that touched no message. `cut`: nor did the cuts of a crowd, which have no records. */
+    /** The `network` settings that affected no messages. `cut` covers a large-scale simulation's unrecorded cuts. */
     idleNetwork: optional(list(oneOf(...NETWORK_FAULTS, 'cut'), Infinity)),
   },
 });
@@ -106,20 +106,20 @@ const peerCounts = that(
 );
 
 export const HOST_FACTS = declareFacts({
-  /** The planned crash. The node's `view` may be ahead of its facts, as a step ends before its first send. */
+  /** A planned crash. `view` can be ahead of the node's events, because a step completes before its first send. */
   crash: { afterSends: natural, view: optional(anyObject) },
-  /** The link to a peer was closed for good. */
+  /** The link to a peer was closed permanently. */
   severed: { peer: asNodeId, code: optional(anyText) },
-  /** The node's last record. Every copy of a message counts as sent, also one that a fault drops. */
+  /** The node's last record. Every copy of a message counts as sent, even if a fault drops it. */
   counts: {
     sent: natural,
     received: natural,
     droppedByFault: natural,
-    /** Extra copies made by the fault `duplicate`; contained in `sent`. */
+    /** Extra copies made by the `duplicate` fault. They're included in `sent`. */
     duplicatedByFault: natural,
-    /** The size of the frames handed to links. */
+    /** The total size of the frames passed to links. */
     bytes: natural,
-    /** The counts include processes of this node that were killed, which only the simulator can know. */
+    /** The counts also cover this node's killed processes, which is only possible in the simulator. */
     isComplete: optional(asBoolean),
     byKind: byName(natural),
     peers: byName(peerCounts),
@@ -129,15 +129,15 @@ export const HOST_FACTS = declareFacts({
 
 export type HostFact<Kind = string> = FactOf<typeof HOST_FACTS, Kind>;
 
-/** One node's counts of the experiment's messages. */
+/** One node's protocol message counts. */
 export type Counts = Omit<HostFact<'counts'>, 'kind' | 'view'>;
 
-/** Recorded with `trace.level: full` only. Older traces have no ids. */
+/** Only recorded with `trace.level: full`. Older traces have no message IDs. */
 export const MESSAGE_FACTS = declareFacts({
-  /** With `copies`, a fault made several, which have consecutive ids. */
+  /** `copies` is set if a fault duplicated the message. The copies have consecutive IDs. */
   send: { to: asNodeId, id: optional(asNumber), copies: optional(natural), body: anyJson },
   drop: { to: asNodeId, body: anyJson },
-  /** With `over`, it arrived after the end of the experiment. */
+  /** `over` is set if the message arrived after the experiment ended. */
   receive: { from: asNodeId, id: optional(asNumber), over: optional(asBoolean), body: anyJson },
 });
 

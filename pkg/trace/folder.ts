@@ -1,4 +1,4 @@
-/** File system helpers for the output of runs: folders, links and atomic writes. */
+/** File system helpers for run output: folders, symbolic links, and atomic writes. */
 import {
   lstatSync,
   mkdirSync,
@@ -15,7 +15,7 @@ export function exists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Creates a folder and its parents. Node's recursive `mkdir` loops forever where the system refuses, as in /proc. */
+/** Creates a folder and its parents. We avoid Node's recursive `mkdir`, which loops forever in places like /proc. */
 export function makeFolder(path: string): void {
   if (exists(path)) return;
   const parent = dirname(path);
@@ -23,7 +23,7 @@ export function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Another process has just created it.
+    // EEXIST means that another process just created the folder.
     if (errorCode(error) !== 'EEXIST') throw error;
   }
 }
@@ -46,13 +46,14 @@ export function makeFreshFolder(path: string): string {
 }
 
 /**
- * Creates or redirects a symbolic link to a folder atomically, as other processes may do the same at the same time.
- * The link is only a convenience: if it cannot be created, as on some file systems, a stale link is removed.
- * @throws {Error} when the path exists and is not a link.
+ * Creates or updates a symbolic link to a folder. It's atomic, because other processes may be updating the same link.
+ * The link is only a convenience, so if the file system can't create it, we just remove any stale link.
+ * @throws {Error} if the path exists and isn't a symbolic link.
  */
 export function linkFolder(link: string, folder: string): void {
   const stats = lstatSync(link, { throwIfNoEntry: false });
-  if (stats !== undefined && !stats.isSymbolicLink()) throw new Error(`${link} is not a link`);
+  if (stats !== undefined && !stats.isSymbolicLink())
+    throw new Error(`${link} isn't a symbolic link`);
   const draft = `${link}.${process.pid}.${basename(folder)}`;
   try {
     symlinkSync(relative(dirname(link), folder), draft, 'junction');
@@ -66,11 +67,11 @@ function removeLink(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // If the folder is not writable, the next write reports that.
+    // If the folder isn't writable, the next write will report the error.
   }
 }
 
-/** Writes a file atomically, so that a reader never sees half of it. A failed write leaves no partial file. */
+/** Writes a file atomically, so that readers never see partial contents. A failed write leaves nothing behind. */
 export function replaceFile(path: string, text: string): void {
   const part = `${path}.part`;
   try {
@@ -82,7 +83,7 @@ export function replaceFile(path: string, text: string): void {
   }
 }
 
-/** A moment in local time, for the names of folders: `20261120` and `142501`. */
+/** Formats a local date and time for folder names, such as `20261120` and `142501`. */
 export function localStamp(time: Date): { readonly day: string; readonly time: string } {
   return {
     day: twoDigitsEach(time.getFullYear(), time.getMonth() + 1, time.getDate()),

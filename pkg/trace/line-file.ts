@@ -1,24 +1,24 @@
-/** Writes a file line by line. It is renamed into place when complete, so that a reader never sees half of it. */
+/** Writes a file line by line, then renames it into place so that readers never see a partial file. */
 import { appendFileSync, closeSync, openSync, renameSync, rmSync } from 'node:fs';
 
-/** Lines are flushed in chunks of this many characters: a whole file may exceed the maximum length of a string. */
+/** Lines are flushed in chunks of this many characters, because a whole file can exceed the maximum string length. */
 const CHUNK_CHARS = 1_048_576;
 
 export class LineFile {
   readonly path: string;
   readonly #partPath: string;
-  /** The file descriptor; undefined once the file is closed. */
+  /** The file descriptor, or undefined once the file is closed. */
   #file: number | undefined;
   #chunk = '';
 
-  /** @throws {Error} from the file system, as all methods do. */
+  /** The constructor and all methods throw on file system errors. */
   constructor(path: string) {
     this.path = path;
     this.#partPath = `${path}.part`;
     this.#file = openSync(this.#partPath, 'w');
   }
 
-  /** @param text Includes its line break. */
+  /** @param text Must include the trailing newline. */
   add(text: string): void {
     this.#chunk += text;
     if (this.#chunk.length >= CHUNK_CHARS) this.#flush();
@@ -31,7 +31,7 @@ export class LineFile {
     renameSync(this.#partPath, this.path);
   }
 
-  /** Deletes the partial file. An earlier file at the path is kept. */
+  /** Deletes the partial file. Any existing file at `path` is left untouched. */
   discard(): void {
     this.#close();
     rmSync(this.#partPath, { force: true });

@@ -1,27 +1,27 @@
-/** The part of the timeline that concerns links: what the faults that were in effect together did to them. */
+/** The link-related part of the timeline, which computes the combined effect of overlapping link faults. */
 import type { NodeId } from '../core/ids.ts';
 import { affects, REORDER_MS, type LinkFault } from '../faults/link-switch.ts';
 import { mergeSpans, overlaps, type Span } from './spans.ts';
 
-/** What the schedule adds to the faults of a link. Partitions are not included: see `separations`. */
+/** The loss and delay that scheduled faults add to a link. For partitions, see `separations`. */
 export interface LinkQuality {
-  /** The share of messages that are lost. */
+  /** The fraction of messages that are lost. */
   readonly loss: number;
-  /** The longest extra delay. */
+  /** The maximum extra delay. */
   readonly delayMs: number;
 }
 
-/** A period in which no fault began or healed. */
+/** A period in which no fault started or healed. */
 interface Phase extends Span {
   readonly faults: readonly LinkFault[];
-  /** With cut edges: for each node, the first node of its connected component. */
+  /** Maps each node to the first node in its connected component. Only computed if edges are cut. */
   components?: ReadonlyMap<NodeId, NodeId>;
 }
 
 export class LinkStates {
-  /** By their beginning. */
+  /** Sorted by start time. */
   readonly faults: readonly (LinkFault & Span)[];
-  /** Only those with faults. */
+  /** Only the phases that have at least one active fault. */
   readonly #phases: readonly Phase[];
 
   constructor(faults: readonly (LinkFault & Span)[]) {
@@ -35,21 +35,21 @@ export class LinkStates {
   }
 
   /**
-   * The periods in which two nodes were on different sides of a partition, or cut edges left no path between them.
-   * @param ids All nodes of the run.
+   * Returns the periods in which a partition separated two nodes, or cut edges left no path between them.
+   * @param ids All nodes in the run.
    */
   separations(a: NodeId, b: NodeId, ids: readonly NodeId[]): readonly Span[] {
     return this.#spansWhere((phase) => isSeparated(phase, [a, b], ids));
   }
 
-  /** The periods in which any two nodes were separated. */
+  /** Returns the periods in which at least one pair of nodes was separated. */
   splits(ids: readonly NodeId[]): readonly Span[] {
     const [first] = ids;
     if (first === undefined) return [];
     return this.#spansWhere((phase) => ids.some((id) => isSeparated(phase, [first, id], ids)));
   }
 
-  /** The periods in which the worst link from or to one of `ends` was as bad as `isBad` says. */
+  /** Returns the periods in which `isBad` holds for the worst link to or from any node in `ends`. */
   badSpans(
     ends: readonly NodeId[],
     ids: readonly NodeId[],
@@ -58,7 +58,7 @@ export class LinkStates {
     return this.#spansWhere((phase) => isBad(worstLink(phase, ends, ids)));
   }
 
-  /** The worst loss and the worst delay on the links from and to a node at any time of a span. */
+  /** Returns the worst loss and delay on any link to or from a node during a span. */
   worstQuality(id: NodeId, ids: readonly NodeId[], span: Span): LinkQuality {
     const phases = this.#phases.filter((phase) => overlaps(phase, span));
     return worseOf(phases.map((phase) => worstLink(phase, [id], ids)));
@@ -109,7 +109,7 @@ function componentsOf(
   return components;
 }
 
-/** Losses multiply, and delays add up. A cut counts as the loss of all messages on a link of each node that it names. */
+/** Delivery probabilities multiply, and delays add. A cut counts as total loss on one link of each node it affects. */
 function worstLink(
   { faults }: Phase,
   ends: readonly NodeId[],
@@ -133,7 +133,7 @@ function worstLink(
   );
 }
 
-/** One node for each set of faults that names some: a thousand nodes have a million links, but few different ones. */
+/** Picks one node per distinct set of faults, because a thousand nodes have a million mostly equivalent links. */
 function distinctNodes(ids: readonly NodeId[], faults: readonly LinkFault[]): readonly NodeId[] {
   const named = faults.map(({ nodes }) => new Set(nodes));
   return [...new Map(ids.map((id) => [named.map((set) => set.has(id)).join(), id])).values()];

@@ -1,6 +1,6 @@
 /**
- * Reconstructs the messages of a run by matching the records `send`, `drop` and `receive` (`trace.level: full`).
- * Records are read one by one, and only messages in flight are kept.
+ * Reconstructs a run's messages by matching `send`, `drop`, and `receive` records (`trace.level: full`). Records are
+ * streamed, and only in-flight messages are kept in memory.
  */
 import type { NodeId } from '../core/ids.ts';
 import { isRecord, type JsonObject } from '../core/json.ts';
@@ -10,21 +10,21 @@ import { HOST_FACTS, MESSAGE_FACTS } from './facts.ts';
 import { Timeline } from './timeline.ts';
 import { WHOLE_RUN } from './spans.ts';
 
-/** `lost`: its sender or receiver died, or had a link closed. `open`: in flight when the run ended. */
+/** `lost` means that an endpoint crashed or had a link closed. `open` means still in flight when the run ended. */
 type Fate = 'received' | 'dropped' | 'lost' | 'open';
 
-/** One copy of a message. A fault may make several. */
+/** One copy of a message. There can be several if a fault duplicates it. */
 interface Copy {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Unique in the run together with `from` and `to`. Absent for dropped messages, and in traces of older versions. */
+  /** Identifies the copy, together with `from` and `to`. Undefined for dropped messages and in older traces. */
   readonly id: number | undefined;
 }
 
 export interface TracedMessage extends Copy {
   /** In ms since the start of the run. */
   readonly sentMs: number;
-  /** null: it never arrived. */
+  /** Null if the message never arrived. */
   readonly receivedMs: number | null;
   readonly fate: Fate;
   readonly body: JsonObject;
@@ -36,10 +36,10 @@ type Receipt = Pick<TracedMessage, 'receivedMs' | 'fate'>;
 export class MessageReader {
   readonly #emit: (message: TracedMessage) => void;
   readonly #inFlight = new UnmatchedCopies<Sent>();
-  /** Receipts that were recorded before their send, because the clocks of two processes differ a little. */
+  /** `receive` records that precede their `send` record because of clock skew between processes. */
   readonly #earlyReceipts = new UnmatchedCopies<Receipt>();
   readonly #timeline = new Timeline();
-  /** Both ends of closed links. */
+  /** The endpoints of closed links. */
   readonly #severed = new Set<NodeId>();
 
   /** @param emit Receives each message as soon as its fate is known. */
@@ -67,7 +67,7 @@ export class MessageReader {
     }
   }
 
-  /** Whether the record is the receipt of a message in flight. */
+  /** Whether a record is the `receive` for an in-flight message. */
   awaits(record: TraceRecord): boolean {
     const received = copyReceived(record);
     return received !== undefined && this.#inFlight.has(received, bodyOf(record));
@@ -96,7 +96,7 @@ export class MessageReader {
   }
 }
 
-/** The copies that a `send` record stands for; none for other records. */
+/** Returns the copies that a `send` record represents, or an empty list for other records. */
 export function copiesSent(record: TraceRecord): readonly Copy[] {
   const fact = record.kind === 'send' ? MESSAGE_FACTS.read(record) : undefined;
   if (fact?.kind !== 'send') return [];
@@ -105,13 +105,13 @@ export function copiesSent(record: TraceRecord): readonly Copy[] {
   return Array.from({ length }, (_, index) => ({ from: record.node, to, id: id + index }));
 }
 
-/** The copy that a `receive` record stands for; undefined for other records. */
+/** Returns the copy that a `receive` record represents, or undefined for other records. */
 export function copyReceived(record: TraceRecord): Copy | undefined {
   const fact = record.kind === 'receive' ? MESSAGE_FACTS.read(record) : undefined;
   return fact?.kind === 'receive' ? { from: fact.from, to: record.node, id: fact.id } : undefined;
 }
 
-/** The trace without its message records, which checks do not read. */
+/** Returns the trace without its message records, which the checks don't read. */
 export function withoutMessages(records: readonly TraceRecord[]): readonly TraceRecord[] {
   return records.flatMap(recordFilter(({ kind }) => MESSAGE_FACTS.has(kind)));
 }
@@ -128,7 +128,7 @@ export class UnmatchedCopies<T> {
     return this.#items.has(keyOf(copy, body));
   }
 
-  /** If several copies look the same, takes the first. */
+  /** Removes and returns a copy's item. If several copies are indistinguishable, it takes the oldest. */
   take(copy: Copy, body: JsonObject): T | undefined {
     const key = keyOf(copy, body);
     const items = this.#items.get(key);
@@ -142,14 +142,14 @@ export class UnmatchedCopies<T> {
   }
 }
 
-/** Traces of older versions have no ids, so the body identifies the message there. */
+/** Older traces have no message IDs, so we fall back to identifying a message by its body. */
 function keyOf({ from, to, id }: Copy, body: JsonObject): string {
   return `${from}>${to}:${id ?? JSON.stringify(body)}`;
 }
 
 const EMPTY_BODY: JsonObject = {};
 
-/** The body of the message in a record; empty if there is none. */
+/** Returns a record's message body, or an empty object if it has none. */
 export function bodyOf({ body }: TraceRecord): JsonObject {
   return isRecord(body) ? body : EMPTY_BODY;
 }

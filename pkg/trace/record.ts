@@ -1,11 +1,10 @@
 /**
- * The records of a run's trace: one JSON object per line, version 1. Checks, results and views read
- * nothing else.
+ * The trace format, version 1: one JSON object per line. Checks, results, and views are computed only from the trace.
  *
- * Per node `seq` counts 0, 1, 2, ... without gaps; `at` is in milliseconds since the start of the run
- * (wall time over TCP, virtual time in the simulator) and never decreases within a node.
+ * For each node, `seq` counts up from 0 without gaps, and `at` never decreases. `at` is in milliseconds since the start
+ * of the run (wall-clock time over TCP, and virtual time in the simulator).
  *
- * `facts.ts` declares the fields that each kind of record has besides these.
+ * `facts.ts` declares the additional fields for each kind of record.
  */
 import type { JsonObject } from '../core/json.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -13,8 +12,8 @@ import type { NodeId } from '../core/ids.ts';
 export const TRACE_VERSION = 1;
 
 /**
- * `off`: nothing is written to disk; `sums`: totals over all nodes; `facts`: everything but messages; `full`:
- * everything.
+ * `off` writes nothing to disk, `sums` records totals across all nodes, `facts` records everything except messages, and
+ * `full` records everything.
  */
 export type TraceLevel = 'off' | 'sums' | 'facts' | 'full';
 
@@ -26,8 +25,8 @@ export type TraceRecord = JsonObject & {
 };
 
 /**
- * Sorts records by time. The sort is stable, so that causes stay before their effects: a node is not dead before it
- * starts. The records of one node keep their order: if the clock of its next process is behind, their time stands still.
+ * Sorts records by time. The sort is stable, so causes stay before their effects. Each node's records also keep their
+ * order: if a restarted process's clock is behind, its timestamps are clamped to the node's previous timestamp.
  */
 export function sortRecords(records: readonly TraceRecord[]): TraceRecord[] {
   const latest = new Map<NodeId, number>();
@@ -41,15 +40,12 @@ export function sortRecords(records: readonly TraceRecord[]): TraceRecord[] {
   return [0, 1, 2].flatMap((rank) => ordered.filter((r) => rankOf(r) === rank));
 }
 
-/** The `run` record comes first and the `end` record last, whatever the clocks of the hosts say. */
+/** The `run` record comes first and the `end` record last, regardless of their timestamps. */
 function rankOf({ kind }: TraceRecord): number {
   return kind === 'run' ? 0 : kind === 'end' ? 2 : 1;
 }
 
-/**
- * Returns a function that passes on the records of a trace, one by one, except some. `seq` is renumbered, so that these
- * do not seem to be missing.
- */
+/** Returns a streaming filter for trace records. It renumbers `seq` so that omitted records don't look like gaps. */
 export function recordFilter(
   isLeftOut: (record: TraceRecord) => boolean,
 ): (record: TraceRecord) => readonly TraceRecord[] {

@@ -1,4 +1,4 @@
-/** Turns one node's facts into trace records: adds the node, a sequence number and the time. */
+/** Turns one node's events into trace records by adding the node ID, a sequence number, and a timestamp. */
 import type { NodeId } from '../core/ids.ts';
 import type { TraceRecord } from './record.ts';
 import type { Fact } from '../core/process.ts';
@@ -8,7 +8,7 @@ export function recordedMs(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }
 
-/** @typeParam F The facts that the node may record. */
+/** @typeParam F The events that the node can record. */
 export class Recorder<F extends Fact = Fact> {
   readonly #node: NodeId;
   readonly #now: () => number;
@@ -23,12 +23,12 @@ export class Recorder<F extends Fact = Fact> {
     this.#sink = sink;
   }
 
-  /** Continues the numbering of a killed process, of which the master has `records` records. */
+  /** Continues the numbering from a killed process. `records` is how many records the master has from this node. */
   resume(records: number): void {
     this.#seq = records;
   }
 
-  /** Records one fact. Times never run backwards. */
+  /** Records one event. Timestamps never decrease. */
   record(fact: F): void {
     this.#last = Math.max(this.#last, recordedMs(this.#now()));
     this.#sink({ node: this.#node, seq: this.#seq, at: this.#last, ...fact });

@@ -1,6 +1,6 @@
-/** Periods of a run, and the arithmetic on them. Times are in ms since its start. */
+/** Time intervals within a run, and operations on them. Times are in ms since the start of the run. */
 
-/** Both ends belong to it. `to` is Infinity if it lasted until the end of the run. */
+/** A closed interval. `to` is Infinity if it lasted until the end of the run. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -8,14 +8,14 @@ export interface Span {
 
 export const WHOLE_RUN: Span = { from: 0, to: Infinity };
 
-/** The span that overlaps only what lasted until the end of the run. */
+/** Overlaps only the spans that lasted until the end of the run. */
 export const END_OF_RUN: Span = { from: Number.MAX_VALUE, to: Infinity };
 
 export function overlaps(a: Span, b: Span): boolean {
   return a.from <= b.to && a.to >= b.from;
 }
 
-/** Joins the spans that overlap or touch, and sorts them. `join` makes one item of two. */
+/** Sorts spans and merges any that overlap or touch. `join` combines the other fields of two merged spans. */
 export function mergeSpans<S extends Span>(
   spans: readonly S[],
   join: (first: S, second: S) => S = (first) => first,
@@ -29,7 +29,7 @@ export function mergeSpans<S extends Span>(
   return merged;
 }
 
-/** How much of `window` the spans cover, in ms. */
+/** Returns how much of `window` the spans cover, in ms. */
 export function coveredMs(spans: readonly Span[], window: Span): number {
   return mergeSpans(spans).reduce(
     (sum, { from, to }) => sum + Math.max(0, Math.min(to, window.to) - Math.max(from, window.from)),
@@ -38,10 +38,10 @@ export function coveredMs(spans: readonly Span[], window: Span): number {
 }
 
 /**
- * The deadline of something that faults may delay. A fault postpones it only if it begins before the deadline has
- * passed: what was late already stays late.
+ * Extends a deadline to allow for faults. A fault extends it only if the fault starts before the deadline passes, so
+ * anything that was already late stays late.
  * @param due The deadline without faults.
- * @param faults Each from its beginning until the deadline that it allows.
+ * @param faults One span per fault, from its start to the extended deadline that it allows.
  */
 export function postponedDeadline(due: number, faults: readonly Span[]): number {
   return faults
