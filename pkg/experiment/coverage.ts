@@ -1,6 +1,6 @@
 /**
- * What a model checker has covered, and what it has left out of an experiment. A search that finds nothing is a pass
- * only if it has left out nothing.
+ * Tracks which parts of an experiment the model checker covered. Finding no violations counts as a pass only if nothing
+ * was left out.
  */
 import { count, joinWords } from '../core/wording.ts';
 import type { Experiment } from './experiment.ts';
@@ -9,31 +9,31 @@ import { faultsOf, inputsIfAny } from './schema/nodes.ts';
 import { durationOf, selectionSize } from './schema/schedule-entry.ts';
 import { faultCount } from './schema/sections/random-faults.ts';
 
-/** The most faults of each kind in one run. */
+/** The maximum number of faults of each type in a single run. */
 export interface FaultBounds {
   readonly crashes: number;
   readonly restarts: number;
   readonly duplicates: number;
 }
 
-/** The bounds that a user has set. */
+/** The bounds that the user set explicitly. */
 export type GivenBounds = { readonly [Name in keyof FaultBounds | 'copies']?: number | undefined };
 
 export interface Coverage extends FaultBounds {
   readonly nodes: number;
   readonly requests: number;
-  /** Links kept the order of their messages. */
+  /** Links delivered messages in order. */
   readonly ordered: boolean;
   /** Any message could be lost. */
   readonly loss: boolean;
-  /** The most equal messages that a node which repeats itself had in transit; absent if none got so far. */
+  /** The cap on identical in-flight messages from a node that resends. Absent if no node reached it. */
   readonly copies?: number;
-  /** The settings of which the seed has drawn one value, and no other was tried. */
+  /** The settings for which only one value, generated from the seed, was tried. */
   readonly drawn: readonly string[];
   readonly checks: readonly string[];
 }
 
-/** The faults that an experiment asks for. One that comes by chance counts once. */
+/** Returns the faults that an experiment specifies. A probabilistic fault counts as one. */
 export function faultsAskedBy(config: Experiment): FaultBounds & Pick<Coverage, 'loss'> {
   const { schedule, plan = [] } = faultsOf(config);
   const random = randomFaultsOf(config);
@@ -54,7 +54,7 @@ export function faultsAskedBy(config: Experiment): FaultBounds & Pick<Coverage, 
   };
 }
 
-/** Whether the experiment stops or slows down a node for a while. */
+/** Whether the experiment temporarily pauses or slows down any node. */
 export function hasPauses(config: Experiment): boolean {
   return (
     faultsOf(config).schedule.some(({ fault }) => fault === 'pause' || fault === 'burn') ||
@@ -62,7 +62,7 @@ export function hasPauses(config: Experiment): boolean {
   );
 }
 
-/** The coverage of a search that tries all orders of messages and some crashes, and no other faults. */
+/** Returns the coverage of a search that tries every message order and some crashes, but no other faults. */
 export function crashCoverage(
   config: Experiment,
   covered: Pick<Coverage, 'nodes' | 'crashes' | 'checks'> & Partial<Coverage>,
@@ -77,8 +77,8 @@ export function drawnInputs(config: Experiment): readonly string[] {
 }
 
 /**
- * A sentence for each fault of the experiment that the search has not tried. A bound that the user has set limits how
- * many there are, but does not leave the fault out, unless it is 0.
+ * Returns a sentence for each fault in the experiment that the model checker didn't try. A nonzero bound set by the
+ * user limits the number of faults, but doesn't count as leaving them out.
  */
 export function faultsLeftOut(
   config: Experiment,
@@ -98,20 +98,18 @@ export function faultsLeftOut(
       : [],
   );
   return [
-    ...(liars === undefined ? [] : ['No node lied (faults.liars).']),
-    ...(asked.loss && !covered.loss ? ['No message was lost, and no link was cut.'] : []),
-    ...(isShort('duplicates') ? ['No message was duplicated.'] : []),
-    ...(isShort('restarts') ? ['No node was restarted.'] : []),
+    ...(liars === undefined ? [] : ["Byzantine faults (faults.liars) weren't checked."]),
+    ...(asked.loss && !covered.loss ? ["Message loss and cut links weren't checked."] : []),
+    ...(isShort('duplicates') ? ["Duplicate messages weren't checked."] : []),
+    ...(isShort('restarts') ? ["Restarts weren't checked."] : []),
     ...(isShort('crashes')
       ? [
-          `The experiment has ${count(Math.max(asked.crashes, given.crashes ?? 0), 'crash', 'crashes')}, but ${covered.crashes === 0 ? 'none was' : `runs with more than ${covered.crashes} were not`} tried.`,
+          `The experiment has ${count(Math.max(asked.crashes, given.crashes ?? 0), 'crash', 'crashes')}, but ${covered.crashes === 0 ? 'crashes' : `runs with more than ${covered.crashes}`} weren't checked.`,
         ]
       : []),
-    ...(lasting.length === 0
-      ? []
-      : [`Every fault healed in the end, unlike ${joinWords(lasting)}.`]),
+    ...(lasting.length === 0 ? [] : [`Permanent faults (${joinWords(lasting)}) weren't checked.`]),
   ];
 }
 
-/** Without `forMs`, these keep nodes apart for good. */
+/** Without `forMs`, these faults disconnect nodes permanently. */
 const LASTING: ReadonlySet<string> = new Set(['pause', 'partition', 'split', 'cut']);

@@ -1,6 +1,6 @@
 /**
- * Shares out the f deaths that a user's protocol tolerates. Liars, `faults.plan` and `faults.schedule` come first, then
- * `faults.random.crashes`, then `faults.crash`. Restarts do not count.
+ * Allocates a custom protocol's budget of f faulty nodes. Byzantine nodes, `faults.plan`, and `faults.schedule` come
+ * first, followed by `faults.random.crashes` and then `faults.crash`. Restarts don't count.
  */
 import type { CrashPoint } from '../core/crash-point.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
@@ -11,7 +11,7 @@ import { listedOrDrawnCrashes } from './plan.ts';
 import { honestCount, kindSetting, liarIds, nodeIds } from './schema/nodes.ts';
 import { affectedNodes, killEntries } from './schema/schedule-entry.ts';
 
-/** How many nodes `faults.random` may crash. They are not killed in other ways, and an honest node stays alive. */
+/** Returns how many nodes `faults.random` can crash, given that no node is killed twice and an honest one survives. */
 export function roomForCrashes(experiment: Experiment): number {
   if (experiment.experiment !== 'protocol') return 0;
   const planned = experiment.faults.plan?.map(({ node }) => node);
@@ -26,7 +26,7 @@ export function roomForCrashes(experiment: Experiment): number {
   return Math.max(0, Math.min(spare, honest - dead - 1, honest - sizeOf(kills)));
 }
 
-/** The crashes after a number of sends: `faults.plan`, or those that `faults.crash` draws beside this schedule. */
+/** Returns the crashes triggered by send counts: `faults.plan`, or random ones that fit alongside this schedule. */
 export function crashesBeside(
   schedule: readonly ScheduledFault[],
   experiment: Experiment,

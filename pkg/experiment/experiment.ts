@@ -1,28 +1,28 @@
-/** The types of an experiment, its plan and its result. Each kind declares its own, so this file imports no kind. */
+/** Types for experiments, plans, and results. Each kind declares its own, so this file doesn't import any kind. */
 import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
 import type { Json } from '../core/json.ts';
 import type { PointJson } from '../algorithms/vectors/point.ts';
 
 /**
- * By the name of a kind: its `schema`, the `experiment` that the schema yields, its `plan`, the `message` of its nodes
- * and its `result`. Each kind adds its entry in its `kind.ts`, by module augmentation.
+ * Maps each kind's name to its types: the `schema`, the parsed `experiment`, the `plan`, the `message` that nodes
+ * exchange, and the `result`. Each kind adds its entry in its `kind.ts` through module augmentation.
  */
 export interface KindTypes {}
 
 export type KindName = keyof KindTypes;
 
 /**
- * One of the types of kind K. The mapped type lets the compiler see that `experiment` is K, even when K is a type
+ * Looks up one of kind K's types. The mapped type lets the compiler see that `experiment` is K, even when K is a type
  * parameter.
  */
 type TypeOfKind<K extends KindName, Part extends keyof KindTypes[KindName]> = {
   [Name in K]: KindTypes[Name][Part] & { readonly experiment: Name };
 }[K];
 
-/** A file as the schema parses it, with all defaults except those that depend on the file's name. */
+/** A parsed experiment file, with all defaults applied except those that depend on the file name. */
 export type Experiment<K extends KindName = KindName> = TypeOfKind<K, 'experiment'>;
 
-/** A valid experiment with all defaults applied. `seed` is absent if it is yet to be drawn. */
+/** A valid experiment with all defaults applied. `seed` is absent if it hasn't been chosen yet. */
 export type ExperimentConfig<K extends KindName = KindName> = Experiment<K> & {
   readonly name: string;
 };
@@ -34,7 +34,7 @@ type FieldOfSome<T, Key extends PropertyKey> = T extends unknown
     : never
   : never;
 
-/** The section `faults` of any kind. The fields that only some kinds have are optional. */
+/** The `faults` section of any experiment kind. Fields that only some kinds have are optional. */
 export type CommonFaults = Pick<Experiment['faults'], 'schedule'> & {
   readonly [Key in Exclude<KeyOfSome<Experiment['faults']>, 'schedule'>]?: FieldOfSome<
     Experiment['faults'],
@@ -42,16 +42,15 @@ export type CommonFaults = Pick<Experiment['faults'], 'schedule'> & {
   >;
 };
 
-/** The fields that the experiments of all kinds share. */
+/** The fields common to all experiment kinds. */
 export type CommonExperiment = Pick<Experiment, 'experiment' | 'seed' | 'nodes' | 'network'> & {
   readonly faults: CommonFaults;
 };
 
-/** What every node receives before the run, and what the checks judge the run against. */
+/** The plan that every node receives before the run, and that the checks compare the run against. */
 export type ExperimentPlan<K extends KindName = KindName> = TypeOfKind<K, 'plan'>;
 
-/** The content of `result.json`. */
+/** The contents of `result.json`. */
 export type Result<K extends KindName = KindName> = TypeOfKind<K, 'result'>;
 
-/** The input of each node, by node id. */
 export type InputsById = Readonly<Record<string, ValueJson | PointJson | Json>>;

@@ -1,4 +1,4 @@
-/** What a kind of experiment gets for model checking, and what it returns. */
+/** The inputs and outputs of model checking an experiment. */
 import type { Exploration } from '../sim/explore/explorer.ts';
 import type { PausingSearch, SearchLimits } from '../sim/explore/search.ts';
 import type { Coverage, GivenBounds } from './coverage.ts';
@@ -16,18 +16,18 @@ export type KindExploration = PausingSearch<CoveredExploration>;
 
 export interface CoveredExploration extends Exploration {
   readonly covered: Coverage;
-  /** A sentence for each thing that the search could not judge. Faults are compared with `covered` by the caller. */
+  /** One sentence for each thing that couldn't be checked. The caller checks fault coverage separately. */
   readonly doubts: readonly string[];
-  /** Present if the search stopped at a limit, and the kind can tell why. */
+  /** Present if the search hit a limit and the cause is known. */
   readonly growth?: Growth | undefined;
 }
 
-/** Where the states of an unfinished search come from. */
+/** Explains the state space explosion in an unfinished search. */
 export interface Growth {
   /** The node with the most local states. */
   readonly node: string;
   readonly localStates: number;
-  /** The part of its state that takes the most values, such as `state.term`. Absent if the cause is elsewhere. */
+  /** The state field with the most distinct values, such as `state.term`. Absent if the cause is something else. */
   readonly field?: string;
   /** The cause, and how to reduce the number of states. */
   readonly text: string;

@@ -1,10 +1,10 @@
-/** Turns a state that the model checker has reached into a trace, so that the usual checks can judge it. */
+/** Converts a state that the model checker reached into a trace, so that the usual checks can run on it. */
 import { MASTER } from '../core/ids.ts';
 import type { Fact } from '../core/process.ts';
 import type { ReachedState } from '../sim/explore/explorer.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
-/** The records of a run that ended in this state. All their times are 0. */
+/** Yields the records of a run that ended in this state. All timestamps are 0. */
 export function* exploredTraceOf({ outlines }: ReachedState): Generator<TraceRecord, void> {
   const master = { node: MASTER, at: 0 };
   yield { ...master, seq: 0, kind: 'run', clock: 'virtual' };

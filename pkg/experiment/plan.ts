@@ -1,6 +1,6 @@
 /**
- * The plan of a run: everything that is fixed before it starts, and the draws of inputs and crashes that the kinds
- * share. `planRun` makes a plan from an experiment and a seed.
+ * A run's plan is everything that is fixed before it starts. `planRun` builds it from an experiment and a seed. This
+ * file also generates random inputs and crashes for all experiment kinds.
  */
 
 import type { CrashPoint } from '../core/crash-point.ts';
@@ -15,54 +15,54 @@ import type { ValueJson } from '../algorithms/agreement/arithmetic.ts';
 import type { NodeId } from '../core/ids.ts';
 import { drawCrashPlan } from '../faults/crash-plan.ts';
 
-/** All that a node needs to know about the experiment. The same for every node of a run. */
+/** Everything that a node needs to know about the experiment. It's the same for every node in a run. */
 export interface RunSetup<P extends ExperimentPlan = ExperimentPlan> {
   readonly plan: P;
   readonly network: NetworkFaults;
-  /** How liars lie, and whose messages are slow. */
+  /** The Byzantine strategy, and which nodes' messages to delay. */
   readonly adversary?: AdversaryPlan;
   readonly seed: number;
   readonly trace: TraceLevel;
   /** How long the nodes have to connect to each other. */
   readonly joinMs: number;
-  /** A node exits by itself this long after `joinMs`, whatever happens to the master. */
+  /** A node exits on its own this long after `joinMs`, no matter what happens to the master. */
   readonly runMs: number;
 }
 
 /**
- * All that an engine needs to perform a run.
- * @typeParam P The part of the plan that is specific to the kind.
+ * Everything that an engine needs to execute a run.
+ * @typeParam P The kind-specific part of the plan.
  */
 export interface RunPlan<P extends ExperimentPlan = ExperimentPlan> {
   readonly config: ExperimentConfig;
   readonly setup: RunSetup<P>;
-  /** Where the nodes listen, in the order of the file; empty for a crowd, as is `schedule`. */
+  /** The nodes' addresses, in file order. In a large-scale simulation, both this and `schedule` are empty. */
   readonly nodes: readonly NodePlace[];
-  /** What happens to which nodes while the run goes on, one per entry of `faults.schedule`. */
+  /** The faults to inject during the run, one per `faults.schedule` entry. */
   readonly schedule: readonly ScheduledFault[];
 }
 
-/** What a kind needs, besides the experiment, to draw its part of the plan. */
+/** What a kind needs, in addition to the experiment, to generate its part of the plan. */
 export interface PlanContext extends Pick<RunPlan, 'nodes' | 'schedule'> {
   /** The run's root stream. */
   readonly random: Random;
-  /** Faults of nodes or links may lose messages, so nodes have to request them again. */
+  /** Node or link faults can lose messages, so nodes have to request them again. */
   readonly canLose: boolean;
 }
 
-/** The random choices of a plan. Written into the experiment file, they make the run repeatable. */
+/** A plan's random choices. Writing them to the experiment file makes the run reproducible. */
 export interface RunDraws {
   readonly seed: number;
-  /** The input of each node, in the order of `nodePlaces`; empty if the experiment has no inputs. */
+  /** Each node's input, in `nodePlaces` order. Empty if the experiment has no inputs. */
   readonly inputs: readonly InputsById[string][];
   readonly crashes: readonly CrashPoint[];
-  /** One per entry of `faults.schedule`, in its order. */
+  /** One fault per `faults.schedule` entry, in the same order. */
   readonly schedule: readonly ScheduledFault[];
 }
 
 /**
- * The input of each node: as the file lists it, or drawn from the seed. Each node has its own random stream, so adding
- * a node does not change the other inputs.
+ * Returns each node's input, either from the file or generated from the seed. Each node has its own random stream, so
+ * adding a node doesn't change the other inputs.
  */
 export function drawInputs(
   inputs: Inputs,
@@ -76,9 +76,9 @@ export function drawInputs(
 }
 
 /**
- * Which nodes crash, and after how many sends: the crashes that the file lists, or else random ones.
- * @param faults The section `faults` of the file: either exact crashes, or a probability.
- * @param faulty Nodes that fail in other ways, such as liars. They do not crash, but count against f.
+ * Returns the crashes listed in the file or, if there's no list, randomly generated ones.
+ * @param faults The file's `faults` section, which has either exact crashes or a crash probability.
+ * @param faulty Nodes that fail in other ways, such as Byzantine nodes. They don't crash, but they count against f.
  */
 export function listedOrDrawnCrashes(
   {

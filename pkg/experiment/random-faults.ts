@@ -1,4 +1,4 @@
-/** Expands `faults.random`, such as "five restarts", into scheduled faults that are drawn from the seed. */
+/** Expands `faults.random` (such as "five restarts") into scheduled faults generated from the seed. */
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import {
@@ -22,13 +22,13 @@ import { crashesBeside, killedBy, roomForCrashes } from './deaths.ts';
 
 type TimeTrigger = Extract<Trigger, { readonly kind: 'time' }>;
 
-/** The shortest fault, in ms. */
+/** The minimum fault duration. */
 const SHORTEST_MS = 1;
 
-/** The shortest window into which all faults of a run may fall, as a share of `forMs`. */
+/** The narrowest window that a run's faults can be clustered in, as a fraction of `forMs`. */
 const BURST_SHARE_MIN = 0.03;
 
-/** The probability that a restart strikes right after each activity. The remaining restarts strike at a fixed time. */
+/** The probability that a restart happens right after each activity. The remaining restarts happen at a fixed time. */
 const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['send', 0.2],
   ['turn', 0.3],
@@ -36,13 +36,13 @@ const ACTIVITY_SHARES: readonly (readonly [NodeActivity, number])[] = [
   ['answer', 0.15],
 ];
 
-/** The share of splits that wait for a node to emit a fact, by which users mark moments such as an election. */
+/** The fraction of splits that wait for a node to emit an event, which is how users mark moments like elections. */
 const WAITING_SHARE = 0.8;
 
-/** How long a fault waits for an activity that may never come. */
+/** How long a fault waits for an activity before it starts anyway. */
 export const WAIT_MS_MAX = 1000;
 
-/** The period in which random faults begin. */
+/** The period in which random faults start. */
 interface Window {
   readonly fromMs: number;
   readonly forMs: number;
@@ -52,7 +52,7 @@ interface Window {
 
 /**
  * @param named The entries of `faults.schedule`.
- * @param lengthMs How long the run lasts at least without these faults; Infinity if it waits for them.
+ * @param lengthMs The minimum run duration without these faults, or Infinity if the run waits for them.
  */
 export function drawFaults(
   experiment: Experiment,
@@ -65,7 +65,7 @@ export function drawFaults(
   const { lastMs } = requested;
   const window = windowOf(requested, lengthMs);
   const { fromMs, forMs, round } = window;
-  // Only the nodes of a user's protocol save, emit, and read the time of day.
+  // Only nodes in a custom protocol can save state, emit events, and read the wall clock.
   const isProtocol = experiment.experiment === 'protocol';
   const countOf = countsOfSeed(requested, random.fork('random:kinds'));
   const anyTime = (stream: Random): number => round(fromMs + stream.float() * forMs);
@@ -85,7 +85,7 @@ export function drawFaults(
     when: { kind: 'time', ms: anyTime(random.fork(`random:crash:${id}`)) },
   }));
   const honest = honestIds(experiment).filter((id) => !victims.includes(id));
-  // A restart would bring back a node that is to stay dead.
+  // A restart would revive a node that is supposed to stay down.
   const doomed = new Set([
     ...killedBy('crash', named),
     ...crashesBeside([...named, ...crashes], experiment, random).map(({ node }) => node),
@@ -93,7 +93,7 @@ export function drawFaults(
   const restartable = honest.filter((id) => !doomed.has(id));
   const faultyMax = Math.max(1, kindSetting(experiment, 'f') ?? 1);
   const minority = Math.max(1, Math.floor((nodeCount(experiment) - 1) / 2));
-  // Some seeds put all faults into a short window, because a bug may need several of them within one election.
+  // Some seeds cluster all faults in a short window, because a bug may need several of them during a single election.
   const burst = random.fork('random:burst');
   const width = forMs * BURST_SHARE_MIN ** burst.float();
   const beginsAt = fromMs + burst.float() * (forMs - width);
@@ -107,7 +107,7 @@ export function drawFaults(
       // Each fault has its own random stream, so adding one does not change the others.
       const stream = random.fork(`random:${action.kind}#${i + 1}`);
       const begins = when(stream);
-      // Durations are log-uniform: state that a node forgets shows when it restarts almost at once.
+      // Durations are log-uniform, because bugs caused by lost state tend to show up after very quick restarts.
       const durationMs = SHORTEST_MS * (lastMs / SHORTEST_MS) ** stream.float();
       const size = begins.after === undefined ? 1 + stream.integer(nodesMax) : 1;
       return {
@@ -117,7 +117,7 @@ export function drawFaults(
         forMs: toWholeMs(durationMs),
       };
     });
-  // A fault that waits in vain still begins well before the run ends.
+  // If the activity never happens, the fault still starts well before the run ends.
   const waiting = (ms: number, after: NodeActivity, waitMs: number): TimeTrigger => {
     const leftMs = (lengthMs > ms ? lengthMs : fromMs + forMs) - ms;
     const latestMs = Math.max(ms, round(ms + Math.min(waitMs, leftMs / 2)));
@@ -178,19 +178,19 @@ export function drawFaults(
     .toSorted((a, b) => startMs(a) - startMs(b));
 }
 
-/** Without `forMs`, the window is cut off where the run would end, so that the faults fall inside the run. */
+/** Without `forMs`, the window is clipped to the end of the run, so that all faults start during the run. */
 function windowOf({ fromMs, forMs }: RandomFaults, lengthMs: number): Window {
   const leftMs = lengthMs - fromMs;
   if (forMs !== undefined || leftMs < 0 || leftMs >= WINDOW_MS)
     return { fromMs, forMs: forMs ?? WINDOW_MS, round: toWholeMs };
-  // A run may be over within a millisecond. Its window still has at least a hundred moments.
+  // A run can last less than a millisecond, so round finely enough to leave at least 100 distinct start times.
   const perMs = 10 ** Math.min(6, Math.max(0, Math.ceil(Math.log10(100 / leftMs))));
   return { fromMs, forMs: leftMs, round: (ms) => Math.floor(ms * perMs) / perMs };
 }
 
 /**
- * Faults of one kind can hide a bug that needs another, so `all` draws the kinds for each seed (Groce et al., "Swarm
- * Testing", 2012). Counts that are named always apply.
+ * One type of fault can mask a bug that needs another, so `all` picks a random subset of fault types for each seed
+ * (Groce et al., "Swarm Testing", 2012). Explicit counts always apply.
  */
 function countsOfSeed(requested: RandomFaults, random: Random): (kind: CountedFault) => number {
   const drawn = COUNTED_FAULTS.filter((kind) => random.fork(kind).chance(1 / 2));
@@ -203,7 +203,7 @@ export function randomFaultsOf({
   return faults.random;
 }
 
-/** The absences of one node. */
+/** Generates the periods in which one node is down because of churn. */
 function drawChurn(
   id: NodeId,
   churn: RandomFaults['churn'],
@@ -227,7 +227,7 @@ function drawChurn(
   return absences;
 }
 
-/** A drawn fault as an entry of `faults.schedule`. */
+/** Converts a generated fault to a `faults.schedule` entry. */
 export function scheduleEntryOf(fault: ScheduledFault): ScheduleEntry {
   const { action, nodes, when, forMs = 0, isSplit } = fault;
   const atMs = startMs(fault);
@@ -248,7 +248,7 @@ export function scheduleEntryOf(fault: ScheduledFault): ScheduleEntry {
   };
 }
 
-/** Each node draws a number from its own stream, and the lowest numbers are chosen. */
+/** Picks `size` nodes at random. Each node gets a number from its own stream, and the lowest numbers win. */
 export function drawNodes(ids: readonly NodeId[], size: number, random: Random): readonly NodeId[] {
   return ids
     .map((id) => ({ id, key: random.fork(id).float() }))

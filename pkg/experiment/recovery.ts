@@ -1,21 +1,21 @@
-/** When something is due that must happen in spite of faults, if each fault is given time to be overcome. */
+/** Extends deadlines so that a protocol has time to recover from each fault. */
 import { postponedDeadline } from '../trace/spans.ts';
 import type { Disturbance, Timeline } from '../trace/timeline.ts';
 
-/** How long a protocol may need after a fault. */
+/** How long a protocol can take to recover from a fault. */
 interface RecoveryTimes {
-  /** After a death, a pause or a partition has healed. If it never heals: after it began. */
+  /** The time after a crash, pause, or partition ends. If it never ends, the time counts from its start. */
   readonly outageMs: number;
-  /** After nodes were overloaded, or links lossy or slow. Nothing is due while that lasts. */
+  /** The time after a node overload or a lossy or slow link recovers. No deadline expires while such a fault lasts. */
   readonly impairmentMs: number;
 }
 
-/** Whether a fault kept nodes from taking part at all. */
+/** Whether a fault kept nodes from participating at all. */
 function isOutage({ kind }: Disturbance): boolean {
   return kind === 'dead' || kind === 'pause' || kind === 'partition';
 }
 
-/** @param due The deadline without faults. Those that begin later do not move it. */
+/** @param due The deadline without faults. Faults that start after the deadline don't extend it. */
 export function dueAfterFaults(timeline: Timeline, due: number, times: RecoveryTimes): number {
   const delays = timeline.disturbances.flatMap((fault) => {
     const { kind, from, to } = fault;

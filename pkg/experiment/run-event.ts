@@ -1,4 +1,4 @@
-/** The events by which a run reports its progress to observers, such as the view on the terminal. */
+/** The progress events that a run sends to observers, such as the terminal view. */
 import type { NodeId } from '../core/ids.ts';
 import type { TraceRecord } from '../trace/record.ts';
 
@@ -7,7 +7,7 @@ export type RunEvent =
   | { readonly kind: 'joined'; readonly id: NodeId; readonly count: number; readonly of: number }
   | { readonly kind: 'connected'; readonly id: NodeId; readonly count: number; readonly of: number }
   | { readonly kind: 'running' }
-  /** One event per trace record, in order of arrival. A record's time is that of its writer's clock. */
+  /** One event per trace record, in arrival order. Each record is timestamped by its writer's clock. */
   | { readonly kind: 'record'; readonly record: TraceRecord }
   | { readonly kind: 'ending'; readonly cause: string };
 

@@ -1,6 +1,6 @@
 /**
- * Resolves `faults.schedule` before the run. Where an entry gives only a number of nodes, the nodes are drawn from the
- * seed, so that both engines, and a replay, apply the same faults to the same nodes.
+ * Resolves `faults.schedule` before the run. If an entry gives only a node count, the nodes are chosen using the seed,
+ * so that both engines and any replay apply the same faults to the same nodes.
  */
 import { invariant } from '../core/errors.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
@@ -25,14 +25,14 @@ import type { Experiment } from './experiment.ts';
 import { valueAt } from './schema/problem.ts';
 
 /**
- * The schedule of a valid experiment with all nodes named: one fault per entry in the same order, followed by the
- * faults of `faults.random`.
+ * Returns a valid experiment's schedule with all nodes resolved: one fault per entry, in order, followed by the faults
+ * from `faults.random`.
  *
- * For each entry, every node draws a number from its own random stream, and the lowest numbers are chosen. So adding an
- * entry changes no other draw, and an added node can only displace one of the chosen nodes. An entry's stream is named
- * after its kind and its position among the entries of that kind. Only crashes depend on each other: they skip nodes
- * that already fail permanently (liars, `faults.plan`, other crash entries), so that as many nodes crash as the
- * experiment says.
+ * For each entry, every node gets a number from its own random stream, and the lowest numbers win. As a result, adding
+ * an entry doesn't affect other choices, and a new node can only displace one chosen node. An entry's stream is named
+ * after its fault type and its position among entries of that type. Only crashes depend on each other: they skip nodes
+ * that already fail permanently (Byzantine nodes, `faults.plan`, and other crash entries), so that the requested number
+ * of nodes actually crash.
  *
  * @param random The run's root stream.
  * @param lengthMs See `drawFaults`.
@@ -64,8 +64,8 @@ export function resolveSchedule(
 }
 
 /**
- * The nodes that a schedule crashes or restarts, or pauses or cuts off permanently. Like liars they count against f, which leaves
- * fewer crashes to be drawn.
+ * Returns the nodes that a schedule crashes, restarts, or permanently pauses or partitions. Like Byzantine nodes, they
+ * count against f, which leaves room for fewer random crashes.
  */
 export function faultyNodesOf(schedule: readonly ScheduledFault[]): ReadonlySet<NodeId> {
   return new Set(
@@ -75,7 +75,7 @@ export function faultyNodesOf(schedule: readonly ScheduledFault[]): ReadonlySet<
   );
 }
 
-/** The entries of `faults.schedule`, each with the ids of the nodes that were chosen for it, and with its latest start. */
+/** Returns the `faults.schedule` entries with their chosen node IDs and latest start times filled in. */
 export function withChosenNodes<E extends { readonly nodes: unknown }>(
   entries: readonly E[],
   faults: readonly ScheduledFault[],
@@ -104,7 +104,10 @@ function chooseNodes(
   }
   if (typeof nodes === 'object') return nodes;
   const size = selectionSize(nodes, experiment);
-  invariant(size <= candidates.length, 'a valid schedule draws no more nodes than there are');
+  invariant(
+    size <= candidates.length,
+    'A valid schedule must not select more nodes than are available',
+  );
   return drawNodes(candidates, size, random);
 }
 
@@ -114,7 +117,7 @@ function toScheduledFault(
   seed: number,
 ): ScheduledFault {
   const [when] = triggersOf(entry);
-  invariant(when !== undefined, 'a valid entry has a trigger');
+  invariant(when !== undefined, 'A valid schedule entry must have a trigger');
   const forMs = durationOf(entry);
   return {
     action: actionOf(entry, seed),
@@ -125,7 +128,10 @@ function toScheduledFault(
   };
 }
 
-/** Limits the wait of a split, and that of any fault if the run is to end a known time after the last. */
+/**
+ * Limits how long a split waits for its trigger. If the run ends a fixed time after the last fault (`settleMs`), the
+ * limit applies to every fault.
+ */
 function withLatestStart(fault: ScheduledFault, isSettling: boolean): ScheduledFault {
   const { when, isSplit = false, forMs = WAIT_MS_MAX } = fault;
   if (when.kind !== 'time' || when.after === undefined || when.latestMs !== undefined) return fault;

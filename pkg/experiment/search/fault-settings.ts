@@ -1,4 +1,4 @@
-/** The settings that add faults to an experiment, which a search or a sweep recommends if it has not tried them. */
+/** Hints for enabling each type of fault. Simulation tests and sweeps show them for faults that weren't tested. */
 import type { CommonExperiment, Experiment } from '../experiment.ts';
 import { randomFaultsOf } from '../random-faults.ts';
 import type { CountedFault } from '../schema/sections/random-faults.ts';
@@ -7,17 +7,17 @@ import { scheduledCrashes } from '../schema/schedule-entry.ts';
 
 export const ADD_LOSS = '--set network.loss=0.1';
 export const ADD_DUPLICATES = '--set network.duplicate=0.1';
-export const ADD_ENTRY = 'entries of faults.schedule';
+export const ADD_ENTRY = 'add entries to faults.schedule';
 
-/** For a kind of fault that `faults.random` can draw. */
+/** Returns the hint for a fault type that `faults.random` can generate. */
 export function addRandom(config: Pick<CommonExperiment, 'faults'>, kind: CountedFault): string {
   const random = randomFaultsOf(config);
-  // `all` does not override a count of 0, and does not draw every kind for every seed.
+  // `all` doesn't override a count of 0, and doesn't include every fault type in every seed.
   const isLeftOut = random?.[kind] !== undefined || (random?.all ?? 0) > 0;
   return `--set faults.random.${isLeftOut ? kind : 'all'}=5`;
 }
 
-/** For a fault that makes one more node faulty, which f must leave room for. */
+/** Returns the hint for a fault that makes one more node faulty. If f leaves no room, it suggests raising f instead. */
 export function addFaulty(config: Experiment, setting: string): string {
   const faulty =
     liarIds(config).length + (config.faults.plan?.length ?? 0) + scheduledCrashes(config);
@@ -25,11 +25,14 @@ export function addFaulty(config: Experiment, setting: string): string {
 }
 
 export function raiseF({ experiment }: Pick<Experiment, 'experiment'>): string {
-  return `needs a higher ${experiment}.f`;
+  return `raise ${experiment}.f to enable them`;
 }
 
 export function addCrashes(config: Experiment): string {
-  // A plan, even an empty one, takes the place of random crashes.
+  // `faults.plan` disables random crashes, even if it's empty.
   const isPlanned = config.faults.plan !== undefined;
-  return addFaulty(config, isPlanned ? 'faults.plan' : '--set faults.crash.probability=0.05');
+  return addFaulty(
+    config,
+    isPlanned ? 'add entries to faults.plan' : '--set faults.crash.probability=0.05',
+  );
 }

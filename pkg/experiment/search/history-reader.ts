@@ -1,4 +1,4 @@
-/** A `RunReader` that feeds the records of a run into the history that the checks of its kind read. */
+/** A `RunReader` that feeds a run's records into the history that the checks use. */
 import type { Finding, Judgement } from '../../checkers/check.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 import type { Metrics, RunCurve, RunReader, Sightings } from './kind-search.ts';
@@ -7,15 +7,15 @@ interface RecordObserver {
   observe(record: TraceRecord): void;
 }
 
-/** Optional readers of a history, behind the optional methods of `RunReader`. */
+/** Implementations of the optional `RunReader` methods. */
 interface HistoryReaders<H> {
-  /** Why a check failed, so that shrinking does not change the cause. */
+  /** Identifies why a check failed, so that shrinking can preserve the cause. */
   readonly causeIn?: (history: H, finding: Finding) => string | undefined;
   readonly seenIn?: (history: H) => Sightings;
   readonly curveIn?: (history: H) => RunCurve | undefined;
 }
 
-/** @typeParam H The history of a run, empty at first. */
+/** @typeParam H The run's history, which starts out empty. */
 export class HistoryReader<H extends RecordObserver> implements RunReader {
   readonly #history: H;
   readonly #judge: (history: H) => Judgement;

@@ -1,6 +1,6 @@
 /**
- * The reductions that shrinking tries for every kind, around the kind's own: fewer and simpler faults, fewer
- * nodes with a smaller f, fewer, smaller and shorter schedule entries, and other seeds.
+ * The shrinking steps shared by all experiment kinds: fewer and simpler faults, fewer nodes, a smaller f, fewer and
+ * smaller schedule entries, and different seeds.
  */
 import { nodeIds, liarIds, kindSetting } from '../schema/nodes.ts';
 import { delayBounds } from '../delays.ts';
@@ -10,8 +10,8 @@ import type { ScheduleEntry } from '../schema/schedule-entry.ts';
 import type { Reduction } from './kind-search.ts';
 
 /**
- * All reductions of a kind, in the order in which they are tried.
- * @param own The reductions of the kind's own sections.
+ * Returns all of a kind's reductions, in the order in which they're tried.
+ * @param own The reductions for the kind's own sections.
  */
 export function reductionsWith<K extends KindName>(
   own: readonly Reduction<K>[],
@@ -29,7 +29,7 @@ export function reductionsWith<K extends KindName>(
   ];
 }
 
-/** Leaves out liars and crashes, one at a time. */
+/** Removes Byzantine faults and crashes, one at a time. */
 function fewerFaults<C extends CommonExperiment>(config: C): Iterable<C>;
 function* fewerFaults(config: CommonExperiment): Generator<object, void> {
   const { faults } = config;
@@ -53,7 +53,7 @@ function* fewerFaults(config: CommonExperiment): Generator<object, void> {
   }
 }
 
-/** Turns off the link faults one at a time; then tries shorter and constant delays. */
+/** Turns off link faults one at a time, then tries shorter and constant delays. */
 function* simplerLinks<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { network } = config;
   const { delayMs, loss, duplicate, reorder } = network;
@@ -88,14 +88,14 @@ function* earlierCrashes<C extends CommonExperiment>(config: C): Generator<C, vo
   }
 }
 
-/** Leaves out half of the nodes, a quarter, and so on down to a single one, with the same f and with smaller ones. */
+/** Removes half of the nodes, then a quarter, and so on down to one. Tries each result with the same or a smaller f. */
 function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> {
   const ids = nodeIds(config);
   const f = kindSetting(config, 'f') ?? 0;
   for (let size = Math.floor(ids.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < ids.length; from += size) {
       const keep = new Set(ids.toSpliced(from, size));
-      // Many protocols hang without a peer, which is another failure than the one that was found.
+      // Many protocols hang without a peer, which would be a different failure from the one we're shrinking.
       if (keep.size < 2 && config.experiment === 'protocol') continue;
       for (let less = 0; less <= Math.min(f, size); less++)
         yield restrictToNodes(config, keep, f - less);
@@ -103,14 +103,14 @@ function* fewerNodes<C extends CommonExperiment>(config: C): Generator<C, void> 
   }
 }
 
-/** A smaller f among the same nodes. */
+/** Lowers f without removing any nodes. */
 function* smallerF<C extends CommonExperiment>(config: C): Generator<C, void> {
   const keep = new Set(nodeIds(config));
   const current = kindSetting(config, 'f') ?? 0;
   for (let f = 0; f < current; f++) yield restrictToNodes(config, keep, f);
 }
 
-/** Leaves out all schedule entries, half of them, a quarter, and so on down to a single one. */
+/** Removes all schedule entries, then half of them, then a quarter, and so on down to one. */
 function* fewerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (let size = schedule.length; size >= 1; size = Math.floor(size / 2)) {
@@ -120,7 +120,7 @@ function* fewerEntries<C extends CommonExperiment>(config: C): Generator<C, void
   }
 }
 
-/** Makes a schedule entry hit one node fewer, or last half as long. */
+/** Removes one node from a schedule entry, or halves the entry's duration. */
 function* smallerEntries<C extends CommonExperiment>(config: C): Generator<C, void> {
   const { schedule } = config.faults;
   for (const [index, entry] of schedule.entries()) {
@@ -145,7 +145,7 @@ function withSchedule<C extends CommonExperiment>(
   return { ...config, faults: { ...config.faults, schedule } };
 }
 
-/** Other seeds give other message orders. */
+/** Different seeds produce different message orders. */
 const OTHER_SEEDS = [1, 2, 3, 4, 5] as const;
 
 /** Extends a reduction so that each of its candidates is also tried with other seeds. */

@@ -1,4 +1,4 @@
-/** Removes and renames the nodes of an experiment, which is the core of shrinking. */
+/** Removes and renames an experiment's nodes. This is the core of shrinking. */
 import { nodeId, type NodeId } from '../../core/ids.ts';
 import { asRecord, asNodeId } from '../../wire/schema.ts';
 import { valueAt } from '../schema/problem.ts';
@@ -16,9 +16,9 @@ import type { CommonExperiment } from '../experiment.ts';
 import { isArray } from '../../core/json.ts';
 
 /**
- * The same experiment with its nodes, their regions and its liars listed by id. Random streams are named after ids, so
- * removing a node afterwards changes nothing for the others.
- * @param config An experiment whose inputs have already been drawn.
+ * Rewrites an experiment to list its nodes, their regions, and its Byzantine nodes by ID. Random streams are named
+ * after IDs, so removing a node afterward doesn't affect the others.
+ * @param config An experiment whose inputs have already been generated.
  */
 export function withExplicitNodes<C extends CommonExperiment>(config: C): C;
 export function withExplicitNodes(config: CommonExperiment): object {
@@ -66,7 +66,7 @@ export function renumberNodes(config: CommonExperiment): object {
   };
 }
 
-/** Undoes `withExplicitNodes` if the ids are n1, n2, ...: a count is easier to read than a list. */
+/** Undoes `withExplicitNodes` if the IDs are n1, n2, and so on, because a count is easier to read than a list. */
 export function withNodeCount<C extends CommonExperiment>(config: C): C;
 export function withNodeCount(config: CommonExperiment): object {
   const places = nodePlaces(config);
@@ -83,7 +83,7 @@ export function withNodeCount(config: CommonExperiment): object {
 
 /**
  * Removes all nodes except `keep`, together with their inputs and faults.
- * @param config As `withExplicitNodes` returns it.
+ * @param config An experiment returned by `withExplicitNodes`.
  * @param f The new number of tolerated faults, for kinds that have one.
  */
 export function restrictToNodes<C extends CommonExperiment>(
@@ -117,7 +117,7 @@ export function restrictToNodes(
   };
 }
 
-/** The section `network` with each node's region under its new id. Nodes that get no new id are dropped. */
+/** Returns the `network` section with regions keyed by the new node IDs. Nodes without a new ID are dropped. */
 function networkOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const { network } = config;
   const { delayMs } = network;
@@ -129,7 +129,7 @@ function networkOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | un
   return { ...network, delayMs: { ...delayMs, nodes: Object.fromEntries(nodes) } };
 }
 
-/** The field `requests`, if the kind has one, with each node under its new id. Requests to other nodes are dropped. */
+/** Returns the `requests` setting, if any, with the new node IDs. Requests to removed nodes are dropped. */
 function requestsOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | undefined): object {
   const requests = valueAt(config, [config.experiment, 'requests']);
   if (!isArray(requests)) return {};
@@ -139,7 +139,7 @@ function requestsOf(config: CommonExperiment, rename: (id: NodeId) => NodeId | u
   return { requests: renamed.filter(({ node }) => node !== undefined) };
 }
 
-/** The section that is named after the kind, with the new f and with only the inputs of the kept nodes. */
+/** Returns the kind's own section with the new f, and with inputs for the remaining nodes only. */
 function ownSection(
   config: CommonExperiment,
   keep: ReadonlySet<NodeId>,
@@ -159,7 +159,7 @@ function ownSection(
   return { [name]: { ...asRecord(valueAt(config, [name]), name), ...changes } };
 }
 
-/** The nodes of an entry of a resolved schedule, which names them all. */
+/** Returns an entry's nodes. The schedule must be resolved, so that each entry lists its nodes by ID. */
 export function nodesOfEntry({ nodes }: ScheduleEntry): readonly NodeId[] {
   return typeof nodes === 'object' ? nodes : [];
 }

@@ -4,26 +4,26 @@ import { LabError } from '../../core/errors.ts';
 import { Realm } from '../../user-code/realm.ts';
 import { asRecord } from '../../wire/schema.ts';
 
-/** What the lab expects a user's file to export. */
+/** What a user's file is expected to export. */
 export interface ExportShape {
-  /** The functions that the lab calls. */
+  /** The functions that Murmuration calls. */
   readonly handlers: readonly string[];
-  /** The other exports that the lab reads. */
+  /** The other exports that Murmuration reads. */
   readonly others: readonly string[];
   /** At least one of these must be exported. */
   readonly oneRequired: readonly string[];
   /** A minimal default export, for error messages. */
   readonly example: string;
-  /** Exports that belong to other sorts of user files, and would have no effect in this one. */
+  /** Exports that belong in other kinds of user files and would have no effect in this one. */
   readonly unsupported?: readonly string[];
 }
 
-/** A search plans thousands of runs, and each time limit costs a thread. */
+/** Caches exports, because a search plans thousands of runs and each evaluation needs a thread for its time limit. */
 const evaluated = new WeakMap<Realm, Readonly<Record<string, unknown>>>();
 
 /**
  * Evaluates a bundle and returns its exports.
- * @throws {LabError} `ERR_PROTOCOL` if evaluation fails, or the exports do not fit the shape.
+ * @throws {LabError} `ERR_PROTOCOL` if evaluation fails or the exports don't match `shape`.
  */
 export function exportsOf(
   code: string,
@@ -41,30 +41,31 @@ export function exportsOf(
     throw protocolError(`${where ?? file}: ${text}`);
   }
   const known = [...handlers, ...others];
-  // An instance of a class inherits its methods.
+  // If the export is a class instance, its methods are inherited and `Object.keys` misses them.
   const inherited = [...known, ...(shape.unsupported ?? [])].filter((name) => name in parts);
   const names = [...new Set([...Object.keys(parts), ...inherited])];
   for (const name of names) {
     // Unknown exports are allowed, because handlers may use them, unless they look like a misspelled known one.
     const intended = known.includes(name) ? undefined : intendedName(name, known);
     if (intended !== undefined && !names.includes(intended)) {
-      throw protocolError(`${file}: ${name} is never called; did you mean ${intended}?`);
+      throw protocolError(`${file}: "${name}" is never called. Did you mean "${intended}"?`);
     }
   }
   if (!shape.oneRequired.some((name) => names.includes(name))) {
-    const found = names.length === 0 ? 'nothing' : names.join(', ');
-    throw protocolError(`${file}: expected export default ${example}, found ${found}`);
+    const found = names.length === 0 ? 'no exports' : names.join(', ');
+    throw protocolError(`${file}: Expected export default ${example}, but found ${found}`);
   }
   const ignored = names.find((name) => shape.unsupported?.includes(name));
   if (ignored !== undefined) {
     throw protocolError(
-      `${file}: ${ignored} would do nothing here; the lab calls ${known.join(', ')}`,
+      `${file}: "${ignored}" has no effect in this file. Supported exports: ${known.join(', ')}.`,
     );
   }
   for (const name of handlers) {
-    if (parts[name] !== undefined && typeof parts[name] !== 'function') {
-      throw protocolError(`${file}: ${name} is no function`);
-    }
+    const type = typeof parts[name];
+    if (type === 'undefined' || type === 'function') continue;
+    const got = parts[name] === null ? 'null' : `${type === 'object' ? 'an' : 'a'} ${type}`;
+    throw protocolError(`${file}: "${name}" must be a function, but got ${got}`);
   }
   return parts;
 }
@@ -73,7 +74,7 @@ function protocolError(text: string): LabError {
   return new LabError('ERR_PROTOCOL', text);
 }
 
-/** The known export that a name was probably meant to be: `message` for `onMessage`. */
+/** Guesses which known export the user meant, such as `message` for `onMessage`. */
 function intendedName(name: string, known: readonly string[]): string | undefined {
   const bare = name
     .replace(/^(?:on|handle)_?(?=[A-Z_])/, '')

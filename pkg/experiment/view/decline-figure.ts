@@ -1,18 +1,18 @@
-/** A figure of a decreasing number beside its theoretical value, on a logarithmic scale. */
+/** Plots a decreasing quantity against its theoretical value, on a logarithmic scale. */
 import type { Axis, LinesFigure, Role, Series } from '../../report/page.ts';
 
 interface DeclineOptions extends Pick<LinesFigure, 'title' | 'caption'> {
-  /** The name of the x axis, which counts from 0: rounds or cycles. */
+  /** The x-axis label, such as rounds or cycles. The axis starts at 0. */
   readonly step: string;
   readonly y: Axis;
-  /** The x value of each entry, if some steps are skipped. Default: the entry's index. */
+  /** The x value of each entry, if some steps are skipped. Defaults to the entry's index. */
   readonly steps?: readonly number[];
-  /** By step. */
+  /** The measured value at each step. */
   readonly measured: readonly number[];
-  /** By step; undefined where theory says nothing. */
+  /** The theoretical value at each step, or undefined if there is none. */
   readonly theory: readonly (number | undefined)[];
   readonly theoryName: string;
-  /** The same measurement for some of the nodes. */
+  /** The same measurement for a subset of the nodes. */
   readonly part?: { readonly name: string; readonly measured: readonly number[] };
   /** A horizontal line for a target or a lower bound. Shown only if it is above 0. */
   readonly level?: { readonly name: string; readonly y: number; readonly role: Role };
@@ -20,7 +20,7 @@ interface DeclineOptions extends Pick<LinesFigure, 'title' | 'caption'> {
 
 export function declineFigure(decline: DeclineOptions): LinesFigure {
   const { title, caption, step, steps, y, measured, theory, theoryName, part, level } = decline;
-  // A single point is no curve.
+  // We need at least two points to draw the theoretical curve.
   const isKnown = theory.filter((value) => value !== undefined).length > 1;
   return {
     kind: 'lines',
@@ -41,7 +41,7 @@ export function declineFigure(decline: DeclineOptions): LinesFigure {
   };
 }
 
-/** A curve that ends with zeros stops at the first of them, which is drawn below the logarithmic scale. */
+/** Keeps only the first of any trailing zeros. A logarithmic axis can't show zero, so it's drawn below the scale. */
 function pointsOf(
   values: readonly (number | undefined)[],
   steps?: readonly number[],

@@ -1,4 +1,4 @@
-/** Describes faults, deaths and the output of user code in words, for all views of a run. */
+/** Describes faults, crashes, and user code output for all run views. */
 
 import { ACTION_KINDS, type CutAction } from '../../faults/schedule.ts';
 import { wasOrWere, count, names, percent, shortList } from '../../core/wording.ts';
@@ -14,28 +14,28 @@ import type { LinkFault } from '../../faults/link-switch.ts';
 
 type ActionKind = (typeof ACTION_KINDS)[number];
 
-/** The words for the start and the end of a fault, which follow "n1 is" or "n1 and n2 are". */
+/** Phrases for the start and end of each fault. They follow "n1 is" or "n1 and n2 are". */
 const FAULT_WORDS: Readonly<Record<ActionKind, readonly [begins: string, ends: string]>> = {
-  crash: ['killed', 'alive again'],
+  crash: ['killed', 'back up'],
   restart: ['killed', 'restarted'],
-  pause: ['paused', 'running again'],
+  pause: ['paused', 'resumed'],
   burn: ['overloaded', 'no longer overloaded'],
-  partition: ['cut off from the others', 'connected to the others again'],
-  cut: ['cut off from some neighbours', 'connected to all neighbours again'],
-  clock: ['given another time of day', ''],
+  partition: ['partitioned from the others', 'reconnected to the others'],
+  cut: ['disconnected from some neighbors', 'reconnected to all neighbors'],
+  clock: ['affected by a clock jump', ''],
   loss: ['losing messages', 'no longer losing messages'],
-  duplicate: ['receiving messages twice', 'no longer receiving messages twice'],
+  duplicate: ['receiving duplicate messages', 'no longer receiving duplicate messages'],
   reorder: ['receiving messages out of order', 'receiving messages in order again'],
-  delay: ['receiving messages late', 'receiving messages in time again'],
+  delay: ['receiving messages late', 'receiving messages on time again'],
 };
 
-/** More nodes than this are only counted. */
+/** For more nodes than this, we show a count instead of names. */
 const NAMES_MAX = 6;
 
 /**
- * Describes a `fault` record, such as `2.0 s: n2 is paused`; undefined for other records, and if nothing changes. It
- * names only the nodes that it makes a difference to.
- * @param timeline It has read the trace up to this record.
+ * Describes a `fault` record, such as `2.0 s: n2 is paused`, naming only the nodes that it actually affects. Returns
+ * undefined for other records, or if nothing changes.
+ * @param timeline Must have read the trace up to this record.
  */
 export function faultText(record: TraceRecord, timeline: Timeline): string | undefined {
   const fact = record.kind === 'fault' ? MASTER_FACTS.read(record) : undefined;
@@ -76,7 +76,7 @@ function changesNode(
 }
 
 export function clockJumpText(nodes: readonly NodeId[], ms: number): string {
-  return `the clock of ${namesOrCount(nodes)} jumps ${ms < 0 ? 'back' : 'ahead'} by ${duration(Math.abs(ms))}`;
+  return `the clock on ${namesOrCount(nodes)} jumps ${ms < 0 ? 'back' : 'forward'} by ${duration(Math.abs(ms))}`;
 }
 
 function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boolean): string {
@@ -87,40 +87,41 @@ function cutText(edges: CutAction['edges'], ends: readonly NodeId[], begins: boo
     : `links between ${namesOrCount(ends)} are ${state}`;
 }
 
-/** Describes the record of a crash by `faults.plan`, or of a death that was not planned; undefined for others. */
+/** Describes a `faults.plan` crash or an unplanned crash. Returns undefined for other records. */
 export function deathText(record: TraceRecord): string | undefined {
   const fact = record.kind === 'crash' ? HOST_FACTS.read(record) : MASTER_FACTS.read(record);
   if (fact?.kind === 'crash')
     return `${record.node} crashed after sending ${count(fact.afterSends, 'message')}`;
   if (fact?.kind !== 'gone' || fact.planned === true) return undefined;
-  return `${fact.id} crashed, which was not planned${fact.cause === undefined ? '' : `: ${fact.cause}`}`;
+  return `${fact.id} crashed unexpectedly${fact.cause === undefined ? '' : `: ${fact.cause}`}`;
 }
 
-/** Summarizes the faults of a run, one clause per kind of fault: `n1 and n2 were cut off from the others`. */
+/** Summarizes a run's faults, with one clause per fault type: `n1 and n2 were partitioned from the others`. */
 export function summarizeFaults(faults: readonly FaultResult[]): string[] {
   const hit = new Map<string, Set<NodeId>>();
   for (const { kind, node, strategy, lies } of faults) {
     if (lies === 0) continue;
-    const lie = strategy === 'omit' ? 'omitted messages' : `lied (${strategy})`;
+    const lie =
+      strategy === 'omit' ? 'omitted messages' : `used a Byzantine strategy (${strategy})`;
     const what = kind === 'liar' ? lie : (DEATH_WORDS.get(kind) ?? kind);
     hit.set(what, (hit.get(what) ?? new Set<NodeId>()).add(node));
   }
   return [...hit].map(([what, nodes]) => {
     if (what === 'cut') return `Links between ${namesOrCount([...nodes])} were cut`;
-    if (what === 'clock') return `The clock of ${namesOrCount([...nodes])} jumped`;
+    if (what === 'clock') return `The clock on ${namesOrCount([...nodes])} jumped`;
     const kind = ACTION_KINDS.find((known) => known === what);
     return `${namesOrCount([...nodes])} ${kind === undefined ? what : `${wasOrWere(nodes.size)} ${FAULT_WORDS[kind][0]}`}`;
   });
 }
 
-/** The words for faults that end a process. */
+/** Phrases for the faults that terminate a process. */
 const DEATH_WORDS: ReadonlyMap<string, string> = new Map([
   ['crash', 'crashed'],
-  ['killed', 'crashed, which was not planned'],
+  ['killed', 'crashed unexpectedly'],
   ['restart', 'crashed and restarted'],
 ]);
 
-/** The state of nodes while a fault lasts: `n1 and n2 are cut off from the others`. */
+/** Describes nodes while a fault is active: `n1 and n2 are partitioned from the others`. */
 export function bandText(role: BandRole, nodes: readonly NodeId[]): string {
   if (role === 'dead')
     return `${namesOrCount(nodes)} ${nodes.length === 1 ? 'has' : 'have'} crashed`;
@@ -137,17 +138,17 @@ export function linkFaultText({ action, nodes }: LinkFault): string {
   return `messages ${shortList(edges, NAMES_MAX)} are dropped`;
 }
 
-/** The names of a few nodes, or the number of many. */
+/** Lists the nodes by name, or gives a count if there are too many. */
 export function namesOrCount(nodes: readonly NodeId[]): string {
   return nodes.length <= NAMES_MAX ? names(nodes) : count(nodes.length, 'node');
 }
 
-/** Prefixes a text with the time of a record. */
+/** Prefixes a message with the record's timestamp. */
 export function withTimestamp({ at }: TraceRecord, text: string): string {
   return `${(at / 1000).toFixed(at < 1000 ? 2 : 1)} s: ${text}`;
 }
 
-/** Describes a `log` or `threw` record of user code; undefined for other records. */
+/** Describes a `log` or `threw` record from user code. Returns undefined for other records. */
 export function handlerText(record: TraceRecord): string | undefined {
   const fact = USER_CODE_FACTS.read(record);
   if (fact?.kind === 'log') return `${record.node}: ${fact.text}`;

@@ -1,29 +1,29 @@
-/** The picture of the graph on which a run took place. */
+/** Draws a run's network topology. */
 import { count } from '../../core/wording.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { GraphFigure } from '../../report/page.ts';
 import { layoutOf } from '../../algorithms/topology/layout.ts';
 import type { TopologySpec } from '../../algorithms/topology/spec.ts';
 
-/** More edges would blur into a grey disc. */
+/** More edges would blur into a gray disk. */
 const EDGES_MAX = 1000;
 
 const STATES = {
-  alive: { text: 'ran to the end', shape: 'dot', role: 'correct' },
-  origin: { text: 'began the rumor', shape: 'diamond', role: 'chosen' },
-  heard: { text: 'heard it', shape: 'dot', role: 'correct' },
-  ignorant: { text: 'never heard it', shape: 'cross', role: 'faulty' },
-  liar: { text: 'lied', shape: 'diamond', role: 'faulty' },
+  alive: { text: 'survived', shape: 'dot', role: 'correct' },
+  origin: { text: 'started the rumor', shape: 'diamond', role: 'chosen' },
+  heard: { text: 'heard the rumor', shape: 'dot', role: 'correct' },
+  ignorant: { text: 'never heard the rumor', shape: 'cross', role: 'faulty' },
+  liar: { text: 'Byzantine', shape: 'diamond', role: 'faulty' },
   dead: { text: 'crashed', shape: 'cross', role: 'crashed' },
 } as const;
 
 interface GraphView {
   readonly stateOf: (id: NodeId) => keyof typeof STATES;
-  /** Edges to highlight, and the sentence that says what they mean. */
+  /** Edges to highlight, and a caption sentence that explains them. */
   readonly used?: { readonly edges: GraphFigure['used']; readonly meaning: string };
 }
 
-/** @returns nothing if all nodes are neighbours, or if the graph is too large to draw. */
+/** @returns an empty list if the graph is complete or too large to draw. */
 export function graphFigures(
   topology: TopologySpec | undefined,
   ids: readonly NodeId[],
@@ -44,8 +44,8 @@ export function graphFigures(
   return [
     {
       kind: 'graph',
-      title: `The graph has ${count(ids.length, 'node')} and ${count(edges.length, 'pair')} of neighbours`,
-      caption: `A line joins two neighbours, whatever the direction of their edge.${used?.meaning ?? ''}`,
+      title: `Topology with ${count(ids.length, 'node')} and ${count(edges.length, 'link')}`,
+      caption: `Each line connects two neighbors, regardless of edge direction.${used?.meaning ?? ''}`,
       nodes,
       states: Object.values(STATES),
       edges,

@@ -12,17 +12,17 @@ interface LineProgressOptions {
   /** The experiment's name. */
   readonly name: string;
   readonly description: string;
-  /** The progress line for a record, if any. */
+  /** Returns the progress line for a record, if it has one. */
   readonly describe: (record: TraceRecord) => string | undefined;
 }
 
-/** Serves as both the `RunLines` and the `RunPicture` of a kind. */
+/** Implements both `RunLines` and `RunPicture`. */
 export class LineProgressView {
   readonly description: string;
   readonly #head: string;
   readonly #describe: LineProgressOptions['describe'];
   readonly #timeline = new Timeline();
-  #latest = 'starting';
+  #latest = 'Starting';
 
   constructor({ name, description, describe }: LineProgressOptions) {
     this.description = description;
@@ -37,9 +37,9 @@ export class LineProgressView {
     return lines;
   }
 
-  /** The picture for a terminal: the heading and the latest line. */
+  /** Renders the heading and the latest line for a terminal. */
   draw(columns: number | undefined): string {
-    // The last column stays free: some terminals go on to the next line once it is written.
+    // Leave the last column empty, because some terminals wrap as soon as it's written.
     const width = (columns || DEFAULT_COLUMNS) - 1;
     return [this.#head, `  ${this.#latest}`].map((line) => truncate(line, width)).join('\n');
   }

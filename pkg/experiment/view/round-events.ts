@@ -1,4 +1,4 @@
-/** The rounds and decisions of round-based protocols, as markers in the space-time diagram. */
+/** Converts rounds and decisions into markers for the space-time diagram. */
 import { countOf } from '../../checkers/record-fields.ts';
 import { quote } from '../../core/wording.ts';
 import { digitsFor } from '../../core/digits.ts';
@@ -14,7 +14,7 @@ import type { HeardJson } from '../../algorithms/agreement/facts.ts';
 /** Longer round numbers do not fit inside a marker. */
 const LABEL_CHARS_MAX = 2;
 
-/** Digits shown for a value, unless the differences need more. */
+/** The default number of digits. More are shown if they're needed to tell values apart. */
 const DIGITS = 4;
 
 /** @param resolution The smallest difference between values that must remain visible. */
@@ -52,7 +52,7 @@ function eventOf(
   };
 }
 
-/** Formats a value, or the coordinates of a point. Integers may be identifiers, so they are written in full. */
+/** Formats a value or a point's coordinates. Integers may be IDs, so they're printed in full. */
 export function stepValueText(value: Json | undefined, resolution = 1): string {
   if (Array.isArray(value))
     return `(${value.map((each) => stepValueText(each, resolution)).join(', ')})`;
@@ -62,14 +62,14 @@ export function stepValueText(value: Json | undefined, resolution = 1): string {
 }
 
 /**
- * Returns a test of whether the receiver of a message used the sender's value for that round.
- * @param recordKind As for `inferMessages`.
+ * Returns a predicate that reports whether a message's receiver used the sender's value for that round.
+ * @param recordKind See `inferMessages`.
  */
 export function wasValueUsedIn(
   records: readonly TraceRecord[],
   recordKind: 'round' | 'adjust' = 'round',
 ): (message: PairedMessage) => boolean {
-  /** By receiver and round: the values used, and their senders once a message has asked for them. */
+  // The values used by each receiver in each round. The set of senders is built lazily.
   const uses = new Map<string, { readonly heard: readonly HeardJson[]; senders?: Set<NodeId> }>();
   for (const record of records) {
     const { round, heard } = usedValuesOf(record, recordKind);

@@ -1,4 +1,4 @@
-/** The phases of a run of any kind, from the first node that joins to the end: as state, and as progress lines. */
+/** Tracks a run's phases, from the first node joining to the end, and formats them as progress lines. */
 
 import type { TraceRecord } from '../../trace/record.ts';
 import type { RunEvent } from '../run-event.ts';
@@ -6,7 +6,7 @@ import { count } from '../../core/wording.ts';
 import { truncate } from './text.ts';
 import { Timeline } from '../../trace/timeline.ts';
 
-/** Tracks the phase of a run and its timeline. Subclasses read the records of their own kind. */
+/** Tracks a run's phase and timeline. Subclasses read the kind-specific records. */
 export abstract class RunProgress {
   joined = 0;
   connected = 0;
@@ -41,25 +41,21 @@ export abstract class RunProgress {
   protected abstract record(record: TraceRecord): void;
 }
 
-/** The progress lines for a change of phase, which are the same for all kinds. */
+/** Returns the progress lines for a phase change. They're the same for all experiment kinds. */
 export function phaseLines(event: Exclude<RunEvent, { readonly kind: 'record' }>): string[] {
   switch (event.kind) {
     case 'listening':
       return [
-        `the master is listening on ${event.ip}:${event.port} and waits for ${count(event.of, 'node')}`,
+        `Master listening on ${event.ip}:${event.port}, waiting for ${count(event.of, 'node')}`,
       ];
     case 'joined':
-      return event.count === event.of ? [`${allNodesHave(event.of)} joined`] : [];
+      if (event.count !== event.of) return [];
+      return [event.of === 1 ? '1 node joined' : `All ${event.of} nodes joined`];
     case 'connected':
-      return event.count === event.of ? [`${allNodesHave(event.of)} connected to all others`] : [];
+      return [];
     case 'running':
-      return ['the experiment begins'];
+      return ['All nodes connected, starting the run'];
     case 'ending':
-      return [truncate(`the run ended because ${event.cause}`, Infinity)];
+      return [truncate(`Finished: ${event.cause}`, Infinity)];
   }
-}
-
-/** `all 3 nodes have` */
-function allNodesHave(nodes: number): string {
-  return nodes === 1 ? 'the node has' : `all ${nodes} nodes have`;
 }

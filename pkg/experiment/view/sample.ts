@@ -3,7 +3,7 @@
 /** More curves would blur together. */
 export const CURVES_MAX = 200;
 
-/** At most `max` evenly spaced items in their order, including the first and the last. */
+/** Returns up to `max` evenly spaced items in their original order, including the first and the last. */
 export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[] {
   if (items.length <= max) return items;
   return Array.from(
@@ -12,7 +12,7 @@ export function sampleOf<T>(items: readonly T[], max = CURVES_MAX): readonly T[]
   ).filter((item) => item !== undefined);
 }
 
-/** A sentence for a caption about how many items are shown, with a leading space; empty if all are. */
+/** Returns a caption sentence, with a leading space, that says how many items are shown. Empty if all are shown. */
 export function samplingNote(shown: number, all: number, nouns: string): string {
-  return shown === all ? '' : ` ${shown} of the ${all} ${nouns} are shown.`;
+  return shown === all ? '' : ` Showing ${shown} of ${all} ${nouns}.`;
 }

@@ -1,9 +1,9 @@
-/** What the sequence diagrams of failed runs and of counterexamples have in common. */
+/** Helpers shared by the sequence diagrams for failed runs and counterexamples. */
 import { objectOf } from '../../checkers/record-fields.ts';
 import type { Json } from '../../core/json.ts';
 import { truncate } from './text.ts';
 
-/** A row has at most so many lines of one sort, each of at most so many characters. */
+/** The maximum number of lines of each type in a row, and the maximum length of each line. */
 const [LINES_MAX, CHARS_MAX] = [10, 300];
 
 export function shortenedLines(lines: readonly string[]): readonly string[] {
@@ -13,7 +13,7 @@ export function shortenedLines(lines: readonly string[]): readonly string[] {
   );
 }
 
-/** The word on an arrow: the type of a message, or else its first field. */
+/** Returns the label for a message's arrow: the message type, or its first field if it has no type. */
 export function messageLabel(body: Json): string {
   const fields = objectOf(body);
   const [first] = Array.isArray(body) ? body : [fields === undefined ? body : undefined];

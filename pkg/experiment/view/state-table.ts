@@ -1,4 +1,4 @@
-/** The table that compares the states of nodes after a failed run or a counterexample. */
+/** Builds the table that compares node states after a failed run or a counterexample. */
 import { objectOf } from '../../checkers/record-fields.ts';
 import { isSameJson, type Json } from '../../core/json.ts';
 import type { TableFigure } from '../../report/page.ts';
@@ -34,12 +34,12 @@ export function statesFigures(
     return more > 0 ? [...cells, [`${field[0]} (${more} more)`, ...shown.map(() => '…')]] : cells;
   });
   const share =
-    shown.length < states.length ? `, for ${shown.length} of ${states.length} nodes` : '';
+    shown.length < states.length ? ` for ${shown.length} of ${states.length} nodes` : '';
   return [
     {
       kind: 'table',
       title,
-      caption: `The fields of node.state${share}. For long values, only the parts that differ between nodes are shown.`,
+      caption: `Fields of node.state${share}. For long values, only the parts that differ between nodes are shown.`,
       columns: ['state', ...shown.map(([node]) => node)],
       rows,
     },

@@ -1,4 +1,4 @@
-/** The time axis of a run's figures: when the run ended, and the bands that show its faults. */
+/** The time axis for a run's figures, including the bands that show faults. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Band } from '../../report/page.ts';
 import { bandText } from './fault-text.ts';
@@ -8,12 +8,12 @@ import { getOrInsert } from '../../core/maps.ts';
 /** A band with the indices of the nodes that it covers. */
 export type NodeBand = Band & { readonly nodes: readonly number[] };
 
-/** When the run ended, in ms since the start; always above 0. */
+/** Returns when the run ended, in ms since the start. The result is always positive. */
 export function endMsOf(timeline: Timeline): number {
   return Math.max(1, roundPageMs(timeline.endMs));
 }
 
-/** One band for each fault that was in effect, and for each death until the node restarted. */
+/** Returns a band for each fault that took effect, and for each period in which a node was down. */
 export function bandsOf(
   timeline: Timeline,
   indices: ReadonlyMap<NodeId, number>,
@@ -21,7 +21,7 @@ export function bandsOf(
   const end = endMsOf(timeline);
   const bands = new Map<string, Omit<Band, 'text'> & { readonly ids: NodeId[] }>();
   for (const { kind, nodes, from: begin, to } of timeline.disturbances) {
-    // Bands belong to nodes, not edges, and the nodes at a cut edge lose some of their messages.
+    // Bands are drawn on nodes rather than edges, so show a cut edge as message loss at its endpoints.
     const role = kind === 'cut' ? 'loss' : kind;
     const [from, until] = [Math.min(end, roundPageMs(begin)), Math.min(end, roundPageMs(to))];
     // Nodes that are paused or overloaded together share a band.
@@ -35,7 +35,7 @@ export function bandsOf(
   }));
 }
 
-/** Rounds a time in ms to the precision that pages show. */
+/** Rounds a time in ms to the precision used in reports. */
 export function roundPageMs(ms: number): number {
   return Math.round(ms * 100) / 100;
 }
