@@ -1,4 +1,4 @@
-/** Records the history of a run while it happens, and stores long reads compactly. */
+/** Records the history as a run progresses, storing long read results compactly. */
 import type { BigJson } from '../json.ts';
 import { toNanoseconds } from './network/message-recorder.ts';
 import type { OperationHistory, Op } from './history.ts';
@@ -6,7 +6,7 @@ import type { OperationHistory, Op } from './history.ts';
 /** An operation without its index and time. */
 type HistoryEntry = Omit<Op, 'index' | 'time'>;
 
-/** The length from which a list in a result is stored compactly. */
+/** Result lists with at least this many items are stored compactly. */
 const LONG_READ_MIN = 32;
 
 export class HistoryWriter {
@@ -34,7 +34,7 @@ export class HistoryWriter {
     return this.#ops;
   }
 
-  /** The number of client operations that have begun. */
+  /** The number of client operations invoked so far. */
   get invoked(): number {
     return this.#invoked;
   }
@@ -50,8 +50,8 @@ function isLong(value: BigJson): value is readonly BigJson[] {
 }
 
 /**
- * A completed read with a long list, which is rebuilt on every access. The list is not an own property, so copies by
- * `...` and JSON do not contain it; `opToJson` does.
+ * A completed read whose long result list is rebuilt on every access. The list isn't an own property, so object spread
+ * and JSON serialization omit it. Use `opToJson` to include it.
  */
 class LongRead implements Op {
   readonly index: number;
@@ -81,15 +81,14 @@ class LongRead implements Op {
 const UINT32_MAX = 0xffff_ffff;
 
 /**
- * Stores the lists that nodes return for reads in little memory. The set of a node usually grows at its end, so earlier
- * replies are prefixes of later ones, and one list can represent them all. Otherwise thousands of reads with thousands
- * of values would not fit into memory.
+ * Stores read results compactly, because thousands of reads with thousands of values each wouldn't otherwise fit in
+ * memory. A node usually appends to its set, so earlier responses are prefixes of later ones and can share one list.
  */
 class ReadStore {
-  /** The longest reply of each node, as long as its replies are prefixes of each other. */
+  /** For each node, the longest of its most recent responses that are all prefixes of one another. */
   readonly #latest = new Map<string, BigJson[]>();
 
-  /** @returns a function that returns a fresh copy of the value. */
+  /** Stores a value and returns a function that produces a fresh copy of it. */
   store(node: string, value: readonly BigJson[]): () => BigJson {
     const latest = this.#latest.get(node);
     if (latest !== undefined && isPrefixEitherWay(latest, value)) {
@@ -98,14 +97,14 @@ class ReadStore {
     }
     const fresh = [...value];
     this.#latest.set(node, fresh);
-    // The list does not extend an earlier one, but an array of 32-bit numbers takes half the memory.
+    // We can't share an earlier list, but packing the values as 32-bit integers halves the memory they use.
     const canPack = latest !== undefined && value.every(isUint32);
     return canPack ? packedReader(Uint32Array.from(value)) : prefixReader(fresh, value.length);
   }
 }
 
-// Closures that are created in the same function keep alive everything that any of them uses, so each of these two is
-// created in a function of its own.
+// Closures created in the same scope keep each other's captured variables alive, so we create each of these readers in
+// a separate function.
 
 function prefixReader(list: readonly BigJson[], length: number): () => BigJson {
   return () => list.slice(0, length);

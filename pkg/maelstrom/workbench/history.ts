@@ -1,45 +1,45 @@
 /**
- * The history of a run: the operations of clients and of the nemesis, in order. The checkers of workloads read nothing
- * else. Source: Jepsen's histories.
+ * The history of a run, which lists client and nemesis operations in order. It's the only record of the run that
+ * workload checkers read. Source: Jepsen's histories.
  */
 import type { BigJson } from '../json.ts';
 
-/** The number of a client process, or the nemesis. */
+/** A client process number, or the nemesis. */
 export type ProcessId = number | 'nemesis';
 
 /**
- * `invoke` begins an operation. It ends with `ok`, with `fail` (it certainly did not happen), or with `info`
- * (unknown; the process is not used again). The nemesis only records `info`.
+ * An operation starts with `invoke` and completes with `ok`, `fail` (it definitely didn't happen), or `info` (its
+ * outcome is indefinite, and the process is never used again). The nemesis only records `info`.
  */
 export type OpType = 'invoke' | 'ok' | 'fail' | 'info';
 
 export interface Op {
-  /** The position in the history, from 0. */
+  /** The zero-based position in the history. */
   readonly index: number;
   readonly process: ProcessId;
   readonly type: OpType;
-  /** The function: `broadcast`, `read`, `txn`, `start-partition`, ... */
+  /** The operation's function, such as `broadcast`, `read`, `txn`, or `start-partition`. */
   readonly f: string;
   readonly value: BigJson;
   /** Nanoseconds since the start of the run. */
   readonly time: number;
-  /** Why an operation did not end with `ok`: `['timeout']`, or `[name, code, text]`. */
+  /** Why the operation didn't succeed: `['timeout']` or `[name, code, text]`. */
   readonly error?: BigJson;
-  /** Marks the operations after recovery, such as final reads. */
+  /** Marks operations that run after recovery, such as final reads. */
   readonly final?: true;
-  /** The node to which the operation was sent; absent for the nemesis. */
+  /** The node that the operation was sent to. Absent for nemesis operations. */
   readonly node?: string;
 }
 
 export type OperationHistory = readonly Op[];
 
-/** An invocation with its completion, which is absent if the run ended first. */
+/** An invocation paired with its completion. The completion is absent if the run ended first. */
 export interface HistoryCall {
   readonly invoke: Op;
   readonly completion?: Op;
 }
 
-/** The calls of clients in order of invocation. O(length). */
+/** Pairs client invocations with their completions, in invocation order. Runs in linear time. */
 export function callsOf(history: OperationHistory): readonly HistoryCall[] {
   const calls: { readonly invoke: Op; completion?: Op }[] = [];
   const open = new Map<ProcessId, (typeof calls)[number]>();

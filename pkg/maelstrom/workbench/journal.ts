@@ -1,11 +1,11 @@
-/** The journal: the send, receive and drop events of a run's messages, for the network statistics and the diagrams. */
+/** The journal records a run's send, receive, and drop events for use in network statistics and diagrams. */
 import type { AnyMessage } from '../message.ts';
 
 export type DropReason = 'partition' | 'loss' | 'dead';
 
-/** `drop` records why a message was never received, so that a diagram can show it. */
+/** A `drop` event records why a message was never received, so that diagrams can show the reason. */
 export type JournalEvent = {
-  /** The number of the message in the run, the same for all of its events. */
+  /** The message's sequence number in the run. All events for a message have the same ID. */
   readonly id: number;
   /** Nanoseconds since the start of the run. */
   readonly time: number;

@@ -1,4 +1,4 @@
-/** Parses a line that a node has written: the result is a message, or an explanation of what is wrong. */
+/** Parses a line of node output into a message, or explains why the line is malformed. */
 import { isJsonObject, parseWithDoubles } from '../json.ts';
 import { errorText } from '../../core/errors.ts';
 import type { AnyMessage } from '../message.ts';
@@ -7,7 +7,7 @@ type NodeLine =
   | {
       readonly kind: 'message';
       readonly message: AnyMessage;
-      /** The message as it was written, if it can be forwarded unchanged. */
+      /** The original text of the message, if it can be forwarded unchanged. */
       readonly text: string | undefined;
     }
   | { readonly kind: 'malformed'; readonly reason: string };
@@ -16,64 +16,64 @@ const KEYS = new Set(['id', 'src', 'dest', 'body']);
 const SEVERAL_MESSAGES = /^\s*\{.*\}\s*\{\s*"(?:id|src|dest|body)"/;
 const QUOTED_CHARACTERS = 120;
 
-/** The longest line, in UTF-16 units. A longer line is cut off and processed at once, as its end may never come. */
+/** The line length limit, in UTF-16 code units. Longer lines might never end, so they're truncated immediately. */
 export const LINE_MAX = 32 * 1024 * 1024;
 
-/** @param text One line, without its newline. */
+/** @param text A single line, without the trailing newline. */
 export function parseNodeLine(text: string): NodeLine {
   let value: unknown;
   try {
     value = parseWithDoubles(text);
   } catch (error) {
     if (text.length >= LINE_MAX) {
-      return malformed(text, `is too long: a message may have ${LINE_MAX} characters`);
+      return malformed(text, `exceeds the message size limit of ${LINE_MAX} characters`);
     }
     if (text.trim() === '') return malformed(text, 'is empty');
     if (SEVERAL_MESSAGES.test(text)) {
       const advice =
-        'write each with its newline in one call, and under a lock if there are threads';
-      return malformed(text, `has several messages on one line; ${advice}`);
+        'Write each message and its newline in a single call, and hold a lock if you use threads.';
+      return malformed(text, `contains more than one message. ${advice}`);
     }
     return malformed(
       text,
-      `is not JSON (${errorText(error)}); if it is a diagnostic, print it to stderr`,
+      `isn't valid JSON (${errorText(error)}). If this is log output, print it to stderr.`,
     );
   }
   if (!isJsonObject(value))
-    return malformed(text, 'is no object: expected {"src", "dest", "body"}');
+    return malformed(text, 'must be a JSON object with "src", "dest", and "body" keys');
   const extra = Object.keys(value).find((key) => !KEYS.has(key));
   if (extra !== undefined) {
-    return malformed(text, `has the key "${extra}": only src, dest and body (and id) belong there`);
+    return malformed(text, `has an unexpected key "${extra}" (allowed: src, dest, body, and id)`);
   }
   const { src, dest, body } = value;
-  if (typeof src !== 'string') return malformed(text, 'has no src, or one that is no text');
-  if (typeof dest !== 'string') return malformed(text, 'has no dest, or one that is no text');
-  // As in Maelstrom, a missing body counts as an empty one.
+  if (typeof src !== 'string') return malformed(text, 'must have a "src" that is a string');
+  if (typeof dest !== 'string') return malformed(text, 'must have a "dest" that is a string');
+  // As in Maelstrom, treat a missing body as empty.
   if (body === undefined || body === null) {
     return { kind: 'message', message: { src, dest, body: {} }, text: undefined };
   }
-  if (!isJsonObject(body)) return malformed(text, 'has a body that is no object');
+  if (!isJsonObject(body)) return malformed(text, `has a "body" that isn't an object`);
   const canForward = value['id'] === undefined && text.startsWith('{');
   return { kind: 'message', message: { src, dest, body }, text: canForward ? text : undefined };
 }
 
 function malformed(text: string, problem: string): NodeLine {
-  return { kind: 'malformed', reason: `${quoteLine(text)} - ${escapeControls(problem)}` };
+  return { kind: 'malformed', reason: `${quoteLine(text)} - this line ${escapeControls(problem)}` };
 }
 
-/** The beginning of a node's line, safe to print. */
+/** Truncates and escapes a line of node output so that it's safe to print. */
 function quoteLine(text: string): string {
   return escapeControls(
-    text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (cut)` : text,
+    text.length > QUOTED_CHARACTERS ? `${text.slice(0, QUOTED_CHARACTERS)}... (truncated)` : text,
   );
 }
 
-/** Describes a node's output after its last complete line, whose newline is missing or still to come. */
+/** Describes node output that hasn't been terminated by a newline yet. */
 export function quoteUnfinished(text: string): string {
-  return `${quoteLine(text)} - ${text.length} characters without a line end`;
+  return `${quoteLine(text)} (${text.length} characters with no trailing newline)`;
 }
 
-/** Replaces control characters, which the user's terminal would execute. */
+/** Escapes control characters so that the user's terminal doesn't interpret them. */
 function escapeControls(text: string): string {
   return text.replaceAll(
     /\p{Cc}/gu,

@@ -1,33 +1,33 @@
 /**
- * Oddities: protocol violations and other unexpected behaviour of nodes. They are counted by node and kind, and the
- * first few are stored with their line number. They do not affect the verdict, but show where to look for bugs.
+ * Tracks oddities, which are protocol violations and other unexpected node behavior. We count them by node and kind,
+ * and keep the first few with their line numbers. They don't affect the verdict, but they show where to look for bugs.
  */
 import { getOrInsert } from '../../core/maps.ts';
 import type { BigJsonObject } from '../json.ts';
 
 export type Oddity =
-  /** A line on stdout that is not a message. */
+  /** A line on stdout that isn't a valid message. */
   | 'malformed'
-  /** Output without a final newline, found when a request times out. */
+  /** Output with no trailing newline, detected when a request times out. */
   | 'unfinished'
-  /** A message to an endpoint that does not exist. */
+  /** A message addressed to an endpoint that doesn't exist. */
   | 'unknown-destination'
-  /** A message whose `src` is not the node that wrote it. */
+  /** A message whose `src` isn't the node that sent it. */
   | 'foreign-source'
-  /** A reply that does not have the form that the workload defines. */
+  /** A response that doesn't match the workload's schema. */
   | 'wrong-reply'
-  /** Another reply to a request that was already answered. */
+  /** A duplicate response to a request. */
   | 'second-reply'
-  /** A reply that arrived after the client had given up. */
+  /** A response that arrived after the client stopped waiting. */
   | 'late-reply'
-  /** A reply to a service, which sends no requests. */
+  /** A response sent to a service. Services never send requests. */
   | 'reply-to-service'
-  /** A message to a client that answers none of its requests. */
+  /** A message to a client that isn't a response to any of its requests. */
   | 'unasked';
 
 type OddityTally = {
   count: number;
-  /** `line 12: ...`, at most `EXAMPLES_MAX`. */
+  /** Up to `EXAMPLES_MAX` examples, each formatted like `line 12: ...`. */
   readonly first: string[];
 };
 
@@ -43,7 +43,7 @@ export class Oddities {
     this.#observe = observe;
   }
 
-  /** @param line The number of the line in the node's standard output, from 1. */
+  /** @param line The line number in the node's stdout, starting at 1. */
   add(node: string, kind: Oddity, line: number | undefined, description: string): void {
     const kinds = getOrInsert(this.#nodes, node, () => ({}));
     const found = (kinds[kind] ??= { count: 0, first: [] });
@@ -54,7 +54,7 @@ export class Oddities {
     this.#observe(node, kind, example);
   }
 
-  /** By node and kind, for the results. Empty when there are none. */
+  /** Returns the tallies by node and kind, for the results. The object is empty if there were no oddities. */
   summary(): Readonly<Record<string, BigJsonObject>> {
     return Object.fromEntries(this.#nodes);
   }

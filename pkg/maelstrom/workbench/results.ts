@@ -1,6 +1,6 @@
 /**
- * The results of a run, under the keys that Maelstrom uses, and the checkers that all workloads share: availability,
- * exceptions and statistics.
+ * Builds a run's results using Maelstrom's keys, and defines the checkers that all workloads share: availability,
+ * exceptions, and statistics.
  */
 import type { BigJsonObject } from '../json.ts';
 import { countInvocations } from './checkers/net.ts';
@@ -36,12 +36,12 @@ export function judgeTest(
   };
 }
 
-/** The verdict of an interrupted run is unknown, even if the checkers have already found errors. */
+/** An interrupted run gets an `unknown` verdict, even if the checkers have already found errors. */
 function judgeOutcome(outcome: SessionOutcome | undefined, ofChecks: Validity): CheckResult {
   if (outcome?.kind === 'completed') return { 'valid?': ofChecks };
   if (outcome?.kind === 'broken')
     return { error: outcome.reason, 'error-node': outcome.node, 'valid?': false };
-  return { error: outcome?.reason ?? 'the run did not end', 'valid?': 'unknown' };
+  return { error: outcome?.reason ?? "the run didn't finish", 'valid?': 'unknown' };
 }
 
 /**
@@ -60,8 +60,8 @@ export function checkAvailability(
 }
 
 /**
- * Lists the causes of indefinite operations by frequency, each with one example. The result is for information only,
- * and always valid. Source: `jepsen.checker/unhandled-exceptions`.
+ * Lists the causes of indefinite operations, most frequent first, with one example of each. The result is purely
+ * informational, so it's always valid. Source: `jepsen.checker/unhandled-exceptions`.
  */
 export function checkExceptions(history: OperationHistory): CheckResult {
   const indefinite = history.filter(
@@ -74,17 +74,17 @@ export function checkExceptions(history: OperationHistory): CheckResult {
   return { 'valid?': true, exceptions };
 }
 
-/** The name with which the error of an operation begins, such as `timeout`. */
+/** Returns the name of an operation's error, such as `timeout`. */
 function classOf({ error }: Op): string {
   return textOrJson(jsonListOf(error)[0] ?? error);
 }
 
-/** Functions that may always fail: the workload kafka uses them to disturb clients. */
+/** Functions that don't ever have to succeed, because the `kafka` workload uses them to disrupt clients. */
 const MAY_ALL_FAIL = new Set(['crash', 'debug-topic-partitions']);
 
 /**
- * Counts operations by their result. Source: `jepsen.checker/stats`.
- * Valid if each function has at least one `ok`: a run in which every cas failed proves nothing.
+ * Counts operations by result. The history is valid if every function succeeded at least once, because a run in which
+ * every `cas` failed proves nothing. Source: `jepsen.checker/stats`.
  */
 export function checkStats(
   history: OperationHistory,

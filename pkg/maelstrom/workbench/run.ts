@@ -14,13 +14,13 @@ export interface TestRunOptions {
   /** The canonical path of the program, and its arguments. */
   readonly bin: string;
   readonly args: readonly string[];
-  /** The folder for the output of nodes on stderr. */
+  /** The folder for the nodes' stderr logs. */
   readonly logs: string;
   readonly observer: SessionObserver;
   readonly onDiagnosticLine: (node: string, line: string) => void;
   /** Called as soon as the session exists. */
   readonly onSession: (session: Session) => void;
-  /** Aborted, with a sentence as its reason, when the run has to end now. */
+  /** Abort this signal to end the run immediately. The abort reason should be a human-readable message. */
   readonly signal: AbortSignal;
 }
 
@@ -29,17 +29,14 @@ export interface TestOutcome {
   readonly results: CheckResult;
 }
 
-/**
- * How far the time that a task sees may lag behind the clock. So after a pause of the machine, missed operations are
- * not made up by a burst.
- */
+/** The most that a task's time can lag the real clock. This avoids a burst of operations after the machine stalls. */
 const LATE_MS = 10;
 
-/** The longest and the shortest wait between two ticks. */
+/** The maximum and minimum wait between ticks. */
 const WAIT_MAX_MS = 60_000;
 const WAIT_MIN_MS = 1;
 
-/** Drives a session and its processes with the real clock. No process is left afterwards. */
+/** Runs a session and its node processes on the real clock. All processes have exited by the time it returns. */
 export async function runTest(options: TestRunOptions): Promise<TestOutcome> {
   const { settings, workload, observer, signal } = options;
   const startedAt = performance.now();
@@ -82,7 +79,7 @@ export async function runTest(options: TestRunOptions): Promise<TestOutcome> {
         timer = setTimeout(resolve, Math.min(WAIT_MAX_MS, Math.max(WAIT_MIN_MS, waitMs)));
       });
       clearTimeout(timer);
-      // Handle all events that have already arrived, so that messages to one node are written together.
+      // Handle all pending events first, so that messages to the same node are batched into one write.
       await setImmediate();
     }
   } finally {

@@ -1,6 +1,6 @@
 /**
- * The time of a run, in milliseconds from its start, and the scheduled tasks. Time only advances when
- * `advance` is called: by the real clock in a real run, and at once in tests.
+ * Keeps a run's clock, in milliseconds since the start, and its scheduled tasks. Time only moves when `advance` is
+ * called. Real runs follow the wall clock, while tests jump ahead instantly.
  */
 import { PriorityQueue } from '../../core/priority-queue.ts';
 
@@ -9,7 +9,7 @@ interface Task {
   cancelled: boolean;
 }
 
-/** Cancels a task. Has no effect once it has run. */
+/** Cancels a task. Does nothing if the task has already run. */
 export type Cancel = () => void;
 
 export class TaskScheduler {
@@ -20,12 +20,12 @@ export class TaskScheduler {
     return this.#now;
   }
 
-  /** When the next task is due; Infinity when there is none. */
+  /** The time when the next task is due, or Infinity if there are no tasks. */
   get nextAt(): number {
     return this.#tasks.nextAt;
   }
 
-  /** Schedules a task. A time in the past means now, after all tasks already scheduled for now. */
+  /** Schedules a task. If `ms` is in the past, the task runs after the other tasks that are already due now. */
   at(ms: number, run: () => void): Cancel {
     const task = { run, cancelled: false };
     this.#tasks.push(Math.max(ms, this.#now), task);
@@ -39,8 +39,8 @@ export class TaskScheduler {
   }
 
   /**
-   * Runs all tasks that are due until `ms`. Each task sees the time at which it was due, but never one more than
-   * `lateMs` ago. So after a pause of the machine, overdue tasks do not appear to be on time.
+   * Runs every task that's due by `ms`. Each task sees the clock at its due time, but never earlier than `ms - lateMs`.
+   * This keeps overdue tasks from appearing to run on time after the machine stalls.
    */
   advance(ms: number, lateMs = Infinity): void {
     while (this.#tasks.nextAt <= ms) {

@@ -1,5 +1,5 @@
 /**
- * The services that the runner offers to nodes: three key-value stores and a timestamp oracle. Nodes address them by
+ * The services that the runner provides to nodes: three key-value stores and a timestamp oracle. Nodes address them by
  * name. Source: Maelstrom's `service.clj`.
  */
 import { jsonText, type BigJson, canonicalJson } from '../json.ts';
@@ -9,7 +9,7 @@ import { type Random, pick } from '../../core/random.ts';
 import type { Network } from './network/network.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
 
-/** A service processes one request at a time. The reply is a body without `in_reply_to`. */
+/** Handles one request at a time and returns the response body, without `in_reply_to`. */
 export type WorkbenchService = (src: string, request: AnyBody) => Body;
 
 export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchService>> = {
@@ -20,8 +20,8 @@ export const SERVICES: Readonly<Record<string, (random: Random) => WorkbenchServ
 };
 
 /**
- * Connects the services to the network of a run. Their messages have the same latency as those of nodes.
- * @param onReply Gets the replies that nodes send to services. Answering them could go back and forth for ever.
+ * Connects the services to a run's network. Service messages have the same latency as node messages.
+ * @param onReply Called when a node sends a response to a service. Responding to it could start an endless loop.
  */
 export function startServices(
   network: Network,
@@ -33,7 +33,7 @@ export function startServices(
     network.register(name, (envelope) => {
       const { src, body } = envelope.message;
       if (isReply(body)) return onReply(envelope);
-      // The sender does not exist, or no longer does, so the reply has no recipient.
+      // Don't respond if the sender never existed or has since gone away.
       if (!network.hasEndpoint(src)) return;
       const { msg_id: msgId } = body;
       const reply = {
@@ -45,14 +45,14 @@ export function startServices(
   }
 }
 
-/** Some libraries give every body a field `in_reply_to`, so the type of a request counts for more. */
+/** Detects responses. Some libraries set `in_reply_to` on every message, so a known request type takes precedence. */
 function isReply({ type, in_reply_to: id = null }: AnyBody): boolean {
   const name = typeof type === 'string' ? type : '';
   if (['read', 'write', 'cas', 'ts'].includes(name)) return false;
   return name === 'error' || name.endsWith('_ok') || id !== null;
 }
 
-/** `lin-kv`: linearizable. A single map that processes one request after the other. */
+/** Implements `lin-kv`, a linearizable store, as a single map that handles one request at a time. */
 function linearizableKv(): WorkbenchService {
   const values = new Map<string, BigJson>();
   return (_src, request) => {
@@ -65,13 +65,13 @@ function linearizableKv(): WorkbenchService {
 const STATES_KEPT = 32;
 
 /**
- * `seq-kv`: sequentially consistent. It keeps the last 32 states. A request that changes nothing is answered from any
- * of them that is not older than what its sender has seen. A request that changes something is applied to the newest.
+ * Implements `seq-kv`, a sequentially consistent store that keeps its last 32 states. A request that changes nothing
+ * can use any state that's at least as new as the last one its sender saw. Other requests use the newest state.
  */
 function sequentialKv(random: Random): WorkbenchService {
-  /** The versions of each key, ascending by the state that wrote them. */
+  /** The versions of each key, oldest first, tagged with the state that wrote them. */
   const versions = new Map<string, { readonly state: number; readonly value: BigJson }[]>();
-  /** The newest state, which equals the number of writes. */
+  /** The number of the newest state, which equals the number of writes so far. */
   let newest = 0;
   /** The latest state that each sender has seen. */
   const seen = new Map<string, number>();
@@ -83,7 +83,7 @@ function sequentialKv(random: Random): WorkbenchService {
     written !== undefined && jsonText(lookUp(written.key, state)) !== jsonText(written.value);
   const write = (key: string, value: BigJson): void => {
     const older = versions.get(key) ?? [];
-    // Of the versions older than all stored states, only the last can still be read.
+    // Among the versions that predate every retained state, only the latest is still readable.
     const oldestReadable = older.findLastIndex(({ state }) => state <= newest - STATES_KEPT + 1);
     versions.set(key, [...older.slice(Math.max(0, oldestReadable)), { state: newest, value }]);
   };
@@ -96,14 +96,14 @@ function sequentialKv(random: Random): WorkbenchService {
       return tried.reply;
     }
     const { written, reply } = handleAt(newest, request);
-    // Even a write that changes nothing here was applied to the newest state, which its sender has now seen.
+    // The request ran against the newest state, so the sender has now seen that state even if nothing changed.
     seen.set(src, ++newest);
     if (written !== undefined) write(written.key, written.value);
     return reply;
   };
 }
 
-/** The number in Maelstrom's code; its documentation says five. */
+/** Maelstrom's code uses two replicas, although its documentation says five. */
 const REPLICAS = 2;
 
 interface Replica {
@@ -112,8 +112,8 @@ interface Replica {
 }
 
 /**
- * `lww-kv`: eventually consistent. There are two replicas. Before each request a random one is merged into a random
- * one, where the later Lamport time wins for each key, and the request is applied to a random replica.
+ * Implements `lww-kv`, an eventually consistent store with two replicas. Each request first merges a random replica
+ * into a random replica, keeping the later Lamport timestamp for each key, and then runs against a random replica.
  */
 function lastWriteWinsKv(random: Random): WorkbenchService {
   const replicas = Array.from({ length: REPLICAS }, (): Replica => ({
@@ -131,7 +131,7 @@ function lastWriteWinsKv(random: Random): WorkbenchService {
   };
 }
 
-/** Merges one replica into another. Of two writes with the same time, the source's wins. */
+/** Merges one replica into another. If two writes have the same timestamp, the source wins. */
 function mergeReplica(source: Replica, into: Replica): void {
   into.clock = Math.max(into.clock, source.clock);
   for (const [key, entry] of source.entries) {
@@ -140,24 +140,24 @@ function mergeReplica(source: Replica, into: Replica): void {
   }
 }
 
-/** `lin-tso`: returns 0, 1, 2, ..., a new number for each request. */
+/** Implements `lin-tso`, a timestamp oracle that returns 0, 1, 2, and so on for successive requests. */
 function timestampOracle(): WorkbenchService {
   let next = 0;
   return (_src, { type }) =>
     type === 'ts' ? { type: 'ts_ok', ts: next++ } : notSupportedError(type);
 }
 
-/** The reply to a request, and the write that the store has to apply. */
+/** The response to a request, and the write that the store must apply. */
 interface KvOutcome {
-  /** Set when the request writes: the key and its new value. */
+  /** The key and its new value, if the request writes. */
   readonly written?: { readonly key: string; readonly value: BigJson };
   readonly reply: Body;
 }
 
 /**
- * Evaluates a `read`, `write` or `cas` for any of the key-value stores, without changing the store.
- * @param lookUp Returns the value for the canonical text of a key, as any JSON value may be a key.
- * @param options.creates Whether `create_if_not_exists` of a `cas` is supported.
+ * Evaluates a `read`, `write`, or `cas` request for any of the key-value stores, without modifying the store.
+ * @param lookUp Returns the value for a key. Keys can be any JSON value, so they're passed as canonical JSON.
+ * @param options.creates Whether `cas` supports `create_if_not_exists`.
  */
 function applyKvRequest(
   lookUp: (key: string) => BigJson | undefined,
@@ -195,7 +195,7 @@ function writeAndReply(type: string, key: string, value: BigJson | undefined): K
 }
 
 function notSupportedError(type: BigJson | undefined): Body {
-  return errorBody('not-supported', `this service has no ${jsonText(type)}`);
+  return errorBody('not-supported', `This service doesn't support ${jsonText(type)} requests`);
 }
 
 function keyMissingError(): Body {

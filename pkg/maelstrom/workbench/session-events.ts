@@ -1,19 +1,19 @@
-/** The interfaces of a session: to the programs of its nodes, and to its observers. */
+/** The interfaces that connect a session to its node programs and its observers. */
 import type { JournalEvent } from './journal.ts';
 import type { RoutedMessage } from './network/routed-message.ts';
 import type { Oddity } from './oddities.ts';
 
-/** Controls the programs of the nodes, which are child processes or objects in virtual time. */
+/** Controls the node programs, which are either child processes or objects running in virtual time. */
 export interface NodePort {
-  /** Starts a node, also after `kill`. */
+  /** Starts a node, or restarts it after `kill`. */
   start(node: string): void;
   deliver(node: string, envelope: RoutedMessage): void;
   kill(node: string): void;
   pause(node: string): void;
   resume(node: string): void;
-  /** The number of messages that are queued at a node, to be read or to be sent. */
+  /** Returns the number of messages that are waiting for a node to read or send them. */
   backlog?(node: string): number;
-  /** The output of a node after its last complete line. Absent if nodes do not write to a stream. */
+  /** Returns a node's output after its last complete line. Absent if the nodes don't write to a stream. */
   unfinished?(node: string): string;
 }
 
@@ -29,7 +29,7 @@ export type SessionPhase = 'starting' | 'running' | 'recovering' | 'finishing' |
 /** Receives the events of a running session. */
 export interface SessionObserver {
   phase(phase: SessionPhase): void;
-  /** An action of the nemesis. */
+  /** Called for each nemesis action. */
   fault(f: string, value: string): void;
   oddity(node: string, kind: Oddity, example: string): void;
   message(event: JournalEvent): void;

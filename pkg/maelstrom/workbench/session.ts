@@ -1,7 +1,7 @@
 /**
- * A session: one run from the start of the nodes to the last operation: a state machine over the scheduler's time.
- * Nodes are accessed through a port, so the same session runs real and simulated programs. Source of the phases:
- * Maelstrom, `core.clj` and `db.clj`.
+ * A session drives one run, from starting the nodes to completing the last operation. It's a state machine on the
+ * scheduler's clock. It accesses nodes through a `NodePort`, so it works with both real and simulated programs. The
+ * phases follow Maelstrom's `core.clj` and `db.clj`.
  */
 import { jsonText } from '../json.ts';
 import { Random } from '../../core/random.ts';
@@ -30,7 +30,7 @@ interface SessionOptions {
   readonly observer: SessionObserver;
 }
 
-/** Only the type of the reply is checked, as in Maelstrom. */
+/** As in Maelstrom, we only check the type of the response to `init`. */
 const INIT: RpcDefinition = { type: 'init', doc: '', request: {}, reply: {}, open: true };
 const INIT_TIMEOUT_MS = 10_000;
 const SETUP_TIMEOUT_MS = 5000;
@@ -48,7 +48,7 @@ export class Session {
   readonly #plan: WorkloadPlan;
   readonly #nodes: ReadonlySet<string>;
   readonly #lineCounts = new Map<string, number>();
-  /** Increases with every start and kill of a node, so that replies to requests from before a restart are ignored. */
+  /** Incremented whenever a node starts or is killed, so we can ignore responses to requests from before a restart. */
   readonly #incarnations = new Map<string, number>();
   #clientCount = 0;
   #phase: SessionPhase = 'starting';
@@ -83,12 +83,12 @@ export class Session {
     this.#nemesis = this.#createNemesis(random.fork('nemesis'));
     startServices(this.#network, random.fork('services'), (envelope) => {
       const { dest, body } = envelope.message;
-      const text = `${jsonText(body.type)} to ${dest}, which asks nothing; do not pass replies to the handlers of requests`;
+      const text = `sent ${jsonText(body.type)} to ${dest}, which never sends requests. Don't pass responses to your request handlers.`;
       this.#recordOddity('reply-to-service', envelope, text);
     });
   }
 
-  /** Set when the run has ended. Its history is complete then. */
+  /** Undefined until the run ends, at which point the history is complete. */
   get outcome(): SessionOutcome | undefined {
     return this.#outcome;
   }
@@ -97,7 +97,7 @@ export class Session {
     return this.#phase;
   }
 
-  /** Starts all nodes, and then the operations, when all nodes are ready. */
+  /** Starts all nodes, and starts running operations once every node is ready. */
   start(): void {
     const { nodes } = this.#options.settings;
     for (const node of nodes) this.#launch(node);
@@ -116,20 +116,21 @@ export class Session {
       return;
     }
     const { src, dest, body } = parsed.message;
-    if (src !== node) this.oddities.add(node, 'foreign-source', line, `says that it is ${src}`);
+    if (src !== node)
+      this.oddities.add(node, 'foreign-source', line, `src must be ${node}, but got ${src}`);
     if (this.#network.hasEndpoint(dest)) {
       this.#network.send(parsed.message, { line, text: parsed.text });
       this.#storms.record(body.type);
       this.#checkBacklog(node);
       this.#checkBacklog(dest);
     } else if (this.#wasClient(dest)) {
-      this.oddities.add(node, 'late-reply', line, `the client ${dest} is gone`);
+      this.oddities.add(node, 'late-reply', line, `client ${dest} has already disconnected`);
     } else {
-      this.oddities.add(node, 'unknown-destination', line, `there is no ${dest}`);
+      this.oddities.add(node, 'unknown-destination', line, `destination ${dest} doesn't exist`);
     }
   }
 
-  /** Ends the run because a node has exited unexpectedly or cannot run. */
+  /** Ends the run because a node exited unexpectedly or can't run. */
   nodeFailed(node: string, reason: string): void {
     this.#end({ kind: 'broken', node, reason: `${node} ${reason}` });
   }
@@ -147,7 +148,7 @@ export class Session {
   #setUp(): void {
     const { settings, workload } = this.#options;
     const body = workload.setup?.(settings);
-    // As in Maelstrom, every node gets a separate setup client, whether or not it is used.
+    // As in Maelstrom, reserve a setup client ID for every node, even if the workload has no setup request.
     if (body === undefined) {
       this.#clientCount += settings.nodes.length;
       this.#runMainPhase();
@@ -195,7 +196,7 @@ export class Session {
     port.start(node);
   }
 
-  /** A restarted node gets the same requests as all nodes at the start. */
+  /** Restarts a node and sends it the same init and setup requests that it got at the start of the run. */
   #relaunch(node: string): void {
     const { settings, workload } = this.#options;
     this.#launch(node);
@@ -215,7 +216,7 @@ export class Session {
     if (rpc !== undefined) this.#request(node, rpc, body, SETUP_TIMEOUT_MS, then);
   }
 
-  /** Sends a request that the run depends on, from a separate client. A failure ends the run. */
+  /** Sends an init or setup request from a dedicated client. If the request fails, the run ends. */
   #request(
     node: string,
     rpc: RpcDefinition,
@@ -251,7 +252,7 @@ export class Session {
     return this.#options.port.unfinished?.(node) ?? '';
   }
 
-  /** Records an oddity of a node. Services may reply late too, which is not the fault of any node. */
+  /** Records an oddity if a node sent the message. Services can also respond late, but no node is to blame for that. */
   #recordOddity(kind: Oddity, envelope: RoutedMessage, description: string): void {
     const { src } = envelope.message;
     if (this.#nodes.has(src)) this.oddities.add(src, kind, envelope.line, description);
@@ -289,7 +290,7 @@ export class Session {
   }
 }
 
-/** Returns a function that calls `then` when it is called for the `count`th time. */
+/** Returns a function that calls `then` once it has been called `count` times. */
 function afterCalls(count: number, then: () => void): () => void {
   let left = count;
   return () => {
@@ -298,8 +299,8 @@ function afterCalls(count: number, then: () => void): () => void {
 }
 
 /**
- * Explains why the reply to `init` or to the setup request is missing or invalid; undefined if it is valid.
- * @param unfinished The output of the node after its last complete line.
+ * Explains why the response to an init or setup request is missing or invalid. Returns undefined if it's valid.
+ * @param unfinished The node's output after its last complete line.
  */
 function describeSetupFailure(
   rpc: RpcDefinition,
@@ -308,13 +309,13 @@ function describeSetupFailure(
   unfinished: string,
 ): string | undefined {
   if ('failure' in answer) {
-    const timeout = `did not answer ${rpc.type} within ${timeoutMs} ms`;
+    const timeout = `didn't respond to ${rpc.type} within ${timeoutMs} ms`;
     return unfinished === ''
-      ? `${timeout}; does it read stdin line by line, and flush stdout?`
-      : `${timeout}: it wrote ${quoteUnfinished(unfinished)}; print a newline after each message`;
+      ? `${timeout}. Make sure it reads stdin line by line and flushes stdout.`
+      : `${timeout}. It wrote ${quoteUnfinished(unfinished)}. Print a newline after each message.`;
   }
   const { body } = answer.reply.message;
-  if (body.type === 'error') return `answered ${rpc.type} with ${jsonText(body)}`;
+  if (body.type === 'error') return `responded to ${rpc.type} with an error: ${jsonText(body)}`;
   const problem = validateReply(rpc, body);
-  return problem === undefined ? undefined : `answered wrongly: ${problem}`;
+  return problem === undefined ? undefined : `sent an invalid response: ${problem}`;
 }

@@ -1,6 +1,4 @@
-/**
- * The settings of a run: the resolved options of `test`. The defaults are those of Maelstrom's `core.clj`.
- */
+/** The settings for a run, resolved from the options to `test`. The defaults match Maelstrom's `core.clj`. */
 import type { Latency } from './network/latency.ts';
 import type { FaultName } from './nemesis/nemesis.ts';
 
@@ -22,13 +20,13 @@ export interface TestSettings {
   /** The number of workers. Each worker is a client of one node. */
   readonly concurrency: number;
   readonly timeLimitMs: number;
-  /** Operations per second, of all workers together; 0 for none. */
+  /** The total number of operations per second across all workers. If it's 0, the main phase runs no operations. */
   readonly rate: number;
   readonly latency: Latency;
   readonly nemesis: readonly FaultName[];
-  /** The mean time between two actions of the same fault. */
+  /** The mean time between consecutive nemesis actions (starts and stops) for each fault. */
   readonly nemesisIntervalMs: number;
-  /** The time between the end of all faults and the final operations. */
+  /** How long to wait after stopping all faults before running the final operations. */
   readonly recoveryMs: number;
   readonly topology: MaelstromTopology;
   readonly availability: 'total' | number | undefined;

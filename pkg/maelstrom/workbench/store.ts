@@ -1,6 +1,6 @@
 /**
- * The folder of a run: `store/<workload>/<time>`, with the links `store/current`, `store/latest` and
- * `store/<workload>/latest`, where users of Maelstrom expect them.
+ * Creates the run folder, `store/<workload>/<time>`, along with the symlinks that Maelstrom users expect:
+ * `store/current`, `store/latest`, and `store/<workload>/latest`.
  */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -10,13 +10,13 @@ import { linkFolder, localStamp, makeFolder, makeFreshFolder } from '../../trace
 interface StoreFolder {
   readonly path: string;
   readonly logs: string;
-  /** Must be called when the results are written. */
+  /** Updates the `latest` symlinks. Call this after writing the results. */
   readonly linkLatest: () => void;
 }
 
 /**
- * @param out The folder; undefined: a new folder in the store.
- * @throws {LabError} `ERR_RUN_FOLDER` when it cannot be created, or is not empty.
+ * @param out The folder to use, or undefined to create a new one in the store.
+ * @throws {LabError} `ERR_RUN_FOLDER` if the folder can't be created or isn't empty.
  */
 export function createStoreFolder(
   workload: string,
@@ -35,18 +35,21 @@ export function createStoreFolder(
     link('current');
     return { path, logs, linkLatest: () => link('latest', join(workload, 'latest')) };
   } catch (error) {
-    throw new LabError('ERR_RUN_FOLDER', `cannot use the folder ${wanted}: ${errorText(error)}`);
+    throw new LabError(
+      'ERR_RUN_FOLDER',
+      `Can't use ${wanted} as the run folder: ${errorText(error)}`,
+    );
   }
 }
 
-/** `20261120T142501.123`, in local time. */
+/** Formats a date in local time, like `20261120T142501.123`. */
 function folderNameOf(now: Date): string {
   const { day, time } = localStamp(now);
   return `${day}T${time}.${String(now.getMilliseconds()).padStart(3, '0')}`;
 }
 
 function makeEmptyFolder(path: string): string {
-  if (existsSync(path) && readdirSync(path).length > 0) throw new Error('it is not empty');
+  if (existsSync(path) && readdirSync(path).length > 0) throw new Error("The folder isn't empty.");
   makeFolder(path);
   return path;
 }

@@ -1,10 +1,10 @@
-/** Recognizes a message storm: nodes send messages faster than anyone can handle them, so the queues keep growing. */
+/** Detects message storms, where nodes send messages faster than they can be handled and the queues keep growing. */
 import { groupBy } from '../../core/maps.ts';
 import { count } from '../../core/wording.ts';
 import type { BigJson } from '../json.ts';
 import { textOrJson } from './checkers/values.ts';
 
-/** How many messages may be queued at one node. The limit grows, because a node may resend all it knows at once. */
+/** The limit on messages queued at one node. It grows because a node might resend everything it knows in a burst. */
 const BACKLOG = { base: 20_000, perOperation: 100, perMsWithPauses: 10, max: 200_000 };
 const RECENT_MAX = 1000;
 
@@ -14,7 +14,7 @@ export class StormDetector {
   readonly #types: (BigJson | undefined)[] = [];
   #sent = 0;
 
-  /** @param hasPauses Messages for a paused node pile up through no fault of the program. */
+  /** @param hasPauses Whether the nemesis pauses nodes, which makes messages pile up even for a correct program. */
   constructor(hasPauses: boolean) {
     this.#perMs = hasPauses ? BACKLOG.perMsWithPauses : 0;
   }
@@ -23,7 +23,7 @@ export class StormDetector {
     this.#types[this.#sent++ % RECENT_MAX] = type;
   }
 
-  /** Describes the storm if a backlog is too long for the client operations and the time so far. */
+  /** Describes the storm if the backlog is too large, given the number of client operations and the elapsed time. */
   check(backlog: number, operations: number, ms: number): string | undefined {
     const limit = BACKLOG.base + BACKLOG.perOperation * operations + this.#perMs * ms;
     if (backlog < Math.min(BACKLOG.max, limit)) return undefined;
@@ -32,8 +32,8 @@ export class StormDetector {
     );
     return (
       `is overwhelmed by a message storm: ${count(backlog, 'message')} are queued after ${count(operations, 'client operation')}. ` +
-      `The type "${type}" accounts for ${sent.length} of the last ${this.#types.length} messages. ` +
-      'Does a node forward or respond to a message that it has already seen?'
+      `Of the last ${this.#types.length} messages, ${sent.length} had type "${type}". ` +
+      'Check whether nodes forward or respond to messages that they have already seen.'
     );
   }
 }

@@ -1,19 +1,19 @@
-/** The result of a checker. The keys are those of Maelstrom's results, so that scripts find them. */
+/** Checker results. They use the same keys as Maelstrom's results, so that existing scripts keep working. */
 import type { BigJson } from '../json.ts';
 
 export type Validity = true | false | 'unknown';
 
 export type CheckResult = { readonly 'valid?': Validity } & { readonly [key: string]: BigJson };
 
-/** The worst of several verdicts: false, then unknown, then true. */
+/** Returns the worst verdict. From worst to best, the order is false, `unknown`, true. */
 export function worstValidity(all: readonly Validity[]): Validity {
   if (all.includes(false)) return false;
   return all.includes('unknown') ? 'unknown' : true;
 }
 
 /**
- * Rounds a fraction as Maelstrom prints it, which computes in single precision: the shortest decimal number that equals
- * the value in that precision, such as 26.280743 for 26.28074246.
+ * Rounds a number to match Maelstrom, which computes in single precision. Returns the shortest decimal that has the
+ * same single-precision value. For example, 26.28074246 becomes 26.280743.
  */
 export function float32(value: number): number {
   const single = Math.fround(value);

@@ -1,6 +1,6 @@
 /**
- * The workers of a run. Each worker performs one operation at a time on one node: worker w always uses node w mod N.
- * After an indefinite operation it continues as a new process. Source: Jepsen, `generator/interpreter.clj`.
+ * Runs client operations. Each worker performs one operation at a time, and worker w always talks to node w mod N.
+ * After an indefinite operation, the worker continues as a new process. Source: Jepsen, `generator/interpreter.clj`.
  */
 import type { BigJson } from '../json.ts';
 import type { Random } from '../../core/random.ts';
@@ -37,25 +37,25 @@ interface Worker {
   readonly node: string;
   process: number;
   busy: boolean;
-  /** Created for the first operation, and again after an indefinite one. */
+  /** Created for the first operation. Unless the client is reusable, it's replaced after an indefinite operation. */
   client: { readonly rpc: RpcClient; readonly program: WorkloadClient } | undefined;
 }
 
-/** The state of the main phase or of the final phase. */
+/** The state of the main or final phase. */
 interface WorkPhase {
   readonly generator: Generator;
-  /** The time between two operations is uniform in [0, this], in milliseconds; 0 means no wait. */
+  /** The gap between operations is uniformly distributed from 0 to this many milliseconds. */
   readonly gapMsMax: number;
   readonly untilMs: number;
   readonly onEnd: () => void;
   /** When the next operation is due. */
   dueMs: number;
   exhausted: boolean;
-  /** The wake-up that is already scheduled. */
+  /** The currently scheduled wake-up, if any. */
   wakeUp: { readonly atMs: number; readonly cancel: Cancel } | undefined;
 }
 
-/** The default timeout of a request. */
+/** The default request timeout. */
 const TIMEOUT_MS = 5000;
 const MS_PER_SECOND = 1000;
 
@@ -99,13 +99,10 @@ export class Workers {
     this.#dispatch();
   }
 
-  /**
-   * Starts all operations that are due. Called whenever a worker becomes free, and when the next operation is
-   * due.
-   */
+  /** Starts every operation that's due. Called when a worker becomes idle and when the next operation is due. */
   #dispatch(): void {
     const phase = this.#phase;
-    // An operation may end while it is being started. The outer call continues afterwards.
+    // An operation can complete while it's being started. In that case, let the outer call continue dispatching.
     if (phase === undefined || this.#dispatching) return;
     this.#dispatching = true;
     this.#startDue(phase);
@@ -125,17 +122,13 @@ export class Workers {
         return;
       } else {
         if (!this.#startOne(phase)) return;
-        // A late operation starts at once, and the next wait counts from there: missed operations are not
-        // made up by a burst.
+        // Measure the next gap from now, so that a late operation isn't followed by a burst to catch up.
         phase.dueMs = scheduler.now + random.uniform(0, phase.gapMsMax);
       }
     }
   }
 
-  /**
-   * Offers the next operation to the free workers in random order.
-   * @returns whether one of them took it.
-   */
+  /** Offers the next operation to the idle workers in random order. Returns true if one of them started it. */
   #startOne(phase: WorkPhase): boolean {
     const { scheduler, random } = this.#options;
     let [waitUntilMs, isExhausted] = [Infinity, true];
@@ -178,7 +171,7 @@ export class Workers {
     this.#proceed(worker, invocation, operation, () => operation.next());
   }
 
-  /** Continues the program of an operation until its next request, or its end. */
+  /** Resumes an operation's program until it sends its next request or finishes. */
   #proceed(
     worker: Worker,
     invocation: Invocation,
@@ -205,7 +198,7 @@ export class Workers {
     }
   }
 
-  /** The body of a valid reply, or the reason why there is none. */
+  /** Returns the response body if it's valid, or else the reason the request failed. */
   #checkReply({ type }: Body, answer: RpcAnswer): AnyBody | RequestFailure {
     if ('failure' in answer) return answer.failure;
     const { body } = answer.reply.message;
@@ -218,8 +211,8 @@ export class Workers {
   }
 
   /**
-   * Whether the operation certainly did not happen, or would not have changed anything. As in Maelstrom, a
-   * malformed reply always leaves the result unknown.
+   * Returns true if the operation definitely didn't happen or wouldn't have changed anything. As in Maelstrom, a
+   * malformed response always makes the operation indefinite.
    */
   #hadNoEffect({ f }: Invocation, { definite, malformed }: RequestFailure): boolean {
     const { idempotent } = this.#options.workload;

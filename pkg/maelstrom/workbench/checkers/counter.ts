@@ -1,18 +1,16 @@
 /**
- * The checker of pn-counter and g-counter. Every final read must be the sum of all adds that certainly
- * happened and any subset of those that may have happened. Source: Maelstrom, `workload/pn_counter.clj`.
+ * The checker for `pn-counter` and `g-counter`. Every final read must equal the sum of all acknowledged adds plus any
+ * subset of the indefinite ones. Source: Maelstrom, `workload/pn_counter.clj`.
  */
 import type { BigJson } from '../../json.ts';
 import type { OperationHistory, Op } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { opToJson } from './values.ts';
 
-/** All integers from the first to the second, inclusive. */
+/** An inclusive range of integers. */
 type Range = readonly [least: number, greatest: number];
 
-/**
- * Reads outside the acceptable ranges are errors. Without a final read the result is valid, as in Maelstrom.
- */
+/** Reports final reads outside the acceptable ranges. As in Maelstrom, a history with no final reads is valid. */
 export function checkCounter(history: OperationHistory): CheckResult {
   const acceptable = acceptableSums(history);
   const reads = history.filter(({ final, type, f }) => final && type === 'ok' && f === 'read');
@@ -25,7 +23,7 @@ export function checkCounter(history: OperationHistory): CheckResult {
   };
 }
 
-/** The sums of all adds that ended with `ok` and every subset of those that ended with `info`. */
+/** Returns every possible total: the sum of all `ok` adds plus any subset of the `info` adds. */
 function acceptableSums(history: OperationHistory): readonly Range[] {
   const adds = history.filter(({ f }) => f === 'add');
   const certain = adds
@@ -40,12 +38,12 @@ function acceptableSums(history: OperationHistory): readonly Range[] {
   return sums;
 }
 
-/** The delta of an add. The workload sends only integers. */
+/** Returns the amount that an add operation adds. The workload only sends integers. */
 function deltaOf({ value }: Op): number {
   return typeof value === 'number' ? value : 0;
 }
 
-/** Merges overlapping and adjacent ranges, and sorts them. */
+/** Sorts the ranges and merges any that overlap or are adjacent. */
 function mergeRanges(ranges: readonly Range[]): readonly Range[] {
   const result: Range[] = [];
   for (const [least, greatest] of ranges.toSorted(([a], [b]) => a - b)) {

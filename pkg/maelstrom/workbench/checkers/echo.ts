@@ -1,10 +1,10 @@
-/** Checks that every echo returns what was sent. Source: Maelstrom, `workload/echo.clj`. */
+/** Checks that every echo response matches its request. Source: Maelstrom, `workload/echo.clj`. */
 import type { BigJson } from '../../json.ts';
 import { callsOf, type OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { jsonKeyOf, jsonObjectOf, opToJson } from './values.ts';
 
-/** A call without a reply is an error too. */
+/** A request that gets no response also counts as an error. */
 export function checkEcho(history: OperationHistory): CheckResult {
   const errors: BigJson[] = [];
   for (const { invoke, completion } of callsOf(history)) {

@@ -1,10 +1,10 @@
 /**
- * Checks logs to which clients append and from which they poll. Source: `jepsen.tests.kafka` as Maelstrom
- * uses it (single steps, and clients that assign keys to themselves).
+ * Checks logs that clients append to and poll. Source: `jepsen.tests.kafka`, as Maelstrom configures it (single-step
+ * transactions, and clients that assign keys to themselves).
  *
- * Jepsen also searches for anomalies within transactions of several steps (`int-send-skip`,
- * `int-nonmonotonic-send`, `precommitted-read`, G0 and other cycles). They cannot occur here, as each
- * operation is one send or one poll. `garbage-read` is an addition: Jepsen's checker stops when it finds one.
+ * Jepsen also looks for anomalies in multi-step transactions (`int-send-skip`, `int-nonmonotonic-send`,
+ * `precommitted-read`, G0, and other cycles). These can't occur here because each operation is a single send or poll.
+ * We also report `garbage-read`, which makes Jepsen's checker abort.
  */
 import type { BigJson, BigJsonObject } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
@@ -22,10 +22,10 @@ import { nonmonotonicSends, errorsBetweenPolls, errorsWithinPolls } from './logs
 import { worstRealtimeLag } from './logs/realtime-lag.ts';
 import { jsonKeyOf } from './values.ts';
 
-/** The number of errors of each type that the result contains, the largest deviations first. */
+/** The maximum number of errors listed for each type. The largest deviations come first. */
 const LISTED_MAX = 8;
 
-/** Valid if there are no errors: none of the types that can occur here is allowed. */
+/** The history is valid only if it has no errors, because every error type that can occur here is forbidden. */
 export function checkKafka(history: OperationHistory): CheckResult {
   const ops = logOpsOf(history);
   const orders = logOrdersOf(ops);
@@ -63,12 +63,12 @@ function summarizeErrors(errors: readonly BigJsonObject[]): BigJsonObject {
   return { count: errors.length, errs: worst.slice(0, LISTED_MAX) };
 }
 
-/** How far apart the two messages of an order error are in their log; 0 for other errors. */
+/** Returns the distance in the log between the two messages of an ordering error, or 0 for other errors. */
 function stepSizeOf({ delta }: BigJsonObject): number {
   return Math.abs(Number(delta ?? 0));
 }
 
-/** The distinct errors of indefinite sends and polls. */
+/** Returns the distinct errors that left a send or poll indefinite. */
 function indefiniteCauses(history: OperationHistory): readonly BigJson[] {
   const causes = history
     .filter(({ type, f }) => type === 'info' && (f === 'send' || f === 'poll'))

@@ -1,6 +1,6 @@
 /**
- * Checks that every key of a key-value store behaves like a single register. Keys are checked separately, as
- * linearizability is local (Herlihy, Wing 1990, theorem 1). Source: `jepsen.tests.linearizable-register`
+ * Checks that every key in a key-value store behaves like a single register. Linearizability is a local property
+ * (Herlihy and Wing, 1990, theorem 1), so each key is checked separately. Source: `jepsen.tests.linearizable-register`
  * (cas-register, initially nil).
  */
 import type { BigJson, BigJsonObject } from '../../json.ts';
@@ -12,10 +12,10 @@ import { jsonKeyOf, jsonListOf, opToJson, textOrJson } from './values.ts';
 import { groupBy } from '../../../core/maps.ts';
 import { itemAt } from '../../../core/item-at.ts';
 
-/** The most concurrent operations that a failure lists. */
+/** The maximum number of concurrent operations listed for a failure. */
 const LISTED_MAX = 10;
 
-/** The results by key, and the keys that failed. */
+/** Returns the result for each key, along with the keys that failed. */
 export function checkLinearizable(history: OperationHistory): CheckResult {
   const byKey = groupBy(callsOf(history), (call) => jsonKeyOf(keyOf(call)));
   const results = [...byKey.values()].map(
@@ -33,7 +33,7 @@ function keyOf({ invoke }: HistoryCall): BigJson {
   return jsonListOf(invoke.value)[0] ?? null;
 }
 
-/** False for calls that certainly did not happen, and for reads with an unknown result. */
+/** Returns false for calls that definitely didn't happen and for reads whose result is unknown. */
 function isInformative({ invoke, completion }: HistoryCall): boolean {
   return invoke.f === 'read' ? completion?.type === 'ok' : completion?.type !== 'fail';
 }
@@ -81,7 +81,7 @@ function registerCall({ invoke, completion }: HistoryCall, values: Numbering): R
   }
 }
 
-/** The last operation that completed with `ok` before this one. */
+/** Returns the last operation that completed with `ok` before `op`. */
 function previousOk(calls: readonly HistoryCall[], op: Op): Op | undefined {
   return calls
     .flatMap(({ completion }) => (completion?.type === 'ok' ? [completion] : []))

@@ -1,7 +1,7 @@
 /**
- * Checks transactions that append to lists and read them. Every element is appended only once, so a read
- * reveals the whole history of its key. The order of versions is known up to the longest read. Source: K.
- * Kingsbury, P. Alvaro, "Elle" (2020), section 4; `elle.list-append`.
+ * Checks transactions that append to and read from lists. Each element is appended only once, so a read reveals the
+ * whole history of its key, and the longest read gives the known version order. Source: K. Kingsbury and P. Alvaro,
+ * "Elle" (2020), section 4, and `elle.list-append`.
  */
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
@@ -26,7 +26,7 @@ import { type BigJson, jsonText } from '../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from './values.ts';
 import { DependencyGraph, type EdgeReason } from './transactions/dependency-graph.ts';
 
-/** Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. */
+/** The history is valid if it has no anomaly that the consistency models forbid. The result uses Elle's keys. */
 export function checkListAppend(
   history: OperationHistory,
   options: TransactionCheckOptions,
@@ -51,9 +51,9 @@ export function checkListAppend(
   return transactionResult(transactions, findings, options);
 }
 
-// Anomalies of lists that can be detected without a graph. Source: `elle.list-append`.
+// List anomalies that can be detected without a dependency graph. Source: `elle.list-append`.
 
-/** G1a: reads of an element of a failed transaction; garbage: reads of an element that was never appended. */
+/** Finds reads of elements that a failed transaction appended (G1a) or that were never appended (garbage reads). */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   readonly aborted: readonly AnomalyCase[];
   readonly garbage: readonly AnomalyCase[];
@@ -79,7 +79,7 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   return { aborted, garbage };
 }
 
-/** G1b: reads of an intermediate state of another transaction. */
+/** Finds reads that observed another transaction's intermediate state (G1b). */
 function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
   return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
@@ -94,7 +94,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
   });
 }
 
-/** Reads that contradict earlier reads and appends of the same transaction. */
+/** Finds reads that contradict earlier reads or appends in the same transaction. */
 function internalReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions
     .filter(({ type }) => type === 'ok')
@@ -121,7 +121,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
     });
 }
 
-/** What a transaction knows of a key: the whole list, or its end. */
+/** The list that a transaction expects to read for a key. If `whole` is false, only a suffix is known. */
 interface ExpectedList {
   readonly whole: boolean;
   readonly list: readonly BigJson[];
@@ -136,7 +136,7 @@ function matchesExpected(
   return expected.every((element, i) => jsonKeyOf(element) === jsonKeyOf(list[from + i] ?? null));
 }
 
-/** Reads of an element that the same transaction appends only later. */
+/** Finds reads that contain an element that the same transaction doesn't append until later. */
 function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
     const seen = new Set(jsonListOf(microOp.value).map(jsonKeyOf));
@@ -151,7 +151,7 @@ function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase
   });
 }
 
-/** Elements that occur twice in one list, although they were appended once. */
+/** Finds elements that appear twice in a list even though they were appended only once. */
 function duplicateElements(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
     const list = jsonListOf(microOp.value);
@@ -164,7 +164,7 @@ function duplicateElements(transactions: readonly Transaction[]): readonly Anoma
   });
 }
 
-/** Two reads of a key that cannot be states of the same list. */
+/** Finds pairs of reads of the same key where neither list is a prefix of the other. */
 function incompatibleOrders(versions: Iterable<ListVersions>): readonly AnomalyCase[] {
   return [...versions].flatMap(({ key, incompatible }) => {
     if (incompatible === undefined) return [];
@@ -174,7 +174,7 @@ function incompatibleOrders(versions: Iterable<ListVersions>): readonly AnomalyC
   });
 }
 
-/** A successful append after one of a failed transaction. */
+/** Finds committed appends that follow an append by a failed transaction. */
 function dirtyUpdates(
   transactions: readonly Transaction[],
   versions: Iterable<ListVersions>,
@@ -200,12 +200,12 @@ function dirtyUpdates(
   return cases;
 }
 
-// The dependencies between transactions over lists. Source: `elle.list-append`, `ww-`, `wr-` and `rw-graph`.
+// Dependencies between list transactions. Source: `ww-graph`, `wr-graph`, and `rw-graph` in `elle.list-append`.
 
-/** Represents the state before the first append. No element is null. */
+/** Represents the state before the first append. Real elements are never null. */
 const INITIAL = null;
 
-/** @param transactions All transactions. Those that certainly failed get no edges. */
+/** Builds the dependency graph. Transactions that definitely failed get no edges. */
 function listGraph(
   transactions: readonly Transaction[],
   versions: ReadonlyMap<ValueKey, ListVersions>,
@@ -237,7 +237,7 @@ function listGraph(
   return graph;
 }
 
-/** Explains an edge: why `from` comes before `to`. */
+/** Explains why `from` must precede `to`. */
 function explainListEdge(
   { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,
@@ -251,36 +251,35 @@ function explainListEdge(
   return `${from} appended ${nilOrJson(value)} to key ${nilOrJson(key)} before ${to} appended ${nilOrJson(next)}`;
 }
 
-/** The list states that a transaction read, each identified by its key and last element. */
+/** Returns the list versions that a transaction read, each identified by its key and last element. */
 function statesReadBy({ type, microOps }: Transaction): readonly Pick<MicroOp, 'key' | 'value'>[] {
-  // The reads of an indefinite transaction are unknown.
+  // We don't know what an indefinite transaction read.
   if (type !== 'ok') return [];
   return microOps
     .filter(({ isRead }) => isRead)
     .map(({ key, value }) => ({ key, value: jsonListOf(value).at(-1) ?? INITIAL }));
 }
 
-/** The element appended directly before. An element that was never read comes after all that were read. */
+/** Returns the element appended just before `element`. Elements that were never read are ordered after the rest. */
 function elementBefore(versions: ListVersions | undefined, element: BigJson): BigJson {
   if (versions === undefined) return INITIAL;
   const position = versions.positions.get(jsonKeyOf(element)) ?? versions.elements.length;
   return versions.elements[position - 1] ?? INITIAL;
 }
 
-// The order in which elements were appended to each key, as far as reads reveal it. Source:
-// `elle.list-append`.
+// The order in which elements were appended to each key, as inferred from reads. Source: `elle.list-append`.
 
-/** The version order of one key. */
+/** The version order for one key. */
 interface ListVersions {
   readonly key: BigJson;
-  /** The longest list that was read, without duplicates: the order of appends. */
+  /** The longest list that was read, with duplicates removed. This is the append order. */
   readonly elements: readonly BigJson[];
   readonly positions: ReadonlyMap<ValueKey, number>;
-  /** Two lists that were read, neither of which is a prefix of the other, if there are any. */
+  /** Two observed lists where neither is a prefix of the other. Undefined if there's no such pair. */
   readonly incompatible: readonly [readonly BigJson[], readonly BigJson[]] | undefined;
 }
 
-/** By key, for all keys with a non-empty read. */
+/** Returns the version order for each key that has at least one non-empty read. */
 function listVersionsIn(transactions: readonly Transaction[]): ReadonlyMap<ValueKey, ListVersions> {
   const read = new Map<ValueKey, { key: BigJson; lists: Map<string, readonly BigJson[]> }>();
   for (const { microOps } of transactions) {

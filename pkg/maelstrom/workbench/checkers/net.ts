@@ -1,7 +1,4 @@
-/**
- * Network statistics: the messages of clients and of servers, in total and per operation. Source: Maelstrom,
- * `net/checker.clj`.
- */
+/** Counts client and server messages, in total and per operation. Source: Maelstrom, `net/checker.clj`. */
 import { involvesClient } from '../../message.ts';
 import type { OperationHistory } from '../history.ts';
 import type { JournalEvent } from '../journal.ts';
@@ -12,7 +9,7 @@ interface Traffic {
   receives: number;
 }
 
-/** Counts the events of a journal one by one, so that a long run need not store its journal. */
+/** Counts journal events incrementally, so a long run doesn't have to keep its whole journal. */
 export class NetCounter {
   readonly #clients: Traffic = { sends: 0, receives: 0 };
   readonly #servers: Traffic = { sends: 0, receives: 0 };
@@ -24,9 +21,7 @@ export class NetCounter {
     if (kind === 'recv') traffic.receives += 1;
   }
 
-  /**
-   * @param operations The number of client invocations. If it is 0, the result has no messages per operation.
-   */
+  /** @param operations The number of client invocations. If it's 0, the result omits `msgs-per-op`. */
   result(operations: number): CheckResult {
     const [clients, servers] = [this.#clients, this.#servers];
     const all = {
@@ -42,10 +37,7 @@ export class NetCounter {
   }
 }
 
-/**
- * The number of client invocations, including reads and final reads. Messages per operation are relative to
- * it.
- */
+/** Counts client invocations, including reads and final reads. This is the denominator of `msgs-per-op`. */
 export function countInvocations(history: OperationHistory): number {
   return history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length;
 }

@@ -13,7 +13,7 @@ export class Numbering {
     return this.#values.push(value) - 1;
   }
 
-  /** The values by their numbers. */
+  /** The values, indexed by their assigned numbers. */
   get values(): readonly BigJson[] {
     return this.#values;
   }

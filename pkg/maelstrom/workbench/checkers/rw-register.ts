@@ -1,8 +1,8 @@
 /**
- * Checks transactions that write and read registers. Every value is written only once per key. The order of
- * versions is known only where a transaction reads a key and then writes it, and because the initial nil
- * comes first. So fewer dependencies are found than with lists, and G0 hardly ever. Source:
- * `elle.rw-register` with `wfr-keys`, as Maelstrom uses it.
+ * Checks transactions that read and write registers. Each value is written only once per key. All we know about the
+ * version order is that the initial nil comes first, and that a value read by a transaction precedes the value it then
+ * writes. As a result, this checker finds fewer dependencies than the list checker and rarely detects G0. Source:
+ * `elle.rw-register` with `wfr-keys`, as Maelstrom configures it.
  */
 import { getOrInsert } from '../../../core/maps.ts';
 import type { OperationHistory } from '../history.ts';
@@ -31,8 +31,8 @@ import { DependencyGraph, type EdgeReason } from './transactions/dependency-grap
 import { Numbering } from './numbering.ts';
 
 /**
- * Valid if no anomaly was found that the models forbid. The keys are those of Elle's results. Elle has no rule against
- * values that no transaction wrote, such as a 0 for a key that was never written; `warning` reports them.
+ * The history is valid if it has no anomaly that the consistency models forbid. The result uses Elle's keys. Elle
+ * allows reads of values that no transaction wrote, such as 0 for an unwritten key, so we report those in `warning`.
  */
 export function checkRwRegister(
   history: OperationHistory,
@@ -61,9 +61,9 @@ export function checkRwRegister(
   return { ...result, warning };
 }
 
-// Anomalies of registers that can be detected without a graph. Source: `elle.rw-register`.
+// Register anomalies that can be detected without a dependency graph. Source: `elle.rw-register`.
 
-/** G1a: reads of a value of a failed transaction; garbage: reads of a value that no transaction wrote. */
+/** Finds reads of values that a failed transaction wrote (G1a) or that were never written (garbage reads). */
 function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   readonly aborted: readonly AnomalyCase[];
   readonly garbage: readonly AnomalyCase[];
@@ -86,7 +86,7 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
   return { aborted, garbage };
 }
 
-/** G1b: reads of a value that its own transaction has overwritten. */
+/** Finds reads of a value that its writer later overwrote in the same transaction (G1b). */
 function intermediateReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const intermediate = intermediateWritesIn(transactions);
   return successfulReadsIn(transactions).flatMap(([transaction, microOp]) => {
@@ -100,7 +100,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
   });
 }
 
-/** Reads that differ from the last read or write of the same transaction. */
+/** Finds reads that disagree with the same transaction's previous read or write of that key. */
 function internalReads(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions
     .filter(({ type }) => type === 'ok')
@@ -121,20 +121,20 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
     });
 }
 
-// The known order of the versions of registers: nil comes before every value, and what a transaction reads
-// comes before what it then writes (writes follow reads). Source: `elle.rw-register`.
+// The known version order for registers. The initial nil precedes every value, and a value that a transaction reads
+// precedes the value it then writes (writes follow reads). Source: `elle.rw-register`.
 
-/** One key: its values by number, with 0 for nil, and the known direct successors of each. */
+/** The numbered values of one key (0 is nil) and each value's known immediate successors. */
 interface RegisterVersions {
   readonly key: BigJson;
   readonly values: readonly BigJson[];
   /** For each value, the numbers of the values written by transactions that had read it. */
   readonly next: readonly ReadonlySet<number>[];
-  /** Groups of values with a cyclic order, which yields no dependencies. */
+  /** Groups of values whose order forms a cycle. No dependencies can be inferred from such an order. */
   readonly cyclic: readonly (readonly BigJson[])[];
 }
 
-/** The first reads of keys that the transaction had not written: the values that come from others. */
+/** Returns the first read of each key that the transaction hadn't yet written. These observe other transactions. */
 function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   if (type !== 'ok') return [];
   const touched = new Set<ValueKey>();
@@ -145,7 +145,7 @@ function externalReads({ type, microOps }: Transaction): readonly MicroOp[] {
   });
 }
 
-/** The last writes of each key: the values that others may see. */
+/** Returns the transaction's last write to each key. These are the writes that other transactions can observe. */
 function externalWrites({ microOps }: Transaction): readonly MicroOp[] {
   const last = new Map<ValueKey, MicroOp>();
   for (const microOp of microOps) {
@@ -172,7 +172,7 @@ function registerVersionsIn(transactions: readonly Transaction[]): readonly Regi
   return [...keys.values()].map((graph) => graph.versions());
 }
 
-/** Collects the order between the values of one key. */
+/** Collects ordering constraints between the values of one key. */
 class VersionGraph {
   readonly #key: BigJson;
   readonly #numbering = new Numbering();
@@ -192,7 +192,7 @@ class VersionGraph {
     const { values } = this.#numbering;
     const found = cyclicComponents(values.length, (value) => this.#next[value] ?? []);
     const cyclic = found.map((component) => component.map((value) => values[value] ?? null));
-    // An order with a cycle is useless, but nil still comes before all values.
+    // A cyclic order is unusable, but nil still precedes every value.
     const next = found.length === 0 ? this.#next : this.#next.slice(0, 1);
     return { key: this.#key, values, next, cyclic };
   }
@@ -204,7 +204,7 @@ class VersionGraph {
   }
 }
 
-/** Keys whose versions have a cyclic order. */
+/** Finds keys whose version order contains a cycle. */
 function cyclicVersions(versions: readonly RegisterVersions[]): readonly AnomalyCase[] {
   return versions.flatMap(({ key, cyclic }) =>
     cyclic.map((values) => ({
@@ -215,9 +215,8 @@ function cyclicVersions(versions: readonly RegisterVersions[]): readonly Anomaly
 }
 
 /**
- * The dependencies between transactions over registers. Source: `elle.rw-register`.
- * Transactions that certainly failed get no edges. Writes of transactions with an unknown result count if
- * they were read.
+ * Builds the dependency graph for register transactions. Transactions that definitely failed get no edges. Writes by
+ * indefinite transactions count if they were read. Source: `elle.rw-register`.
  */
 function registerGraph(
   transactions: readonly Transaction[],
@@ -248,7 +247,7 @@ function registerGraph(
   return graph;
 }
 
-/** Explains an edge: why `from` comes before `to`. */
+/** Explains why `from` must precede `to`. */
 function explainRegisterEdge(
   { relation, key = null, value = null, next = null }: EdgeReason,
   from: string,

@@ -1,5 +1,5 @@
 /**
- * The checker of broadcast and g-set: whether elements stay in a set after they were added. Source:
+ * The checker for `broadcast` and `g-set`. It checks that elements stay in the set once they've been added. Source:
  * `jepsen.checker/set-full` 0.3.7, including its quirks.
  */
 import type { BigJson } from '../../json.ts';
@@ -9,11 +9,11 @@ import { compareValues, jsonKeyOf, jsonListOf, opToJson, type ValueKey } from '.
 import { itemAt } from '../../../core/item-at.ts';
 
 interface SetFullOptions {
-  /** The function that adds an element. The other function is `read`. */
+  /** The name of the operation that adds an element. The only other operation is `read`. */
   readonly add: 'broadcast' | 'add';
 }
 
-/** The most stale elements that the result lists, the slowest first. */
+/** The maximum number of stale elements listed in the result, slowest first. */
 const WORST_MAX = 8;
 
 /** The final state of an element. */
@@ -21,19 +21,19 @@ interface ElementResult {
   readonly outcome: 'stable' | 'lost' | 'never-read';
   readonly element: Element;
   readonly lastAbsent: Op | undefined;
-  /** The time until it was stable or lost, in whole milliseconds; 0 if it was never read. */
+  /** How long the element took to become stable or lost, in whole milliseconds. 0 if it was never read. */
   readonly latencyMs: number;
 }
 
 interface Element {
   readonly value: BigJson;
-  /** The completion of the add, or of the first read that contained the element. */
+  /** The completion that first confirmed the element: either its add or a read that returned it. */
   known: Op | undefined;
-  /** The latest invocation of a read that contained it. */
+  /** The invocation of the latest read that returned the element. */
   lastPresent: Op | undefined;
-  /** The latest invocation of a read that lacked it, among the first `readsProcessed` reads. */
+  /** The invocation of the latest read that omitted the element, among the first `readsProcessed` reads. */
   lastAbsent: Op | undefined;
-  /** How many reads, in order of completion, this record accounts for. All later reads lacked the element. */
+  /** The number of reads, in completion order, that this record reflects. All later reads omitted the element. */
   readsProcessed: number;
 }
 
@@ -44,19 +44,19 @@ export function checkSetFull(history: OperationHistory, options: SetFullOptions)
 }
 
 /**
- * Processes operations one by one, in the order of the history. The values of reads need not be stored.
+ * Processes operations one at a time in history order, so it doesn't have to store read results.
  *
- * By definition every element is compared with every read. Here a read only processes the elements that it
- * contains: all reads since an element was last seen lacked it, and a short stack gives the latest invocation
- * among the last k reads. So the cost of a read is O(its length), however many elements it lacks.
+ * A naive implementation compares every element with every read. Here, a read only touches the elements it returned.
+ * Every read since an element was last seen must have omitted it, and a short stack gives the latest invocation among
+ * the last k reads. A read therefore costs time proportional to its length, no matter how many elements it omits.
  */
 class SetFullChecker {
   readonly #options: SetFullOptions;
   readonly #elements = new Map<ValueKey, Element>();
   readonly #pendingReads = new Map<Op['process'], Op>();
   /**
-   * Completed reads for which no later completed read was also invoked later: numbers ascend, and invocations
-   * descend. The stack is at most as long as the number of overlapping reads, and so of clients.
+   * A monotonic stack of completed reads, with increasing read numbers and decreasing invocation indices. All reads on
+   * the stack overlap, so its depth is at most the number of clients.
    */
   readonly #latest: { readonly read: number; readonly invoke: Op }[] = [];
   #reads = 0;
@@ -90,10 +90,10 @@ class SetFullChecker {
       .slice(0, WORST_MAX);
     const stableLatencies = quantiles(stable.map(({ latencyMs }) => latencyMs));
     const lostLatencies = quantiles(lost.map(({ latencyMs }) => latencyMs));
-    // In the order in which Maelstrom prints them, as scripts count lines.
+    // Keep the keys in the order that Maelstrom prints them, because scripts rely on line positions.
     return {
       'worst-stale': worstStale.map(staleToJson),
-      // Jepsen intends to find duplicate elements in reads, but never does, because it tests `multiplicity < 1`.
+      // Jepsen tries to detect duplicate elements in reads, but never finds any because it tests `multiplicity < 1`.
       'duplicated-count': 0,
       'valid?': validityOf(stable.length, lost.length),
       'lost-count': lost.length,
@@ -143,7 +143,7 @@ class SetFullChecker {
     element.lastPresent = laterOp(element.lastPresent, invoke);
   }
 
-  /** The latest invocation of a read that lacked the element, including the reads since it was last seen. */
+  /** Returns the invocation of the latest read that omitted the element, including reads since it was last seen. */
   #lastAbsent({ readsProcessed, lastAbsent }: Element): Op | undefined {
     if (readsProcessed >= this.#reads) return lastAbsent;
     const lacking = this.#latest.find(({ read }) => read > readsProcessed);
@@ -185,12 +185,12 @@ function laterOp(a: Op | undefined, b: Op | undefined): Op | undefined {
   return a === undefined || (b !== undefined && b.index > a.index) ? b : a;
 }
 
-/** The value of a read is as long as the set, so the excerpt leaves it out. */
+/** Converts an operation to JSON, omitting a read's value because it can be as large as the whole set. */
 function opWithoutReadValue(op: Op): BigJson {
   return opToJson(op.f === 'read' ? { ...op, value: null } : op);
 }
 
-/** The time from `known` to 1 ns after `last`, rounded down to whole milliseconds, at least 0. */
+/** Returns the time from `known` to 1 ns after `last`, rounded down to whole milliseconds and never negative. */
 function msBetween(known: Op | undefined, last: Op | undefined): number {
   const until = last === undefined ? 0 : last.time + 1;
   return Math.max(0, Math.floor((until - (known?.time ?? 0)) / 1e6));
@@ -200,13 +200,12 @@ function valuesOf(results: readonly ElementResult[]): readonly BigJson[] {
   return results.map(({ element }) => element.value).toSorted(compareValues);
 }
 
-/** The points of Jepsen's tables: 0 is the minimum, 1 the maximum. */
+/** The quantiles that Jepsen reports, where 0 is the minimum and 1 is the maximum. */
 const QUANTILE_POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
 
 /**
- * Quantiles without interpolation, as in Jepsen (`jepsen.checker/frequency-distribution`).
- * For each point q the value at position min(n - 1, floor(n q)) of the sorted list; undefined for an empty
- * list.
+ * Computes quantiles without interpolation, like `jepsen.checker/frequency-distribution`. Quantile q is the value at
+ * index min(n - 1, floor(n * q)) in the sorted list. Returns undefined for an empty list.
  */
 export function quantiles(
   values: readonly number[],

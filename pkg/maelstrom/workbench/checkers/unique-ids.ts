@@ -1,14 +1,14 @@
-/** Checks that no id was generated twice. Source: `jepsen.checker/unique-ids`. */
+/** Checks that no ID was generated twice. Source: `jepsen.checker/unique-ids`. */
 import type { BigJson } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 import type { CheckResult } from '../verdict.ts';
 import { compareValues, jsonKeyOf, textOrJson } from './values.ts';
 import { groupBy } from '../../../core/maps.ts';
 
-/** The most duplicates that the result lists, the most frequent first. */
+/** The maximum number of duplicates listed in the result. The most frequent ones are kept. */
 const LISTED_MAX = 48;
 
-/** `range` contains the lowest and the highest id, with numbers before strings. */
+/** In the result, `range` holds the lowest and highest IDs, with numbers ordered before strings. */
 export function checkUniqueIds(history: OperationHistory): CheckResult {
   const generates = history.filter(({ f }) => f === 'generate');
   const ids = generates.filter(({ type }) => type === 'ok').map(({ value }) => value);

@@ -1,4 +1,4 @@
-/** Equality, order and formatting of the values in histories, which may be any JSON. */
+/** Helpers for comparing and formatting history values, which can be arbitrary JSON. */
 import {
   isJsonObject,
   compareNumbers,
@@ -10,15 +10,15 @@ import {
 } from '../../json.ts';
 import type { Op } from '../history.ts';
 
-/** The key of a value in a Map: equal values have equal keys. A number is its own key. */
+/** A `Map` key for a value. Equal values have equal keys, and a number is its own key. */
 export type ValueKey = Integer | string;
 
-/** The key of a value. It does not depend on the order of an object's keys. */
+/** Returns the `Map` key for a value. The order of an object's properties doesn't matter. */
 export function jsonKeyOf(value: BigJson): ValueKey {
   return isNumber(value) ? value : canonicalJson(value);
 }
 
-/** Numbers come first, ordered by size, then all other values, ordered by their text. */
+/** Sorts numbers first, in numeric order, followed by all other values in order of their JSON text. */
 export function compareValues(a: BigJson, b: BigJson): number {
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;
@@ -32,7 +32,7 @@ function isNumber(value: BigJson): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }
 
-/** An operation in the form that results contain. */
+/** Converts an operation to the JSON form used in results. */
 export function opToJson(op: Op): BigJsonObject {
   const { index, process, type, f, value, time, error, final, node } = op;
   return {
@@ -58,12 +58,12 @@ export function nilOrJson(value: BigJson): string {
   return value === null ? 'nil' : jsonText(value);
 }
 
-/** The value if it is a list, otherwise an empty list: checkers must not throw on invalid replies. */
+/** Returns the value if it's an array, or else an empty array, so that checkers don't throw on invalid responses. */
 export function jsonListOf(value: BigJson | undefined): readonly BigJson[] {
   return Array.isArray(value) ? (value as readonly BigJson[]) : [];
 }
 
-/** The value if it is an object, otherwise an empty one. */
+/** Returns the value if it's an object, or else an empty object. */
 export function jsonObjectOf(value: unknown): BigJsonObject {
   return isJsonObject(value) ? value : {};
 }

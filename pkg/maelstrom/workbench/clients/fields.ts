@@ -1,10 +1,10 @@
-/** The types of fields in requests and replies, for validation and for `maelstrom doc`. */
+/** Field types for requests and responses. They're used for validation and by `maelstrom doc`. */
 import { isJsonObject, Double, isInteger, jsonText, type BigJson } from '../../json.ts';
 
 export interface FieldType {
-  /** The name of the type in the documentation, such as `[any, ...]`. */
+  /** The type's name in the documentation, such as `[any, ...]`. */
   readonly text: string;
-  /** Returns what is wrong with a value, as a sentence without its subject; undefined if the value is valid. */
+  /** Returns undefined if the value is valid. Otherwise, returns a phrase to print after the field's name. */
   readonly validate: (value: BigJson) => string | undefined;
 }
 
@@ -20,24 +20,25 @@ export const integerField: FieldType = {
 };
 
 export const textField: FieldType = {
-  text: 'text',
-  validate: (value) => (typeof value === 'string' ? undefined : `is no text: ${fieldText(value)}`),
+  text: 'string',
+  validate: (value) =>
+    typeof value === 'string' ? undefined : `isn't a string: ${fieldText(value)}`,
 };
 
-/** A list. null counts as an empty list, as some languages write it that way. */
+/** A list field. Null is accepted because some languages encode an empty list that way. */
 export function listField(item: FieldType): FieldType {
   return {
     text: `[${item.text}, ...]`,
     validate: (value) => {
       if (value === null) return undefined;
       if (!Array.isArray(value)) return `is no list: ${fieldText(value)}`;
-      // Lists of any values are not checked one by one, as the results of reads may be long.
+      // Read results can be long, so skip the per-item check when any value is allowed.
       return item === anyField ? undefined : firstProblem(value.entries(), item);
     },
   };
 }
 
-/** A list of exactly these types. */
+/** A fixed-length list whose items have the given types. */
 export function tupleField(...items: readonly FieldType[]): FieldType {
   return {
     text: `[${items.map((item) => item.text).join(', ')}]`,
@@ -75,7 +76,7 @@ function firstProblem(
 
 const FIELD_CHARACTERS_MAX = 80;
 
-/** A value as text, shortened if it is long. */
+/** Formats a value as JSON, truncating it if it's long. */
 export function fieldText(value: BigJson | undefined): string {
   const whole = jsonText(value) ?? 'nothing';
   return whole.length > FIELD_CHARACTERS_MAX ? `${whole.slice(0, FIELD_CHARACTERS_MAX)}...` : whole;

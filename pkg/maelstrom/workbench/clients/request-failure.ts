@@ -1,17 +1,15 @@
-/**
- * The error of a request that got no valid reply. It is thrown into the program of the operation that sent the request.
- */
+/** The error for a request that got no valid response. It's thrown into the operation that sent the request. */
 import type { BigJson } from '../../json.ts';
 import { ERROR_KINDS } from '../../errors.ts';
 import type { AnyBody } from '../../message.ts';
 import { fieldText } from './fields.ts';
 
 export class RequestFailure extends Error {
-  /** Whether the operation certainly did not happen. */
+  /** Whether the operation definitely didn't happen. */
   readonly definite: boolean;
-  /** Whether there was a reply that violates the protocol. */
+  /** Whether the node sent a response that violates the protocol. */
   readonly malformed: boolean;
-  /** As in histories: `['timeout']`, or `[name, code, text]`. */
+  /** The error as it's recorded in the history: `['timeout']` or `[name, code, text]`. */
   readonly reason: BigJson;
 
   private constructor(reason: readonly BigJson[], { definite = false, malformed = false } = {}) {
@@ -26,18 +24,18 @@ export class RequestFailure extends Error {
     return new RequestFailure(['timeout']);
   }
 
-  /** @param body A body of type `error`. */
+  /** @param body A message body whose type is `error`. */
   static fromErrorReply(body: AnyBody): RequestFailure {
     const { code, text } = body;
     const [name = 'unknown', kind] =
       Object.entries(ERROR_KINDS).find(([, known]) => known.code === code) ?? [];
-    // Unknown codes are indefinite.
+    // Treat unknown error codes as indefinite.
     return new RequestFailure([name, code ?? null, text ?? ''], {
       definite: kind?.definite ?? false,
     });
   }
 
-  /** The reply violates the protocol, so it is unknown what the node has done. */
+  /** Creates the failure for a response that violates the protocol. We can't tell what the node did in that case. */
   static malformed(problem: string): RequestFailure {
     return new RequestFailure(['malformed-reply', problem], { malformed: true });
   }

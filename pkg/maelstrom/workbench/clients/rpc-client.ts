@@ -1,6 +1,6 @@
 /**
- * A client: an endpoint of the runner that sends one request at a time. Requests are numbered from 1. Messages that do
- * not answer the current request are reported and dropped. Source: Maelstrom, `client.clj`.
+ * A client endpoint that sends one request at a time, numbering its requests from 1. Any message that isn't a response
+ * to the pending request is reported and dropped. Source: Maelstrom, `client.clj`.
  */
 import type { Body } from '../../message.ts';
 import type { RoutedMessage } from '../network/routed-message.ts';
@@ -14,20 +14,20 @@ interface RpcClientOptions {
   readonly endpoint: string;
   readonly network: Network;
   readonly scheduler: TaskScheduler;
-  /** Called for a message that is not the reply to the pending request. */
+  /** Called for any message that isn't the response to the pending request. */
   readonly onOddity: (kind: Oddity, envelope: RoutedMessage, description: string) => void;
-  /** Called when a node has not replied in time. */
+  /** Called when a request to a node times out. */
   readonly onTimeout: (node: string) => void;
 }
 
 interface RpcRequest {
   readonly dest: string;
-  /** Without `msg_id`. */
+  /** The request body, without `msg_id`. */
   readonly body: Body;
   readonly timeoutMs: number;
 }
 
-/** The reply with its envelope, or the reason why there is none. */
+/** Either the response message or the reason the request failed. */
 export type RpcAnswer = { readonly reply: RoutedMessage } | { readonly failure: RequestFailure };
 
 export class RpcClient {
@@ -35,7 +35,7 @@ export class RpcClient {
   readonly #options: RpcClientOptions;
   #lastMsgId = 0;
   #pending: { readonly resolve: (answer: RpcAnswer) => void; readonly cancel: Cancel } | undefined;
-  /** Whether the last request was answered, and did not time out. */
+  /** Whether the last request got a response before it timed out. */
   #answered = false;
 
   constructor(options: RpcClientOptions) {
@@ -76,18 +76,24 @@ export class RpcClient {
     const { onOddity } = this.#options;
     if (typeof inReplyTo !== 'number') {
       const found =
-        inReplyTo === undefined ? '' : ` that is an integer, but ${fieldText(inReplyTo)}`;
-      onOddity('unasked', envelope, `a message to ${this.endpoint} has no in_reply_to${found}`);
+        inReplyTo === undefined
+          ? 'is missing'
+          : `must be an integer, but got ${fieldText(inReplyTo)}`;
+      onOddity('unasked', envelope, `in_reply_to in a message to ${this.endpoint} ${found}`);
     } else if (inReplyTo === this.#lastMsgId && this.#answered) {
       onOddity(
         'second-reply',
         envelope,
-        `request ${inReplyTo} of ${this.endpoint} is answered again`,
+        `request ${inReplyTo} from ${this.endpoint} already got a response`,
       );
     } else if (inReplyTo >= 1 && inReplyTo <= this.#lastMsgId) {
-      onOddity('late-reply', envelope, `request ${inReplyTo} of ${this.endpoint} is over`);
+      onOddity(
+        'late-reply',
+        envelope,
+        `${this.endpoint} is no longer waiting for a response to request ${inReplyTo}`,
+      );
     } else {
-      onOddity('unasked', envelope, `${this.endpoint} made no request ${inReplyTo}`);
+      onOddity('unasked', envelope, `${this.endpoint} never sent request ${inReplyTo}`);
     }
   }
 }

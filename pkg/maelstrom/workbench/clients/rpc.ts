@@ -1,6 +1,6 @@
 /**
- * Defines the requests of clients to nodes, and validates the replies. A field that is not listed is an error, as in
- * Maelstrom (`client.clj`).
+ * Defines the requests that clients send to nodes and validates the responses. As in Maelstrom (`client.clj`), an
+ * unexpected field is an error.
  */
 import { type AnyBody, HEADER_FIELDS } from '../../message.ts';
 import { isInteger } from '../../json.ts';
@@ -11,11 +11,11 @@ export interface RpcDefinition {
   readonly doc: string;
   readonly request: Readonly<Record<string, FieldType>>;
   readonly reply: Readonly<Record<string, FieldType>>;
-  /** The reply may have any other fields. */
+  /** If set, the response can contain additional fields. */
   readonly open?: true;
 }
 
-/** Returns what is wrong with a reply that is not an error, as a sentence; undefined if the reply is valid. */
+/** Validates a non-error response. Returns a description of the problem, or undefined if the response is valid. */
 export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undefined {
   const expected = `${rpc.type}_ok`;
   if (body.type !== expected) {
@@ -37,7 +37,7 @@ export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undef
   return `${expected} has a field ${extra} that does not belong there: expected ${replySchemaText(rpc)}`;
 }
 
-/** The fields of the reply as shown in the documentation. */
+/** Formats the response schema as it appears in the documentation. */
 export function replySchemaText({ type, reply }: Pick<RpcDefinition, 'type' | 'reply'>): string {
   const fields = Object.entries(reply).map(([name, field]) => `"${name}": ${field.text}`);
   return `{${[`"type": "${type}_ok"`, ...fields].join(', ')}}`;

@@ -1,24 +1,24 @@
-/** Generators of operations, and their combinators. Source: Jepsen's generators, as far as the workloads need them. */
+/** Operation generators and combinators. This is the subset of Jepsen's generators that the workloads need. */
 import { type Random, pick } from '../../../core/random.ts';
 import type { Op } from '../history.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
 /** An idle worker, which Jepsen calls a thread. */
 export interface WorkerThread {
-  /** From 0 to the concurrency - 1. */
+  /** Ranges from 0 to concurrency - 1. */
   readonly index: number;
-  /** Its current process. After each indefinite operation it gets a new one. */
+  /** The worker's current process. It gets a new process after each indefinite operation. */
   readonly process: number;
   /** Milliseconds since the start of the run. */
   readonly nowMs: number;
 }
 
-/** The next action of a thread: an operation, a wait, or undefined when nothing is left. */
+/** A thread's next action: an operation, a wait, or undefined if the generator is exhausted. */
 export type NextAction = Invocation | { readonly waitUntilMs: number } | undefined;
 
 export interface Generator {
   next(thread: WorkerThread): NextAction;
-  /** Called for every start and end of a client operation. */
+  /** Called for every invocation and completion of a client operation. */
   observe?(op: Op): void;
 }
 
@@ -27,12 +27,12 @@ export function repeat(invocation: () => Invocation): Generator {
   return { next: invocation };
 }
 
-/** Chooses one of several operations each time, independently and with equal probability. */
+/** Picks each operation independently and uniformly at random from `invocations`. */
 export function mix(invocations: readonly (() => Invocation)[], random: Random): Generator {
   return { next: () => pick(invocations, random)() };
 }
 
-/** The same operation once per thread. */
+/** Emits the operation once on each thread. */
 export function eachThread(invocation: Invocation): Generator {
   const done = new Set<number>();
   return {

@@ -1,7 +1,7 @@
 /**
- * Generates operations on logs: sends and polls in about equal shares, occasional new assignments, and crashes of
- * clients. After recovery every thread reads all logs from the beginning until it has seen everything that
- * any thread has seen. Source: Jepsen's `tests/kafka.clj`.
+ * Generates log operations: a roughly even mix of sends and polls, with occasional reassignments and client crashes.
+ * After recovery, each thread reads every log from the start until it has seen everything that any thread has seen.
+ * Source: Jepsen's `tests/kafka.clj`.
  */
 import { maxInteger, isInteger, type Integer, type BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
@@ -16,13 +16,13 @@ interface LogGeneratorOptions {
   readonly maxWritesPerKey: number;
 }
 
-/** The share of operations that assign another log. */
+/** The fraction of operations that assign a new log to the client. */
 const ASSIGN_CHANCE = 1 / 64;
-/** The share of assignments that also assign the logs with unpolled messages. */
+/** The fraction of assignments that also include every log with unpolled messages. */
 const UNPOLLED_CHANCE = 1 / 3;
-/** The mean time between two crashes of one client, in milliseconds. */
+/** The mean time between crashes for each client, in milliseconds. */
 const CRASH_EVERY_MS = 30_000;
-/** The time limit of the final polls, as messages may be lost for good, and the interval between them. */
+/** The time limit and polling interval for the final phase. It needs a limit because messages can be lost forever. */
 const FINAL_MS = 10_000;
 const FINAL_POLL_EVERY_MS = 200;
 
@@ -31,7 +31,7 @@ export function kafkaPlan(options: LogGeneratorOptions, random: Random): Workloa
   return { main: new LogOperations(options, random, logs), final: new FinalPolls(logs) };
 }
 
-/** For each log, the highest known offset and the highest polled offset. */
+/** Tracks the highest known offset and the highest polled offset in each log. */
 class LogProgress {
   readonly keys = new Set<string>();
   readonly known = new Map<string, Integer>();
@@ -86,7 +86,7 @@ class LogOperations implements Generator {
     this.#logs.observe(op);
   }
 
-  /** Usually assigns a single log, so that polls are as long as in Maelstrom, and message counts are comparable. */
+  /** Usually assigns a single log, which keeps poll sizes and message counts comparable to Maelstrom's. */
   #assign(): Invocation {
     const key = String(this.#keys.draw());
     const unpolled = this.#random.chance(UNPOLLED_CHANCE) ? this.#logs.unpolledKeys() : [];
@@ -100,7 +100,7 @@ class LogOperations implements Generator {
   }
 }
 
-/** The progress of one thread in the final phase. */
+/** Tracks one thread's progress in the final phase. */
 interface FinalReader {
   assigned: boolean;
   pollAtMs: number;
@@ -121,7 +121,7 @@ class FinalPolls implements Generator {
   next({ index, process, nowMs }: WorkerThread): NextAction {
     this.#endMs ??= nowMs + FINAL_MS;
     if (nowMs >= this.#endMs) return undefined;
-    // Only a restarted client may return to the beginning. For any other, the checker would report a nonmonotonic poll.
+    // Crash the client before rewinding it. Otherwise, the checker would report a nonmonotonic poll.
     if (!this.#crashed.has(index)) {
       this.#crashed.add(index);
       return { f: 'crash', value: null, final: true };
@@ -144,7 +144,7 @@ class FinalPolls implements Generator {
     for (const [key, offset] of highestOffsets(op.value)) raise(reader.seen, key, offset);
   }
 
-  /** The state of a thread. It starts over when the process is replaced, as the new client has no assignment. */
+  /** Returns a thread's state, resetting it if the process was replaced, because a new client has no assigned logs. */
   #reader(index: number, process: number): FinalReader {
     const found = this.#readers.get(index);
     if (found?.process === process) return found;
@@ -158,7 +158,7 @@ class FinalPolls implements Generator {
   }
 }
 
-/** The highest offset of each key in the result of a poll. Keys without messages are left out. */
+/** Returns the highest offset for each key in a poll result. Keys with no messages are omitted. */
 export function highestOffsets(value: BigJson): ReadonlyMap<string, Integer> {
   const highest = new Map<string, Integer>();
   for (const [key, pairs] of Object.entries(asRecord(value, 'msgs'))) {
@@ -169,7 +169,7 @@ export function highestOffsets(value: BigJson): ReadonlyMap<string, Integer> {
 
 function offsetOf(pair: unknown): Integer {
   const [offset] = asArray(pair, 'pair', 2);
-  if (!isInteger(offset)) throw badShape(offset, 'offset', 'a whole number');
+  if (!isInteger(offset)) throw badShape(offset, 'offset', 'an integer');
   return offset;
 }
 

@@ -1,14 +1,14 @@
 /**
- * Generates operations on independent registers. Each group of 2N threads uses its own key: half of them
- * read, the others write and compare-and-set. Source: Jepsen's linearizable-register.
+ * Generates operations on independent registers. Each group of 2N threads has its own key. Half of the threads read,
+ * and the other half write and compare-and-set. Source: Jepsen's `linearizable-register`.
  */
 import type { Random } from '../../../core/random.ts';
 import type { Invocation } from '../workloads/workload.ts';
 import type { Generator } from './generator.ts';
 
-/** Values are 0..4, so that a compare-and-set often finds the expected value. */
+/** Values range from 0 to 4, so that a compare-and-set often finds the value it expects. */
 const VALUES = 5;
-/** After this many processes the next key is used, so that the searches of the checker stay short. */
+/** A group moves to a new key after this many processes, which keeps the checker's searches short. */
 const PROCESSES_PER_KEY = 20;
 
 interface Group {
@@ -35,7 +35,7 @@ export function registerGenerator(nodes: number, random: Random): Generator {
   };
 }
 
-/** Draws a write (probability 1/3) or a compare-and-set (2/3). */
+/** Generates a write with probability 1/3, or a compare-and-set with probability 2/3. */
 function drawUpdate(key: number, random: Random): Invocation {
   const value = random.integer(VALUES);
   if (random.integer(3) === 0) return { f: 'write', value: [key, value] };

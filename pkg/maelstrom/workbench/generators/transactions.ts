@@ -7,27 +7,27 @@ import type { Random } from '../../../core/random.ts';
 import type { Invocation } from '../workloads/workload.ts';
 
 interface TransactionOptions {
-  /** The number of keys in use at a time. */
+  /** The number of keys that are active at any one time. */
   readonly keyCount: number;
   readonly maxTxnLength: number;
-  /** After this many writes a key is replaced by a new one. */
+  /** A key is replaced with a new one after this many writes. */
   readonly maxWritesPerKey: number;
   /** The name of the write operation. */
   readonly write: 'append' | 'w';
 }
 
-/** In the list of active keys, each position is chosen this many times as often as the one before it. */
+/** Each active key is this many times as likely to be chosen as the key before it in the list. */
 const KEY_BASE = 2;
-/** Only this many positions at the end of the list are drawn, as larger powers of `KEY_BASE` soon overflow. */
+/** Keys are chosen only from this many positions at the end of the list, to keep powers of `KEY_BASE` finite. */
 const POSITIONS_MAX = 1000;
 
-/** One step: a write of `value`, or a read if it is undefined. */
+/** One step of a transaction. It writes `value`, or reads the key if `value` is undefined. */
 interface TransactionStep {
   readonly key: number;
   readonly value: number | undefined;
 }
 
-/** The active keys, and how often each has been written. */
+/** Tracks the active keys and how many times each one has been written. */
 export class ActiveKeys {
   readonly #active: number[];
   readonly #writes = new Map<number, number>();
@@ -42,7 +42,7 @@ export class ActiveKeys {
     this.#random = random;
   }
 
-  /** All keys used so far are below this number. */
+  /** An exclusive upper bound on the keys used so far. */
   get end(): number {
     return this.#nextKey;
   }
@@ -52,8 +52,9 @@ export class ActiveKeys {
   }
 
   /**
-   * Draws a read, or a write of the key's next value, counted from 1. Both are equally likely, but a write to an
-   * exhausted key replaces the key and repeats the draw. So reads are slightly more frequent, as in published runs.
+   * Picks a read or a write with equal probability. Writes to a key use the values 1, 2, 3, and so on. If a write lands
+   * on an exhausted key, we replace the key and pick again. This makes reads slightly more common than writes, as they
+   * are in published runs.
    */
   drawStep(): TransactionStep {
     for (;;) {
@@ -71,7 +72,7 @@ export class ActiveKeys {
     }
   }
 
-  /** Draws position i with probability 2^i / (2^n - 1): the exponential distribution of keys. */
+  /** Picks position i with probability 2^i / (2^n - 1), which gives keys an exponential distribution. */
   #drawPosition(): number {
     const n = Math.min(this.#active.length, POSITIONS_MAX);
     const drawn = this.#random.float() * (KEY_BASE ** n - 1) + 1;
@@ -80,7 +81,7 @@ export class ActiveKeys {
   }
 }
 
-/** Returns a function that draws transactions of 1 to `maxTxnLength` steps. */
+/** Returns a function that generates random transactions with 1 to `maxTxnLength` steps. */
 export function transactionSource(options: TransactionOptions, random: Random): () => Invocation {
   const keys = new ActiveKeys(options.keyCount, options.maxWritesPerKey, random);
   const microOperation = (): BigJson => {

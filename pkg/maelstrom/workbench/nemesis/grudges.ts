@@ -1,10 +1,10 @@
 /**
- * Network partitions as grudges, Jepsen's term for the peers whose messages each node drops: the four kinds of
- * partitions, and one-way partitions. Source: Jepsen's `nemesis.clj` and `nemesis/combined.clj`.
+ * Builds the four kinds of two-way partition, as well as one-way partitions. A partition is represented by grudges,
+ * Jepsen's term for the peers whose messages a node drops. Source: Jepsen's `nemesis.clj` and `nemesis/combined.clj`.
  */
 import type { Random } from '../../../core/random.ts';
 
-/** For each node, the senders whose messages it does not receive. */
+/** Maps each node to the senders whose messages it doesn't receive. */
 export type Grudges = ReadonlyMap<string, ReadonlySet<string>>;
 
 export const PARTITION_KINDS = ['one', 'minority-third', 'majority', 'majorities-ring'] as const;
@@ -29,7 +29,7 @@ export function partitionGrudges(
   }
 }
 
-/** Splits the nodes at random into two groups, and drops the messages of one direction between them. */
+/** Randomly splits the nodes into two groups and drops messages between the groups in one direction. */
 export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges {
   const shuffled = random.shuffle(nodes);
   const cutOff = shuffled.slice(0, 1 + random.integer(Math.max(1, nodes.length - 1)));
@@ -37,13 +37,13 @@ export function oneWayGrudges(nodes: readonly string[], random: Random): Grudges
   return new Map(cutOff.map((node) => [node, others]));
 }
 
-/** Separates the first `size` nodes from the others, in both directions. */
+/** Partitions the first `size` nodes from the rest, in both directions. */
 function split(nodes: readonly string[], size: number): Grudges {
   const [left, right] = [new Set(nodes.slice(0, size)), new Set(nodes.slice(size))];
   return new Map(nodes.map((node) => [node, left.has(node) ? right : left]));
 }
 
-/** Arranges the nodes in a ring. Each node receives from a majority of consecutive nodes, with itself in the middle. */
+/** Arranges the nodes in a ring where each node receives from a majority of consecutive nodes centered on itself. */
 function perfectRing(circle: readonly string[]): Grudges {
   const n = circle.length;
   const majority = Math.floor(n / 2) + 1;
@@ -59,8 +59,8 @@ function perfectRing(circle: readonly string[]): Grudges {
 }
 
 /**
- * Adds links between random nodes of the lowest degree until each node reaches a majority, including itself. So
- * different nodes may reach different majorities.
+ * Links randomly chosen nodes with the lowest degree until every node can reach a majority, counting itself. Different
+ * nodes can end up with different majorities.
  */
 function stochasticRing(nodes: readonly string[], random: Random): Grudges {
   const majority = Math.floor(nodes.length / 2) + 1;

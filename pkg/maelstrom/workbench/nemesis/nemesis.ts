@@ -1,7 +1,7 @@
 /**
- * The nemesis: starts and stops the faults of a run, and chooses their partitions and target nodes. Faults are
- * independent of each other. Each begins with the first operation, so that nodes also have to find each other without a
- * working network. The time between two actions of a fault is uniform in [0, 2 x interval]. Source: Jepsen,
+ * The nemesis starts and stops faults during a run and chooses their partitions and target nodes. Faults are scheduled
+ * independently. Each one starts along with the first operation, so nodes have to find each other on an already faulty
+ * network. The time between a fault's starts and stops is uniformly distributed in [0, 2 * interval]. Source: Jepsen,
  * `nemesis/combined.clj`.
  */
 import type { BigJson } from '../../json.ts';
@@ -10,12 +10,12 @@ import type { Network } from '../network/network.ts';
 import type { Cancel, TaskScheduler } from '../scheduler.ts';
 import { type Grudges, PARTITION_KINDS, partitionGrudges, oneWayGrudges } from './grudges.ts';
 
-/** The faults that a run may have. Maelstrom itself has only `partition`. */
+/** The faults that the nemesis can inject. Maelstrom itself only supports `partition`. */
 export const FAULTS = ['partition', 'kill', 'pause', 'one-way', 'loss', 'duplicate'] as const;
 
 export type FaultName = (typeof FAULTS)[number];
 
-/** What the nemesis can do to the process of a node. */
+/** The actions that the nemesis can take on a node's process. */
 type NodeControl = Record<'kill' | 'restart' | 'pause' | 'resume', (node: string) => void>;
 
 interface NemesisOptions {
@@ -30,15 +30,14 @@ interface NemesisOptions {
   readonly observe: (f: string, value: BigJson) => void;
 }
 
-/** The share of messages between nodes that are lost or duplicated while that fault is active. */
+/** The fraction of node-to-node messages that are lost or duplicated while the corresponding fault is active. */
 const LOSS = 0.2;
 const DUPLICATION = 0.2;
 
-/** A fault in progress. */
 interface ActiveFault {
-  /** What the history says about its start. */
+  /** The value recorded in the history when the fault starts. */
   readonly value: BigJson;
-  /** The nodes that it killed or paused. */
+  /** The nodes that the fault killed or paused. */
   readonly targets?: readonly string[];
   readonly undo: () => void;
 }
@@ -58,12 +57,12 @@ export class Nemesis {
     }
   }
 
-  /** Cancels all scheduled actions, so that the current faults stay while the last operations of the main phase end. */
+  /** Cancels all scheduled actions, so that active faults stay in place while the main phase winds down. */
   freeze(): void {
     for (const cancel of this.#scheduled.values()) cancel();
   }
 
-  /** Stops all faults, including inactive ones, as in Maelstrom. */
+  /** Stops every fault. As in Maelstrom, a stop is recorded even for faults that aren't active. */
   stop(): void {
     this.freeze();
     for (const fault of this.#options.faults) this.#end(fault);
@@ -138,7 +137,7 @@ export const NEMESIS_TARGETS = [
 type NemesisTarget = (typeof NEMESIS_TARGETS)[number];
 
 /**
- * Chooses the nodes to kill or pause: at least one, in the order of `nodes`. Source: Jepsen's node specifications in
+ * Chooses at least one node to kill or pause, preserving the order of `nodes`. Source: Jepsen's node specifications in
  * `nemesis/combined.clj`.
  */
 export function chooseTargets(

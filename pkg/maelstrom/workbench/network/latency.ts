@@ -1,18 +1,18 @@
-/** The latency of messages. Source: Maelstrom's `net.clj`. */
+/** Message latency distributions. Source: Maelstrom's `net.clj`. */
 import type { Random } from '../../../core/random.ts';
 import { isClient } from '../../message.ts';
 
 export const LATENCY_DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
 
 export interface Latency {
-  /** Milliseconds. */
+  /** The mean latency in milliseconds. */
   readonly mean: number;
   readonly distribution: (typeof LATENCY_DISTRIBUTIONS)[number];
 }
 
 /**
- * The latency of a message in whole milliseconds. It is 0 for messages from and to clients, as their latency would hide
- * anomalies. `uniform` is one of 0, 1, ... below twice the mean. (In Maelstrom `exponential` fails with mean 0.)
+ * Samples a message's latency in whole milliseconds. Messages to and from clients have no latency, because it would
+ * hide anomalies. `uniform` picks an integer in [0, 2 * mean). Unlike in Maelstrom, `exponential` accepts a mean of 0.
  */
 export function drawLatency(latency: Latency, src: string, dest: string, random: Random): number {
   const { mean, distribution } = latency;

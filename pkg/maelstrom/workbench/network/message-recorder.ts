@@ -1,6 +1,6 @@
 /**
- * Records the messages of a run. It counts all of them, but stores only the first and the last events for
- * diagrams and explanations, so that memory is bounded however long the run is.
+ * Records the messages in a run. Every message is counted, but only the earliest and latest events are kept for
+ * diagrams and explanations, so memory use stays bounded no matter how long the run is.
  */
 import { NetCounter } from '../checkers/net.ts';
 import type { MessageJournal, JournalEvent, DropReason } from '../journal.ts';
@@ -18,7 +18,7 @@ export class MessageRecorder {
   readonly #dropped = { partition: 0, loss: 0, dead: 0 };
   readonly #observe: (event: JournalEvent) => void;
 
-  /** @param observe Called for every event, for logs. */
+  /** @param observe Called for every event so that it can be logged. */
   constructor(observe: (event: JournalEvent) => void, limits?: EventLogLimits) {
     this.#observe = observe;
     this.#events = new EventLog(limits);
@@ -37,7 +37,7 @@ export class MessageRecorder {
     this.#store({ kind: 'drop', id, time: toNanoseconds(ms), message, reason }, envelope);
   }
 
-  /** The stored events, in order: all events, unless the run was long. Long lists in them are shortened. */
+  /** Returns the stored events in order, with long lists truncated. In a long run, the middle events are missing. */
   journal(): MessageJournal {
     return this.#events.events();
   }
@@ -47,7 +47,7 @@ export class MessageRecorder {
     return this.#messages;
   }
 
-  /** The statistics of all messages, with the number of messages that were never received, by reason. */
+  /** Returns the message statistics, including the number of messages dropped for each reason. */
   statistics(operations: number): CheckResult {
     return { ...this.#counter.result(operations), dropped: { ...this.#dropped } };
   }
@@ -59,15 +59,12 @@ export class MessageRecorder {
   }
 }
 
-/** Converts milliseconds to the whole nanoseconds of histories and journals. */
+/** Converts milliseconds to the integer nanoseconds used in histories and journals. */
 export function toNanoseconds(ms: number): number {
   return Math.round(ms * NS_PER_MS);
 }
 
-/**
- * The number of pages kept from the start and from the end of a run, and their size in bytes. An event takes
- * about 200 bytes.
- */
+/** The page size and the number of pages to keep from the start and end of a run. An event takes about 200 bytes. */
 interface EventLogLimits {
   readonly pageBytes: number;
   readonly first: number;
@@ -76,7 +73,7 @@ interface EventLogLimits {
 
 const LIMITS: EventLogLimits = { pageBytes: 2 * 1024 * 1024, first: 10, last: 40 };
 
-/** The most UTF-8 bytes for one UTF-16 character. */
+/** The maximum number of UTF-8 bytes needed for one UTF-16 code unit. */
 const BYTES_PER_CHARACTER = 3;
 
 interface Page {
@@ -85,9 +82,9 @@ interface Page {
 }
 
 /**
- * Stores the events of messages as lines of JSON outside the heap. For a long run it keeps the beginning and
- * the end. As objects the events would be copied by the garbage collector again and again: a run with
- * thousands of messages per second took half as long again.
+ * Stores message events off-heap as JSON lines, keeping only the start and end of a long run. If the events were
+ * objects, the garbage collector would copy them repeatedly, which made a run with thousands of messages per second
+ * take 50% longer.
  */
 class EventLog {
   readonly #limits: EventLogLimits;
@@ -98,7 +95,7 @@ class EventLog {
     this.#limits = limits;
   }
 
-  /** @param message The message as JSON, shortened for storage. */
+  /** @param message The message as JSON, truncated for storage. */
   add(event: JournalEvent, message: string): void {
     const { kind, id, time } = event;
     const reason = kind === 'drop' ? `"reason":"${event.reason}",` : '';
@@ -107,7 +104,7 @@ class EventLog {
     page.used += this.#encoder.encodeInto(line, page.bytes.subarray(page.used)).written;
   }
 
-  /** All stored events, in order. The events of one message share its object. O(length). */
+  /** Returns all stored events in order, in linear time. Events for the same message share one message object. */
   events(): readonly JournalEvent[] {
     const messages = new Map<number, AnyMessage>();
     const decoder = new TextDecoder();
@@ -125,7 +122,7 @@ class EventLog {
     );
   }
 
-  /** A page with room for this many bytes. */
+  /** Returns a page with at least `bytes` bytes free. */
   #pageFor(bytes: number): Page {
     const { pageBytes, first, last } = this.#limits;
     const current = this.#pages.at(-1);

@@ -1,12 +1,12 @@
 /**
- * The network between nodes, clients and services: latency, partitions in one or both directions, loss and duplication.
- * A state machine over the scheduler's time. Source: Maelstrom's `net.clj`.
+ * Simulates the network between nodes, clients, and services, with latency, one-way and two-way partitions, loss, and
+ * duplication. It's a state machine driven by the scheduler's clock. Source: Maelstrom's `net.clj`.
  *
- * As in Maelstrom, each recipient has a queue ordered by deadline, and processes one message at a time. It takes the
- * first message of its queue. If the sender is cut off the message is dropped, otherwise the recipient waits for its
- * deadline and receives it. So links are not FIFO, and a message that was taken before a partition begins still
- * arrives. A message that is sent later with an earlier deadline, even by a client, waits behind the message that was
- * taken. This last quirk is kept on purpose, as it affects all published latencies.
+ * As in Maelstrom, each recipient has a queue ordered by deadline and handles one message at a time. After dequeuing a
+ * message, it drops the message if it's partitioned from the sender, and otherwise waits until the deadline to receive
+ * it. This means that links aren't FIFO, and that a message dequeued before a partition starts still arrives. It also
+ * means that a dequeued message blocks newer messages with earlier deadlines, even those from clients. We keep this
+ * last quirk deliberately because it affects all published latency figures.
  */
 import type { Random } from '../../../core/random.ts';
 import type { AnyMessage } from '../../message.ts';
@@ -25,7 +25,7 @@ interface NetworkOptions {
   readonly latency: Latency;
   readonly random: Random;
   readonly recorder: MessageRecorder;
-  /** Only messages between nodes are lost or duplicated, not those of clients and services. */
+  /** The node IDs. Loss and duplication only affect messages between nodes, not client or service traffic. */
   readonly nodes: ReadonlySet<string>;
 }
 
@@ -33,7 +33,7 @@ interface Endpoint {
   readonly receive: Receive;
   readonly queue: PriorityQueue<QueuedMessage>;
   busy: boolean;
-  /** The node was killed, and cannot receive anything. */
+  /** Whether the node has been killed and can't receive messages. */
   dead: boolean;
 }
 
@@ -47,9 +47,9 @@ export class Network {
   readonly #faultRandom: Random;
   readonly #endpoints = new Map<string, Endpoint>();
   #nextId = 0;
-  /** The grudges of each active fault. */
+  /** The grudges for each active fault. */
   readonly #cuts = new Map<string, Grudges>();
-  /** The probabilities of loss and duplication for messages between nodes. */
+  /** The loss and duplication probabilities for messages between nodes. */
   loss = 0;
   duplication = 0;
 
@@ -63,7 +63,7 @@ export class Network {
     this.#endpoints.set(endpoint, { receive, queue, busy: false, dead: false });
   }
 
-  /** Removes an endpoint. Messages in transit to it are never received. */
+  /** Removes an endpoint. Any messages in flight to it are never delivered. */
   unregister(endpoint: string): void {
     this.#endpoints.delete(endpoint);
   }
@@ -77,7 +77,7 @@ export class Network {
     return this.#endpoints.get(endpoint)?.queue.size ?? 0;
   }
 
-  /** Drops all messages to a dead endpoint, including those in transit, until it is registered again. */
+  /** Drops all messages to a crashed endpoint, including those in flight, until it's registered again. */
   markDead(endpoint: string): void {
     const found = this.#endpoints.get(endpoint);
     if (found === undefined) return;
@@ -96,7 +96,7 @@ export class Network {
     this.#cuts.delete(fault);
   }
 
-  /** @param source The original line, for messages of nodes. */
+  /** @param source The original output line, if a node sent the message. */
   send(message: AnyMessage, source?: SourceLine): void {
     const id = this.#nextId++;
     const envelope = new RoutedMessage(id, message, source);
@@ -126,7 +126,7 @@ export class Network {
     if (!endpoint.busy) this.#takeNext(dest, endpoint);
   }
 
-  /** The recipient takes the first message of its queue whose sender is not cut off. */
+  /** Schedules delivery of the next queued message, first dropping any that a partition blocks. */
   #takeNext(name: string, endpoint: Endpoint): void {
     for (;;) {
       const next = endpoint.queue.pop();

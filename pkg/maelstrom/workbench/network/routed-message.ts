@@ -1,20 +1,20 @@
-/** A message in transit in the network of a run, and its shortened form for storage. */
+/** A message in flight on the simulated network, along with a truncated copy for the journal. */
 import { jsonText, type BigJson } from '../../json.ts';
 import { type AnyMessage, involvesClient } from '../../message.ts';
 
-/** The original line of a message that a node has written. */
+/** The line of node output that a message was parsed from. */
 export interface SourceLine {
-  /** The number of the line in its output, from 1. */
+  /** The line number in the node's output, starting at 1. */
   readonly line: number;
-  /** Forwarded unchanged if possible, so that numbers such as `1.0` keep their form. */
+  /** The original text. We forward it unchanged when possible, so that numbers like `1.0` keep their formatting. */
   readonly text: string | undefined;
 }
 
 export class RoutedMessage {
-  /** The number of the message in the run, from 0. */
+  /** The message's sequence number in the run, starting at 0. */
   readonly id: number;
   readonly message: AnyMessage;
-  /** The number of the line in its sender's output, from 1; undefined for clients and services. */
+  /** The line number in the sender's output, starting at 1. Undefined for clients and services. */
   readonly line: number | undefined;
   #text: string | undefined;
   #excerpt: string | undefined;
@@ -31,29 +31,24 @@ export class RoutedMessage {
     return (this.#text ??= jsonText(this.message));
   }
 
-  /** The message as JSON, shortened for the journal. */
+  /** The message as JSON, truncated for the journal. */
   get excerpt(): string {
     return (this.#excerpt ??= excerptOf(this.message, () => this.text));
   }
 }
 
-// Excerpts of messages for the journal: only very long lists and texts are cut.
+// Message excerpts for the journal. Only very long lists and strings are truncated.
 
-/**
- * The most list entries that are stored. Fewer are needed for messages of clients, whose results are in the history.
- */
+/** The maximum number of list items to store. Client messages need fewer because the history has their results. */
 const LIST_MAX = { servers: 1000, clients: 50 };
 
-/** A message with more characters of JSON loses its long fields. */
+/** If a message's JSON is longer than this many characters, its long fields are omitted. */
 const TEXT_MAX = 200_000;
 
-/** The longest field in such a message, in characters, and the longest names if it is still too long. */
+/** The length limit for each field in an oversized message, and for the sender's name if it's still too long. */
 const FIELD_MAX = 1000;
 
-/**
- * @param text Returns the whole message as JSON; not called if a list is cut.
- * @returns JSON.
- */
+/** Returns a JSON excerpt of the message. `text` supplies the full JSON and isn't called if a list is truncated. */
 function excerptOf(message: AnyMessage, text: () => string): string {
   const short = truncateLists(message);
   const excerpt = short === message ? text() : jsonText(short);
@@ -70,7 +65,7 @@ function omitIfLong(value: BigJson | undefined): BigJson {
   return text.length <= FIELD_MAX ? (value ?? null) : `... ${text.length} characters`;
 }
 
-/** @returns the message itself if no list is too long. */
+/** Truncates long lists in the body. Returns the original message if no list is too long. */
 function truncateLists(message: AnyMessage): AnyMessage {
   const { body } = message;
   const max = involvesClient(message) ? LIST_MAX.clients : LIST_MAX.servers;
@@ -82,7 +77,7 @@ function truncateLists(message: AnyMessage): AnyMessage {
   return { ...message, body: { ...body, ...Object.fromEntries(entries) } };
 }
 
-/** A shortened list. Its last entry states how much is missing. */
+/** Truncates a list and appends an entry that says how many items were omitted. */
 function truncateList(list: readonly BigJson[], max: number): readonly BigJson[] {
   return [...list.slice(0, max), `... ${list.length - max} more`];
 }

@@ -1,4 +1,4 @@
-/** Finds the program of the nodes, and explains why it cannot be started. */
+/** Locates the node executable and reports a helpful error if it can't be run. */
 import {
   accessSync,
   closeSync,
@@ -11,10 +11,10 @@ import {
 import { extname, resolve } from 'node:path';
 import { errorCode, errorText, LabError } from '../../../core/errors.ts';
 
-/** Enough for the first line of any script. */
+/** Enough bytes to hold any script's shebang line. */
 const HEAD_BYTES = 256;
 
-/** Interpreters by file extension, for the suggested remedy. */
+/** The interpreter to suggest for each file extension. */
 const INTERPRETERS: Readonly<Record<string, string>> = {
   '.js': 'node',
   '.mjs': 'node',
@@ -26,17 +26,18 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * @param bin As the user typed it, relative to the current folder.
- * @returns the canonical path.
- * @throws {LabError} `ERR_BIN`, with the remedy.
+ * Returns the canonical path of the executable.
+ * @param bin The path as the user typed it, relative to the current folder.
+ * @throws {LabError} `ERR_BIN`, with a suggested fix.
  */
 export function findExecutable(bin: string): string {
   const path = canonicalPath(bin);
-  if (!statSync(path).isFile()) throw binError(`${bin} is a folder; name the program in it`);
+  if (!statSync(path).isFile())
+    throw binError(`${bin} is a folder. Pass the path of the executable instead.`);
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    throw binError(`${bin} is not executable; run: chmod +x ${bin}`);
+    throw binError(`${bin} isn't executable. To fix this, run: chmod +x ${bin}`);
   }
   checkShebang(bin, path);
   return path;
@@ -46,25 +47,27 @@ function canonicalPath(bin: string): string {
   try {
     return realpathSync(resolve(bin));
   } catch (error) {
-    if (errorCode(error) !== 'ENOENT') throw binError(`${bin}: ${errorText(error)}`);
-    throw binError(`there is no file ${resolve(bin)}; --bin is relative to the current folder`);
+    if (errorCode(error) !== 'ENOENT') throw binError(`Can't access ${bin}: ${errorText(error)}`);
+    throw binError(
+      `${resolve(bin)} doesn't exist. The --bin path is relative to the current folder.`,
+    );
   }
 }
 
-/** Checks that a script names its interpreter in the first line, without which the system cannot start it. */
+/** Checks that a script starts with a valid shebang line, because the OS can't run it without one. */
 function checkShebang(bin: string, path: string): void {
   const interpreter = INTERPRETERS[extname(path)];
   const head = readHead(path);
   if (!head.startsWith('#!')) {
     if (interpreter === undefined) return;
     throw binError(
-      `${bin} is a script without an interpreter; its first line must be: #!/usr/bin/env ${interpreter}`,
+      `${bin} is missing a shebang. Add this as its first line: #!/usr/bin/env ${interpreter}`,
     );
   }
   const [line = ''] = head.split('\n');
   if (line.endsWith('\r')) {
     throw binError(
-      `the first line of ${bin} ends with a carriage return; save it with Unix line ends`,
+      `The first line of ${bin} ends with a carriage return. Save the file with Unix line endings.`,
     );
   }
 }

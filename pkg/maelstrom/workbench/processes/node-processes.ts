@@ -1,7 +1,4 @@
-/**
- * The processes of all nodes of a run, behind the port that a session uses, and their cleanup when the runner
- * ends.
- */
+/** Implements `NodePort` with one child process per node, and cleans up the processes when the runner exits. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RoutedMessage } from '../network/routed-message.ts';
@@ -13,7 +10,7 @@ interface NodeProcessesOptions {
   /** The canonical path of the program. */
   readonly bin: string;
   readonly args: readonly string[];
-  /** The folder of the logs, `<node>.log`. */
+  /** The folder where each node's `<node>.log` is written. */
   readonly logs: string;
   readonly onLine: (node: string, line: string) => void;
   readonly onFailure: (node: string, reason: string) => void;
@@ -23,11 +20,11 @@ interface NodeProcessesOptions {
 export class NodeProcesses implements NodePort {
   readonly #options: NodeProcessesOptions;
   readonly #processes = new Map<string, NodeProcess>();
-  /** Open log files by node. */
+  /** The open log file for each node. */
   readonly #files = new Map<string, number>();
-  /** Kills the process groups of the nodes if the runner is killed. Their input ends too, but they may ignore that. */
+  /** Kills the nodes' process groups if the runner is killed. Their stdin would close, but they might ignore that. */
   readonly #watchdog = new Watchdog({ signal: 'KILL' });
-  /** Nodes with messages to be written. */
+  /** The nodes that have buffered messages waiting to be flushed. */
   readonly #pending = new Set<NodeProcess>();
 
   constructor(options: NodeProcessesOptions) {
@@ -83,7 +80,7 @@ export class NodeProcesses implements NodePort {
     this.#processes.get(node)?.resume();
   }
 
-  /** Kills all processes, and waits for their end. */
+  /** Kills all processes and waits for them to exit. */
   async end(): Promise<void> {
     for (const running of this.#processes.values()) running.kill();
     await Promise.all([...this.#processes.values()].map(({ closed }) => closed));
@@ -94,7 +91,7 @@ export class NodeProcesses implements NodePort {
 
   #log(node: string, chunk: string): void {
     const file = this.#files.get(node);
-    // Synchronous, so that a node that floods its log is slowed down instead of filling the memory.
+    // Write synchronously, so that a node that floods its log gets backpressure instead of exhausting our memory.
     if (file !== undefined) writeSync(file, chunk);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Writes results and histories in a form similar to EDN, the notation of Maelstrom's own files, as people and
- * scripts search for it (`:valid? true`). It is not meant to be parsed again.
+ * Prints results and histories in an approximation of EDN, the format that Maelstrom uses, because people and scripts
+ * search for strings like `:valid? true`. The output isn't meant to be parsed.
  */
 import {
   isJsonObject,
@@ -13,13 +13,13 @@ import {
 import { jsonObjectOf } from '../checkers/values.ts';
 import type { CheckResult } from '../verdict.ts';
 
-/** As in Maelstrom, maps and lists that do not fit into this width are written with one entry per line. */
+/** As in Maelstrom, maps and lists wider than this are printed with one entry per line. */
 const COLUMNS = 70;
 
-/** How many entries of a long list of numbers or keywords share a line: one, or as many as fit. */
+/** How to print a long list of numbers or keywords: one entry per line, or as many per line as will fit. */
 type LongLists = 'lines' | 'filled';
 
-/** Maps whose keys are data of the workload, not keywords. */
+/** Maps whose keys are workload data and shouldn't be printed as keywords. */
 const DATA_MAPS = new Set(['duplicated', 'duplicates']);
 
 /** Keys whose string values Maelstrom writes as keywords. */
@@ -31,7 +31,7 @@ const KEYWORD_KEYS: ReadonlySet<string> = new Set([
   'valid?',
 ]);
 
-/** Keys whose lists Maelstrom writes in round brackets. Nested lists have square brackets, like all other lists. */
+/** Keys whose lists Maelstrom prints in parentheses. All other lists, including nested ones, use square brackets. */
 const SEQUENCE_KEYS: ReadonlySet<string | undefined> = new Set([
   'acceptable',
   'anomaly-types',
@@ -48,7 +48,7 @@ const SEQUENCE_KEYS: ReadonlySet<string | undefined> = new Set([
   'worst-stale',
 ]);
 
-/** Keys of fractions, which have a point even if they are whole. */
+/** Keys whose values are always printed with a decimal point, even when they're integers. */
 const FRACTION_KEYS: ReadonlySet<string | undefined> = new Set([
   'msgs-per-op',
   'ok-fraction',
@@ -58,20 +58,20 @@ const FRACTION_KEYS: ReadonlySet<string | undefined> = new Set([
 /** The position of a value in the output, and how to lay it out. */
 interface PrintContext {
   readonly indent: number;
-  /** The key of the value, or of the list that contains it: it determines whether strings are keywords. */
+  /** The key that holds the value or its enclosing list. It determines whether strings are printed as keywords. */
   readonly parentKey: string | undefined;
-  /** Whether the value is the entry of a list. */
+  /** Whether the value is a list item. */
   readonly inList?: true;
   readonly longLists: LongLists;
 }
 
-/** The result of checkers that cannot fail, such as those that only draw plots. */
+/** The result for checkers that can't fail, such as those that only draw plots. */
 const VALID: BigJsonObject = { 'valid?': true };
 const PERF: BigJsonObject = { 'latency-graph': VALID, 'rate-graph': VALID, 'valid?': true };
 
 /**
- * The results of a run as Maelstrom prints them, since scripts read them line by line. The keys that only this runner
- * has are left out; `results.json` contains everything.
+ * Prints a run's results the way Maelstrom does, because scripts read them line by line. Keys that Maelstrom doesn't
+ * have are omitted, but they're available in `results.json`.
  */
 export function printResults(results: CheckResult, longLists: LongLists = 'lines'): string {
   const { exceptions = VALID, stats = {}, availability = {}, net, workload = {} } = results;
@@ -81,12 +81,12 @@ export function printResults(results: CheckResult, longLists: LongLists = 'lines
   return printEdn(all, longLists);
 }
 
-/** Prints a value in several lines. Keys are keywords in their original order; numeric keys are sorted. */
+/** Pretty-prints a value. Keys are printed as keywords in their original order, except that numeric keys are sorted. */
 export function printEdn(value: BigJson, longLists: LongLists = 'filled'): string {
   return print(value, { indent: 0, parentKey: undefined, longLists });
 }
 
-/** Like `printEdn`, but in one line. */
+/** Like `printEdn`, but prints everything on one line. */
 export function printEdnLine(value: BigJson): string {
   return printInline(value, undefined);
 }
@@ -111,7 +111,7 @@ function print(value: BigJson, context: PrintContext): string {
   return `{${entries.join(`,\n${' '.repeat(indent + 1)}`)}}`;
 }
 
-/** Lines of numbers or keywords, with as many on each as fit. */
+/** Packs numbers or keywords into lines, fitting as many on each line as possible. */
 function fillLines(
   list: readonly BigJson[],
   { indent, parentKey }: PrintContext,
@@ -160,7 +160,7 @@ function printKey(key: string, parentKey: string | undefined): string {
   return word ? `:${key}` : jsonText(key);
 }
 
-/** JavaScript puts integer keys before others, but quantiles should be in numeric order. */
+/** Returns a map's entries, sorting numeric keys. JavaScript lists integer keys first, which misorders quantiles. */
 function entriesOf(map: BigJsonObject): readonly (readonly [string, BigJson])[] {
   const entries = Object.entries(map);
   const allNumbers = entries.every(([key]) => isNumericKey(key));

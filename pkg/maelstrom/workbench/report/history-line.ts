@@ -1,20 +1,20 @@
 /**
- * Writes an operation in the notation of Jepsen's histories, which the commands in Maelstrom's guide search for. The
- * steps of transactions and the causes of errors are keywords (`[:r 9 nil]`, `:net-timeout`).
+ * Formats operations in Jepsen's history notation, which the commands in Maelstrom's guide search for. Transaction
+ * steps and error names are printed as keywords, as in `[:r 9 nil]` and `:net-timeout`.
  */
 import { jsonText, type BigJson } from '../../json.ts';
 import { jsonListOf, jsonObjectOf, opToJson, textOrJson } from '../checkers/values.ts';
 import type { Op } from '../history.ts';
 import { printEdnLine } from './edn.ts';
 
-/** A line of `history.txt`: `process  type  f  value  error`. */
+/** Formats a line of `history.txt`: `process  type  f  value  error`. */
 export function historyTextLine(op: Op): string {
   const { process, type, f, error } = op;
   const errorPart = error === undefined ? '' : `\t${errorText(error)}`;
   return `${process}\t:${type}\t:${f}\t${valueText(op)}${errorPart}`;
 }
 
-/** A line of `history.edn`. */
+/** Formats a line of `history.edn`. */
 export function historyEdnLine(op: Op): string {
   const { value: _value, error, ...rest } = opToJson(op);
   const fields = printEdnLine(rest).slice(1, -1);
@@ -26,7 +26,7 @@ function valueText({ f, value }: Op): string {
   switch (f) {
     case 'txn':
       return `[${jsonListOf(value).map(stepText).join(' ')}]`;
-    // In Jepsen, log clients use transactions with one step.
+    // Jepsen represents log operations as single-step transactions.
     case 'send':
       return `[${stepText([f, ...jsonListOf(value)])}]`;
     case 'poll':
@@ -41,13 +41,13 @@ function stepText(step: BigJson): string {
   return `[${[`:${textOrJson(name)}`, ...rest.map(printEdnLine)].join(' ')}]`;
 }
 
-/** The names of logs are strings, even if they consist of digits. */
+/** Formats polled logs. Log names are always printed as strings, even if they're numeric. */
 function logsText(logs: BigJson): string {
   const entries = Object.entries(jsonObjectOf(logs));
   return `{${entries.map(([key, log]) => `${jsonText(key)} ${printEdnLine(log)}`).join(', ')}}`;
 }
 
-/** A protocol error consists of its name and its text. Its code is in `history.jsonl`. */
+/** Formats a protocol error as its name and text. The error code is available in `history.jsonl`. */
 function errorText(error: BigJson): string {
   const [name, ...more] = jsonListOf(error);
   if (name === 'timeout') return ':net-timeout';

@@ -1,7 +1,7 @@
 /**
- * Writes `jepsen.log` in Maelstrom's format: each operation, the results, and the verdict in the last line,
- * so that scripts find the lines for which they search. The output of nodes on stderr is in `node-logs`.
- * Source: `jepsen.store/start-logging!` for the format of a line, `jepsen.core/log-results` for the end.
+ * Writes `jepsen.log` in Maelstrom's format, so that existing scripts can find the lines they expect. It lists every
+ * operation, then the results, and ends with the verdict. Node stderr goes to `node-logs` instead. Source:
+ * `jepsen.store/start-logging!` for the line format and `jepsen.core/log-results` for the ending.
  */
 import { jsonText } from '../../json.ts';
 import type { Op } from '../history.ts';
@@ -10,10 +10,10 @@ import { historyTextLine } from './history-line.ts';
 import { printResults } from './edn.ts';
 
 export interface JepsenLogOptions {
-  /** The start of the run, to which the times in histories refer. */
+  /** When the run started. History times are relative to this. */
   readonly startedAt: Date;
   readonly concurrency: number;
-  /** Writes each line as a JSON object. */
+  /** Whether to write each line as a JSON object. */
   readonly json: boolean;
 }
 
@@ -26,7 +26,7 @@ export const JEPSEN_VERDICTS: ReadonlyMap<Validity, string> = new Map<Validity, 
 
 const NS_PER_MS = 1e6;
 
-/** The line of an operation. */
+/** Formats the log line for an operation. */
 export function jepsenLogLine(op: Op, options: JepsenLogOptions): string {
   const { process, time } = op;
   const thread =
@@ -34,7 +34,7 @@ export function jepsenLogLine(op: Op, options: JepsenLogOptions): string {
   return formatEntry(thread, 'jepsen.util', historyTextLine(op), time, options);
 }
 
-/** The end of the log: the results and the verdict. */
+/** Formats the results and the verdict that end the log. */
 export function jepsenLogEnd(
   results: CheckResult,
   time: number,

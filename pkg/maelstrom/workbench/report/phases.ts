@@ -1,19 +1,19 @@
-/** The times at which each fault was active, from the nemesis operations in the history. */
+/** Determines when each fault was active from the nemesis operations in the history. */
 import type { BandRole } from '../../../report/page.ts';
 import { jsonText } from '../../json.ts';
 import type { OperationHistory } from '../history.ts';
 
 export interface FaultPhase {
-  /** `partition`, `kill`, ... */
+  /** The fault's name, such as `partition` or `kill`. */
   readonly fault: string;
-  /** The affected nodes or links, as the nemesis has recorded them, in one line. */
+  /** The affected nodes or links that the nemesis recorded, as one line of JSON. */
   readonly detail: string;
   /** Nanoseconds since the start of the run. */
   readonly from: number;
   readonly until: number;
 }
 
-/** Phases begin with `start-<fault>` and end with `stop-<fault>`, or with the history. */
+/** A phase starts at `start-<fault>` and lasts until `stop-<fault>` or the end of the history. */
 export function faultPhasesOf(history: OperationHistory): readonly FaultPhase[] {
   const end = history.at(-1)?.time ?? 0;
   const open = new Map<string, Omit<FaultPhase, 'until'>>();
@@ -33,7 +33,7 @@ export function faultPhasesOf(history: OperationHistory): readonly FaultPhase[] 
   return phases.toSorted((a, b) => a.from - b.from);
 }
 
-/** The role of each fault in figures, which determines its colour. */
+/** Maps each fault to the role that determines its color in figures. */
 const ROLES: Readonly<Record<string, BandRole>> = {
   partition: 'partition',
   'one-way': 'partition',

@@ -1,4 +1,4 @@
-/** Latency and rate of operations over time, like Jepsen's `checker/perf.clj`. */
+/** Plots operation latency and throughput over time, like Jepsen's `checker/perf.clj`. */
 import { figureFile } from '../../../report/draw/figure.ts';
 import type { Band, LinesFigure, Role, Series } from '../../../report/page.ts';
 import { callsOf, type HistoryCall, type OperationHistory } from '../history.ts';
@@ -13,39 +13,39 @@ const QUANTILES = [0.5, 0.95, 0.99, 1] as const;
 
 const TYPES = ['ok', 'info', 'fail'] as const;
 
-/** The most points that are drawn. If there are more, only every k-th is. */
+/** The maximum number of points to draw. Larger sets are downsampled by keeping every kth point. */
 const POINTS_MAX = 20_000;
 
-/** The windows for averages: their number in a run, and their shortest and longest duration in seconds. */
+/** The target number of averaging windows in a run, and their minimum and maximum length in seconds. */
 const WINDOWS = 30;
 const WINDOW_MIN_S = 0.5;
 const WINDOW_MAX_S = 30;
 
-/** Lower latencies are drawn at this value, as the axis is logarithmic. */
+/** Latencies are clamped to this minimum because the axis is logarithmic. */
 const LATENCY_MIN_MS = 0.01;
 
 /** A completed operation. */
 interface Point {
   readonly f: string;
   readonly type: keyof typeof ROLES;
-  /** The times of its invocation and completion, in seconds. */
+  /** The invocation and completion times, in seconds. */
   readonly began: number;
   readonly ended: number;
   readonly latencyMs: number;
 }
 
-/** The plots by file name. */
+/** Returns the SVG for each plot, keyed by file name. */
 export function plotsOf(history: OperationHistory): ReadonlyMap<string, string> {
   const files = ['latency-raw.svg', 'latency-quantiles.svg', 'rate.svg'];
   return new Map(plotFigures(history).map((figure, i) => [files[i] ?? '', figureFile(figure)]));
 }
 
-/** All latencies, their quantiles, and the rate. */
+/** Returns figures for raw latency, latency quantiles, and throughput. */
 export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
   const points = callsOf(history).flatMap(pointOf);
   const seconds = (history.at(-1)?.time ?? 0) / 1e9;
   const windowS = Math.min(WINDOW_MAX_S, Math.max(WINDOW_MIN_S, seconds / WINDOWS));
-  const windows = `in windows of ${windowS.toFixed(1)} s`;
+  const windows = `in ${windowS.toFixed(1)} s windows`;
   const frame = {
     kind: 'lines',
     x: { name: 'time', unit: 's' },
@@ -55,16 +55,16 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
   return [
     {
       ...frame,
-      title: 'How long each request took',
+      title: 'Request latency',
       caption:
-        'Each mark is a request: when it was sent, and how long the answer took. Shades are faults.',
+        'Each point shows when a request was sent and how long it took. Shaded areas mark active faults.',
       y: latency,
       series: seriesByResult(points, scatter, Math.ceil(points.length / POINTS_MAX)),
     },
     {
       ...frame,
       title: `Latency ${windows}`,
-      caption: 'Curve 0.5 is the median latency, and curve 1 the slowest request.',
+      caption: 'The 0.5 curve shows the median latency, and the 1 curve shows the maximum.',
       y: latency,
       series: quantileSeries(points, windowS),
     },
@@ -72,14 +72,14 @@ export function plotFigures(history: OperationHistory): readonly LinesFigure[] {
       ...frame,
       title: `Requests per second ${windows}`,
       caption:
-        'Counted when they ended. ok: it succeeded; fail: it did not happen; info: nobody knows.',
+        'Requests are counted when they complete. They either succeed (ok), definitely fail (fail), or have an unknown outcome (info).',
       y: { name: 'operations/s', fromZero: true },
       series: seriesByResult(points, (some) => ({ points: ratesOf(some, windowS) })),
     },
   ];
 }
 
-/** The faults, drawn behind the curves. */
+/** Converts a fault phase to a band that's drawn behind the curves. */
 function bandOf(phase: FaultPhase): Band {
   const { fault, from, until } = phase;
   return { text: fault, role: bandRoleOf(phase), from: from / 1e9, until: until / 1e9 };
@@ -105,7 +105,7 @@ function groupByFunction(
   return [...groupBy(points, ({ f }) => f)].toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** One series for each function and result. The color shows the result, and the shape of the mark the function. */
+/** Builds a series for each function and result. Color shows the result, and marker shape shows the function. */
 function seriesByResult(
   points: readonly Point[],
   draw: (some: readonly Point[]) => Pick<Series, 'points' | 'scattered'>,
@@ -129,7 +129,7 @@ function quantileSeries(points: readonly Point[], windowS: number): readonly Ser
     const windows = groupBy(all, ({ began }) => Math.floor(began / windowS));
     const last = Math.max(-1, ...windows.keys());
     return QUANTILES.map((q, i): Series => {
-      // A window without operations is a gap.
+      // A window with no operations leaves a gap in the curve.
       const heights = Array.from({ length: last + 1 }, (_, window) => {
         const inside = windows.get(window) ?? [];
         const sorted = inside.map(({ latencyMs }) => latencyMs).toSorted((a, b) => a - b);

@@ -1,8 +1,8 @@
-/** Checks whether operations were as frequent as requested. */
+/** Checks whether the run achieved the requested operation rate. */
 import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 
-/** A warning is given if less than this share of the requested operations began. */
+/** We warn if less than this fraction of the requested operations started. */
 const SHARE_MIN = 0.9;
 
 /** With fewer operations, random variation could explain the difference. */
@@ -10,7 +10,7 @@ const EXPECTED_MIN = 1000;
 
 const NS_PER_S = 1e9;
 
-/** @returns a sentence with a remedy when fewer operations began than requested. O(length). */
+/** Returns a warning with a suggested fix if too few operations started. Runs in linear time. */
 export function lowRateWarning(
   history: OperationHistory,
   { rate, concurrency }: Pick<TestSettings, 'rate' | 'concurrency'>,
@@ -20,8 +20,8 @@ export function lowRateWarning(
   const seconds = ((started.at(-1)?.time ?? 0) - (started[0]?.time ?? 0)) / NS_PER_S;
   if (rate * seconds < EXPECTED_MIN || count >= SHARE_MIN * rate * seconds) return undefined;
   return (
-    `Only ${Math.round(count / seconds)} of the requested ${rate} operations per second were started: each of the ` +
-    `${concurrency} clients waits for a reply before its next request. Use more clients (--concurrency ` +
+    `The run started only ${Math.round(count / seconds)} of the requested ${rate} operations per second, because each of the ` +
+    `${concurrency} clients waits for a response before sending its next request. Use more clients (--concurrency ` +
     `${2 * concurrency}) or a less busy machine.`
   );
 }

@@ -1,4 +1,4 @@
-/** Writes the results of a run into its folder. The file names are those of Maelstrom's store. */
+/** Writes a run's results to its run folder, using the same file names as Maelstrom's store. */
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { jsonText, type BigJsonObject } from '../../json.ts';
@@ -21,18 +21,18 @@ export interface FinishedRun {
   /** The options of the run, for `test.json`. */
   readonly options: BigJsonObject;
   readonly history: OperationHistory;
-  /** The whole journal, or the beginning and the end for a long run. */
+  /** The full journal, or only its start and end if the run was long. */
   readonly journal: MessageJournal;
   readonly results: CheckResult;
   /** The format of `jepsen.log`. */
   readonly log: JepsenLogOptions;
 }
 
-/** The largest size of a history file. A truncated file ends with a note. */
+/** The size limit for a history file. A truncated file ends with a note that says so. */
 const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 const WRITE_BYTES = 256 * 1024;
 
-/** @param folder Must exist. Existing files with these names are replaced. */
+/** @param folder An existing folder. Any files in it with the same names are overwritten. */
 export function writeTestReport(folder: string, run: FinishedRun): void {
   const { workload, history, journal, results } = run;
   const write = (name: string, text: string): void => {
@@ -59,8 +59,8 @@ function whatWentWrong({ workload, history, journal, results }: FinishedRun): st
   const lines = explanationLines(blame(workload, history, journal, results));
   if (lines.length > 0) return lines.join('\n');
   return results['valid?'] === true
-    ? 'Nothing went wrong that the checkers look for.'
-    : 'The checkers could not decide: see results.edn.';
+    ? 'The checkers found no problems.'
+    : 'The checkers were inconclusive. See results.edn for details.';
 }
 
 const ednNote = (note: string): string => printEdnLine({ note });
@@ -95,7 +95,7 @@ function writeLines(
   }
 }
 
-/** For workloads that are checked by key, each failed key gets a folder. */
+/** Writes a folder for each key that failed, if the workload checks keys independently. */
 function writeFailedKeys(folder: string, { workload, history, results }: FinishedRun): void {
   if (workload !== 'lin-kv') return;
   const { results: byKey, failures } = jsonObjectOf(results['workload']);
@@ -110,7 +110,7 @@ function writeFailedKeys(folder: string, { workload, history, results }: Finishe
   }
 }
 
-/** Writes a description of each anomaly to a file with its name. */
+/** Writes a description of each anomaly to a file named after the anomaly. */
 function writeAnomalies(folder: string, results: CheckResult): void {
   const anomalies = Object.entries(jsonObjectOf(jsonObjectOf(results['workload'])['anomalies']));
   if (anomalies.length === 0) return;
@@ -125,7 +125,7 @@ function writeAnomalies(folder: string, results: CheckResult): void {
   }
 }
 
-/** A key as a file name: characters with a meaning in paths are replaced. */
+/** Converts a key to a safe file name by replacing characters that are special in paths. */
 function safeName(key: string): string {
   return key.replaceAll(/[^\w.-]/g, '_').replace(/^\.+$/, '_');
 }

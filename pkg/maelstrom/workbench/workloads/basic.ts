@@ -1,4 +1,4 @@
-/** The workloads without keys: echo, unique ids, broadcast, sets and counters. */
+/** The workloads that don't use keys: echo, unique IDs, broadcast, sets, and counters. */
 import { jsonText, parseWithDoubles } from '../../json.ts';
 import { checkEcho } from '../checkers/echo.ts';
 import { anyField, listField, mapField, textField, integerField } from '../clients/fields.ts';
@@ -11,17 +11,17 @@ import { namedTopology } from './topology.ts';
 import { checkCounter } from '../checkers/counter.ts';
 import type { Random } from '../../../core/random.ts';
 
-/** The number of different texts that `echo` sends. */
+/** The number of distinct strings that `echo` sends. */
 const TEXTS = 128;
 
-/** `echo`: nodes return what they receive. */
+/** The `echo` workload, in which nodes send back whatever they receive. */
 export const echoWorkload: Workload = {
   name: 'echo',
-  doc: 'Answer with the text of the request. The smallest thing that a node can do.',
+  doc: 'Respond to each request with the text it contains. This is the simplest workload.',
   rpcs: [
     {
       type: 'echo',
-      doc: 'Asks for its own `echo` back.',
+      doc: 'Returns the `echo` field unchanged.',
       request: { echo: anyField },
       reply: { echo: anyField },
     },
@@ -38,11 +38,11 @@ export const echoWorkload: Workload = {
   check: checkEcho,
 };
 
-/** `unique-ids`: nodes generate ids that are unique in the whole cluster. */
+/** The `unique-ids` workload, in which nodes generate IDs that are unique across the cluster. */
 export const uniqueIdsWorkload: Workload = {
   name: 'unique-ids',
-  doc: 'Answer each request with an id that no node has ever answered with; it may be of any type.',
-  rpcs: [{ type: 'generate', doc: 'Asks for a new id.', request: {}, reply: { id: anyField } }],
+  doc: 'Respond to each request with an ID that no node has returned before. IDs can have any type.',
+  rpcs: [{ type: 'generate', doc: 'Returns a new ID.', request: {}, reply: { id: anyField } }],
   idempotent: [],
   reusable: true,
   client: statelessClient({
@@ -52,23 +52,23 @@ export const uniqueIdsWorkload: Workload = {
   check: checkUniqueIds,
 };
 
-/** `broadcast`: every value that one node receives must reach all. */
+/** The `broadcast` workload, in which a value sent to one node must reach every node. */
 export const broadcastWorkload: Workload = {
   name: 'broadcast',
   doc:
-    'Spread every value to all nodes. Values are different from each other. ' +
-    'The topology is a proposal: nodes may speak to whom they like.',
+    'Deliver every value to all nodes. Values are unique. ' +
+    'The topology is only a suggestion, so any node can send messages to any other.',
   rpcs: [
     {
       type: 'topology',
-      doc: 'Comes once, before everything else: the neighbours that each node may use.',
+      doc: "Suggests each node's neighbors. It's sent once, before any operations.",
       request: { topology: mapField(listField(textField)) },
       reply: {},
     },
-    { type: 'broadcast', doc: 'A value to be spread.', request: { message: anyField }, reply: {} },
+    { type: 'broadcast', doc: 'Broadcasts a value.', request: { message: anyField }, reply: {} },
     {
       type: 'read',
-      doc: 'Asks for all values that this node has seen, in any order.',
+      doc: 'Returns all values that this node has seen, in any order.',
       request: {},
       reply: { messages: listField(anyField) },
     },
@@ -87,15 +87,15 @@ export const broadcastWorkload: Workload = {
   check: (history) => checkSetFull(history, { add: 'broadcast' }),
 };
 
-/** `g-set`: a grow-only set. */
+/** The `g-set` workload, which tests a grow-only set. */
 export const gSetWorkload: Workload = {
   name: 'g-set',
-  doc: 'Keep a set that all nodes agree on in the end. Elements are different from each other.',
+  doc: 'Maintain a set that all nodes eventually agree on. Elements are unique.',
   rpcs: [
-    { type: 'add', doc: 'An element to be added.', request: { element: anyField }, reply: {} },
+    { type: 'add', doc: 'Adds an element to the set.', request: { element: anyField }, reply: {} },
     {
       type: 'read',
-      doc: 'Asks for all elements, in any order.',
+      doc: 'Returns all elements, in any order.',
       request: {},
       reply: { value: listField(anyField) },
     },
@@ -110,23 +110,23 @@ export const gSetWorkload: Workload = {
   check: (history) => checkSetFull(history, { add: 'add' }),
 };
 
-/** Added numbers lie in [-5, 4], as in Maelstrom. */
+/** As in Maelstrom, deltas range from -5 to 4. */
 const DELTAS = 10;
 const LOWEST_DELTA = -5;
 
 export const pnCounterWorkload = counterWorkload({
   name: 'pn-counter',
-  doc: 'Keep the sum of everything that was added, which may be negative.',
+  doc: 'Maintain a counter that holds the sum of all deltas. Deltas can be negative.',
   lowest: LOWEST_DELTA,
 });
 
 export const gCounterWorkload = counterWorkload({
   name: 'g-counter',
-  doc: 'Keep the sum of everything that was added, which is never negative.',
+  doc: 'Maintain a counter that holds the sum of all deltas. Deltas are never negative.',
   lowest: 0,
 });
 
-/** `pn-counter` and `g-counter`: a number to which clients of all nodes add. */
+/** Builds the `pn-counter` or `g-counter` workload, in which clients add to a shared counter through any node. */
 function counterWorkload(options: { name: string; doc: string; lowest: number }): Workload {
   const { name, doc, lowest } = options;
   const deltas = DELTAS + LOWEST_DELTA - lowest;
@@ -134,8 +134,13 @@ function counterWorkload(options: { name: string; doc: string; lowest: number })
     name,
     doc,
     rpcs: [
-      { type: 'add', doc: 'Adds `delta`.', request: { delta: integerField }, reply: {} },
-      { type: 'read', doc: 'Asks for the sum.', request: {}, reply: { value: integerField } },
+      {
+        type: 'add',
+        doc: 'Adds `delta` to the counter.',
+        request: { delta: integerField },
+        reply: {},
+      },
+      { type: 'read', doc: 'Returns the sum.', request: {}, reply: { value: integerField } },
     ],
     idempotent: 'never',
     reusable: false,
@@ -151,13 +156,13 @@ function counterWorkload(options: { name: string; doc: string; lowest: number })
   };
 }
 
-/** Makes operations with the values 0, 1, 2, and so on. */
+/** Generates operations with the values 0, 1, 2, and so on. */
 function distinctValues(f: string): () => Invocation {
   let next = 0;
   return () => ({ f, value: next++ });
 }
 
-/** Generates adds and reads in equal shares, and after recovery one final read per thread. */
+/** Generates an even mix of adds and reads, followed by one final read per thread after recovery. */
 function addAndRead(add: () => Invocation, random: Random): WorkloadPlan {
   return {
     main: mix([add, () => ({ f: 'read', value: null })], random),

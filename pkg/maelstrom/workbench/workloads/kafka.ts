@@ -1,4 +1,4 @@
-/** The workload `kafka`: logs by key, to which clients append and from which they poll, with committed offsets. */
+/** The `kafka` workload, in which clients append to keyed logs, poll them, and commit offsets. */
 import {
   anyField,
   listField,
@@ -26,8 +26,8 @@ const offsets = mapField(integerField);
 export const kafkaWorkload: Workload = {
   name: 'kafka',
   doc:
-    'Keep append-only logs by key. Every message gets an offset, ascending in its log; gaps are allowed. ' +
-    'Clients read logs from offset 0 on.',
+    'Maintain an append-only log for each key. Offsets must increase within a log, but gaps are allowed. ' +
+    'Clients start reading each log at offset 0.',
   rpcs: [
     {
       type: 'send',
@@ -37,19 +37,19 @@ export const kafkaWorkload: Workload = {
     },
     {
       type: 'poll',
-      doc: 'Asks for messages of logs from these offsets on, as many as the node likes, without gaps.',
+      doc: 'Returns messages from each log, starting at the given offset. The node can return any number of messages, but must not skip any.',
       request: { offsets },
       reply: { msgs: mapField(listField(tupleField(integerField, anyField))) },
     },
     {
       type: 'commit_offsets',
-      doc: 'Says that messages up to these offsets, inclusive, have been processed.',
+      doc: 'Records that messages up to and including these offsets have been processed.',
       request: { offsets },
       reply: {},
     },
     {
       type: 'list_committed_offsets',
-      doc: 'Asks for the committed offsets of logs; those without one are left out.',
+      doc: 'Returns the committed offset for each log, omitting logs that have none.',
       request: { keys: listField(textField) },
       reply: { offsets },
     },
@@ -61,9 +61,9 @@ export const kafkaWorkload: Workload = {
   check: checkKafka,
 };
 
-/** Polls the logs assigned to it. After a crash, its replacement starts without any state. */
+/** A client that polls its assigned logs. When it crashes, its replacement starts with no state. */
 class KafkaClient implements WorkloadClient {
-  /** The next offset to read, by key. */
+  /** The next offset to read in each log. */
   #next = new Map<string, Integer>();
 
   invoke({ f, value, seekToBeginning }: Invocation): OperationProgram {
@@ -80,9 +80,9 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Keeps its position in logs that stay assigned, and begins the others at offset 0. The committed offsets are
-   * requested, but not used: Maelstrom looks for them in the wrong part of the reply, and published message counts
-   * depend on it.
+   * Keeps the client's position in logs that stay assigned and starts new logs at offset 0. We request the committed
+   * offsets but ignore them, because Maelstrom looks for them in the wrong part of the response and published message
+   * counts depend on that behavior.
    */
   *#assign(keys: readonly string[], seekToBeginning: boolean): OperationProgram {
     if (!seekToBeginning) yield { type: 'list_committed_offsets', keys };
@@ -92,8 +92,8 @@ class KafkaClient implements WorkloadClient {
   }
 
   /**
-   * Advances only after the offsets are committed: after an error the poll counts as failed, so its messages would be
-   * missing between the polls before and after it.
+   * Polls the logs, and advances the client's position only after the commit succeeds. If the commit fails, the whole
+   * poll counts as failed, so advancing would make the next poll appear to skip messages.
    */
   *#poll(): OperationProgram {
     const reply = yield { type: 'poll', offsets: Object.fromEntries(this.#next) };
@@ -113,7 +113,7 @@ function* send(value: BigJson): OperationProgram {
   return completeOk([key, [replyField(reply, 'offset'), msg]]);
 }
 
-/** Ends as `info`, so that the worker replaces the client and its positions in the logs are lost. */
+/** Completes with `info`, so that the worker replaces the client and loses its log positions. */
 // oxlint-disable-next-line require-yield
 function* crash(value: BigJson): OperationProgram {
   const completed: OperationResult = { type: 'info', value };

@@ -1,4 +1,4 @@
-/** The workload `lin-kv`: a linearizable key-value store, checked key by key. */
+/** The `lin-kv` workload, which tests a linearizable key-value store. Each key is checked separately. */
 import { checkLinearizable } from '../checkers/linearizable.ts';
 import { anyField } from '../clients/fields.ts';
 import { registerGenerator } from '../generators/registers.ts';
@@ -14,11 +14,11 @@ const MISSES_MAX = 100;
 
 export const linKvWorkload: Workload = {
   name: 'lin-kv',
-  doc: 'Keep values by key so that every operation seems to happen at one instant.',
+  doc: 'Maintain a linearizable key-value store, in which every operation appears to take effect at a single instant.',
   rpcs: [
     {
       type: 'read',
-      doc: 'Asks for the value of a key; error 20 when there is none.',
+      doc: "Returns the value of a key, or error 20 if the key doesn't exist.",
       request: { key: anyField },
       reply: { value: anyField },
     },
@@ -31,8 +31,8 @@ export const linKvWorkload: Workload = {
     {
       type: 'cas',
       doc:
-        'Sets the value of a key to `to` if it is `from`; ' +
-        'error 20 when there is none, 22 when it is another.',
+        'Sets a key to `to` if its current value is `from`. ' +
+        "Returns error 20 if the key doesn't exist, or error 22 if it has a different value.",
       request: { key: anyField, from: anyField, to: anyField },
       reply: {},
     },
@@ -44,8 +44,8 @@ export const linKvWorkload: Workload = {
     const group = 2 * nodes.length;
     if (concurrency % group === 0) return undefined;
     return (
-      `lin-kv works with groups of ${group} workers (twice the nodes): ` +
-      `--concurrency ${concurrency} is no multiple of it; say --concurrency 2n`
+      `--concurrency must be a multiple of ${group} (twice the node count) for lin-kv, ` +
+      `but got ${concurrency}. Try --concurrency 2n.`
     );
   },
   mayRejectAll,

@@ -1,4 +1,4 @@
-/** Building blocks for the clients of workloads. */
+/** Building blocks for workload clients. */
 import type { BigJson } from '../../json.ts';
 import type { AnyBody, Body } from '../../message.ts';
 import type { OperationResult, OperationProgram, WorkloadClient } from './workload.ts';
@@ -7,25 +7,25 @@ export function completeOk(value: BigJson): OperationResult {
   return { type: 'ok', value };
 }
 
-/** An operation with one request, whose reply determines the value. */
+/** Runs an operation that sends one request and computes its value from the response. */
 export function* singleRequest(body: Body, value: (reply: AnyBody) => BigJson): OperationProgram {
   return completeOk(value(yield body));
 }
 
-/** A client without state: one program for each kind of operation. */
+/** Builds a stateless client from one program per operation type. */
 export function statelessClient(
   programs: Readonly<Record<string, (value: BigJson) => OperationProgram>>,
 ): () => WorkloadClient {
   return () => ({
     invoke: ({ f, value }) => {
       const program = programs[f];
-      if (program === undefined) throw new RangeError(`no such operation: ${f}`);
+      if (program === undefined) throw new RangeError(`Unknown operation: ${f}`);
       return program(value);
     },
   });
 }
 
-/** A field of a reply, which was already checked to exist. */
+/** Returns a field from a response. Validation has already confirmed that the field exists. */
 export function replyField(body: AnyBody, name: string): BigJson {
   return body[name] ?? null;
 }

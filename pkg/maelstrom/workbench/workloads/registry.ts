@@ -1,4 +1,4 @@
-/** All workloads, by name. */
+/** The registry of all workloads. */
 import {
   broadcastWorkload,
   gCounterWorkload,

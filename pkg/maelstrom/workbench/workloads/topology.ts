@@ -1,4 +1,4 @@
-/** The topologies that the workload `broadcast` proposes to the nodes. Source: Maelstrom, `workload/broadcast.clj`. */
+/** The topologies that the `broadcast` workload suggests to nodes. Source: Maelstrom, `workload/broadcast.clj`. */
 import { grid, line, completeGraph, tree } from '../../../algorithms/topology/maelstrom-graphs.ts';
 import type { Graph } from '../../../algorithms/topology/graph.ts';
 import type { MaelstromTopology } from '../settings.ts';
@@ -13,7 +13,7 @@ const GRAPHS: Readonly<Record<MaelstromTopology, (n: number) => Graph>> = {
   tree4: (n) => tree(n, 4),
 };
 
-/** The neighbours by node, in the form of a `topology` request. */
+/** Returns each node's neighbors in the format of a `topology` request. */
 export function namedTopology(
   name: MaelstromTopology,
   nodes: readonly string[],
@@ -22,7 +22,7 @@ export function namedTopology(
   const entries = nodes.map(
     (node, i) => [node, (graph[i] ?? []).map((j) => nodes[j] ?? '')] as const,
   );
-  // Maelstrom builds a line from its links, so a node without links is not mentioned.
+  // Maelstrom builds a line topology from its edges, so a node with no edges is omitted.
   const mentioned = name === 'line' ? entries.filter(([, list]) => list.length > 0) : entries;
   return Object.fromEntries(mentioned);
 }

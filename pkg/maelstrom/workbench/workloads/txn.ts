@@ -1,4 +1,4 @@
-/** The workloads `txn-list-append` and `txn-rw-register`: transactions over keys that hold lists or single values. */
+/** The `txn-list-append` and `txn-rw-register` workloads, which run transactions on lists and registers. */
 import { anyField, listField, tupleField } from '../clients/fields.ts';
 import { type BigJson, jsonText, parseJson } from '../../json.ts';
 import { replyField, statelessClient, singleRequest } from './operations.ts';
@@ -11,8 +11,8 @@ import { transactionSource } from '../generators/transactions.ts';
 export const listAppendWorkload = txnWorkload({
   name: 'txn-list-append',
   doc:
-    'Carry out transactions of reads `["r", key, null]` and appends `["append", key, value]` in order; ' +
-    'answer with the same transaction, the lists that were read filled in (null for a key never written).',
+    'Execute the reads (`["r", key, null]`) and appends (`["append", key, value]`) in each transaction in order. ' +
+    'Respond with the same transaction, filling in the list for each read (null if the key was never written).',
   write: 'append',
   check: checkListAppend,
 });
@@ -20,8 +20,8 @@ export const listAppendWorkload = txnWorkload({
 export const rwRegisterWorkload = txnWorkload({
   name: 'txn-rw-register',
   doc:
-    'Carry out transactions of reads `["r", key, null]` and writes `["w", key, value]` in order; ' +
-    'answer with the same transaction, the values that were read filled in (null for a key never written).',
+    'Execute the reads (`["r", key, null]`) and writes (`["w", key, value]`) in each transaction in order. ' +
+    'Respond with the same transaction, filling in the value for each read (null if the key was never written).',
   write: 'w',
   check: checkRwRegister,
 });
@@ -38,7 +38,7 @@ function txnWorkload({ name, doc, write, check }: TxnWorkloadOptions): Workload 
   return {
     name,
     doc,
-    rpcs: [{ type: 'txn', doc: 'A transaction to be carried out.', request: body, reply: body }],
+    rpcs: [{ type: 'txn', doc: 'Executes a transaction.', request: body, reply: body }],
     idempotent: [],
     reusable: true,
     client: statelessClient({
@@ -55,8 +55,8 @@ function txnWorkload({ name, doc, write, check }: TxnWorkloadOptions): Workload 
 }
 
 /**
- * Reads `1.0` in a reply as the integer 1. Maelstrom takes written values from the reply too, so it accepts a node that
- * writes all numbers with a fraction.
+ * Converts floats like `1.0` in a response to integers. Maelstrom takes both read and written values from the response,
+ * so it accepts a node that encodes every number as a float.
  */
 function doublesToIntegers(steps: BigJson): BigJson {
   return parseJson(jsonText(steps));

@@ -1,6 +1,6 @@
 /**
- * The interface of workloads, each of which has a client, generators and a checker. `registry.ts` lists them. Source:
- * Maelstrom, `doc/workloads.md`.
+ * Defines the workload interface. Each workload has a client, generators, and a checker, and is listed in
+ * `registry.ts`. Source: Maelstrom, `doc/workloads.md`.
  */
 import type { BigJson } from '../../json.ts';
 import type { Random } from '../../../core/random.ts';
@@ -11,19 +11,19 @@ import type { OperationHistory } from '../history.ts';
 import type { TestSettings } from '../settings.ts';
 import type { CheckResult } from '../verdict.ts';
 
-/** An operation about to begin. */
+/** An operation that's about to be invoked. */
 export interface Invocation {
   readonly f: string;
   readonly value: BigJson;
   readonly final?: true;
-  /** For `assign`: read logs from their first message on. */
+  /** Makes an `assign` operation rewind to the start of each log. */
   readonly seekToBeginning?: true;
 }
 
 /**
- * The program of one operation. It yields requests to its node and gets the replies, already checked against
- * their `RpcDefinition`. It returns the value of the completed operation. If there is no valid reply, a
- * `RequestFailure` is thrown into it.
+ * A coroutine that performs one operation. It yields requests for its node, receives responses that have already been
+ * validated against their `RpcDefinition`, and returns the operation's result. If a request gets no valid response, a
+ * `RequestFailure` is thrown into the coroutine.
  */
 export type OperationProgram = globalThis.Generator<Body, OperationResult, AnyBody>;
 
@@ -33,35 +33,35 @@ export interface OperationResult {
   readonly value: BigJson;
 }
 
-/** A client of the workload, with its state between operations. */
+/** A workload client, which can keep state between operations. */
 export interface WorkloadClient {
   invoke(invocation: Invocation): OperationProgram;
 }
 
-/** The generators of the main phase and of the final phase. */
+/** The generators for the main and final phases. */
 export interface WorkloadPlan {
   readonly main: Generator;
-  /** The operations after all faults have ended, without waits in between. */
+  /** Generates the operations that run back to back after all faults have stopped. */
   readonly final?: Generator;
 }
 
 export interface Workload {
   readonly name: string;
-  /** For `maelstrom doc`: what nodes have to do. */
+  /** Describes what nodes must do. Shown by `maelstrom doc`. */
   readonly doc: string;
   readonly rpcs: readonly RpcDefinition[];
   /**
-   * Operations that change nothing: if one fails, it certainly had no effect. `never` means that the clients
-   * do not evaluate errors, so that every error leaves the result of an operation unknown.
+   * The operations that don't change any state, so a failure definitely had no effect. `never` means that clients don't
+   * interpret errors, so every error makes the operation indefinite.
    */
   readonly idempotent: readonly string[] | 'never';
-  /** Whether a client is kept after an indefinite operation. */
+  /** Whether a client can be reused after an indefinite operation. */
   readonly reusable: boolean;
-  /** The request that prepares each node before the run begins. */
+  /** Builds the setup request that's sent to each node before operations start. */
   readonly setup?: (settings: TestSettings) => Body;
-  /** The timeout of a request; absent: the default of 5 s. */
+  /** Returns the request timeout. Defaults to 5 seconds. */
   readonly timeoutMs?: (settings: TestSettings) => number;
-  /** Returns what is wrong with the settings for this workload, with a remedy; undefined for valid settings. */
+  /** Returns an error message with a suggested fix if the settings don't suit this workload, or else undefined. */
   readonly validate?: (settings: TestSettings) => string | undefined;
   /** Whether a correct node could have rejected every `f` operation, which makes the run vacuous instead of invalid. */
   readonly mayRejectAll?: (f: string, history: OperationHistory) => boolean;

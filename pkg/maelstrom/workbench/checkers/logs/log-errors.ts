@@ -1,11 +1,11 @@
-/** The errors of the workload `kafka` that concern whole logs. Source: `jepsen.tests.kafka`. */
+/** Finds errors that involve a whole log in the `kafka` workload. Source: `jepsen.tests.kafka`. */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, opToJson, type ValueKey } from '../values.ts';
 import { wasCertainlySent, pollExcerpt, type LogOps, type Poll } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
 import { groupBy } from '../../../../core/maps.ts';
 
-/** Different messages at the same offset. */
+/** Finds offsets that hold more than one message. */
 export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
   return [...orders].flatMap(({ key, slots }) =>
     slots.flatMap(({ offset, messages }, index) =>
@@ -14,7 +14,7 @@ export function inconsistentOffsets(orders: Iterable<LogOrder>): readonly BigJso
   );
 }
 
-/** The same message at different offsets. */
+/** Finds messages that appear at more than one offset. */
 export function duplicateMessages(orders: Iterable<LogOrder>): readonly BigJsonObject[] {
   return [...orders].flatMap(({ key, slots }) => {
     const entries = slots.flatMap(({ offset, messages }) =>
@@ -29,7 +29,7 @@ export function duplicateMessages(orders: Iterable<LogOrder>): readonly BigJsonO
   });
 }
 
-/** Polled messages whose send certainly failed (`aborted`), or that were never sent (`garbage`). */
+/** Finds polled messages whose send definitely failed (`aborted`) or that were never sent (`garbage`). */
 export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
   readonly aborted: readonly BigJsonObject[];
   readonly garbage: readonly BigJsonObject[];
@@ -50,8 +50,8 @@ export function abortedAndGarbagePolls({ polls, findSend }: LogOps): {
 }
 
 /**
- * Messages that were never polled, although a later one of the log was. If a message has several offsets, the
- * most favourable one is used: the first for "was polled", and the last for "should have been polled".
+ * Finds messages that were never polled even though a later message in the log was. If a message has several offsets,
+ * we use the most lenient one: the first if it was polled, and the last when deciding whether it should have been.
  */
 export function lostWrites(
   ops: LogOps,
@@ -99,10 +99,10 @@ function furthestRead(
   return furthest;
 }
 
-/** The most messages per key that the result lists. */
+/** The maximum number of messages listed for each key. */
 const LISTED_MAX = 32;
 
-/** Acknowledged messages that no poll has returned by the end; undefined if there are none. */
+/** Summarizes the acknowledged messages that no poll ever returned. Returns undefined if there are none. */
 export function unseenMessages({ sends, wasRead }: LogOps): BigJsonObject | undefined {
   const unseen = sends.filter(({ op, key, message }) => op.type === 'ok' && !wasRead(key, message));
   if (unseen.length === 0) return undefined;

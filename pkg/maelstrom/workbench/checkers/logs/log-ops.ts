@@ -1,4 +1,4 @@
-/** The sends and polls of a history, prepared for the checks of logs. Source: `jepsen.tests.kafka`. */
+/** Extracts the sends and polls from a history for the log checkers. Source: `jepsen.tests.kafka`. */
 import { isInteger, type Integer, type BigJson } from '../../../json.ts';
 import type { OperationHistory, Op } from '../../history.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../values.ts';
 import { groupBy } from '../../../../core/maps.ts';
 
-/** A completed `send`. The offset is known only if it was acknowledged. */
+/** A completed `send`. Its offset is known only if the send was acknowledged. */
 export interface LogSend {
   readonly op: Op;
   readonly key: string;
@@ -19,7 +19,7 @@ export interface LogSend {
   readonly offset: Integer | undefined;
 }
 
-/** A `poll` that succeeded: messages by key, in order. */
+/** A successful `poll`, with the messages it returned for each key, in order. */
 export interface Poll {
   readonly op: Op;
   readonly logs: ReadonlyMap<string, readonly LogEntry[]>;
@@ -60,7 +60,7 @@ export function logOpsOf(history: OperationHistory): LogOps {
   };
 }
 
-/** Whether the message was acknowledged, or was polled although the result of its send is unknown. */
+/** Returns true if the send was acknowledged, or if it was indefinite but a poll returned its message. */
 export function wasCertainlySent({ wasRead }: LogOps, { op, key, message }: LogSend): boolean {
   return op.type === 'ok' || (op.type === 'info' && wasRead(key, message));
 }
@@ -89,10 +89,10 @@ function messageKeyOf(key: string, message: BigJson): ValueKey {
   return `${key} ${jsonKeyOf(message)}`;
 }
 
-/** How many entries on each side of a message the excerpt of a poll contains. */
+/** The number of entries that a poll excerpt includes on each side of the message. */
 const CONTEXT_ENTRIES = 3;
 
-/** An excerpt of a poll: one key, and the entries around a message. */
+/** Returns an excerpt of a poll that has only the entries around one message in one log. */
 export function pollExcerpt({ op, logs }: Poll, key: string, message: BigJson): BigJson {
   const entries = logs.get(key) ?? [];
   const at = entries.findIndex((entry) => jsonKeyOf(entry.message) === jsonKeyOf(message));
@@ -106,7 +106,7 @@ export function pollExcerpt({ op, logs }: Poll, key: string, message: BigJson): 
   });
 }
 
-/** The operations of each process, in order. */
+/** Groups client operations by process, preserving their order. */
 export function opsByProcess(history: OperationHistory): readonly (readonly Op[])[] {
   const clients = history.filter(({ process }) => process !== 'nemesis');
   return [...groupBy(clients, ({ process }) => process).values()];

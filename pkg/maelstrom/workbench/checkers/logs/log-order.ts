@@ -1,27 +1,20 @@
-/**
- * The order of messages in each log, as far as sends and polls reveal it. Source:
- * `jepsen.tests.kafka/version-orders`.
- */
+/** Infers the order of the messages in each log from sends and polls. Source: `jepsen.tests.kafka/version-orders`. */
 import { getOrInsert } from '../../../../core/maps.ts';
 import { compareNumbers, type Integer, type BigJson } from '../../../json.ts';
 import { jsonKeyOf, type ValueKey } from '../values.ts';
 import { wasCertainlySent, type LogEntry, type LogOps } from './log-ops.ts';
 
-/**
- * One log. An index is the position among the offsets in use, from 0: gaps between offsets are allowed and have no
- * meaning.
- */
+/** The order of one log. Gaps between offsets are allowed, so indices number the offsets in use, starting at 0. */
 export interface LogOrder {
   readonly key: string;
-  /** For each index, the offset and all messages reported there. There should be only one. */
+  /** For each index, the offset and every message observed there. A correct log has one message per offset. */
   readonly slots: readonly { readonly offset: Integer; readonly messages: readonly BigJson[] }[];
-  /** The index of a message; the last one if it has several. */
+  /** Returns the index of a message, or its last index if it appears more than once. */
   readonly indexOf: (message: BigJson) => number | undefined;
-  /** The message at an index. */
   readonly messageAt: (index: number) => BigJson;
 }
 
-/** Computed from all acknowledged and all polled messages. */
+/** Builds each log's order from all acknowledged and polled messages. */
 export function logOrdersOf(ops: LogOps): ReadonlyMap<string, LogOrder> {
   const logs = new Map<string, Map<Integer, Map<ValueKey, BigJson>>>();
   const record = (key: string, { offset, message }: LogEntry): void => {

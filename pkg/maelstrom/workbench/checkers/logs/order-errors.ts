@@ -1,6 +1,6 @@
 /**
- * Checks that each client reads and writes the logs without going back and without skipping messages. Source:
- * `jepsen.tests.kafka`, `int-poll-skip`, `poll-skip`, `nonmonotonic-poll`, `nonmonotonic-send`.
+ * Checks that each client's sends and polls only move forward through a log, and that its polls don't skip messages.
+ * Source: `int-poll-skip`, `poll-skip`, `nonmonotonic-poll`, and `nonmonotonic-send` in `jepsen.tests.kafka`.
  */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
 import type { OperationHistory } from '../../history.ts';
@@ -8,7 +8,7 @@ import { jsonListOf, opToJson } from '../values.ts';
 import { opsByProcess, pollExcerpt, type LogOps, type Poll, type LogSend } from './log-ops.ts';
 import type { LogOrder } from './log-order.ts';
 
-/** Steps that skip messages, and steps that do not go forward. */
+/** Steps that skip messages, and steps that repeat a message or move backward. */
 interface OrderErrors {
   readonly skips: readonly BigJsonObject[];
   readonly nonmonotonic: readonly BigJsonObject[];
@@ -16,7 +16,7 @@ interface OrderErrors {
 
 type Orders = ReadonlyMap<string, LogOrder>;
 
-/** Order errors between consecutive messages of one poll. */
+/** Finds ordering errors between consecutive messages in a single poll. */
 export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderErrors {
   const checker = new OrderChecker(orders);
   for (const poll of polls) {
@@ -33,7 +33,7 @@ export function errorsWithinPolls({ polls }: LogOps, orders: Orders): OrderError
   return checker;
 }
 
-/** Order errors between consecutive polls of a process. A newly assigned key starts over. */
+/** Finds ordering errors between consecutive polls by the same process. A newly assigned key starts over. */
 export function errorsBetweenPolls(
   history: OperationHistory,
   { polls }: LogOps,
@@ -56,9 +56,7 @@ export function errorsBetweenPolls(
   return checker;
 }
 
-/**
- * Order errors between consecutive sends of a process. Other processes may send in between, so skips have no meaning.
- */
+/** Finds sends by one process that don't move forward. Skips are fine because other processes can send in between. */
 export function nonmonotonicSends(
   history: OperationHistory,
   { sends }: LogOps,
@@ -86,7 +84,7 @@ class OrderChecker implements OrderErrors {
     this.#orders = orders;
   }
 
-  /** Checks a step between two messages of a log. Messages without a known index are ignored. */
+  /** Checks the step from one message in a log to another. Messages with no known index are ignored. */
   checkStep(key: string, from: BigJson, to: BigJson, evidence: () => BigJsonObject): void {
     const order = this.#orders.get(key);
     const [before, after] = [order?.indexOf(from), order?.indexOf(to)];
@@ -103,7 +101,7 @@ class OrderChecker implements OrderErrors {
   }
 }
 
-/** Yields the items of each process in order, with a map in which the caller keeps the previous item of each key. */
+/** Yields each process's items in order, along with a map that the caller uses to track the previous item per key. */
 function* withPredecessors<T extends Poll | LogSend>(
   history: OperationHistory,
   items: readonly T[],

@@ -1,18 +1,18 @@
-/** A lower bound for how far polls were behind. Source: `jepsen.tests.kafka/realtime-lag`. */
+/** Computes a lower bound on how far polls lagged behind the log. Source: `jepsen.tests.kafka/realtime-lag`. */
 import { maxInteger, type Integer, type BigJsonObject } from '../../../json.ts';
 import { callsOf, type OperationHistory, type ProcessId } from '../../history.ts';
 import { jsonListOf } from '../values.ts';
 import type { LogEntry, LogOps } from './log-ops.ts';
 
-/** An offset of a log was known to exist from this time on, in nanoseconds. */
+/** A log offset and the time, in nanoseconds, when it was first known to exist. */
 interface KnownOffset {
   readonly time: number;
   readonly offset: Integer;
 }
 
 /**
- * The poll that was furthest behind. Its lag is how long, in seconds, the first offset that its process has not read
- * had been known to exist when the poll began. All fields are 0 if no poll was behind.
+ * Returns the poll that lagged the most. The lag is the time in seconds from when the process's first unread offset
+ * was known to exist until the poll started. All fields are 0 if no poll lagged.
  */
 export function worstRealtimeLag(history: OperationHistory, ops: LogOps): BigJsonObject {
   const known = knownOffsets(ops);
@@ -48,7 +48,7 @@ export function worstRealtimeLag(history: OperationHistory, ops: LogOps): BigJso
   return worst;
 }
 
-/** For each log, when each new highest offset became known, in order. */
+/** For each log, lists every new highest offset and the time it became known, in order. */
 function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly KnownOffset[]> {
   const seen = [
     ...sends.flatMap(({ op, key, offset }) => (offset === undefined ? [] : [{ op, key, offset }])),
@@ -69,7 +69,7 @@ function knownOffsets({ sends, polls }: LogOps): ReadonlyMap<string, readonly Kn
   return known;
 }
 
-/** The first known offset after this one. Clients usually read near the end, so the search starts there. */
+/** Returns the first known offset after `offset`. Searches backward because clients usually read near the end. */
 function firstAfter(known: readonly KnownOffset[], offset: Integer): KnownOffset | undefined {
   return known[known.findLastIndex((entry) => entry.offset <= offset) + 1];
 }

@@ -1,16 +1,16 @@
 /**
- * The anomalies of transactions, and which of them imply others. Sources: A. Adya, "Weak Consistency" (1999),
- * chapters 3 and 4, for G0 to G2-item; P. Bailis et al., "Highly Available Transactions" (2013), for lost
- * update; A. Cerone et al. (2015) for internal consistency; K. Kingsbury, P. Alvaro, "Elle" (2020), for the
- * rest and for the names, which are those of its results.
+ * Defines the transaction anomalies and the implications between them. G0 through G2-item are from A. Adya, "Weak
+ * Consistency" (1999), chapters 3 and 4. Lost update is from P. Bailis et al., "Highly Available Transactions" (2013),
+ * and internal consistency is from A. Cerone et al. (2015). The remaining anomalies and all the names are from
+ * K. Kingsbury and P. Alvaro, "Elle" (2020).
  */
 
-/** Cycles of dependencies, the most severe first. All reads here are of single items. */
+/** The types of dependency cycle, most severe first. All reads are item reads, never predicate reads. */
 export const CYCLE_TYPES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 
 export type CycleType = (typeof CYCLE_TYPES)[number];
 
-/** A cycle may also include edges for the order of a process, or for real time. */
+/** A cycle can also include process-order or real-time edges. */
 export type CycleAnomaly = CycleType | `${CycleType}-process` | `${CycleType}-realtime`;
 
 export type Anomaly =
@@ -29,12 +29,12 @@ export type Anomaly =
 
 type CycleFamily = CycleType | 'G1' | 'G2';
 
-/** What models forbid: anomalies, or families of them. */
+/** An anomaly or family of anomalies that a consistency model can forbid. */
 export type AnomalyFamily = Anomaly | `${CycleFamily}${(typeof ORDERS)[number]}`;
 
 const ORDERS = ['', '-process', '-realtime'] as const;
 
-/** Each anomaly with the more general ones of which it is a special case. */
+/** Pairs each anomaly with the more general anomalies that it implies. */
 const BASE_IMPLICATIONS: readonly (readonly [CycleFamily, readonly CycleFamily[]])[] = [
   ['G0', ['G1c']],
   ['G1c', ['G1']],
@@ -58,19 +58,19 @@ const IMPLIES = new Map<AnomalyFamily, readonly AnomalyFamily[]>([
   ),
   ['G1a', ['G1']],
   ['G1b', ['G1']],
-  // The result of the read is unknown, so no guarantee can be confirmed.
+  // We don't know what was read, so we can't confirm any guarantee.
   ['unexpected-steps', ['G1a']],
   // No transaction wrote the value that was read.
   ['garbage-read', ['G1a']],
-  // A read of a later write in the same transaction is the smallest cycle.
+  // Reading a later write from the same transaction is the smallest possible cycle.
   ['future-read', ['G1c']],
-  // If two reads do not fit the same order of appends, they cannot both be committed states.
+  // If two reads disagree about the append order, they can't both have observed committed state.
   ['incompatible-order', ['G1a']],
   ['dirty-update', ['G1a']],
   ['lost-update', ['G2-item']],
 ]);
 
-/** The anomaly itself, and all others that it implies. */
+/** Returns the anomaly and every anomaly that it implies. */
 export function impliedBy(anomaly: AnomalyFamily): ReadonlySet<AnomalyFamily> {
   const found = new Set<AnomalyFamily>([anomaly]);
   for (const next of found) {

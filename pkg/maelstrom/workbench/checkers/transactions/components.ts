@@ -1,8 +1,8 @@
-/** Strongly connected components. Source: R. Tarjan, 1972. Without recursion, as histories are long. */
+/** Finds strongly connected components (R. Tarjan, 1972). The search is iterative because histories can be long. */
 
 /**
- * The components with at least two nodes, which contain the cycles. Nodes are 0 to size - 1, and no edge
- * leads from a node to itself. O(size + edges).
+ * Returns the components with at least two nodes, which are the ones that contain cycles. Nodes are numbered from 0 to
+ * size - 1, and the graph must not have self-loops. Runs in O(size + edges) time.
  */
 export function cyclicComponents(
   size: number,

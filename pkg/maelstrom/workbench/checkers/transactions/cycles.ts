@@ -1,7 +1,6 @@
 /**
- * Finds cycles in a dependency graph: for each kind that models forbid, the shortest one in each component.
- * Source: K. Kingsbury, P. Alvaro, "Elle" (2020), section 6; the specifications of the kinds are those of
- * `elle.txn`.
+ * Finds the shortest cycle of each forbidden type in each component of a dependency graph. Source: K. Kingsbury and
+ * P. Alvaro, "Elle" (2020), section 6. The cycle types are defined as in `elle.txn`.
  */
 import {
   CYCLE_TYPES,
@@ -23,26 +22,26 @@ interface CycleStep {
 
 export interface FoundCycle {
   readonly type: CycleAnomaly;
-  /** Each step begins where the previous one ends, and the first one where the last one ends. */
+  /** Each step starts where the previous one ended, and the last step leads back to the start. */
   readonly steps: readonly CycleStep[];
 }
 
 interface CycleSearch {
   readonly cycles: readonly FoundCycle[];
-  /** Kinds for which the search was stopped before it found anything. */
+  /** The cycle types whose search hit the edge limit without finding anything. */
   readonly gaveUp: readonly CycleAnomaly[];
 }
 
-/** The most edges that the search for one kind follows in one component. */
+/** The maximum number of edges to follow when searching one component for one cycle type. */
 const EDGES_MAX = 3_000_000;
 
-/** The definition of a kind of cycle. */
+/** Defines a cycle type. */
 interface CycleSpec {
   readonly name: CycleAnomaly;
   readonly base: CycleType;
   readonly order: 'process' | 'realtime' | undefined;
   readonly relations: ReadonlySet<Relation>;
-  /** Every cycle of the kind has an edge with this relation. The search begins there. */
+  /** Every cycle of this type has an edge with this relation, so the search starts from those edges. */
   readonly anchor: Relation;
 }
 
@@ -54,7 +53,7 @@ const ANCHORS: Readonly<Record<CycleType, Relation>> = {
   'G2-item': 'rw',
 };
 
-/** All kinds. A kind comes before those that it implies. */
+/** All cycle types, ordered so that each one comes before the types it implies. */
 const CYCLE_SPECS: readonly CycleSpec[] = [
   undefined,
   'process' as const,
@@ -69,7 +68,7 @@ function specOf(base: CycleType, order: 'process' | 'realtime' | undefined): Cyc
   return { name, base, order, relations, anchor: ANCHORS[base] };
 }
 
-/** @param isWanted Selects the kinds of cycles to search for. */
+/** @param isWanted Selects the cycle types to search for. */
 export function findCycles(
   graph: DependencyGraph,
   isWanted: (type: CycleAnomaly) => boolean,
@@ -91,10 +90,10 @@ export function findCycles(
   return { cycles, gaveUp: [...gaveUp] };
 }
 
-/** A state of the search: a node, and properties of the path to it. */
+/** A search state: a node, plus a summary of the path that led to it. */
 interface SearchState {
   readonly node: number;
-  /** The number of anti-dependencies (`rw` edges) on the path, including the anchor; 2 also stands for more. */
+  /** The number of anti-dependencies (`rw` edges) on the path, including the anchor. Capped at 2. */
   readonly rw: number;
   readonly lastRw: boolean;
   /** Whether the path has a `process` or `realtime` edge. */
@@ -125,7 +124,7 @@ function shortestCycle(
   return best;
 }
 
-/** For each node on a cycle of the kind's relations, the number of its component. */
+/** Maps each node to its component number, using only the spec's relations. Nodes not on a cycle are omitted. */
 function subcomponents(
   graph: DependencyGraph,
   component: readonly number[],
@@ -157,14 +156,14 @@ function* stepsFrom(
   }
 }
 
-/** Breadth-first search from the end of the anchor to its beginning. */
+/** Searches breadth first for a path from the anchor edge's target back to its source. */
 function cycleThrough(
   graph: DependencyGraph,
   anchor: CycleStep,
   options: {
     readonly spec: CycleSpec;
     readonly componentOf: ReadonlyMap<number, number>;
-    /** Only shorter cycles are of interest. */
+    /** Only look for cycles shorter than this. */
     readonly lengthMax: number;
     readonly edges: number;
   },
@@ -213,21 +212,21 @@ function stateKeyOf({ node, rw, lastRw, ordered }: SearchState): string {
   return `${node} ${rw} ${lastRw} ${ordered}`;
 }
 
-/** Whether no continuation of the path can give a cycle of the kind. */
+/** Returns true if the path can't be extended into a cycle of this type. */
 function isDeadEnd({ base }: CycleSpec, { rw, lastRw, previous }: SearchState): boolean {
   if (base === 'G-single') return rw > 1;
   return base === 'G-nonadjacent' && lastRw && previous?.lastRw === true;
 }
 
-/** Whether the path, which has reached the beginning of the anchor, is a cycle of the kind. */
+/** Returns true if a path that has returned to the anchor's source forms a cycle of this type. */
 function isComplete({ base, order }: CycleSpec, { rw, lastRw, ordered }: SearchState): boolean {
   if (order !== undefined && !ordered) return false;
-  // The anchor is an anti-dependency, so the edge before it must not be one.
+  // The anchor is an anti-dependency, so the edge just before it can't be another one.
   if (base === 'G-nonadjacent') return rw > 1 && !lastRw;
   return base !== 'G2-item' || rw > 1;
 }
 
-/** A path that visits a node twice consists of smaller cycles, which may be of other kinds. */
+/** Rejects paths that visit a node twice, because they're made of smaller cycles that may have other types. */
 function isSimple(steps: readonly CycleStep[]): boolean {
   return new Set(steps.map(({ from }) => from)).size === steps.length;
 }

@@ -1,6 +1,6 @@
 /**
- * Consistency models, and the anomalies that each one forbids in addition to the weaker models that it implies. Sources
- * as in `anomalies.ts`; the graph of models is that of jepsen.io/consistency and of Elle's `consistency_model`.
+ * Defines the consistency models. Each model lists the weaker models it implies and the additional anomalies it
+ * forbids. The hierarchy follows jepsen.io/consistency and Elle's `consistency_model`. See `anomalies.ts` for sources.
  */
 import { impliedBy, type Anomaly, type AnomalyFamily } from './anomalies.ts';
 
@@ -78,7 +78,7 @@ const MODELS: Readonly<Record<string, Model>> = {
   },
 };
 
-/** Other names of the same models, such as Adya's levels. */
+/** Aliases for the models, such as Adya's isolation levels. */
 const SYNONYMS: Readonly<Record<string, string>> = {
   'PL-1': 'read-uncommitted',
   'PL-2': 'read-committed',
@@ -96,13 +96,13 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   'strong-serializable': 'strict-serializable',
 };
 
-/** All names that a user may choose. */
+/** Every model name that a user can specify. */
 export const CONSISTENCY_MODELS: readonly string[] = [
   ...Object.keys(MODELS),
   ...Object.keys(SYNONYMS),
 ];
 
-/** The model itself, and all weaker models that it implies. An unknown name implies nothing. */
+/** Returns the model and every weaker model that it implies. An unknown name implies no other models. */
 function impliedModels(name: string): ReadonlySet<string> {
   const found = new Set([SYNONYMS[name] ?? name]);
   for (const model of found) {
@@ -111,7 +111,7 @@ function impliedModels(name: string): ReadonlySet<string> {
   return found;
 }
 
-/** Whether an anomaly proves that one of these models was violated. */
+/** Returns true if the anomaly violates at least one of the models. */
 export function isForbidden(anomaly: Anomaly, models: readonly string[]): boolean {
   const implied = impliedBy(anomaly);
   return models
@@ -119,7 +119,7 @@ export function isForbidden(anomaly: Anomaly, models: readonly string[]): boolea
     .some((model) => MODELS[model]?.forbids.some((family) => implied.has(family)));
 }
 
-/** The weakest models that the anomalies violate, and the stronger models that are therefore violated too. */
+/** Returns the weakest models that the anomalies violate, and the stronger models that they rule out as a result. */
 export function violatedModels(anomalies: readonly Anomaly[]): {
   readonly not: readonly string[];
   readonly alsoNot: readonly string[];

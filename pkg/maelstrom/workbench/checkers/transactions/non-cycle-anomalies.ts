@@ -1,17 +1,17 @@
-/** Anomalies of both lists and registers that can be detected without a graph. Source: `elle.txn`. */
+/** Finds anomalies common to lists and registers that don't need a dependency graph. Source: `elle.txn`. */
 import type { BigJson, BigJsonObject } from '../../../json.ts';
 import { jsonKeyOf, jsonListOf, opToJson, type ValueKey, nilOrJson } from '../values.ts';
 import { KeyValueIndex, type MicroOp, type Transaction } from './transaction.ts';
 
-/** One case of an anomaly: the data for the result, and its explanation in words. */
+/** One instance of an anomaly, with structured details and a human-readable explanation. */
 export interface AnomalyCase {
   readonly details: BigJsonObject;
   readonly explanation: string;
 }
 
 /**
- * Several transactions that read the same version of a key and then wrote the key: all updates but one are
- * lost. Source: `elle.txn/lost-update-cases`; Adya's H-lu.
+ * Finds transactions that read the same version of a key and then wrote to that key, so that all but one of the
+ * updates are lost. Source: `elle.txn/lost-update-cases` and Adya's H-lu.
  */
 export function lostUpdates(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   const updates = new KeyValueIndex<{ key: BigJson; value: BigJson; by: Transaction[] }>();
@@ -34,7 +34,7 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Anom
     }));
 }
 
-/** The first reads of all keys that a transaction read before it wrote them. */
+/** Returns the first read of each key that the transaction read and then wrote. */
 function readsBeforeWrites({ microOps }: Transaction): readonly MicroOp[] {
   const read = new Map<ValueKey, MicroOp>();
   const written = new Set<ValueKey>();
@@ -53,8 +53,8 @@ function readsBeforeWrites({ microOps }: Transaction): readonly MicroOp[] {
 }
 
 /**
- * Replies whose steps differ from those of the request, for example a read that comes back as a write. What was read is
- * unknown then, and the other checks would ignore it.
+ * Finds responses whose steps don't match the request, such as a read that comes back as a write. We can't tell what
+ * such a transaction read, so the other checks would silently ignore it.
  */
 export function unexpectedSteps(transactions: readonly Transaction[]): readonly AnomalyCase[] {
   return transactions.flatMap((transaction) => {
@@ -83,7 +83,7 @@ function functionOfStep(step: BigJson | undefined): ValueKey {
   return jsonKeyOf(jsonListOf(step)[0] ?? null);
 }
 
-/** A case that consists of one wrong read. */
+/** Builds an anomaly case from a single incorrect read. */
 export function readCase(
   transaction: Transaction,
   { key, value }: MicroOp,

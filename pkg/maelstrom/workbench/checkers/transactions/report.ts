@@ -1,6 +1,6 @@
 /**
- * The result of a check of transactions: anomalies by name, with a description of each cycle. Also adds process
- * order and real-time order to the graph.
+ * Builds the result of a transaction checker, which groups anomalies by name and explains each cycle. Also adds
+ * process-order and real-time edges to the dependency graph.
  */
 import type { BigJson } from '../../../json.ts';
 import type { CheckResult } from '../../verdict.ts';
@@ -15,24 +15,24 @@ import { groupBy } from '../../../../core/maps.ts';
 import { itemAt } from '../../../../core/item-at.ts';
 
 export interface TransactionCheckOptions {
-  /** Names from `CONSISTENCY_MODELS`. All of them are required. */
+  /** Names from `CONSISTENCY_MODELS`. The history must satisfy all of them. */
   readonly consistencyModels: readonly string[];
 }
 
-/** The most cases of each anomaly that the result contains. */
+/** The maximum number of cases listed for each anomaly. */
 const CASES_MAX = 8;
 
-/** The input from the checker of lists or registers: anomalies without cycles, the graph, and explanations of edges. */
+/** The output of the list or register checker: non-cycle anomalies, the dependency graph, and an edge explainer. */
 interface Findings {
   readonly cases: ReadonlyMap<Anomaly, readonly AnomalyCase[]>;
   readonly graph: DependencyGraph;
-  /** Explains why the first transaction comes before the second, for edges caused by data. */
+  /** Explains why a data dependency orders the first transaction before the second. */
   readonly explain: (reason: EdgeReason, from: string, to: string) => string;
-  /** Whether the verdict is unknown after an incomplete search. In Maelstrom this is not so for registers. */
+  /** Whether an incomplete search makes the verdict `unknown`. In Maelstrom, it doesn't for registers. */
   readonly unknownIfIncomplete: boolean;
 }
 
-/** Searches for the cycles that the models forbid, and combines all findings. */
+/** Searches for cycles that the models forbid and combines them with the other findings. */
 export function transactionResult(
   transactions: readonly Transaction[],
   { cases, graph, explain, unknownIfIncomplete }: Findings,
@@ -106,7 +106,7 @@ function explainEdge(
   return explain(reason, from, to);
 }
 
-/** Links each transaction of a process to the next one. */
+/** Links each transaction to the next transaction from the same process. */
 function linkProcesses(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const last = new Map<unknown, Transaction>();
   for (const transaction of transactions) {
@@ -119,9 +119,9 @@ function linkProcesses(graph: DependencyGraph, transactions: readonly Transactio
 }
 
 /**
- * Links each successful transaction to those that began after it ended, omitting edges that follow by transitivity:
- * when T ends, its own predecessors leave the frontier, as T's successors are reached through T. So the number of
- * incoming edges is at most the concurrency.
+ * Links each successful transaction to the transactions that started after it completed, omitting transitive edges.
+ * When T completes, its predecessors leave the frontier because they can reach later transactions through T. This
+ * bounds each transaction's in-degree by the concurrency.
  */
 function linkRealtime(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const frontier = new Set<Transaction>();

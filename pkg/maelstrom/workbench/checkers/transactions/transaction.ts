@@ -1,26 +1,26 @@
-/** Transactions in the form that the checkers use: the parsed `txn` operations of a history. */
+/** Parses the `txn` operations in a history into the form that the transaction checkers use. */
 import type { BigJson } from '../../../json.ts';
 import { callsOf, type OperationHistory, type Op } from '../../history.ts';
 import { jsonKeyOf, jsonListOf, type ValueKey } from '../values.ts';
 
-/** One step of a transaction. A write is `append` or `w`. */
+/** One step (micro-operation) in a transaction. Both `append` and `w` count as writes. */
 export interface MicroOp {
   readonly isRead: boolean;
   readonly key: BigJson;
-  /** The value written or read; null if the read has no reply. */
+  /** The value that was written or read. Null for a read that got no response. */
   readonly value: BigJson;
 }
 
 export interface Transaction {
-  /** The number of the transaction, from 0, in order of invocation. */
+  /** The transaction's position in invocation order, starting at 0. */
   readonly number: number;
-  /** Its name in explanations, which gives its position in the history: `T12`. */
+  /** The name used in explanations, such as `T12`. The number is the transaction's history index. */
   readonly name: string;
-  /** `fail`: it certainly did not happen. `info`: unknown. */
+  /** `fail` means that the transaction definitely didn't happen, and `info` means that its outcome is unknown. */
   readonly type: 'ok' | 'fail' | 'info';
-  /** Its completion, or its invocation if there is none. */
+  /** The completion, or the invocation if the transaction never completed. */
   readonly op: Op;
-  /** The positions of its invocation and completion in the history. */
+  /** The history indices of the invocation and the completion. */
   readonly invoked: number;
   readonly completed: number | undefined;
   /** The steps in the request. */
@@ -43,14 +43,14 @@ export function transactionsOf(history: OperationHistory): readonly Transaction[
     });
 }
 
-/** Written values are taken from the request, and read values from the reply. */
+/** Takes written values from the request and read values from the response. */
 function parseMicroOp(requested: BigJson, answered: BigJson | undefined): MicroOp {
   const [f, key = null, written = null] = jsonListOf(requested);
   const [, , read = null] = jsonListOf(answered);
   return { isRead: f === 'r', key, value: f === 'r' ? read : written };
 }
 
-/** A map whose entries are found by a key and a value, for example for the writer of a value. */
+/** A map indexed by key-value pairs. It's used, for example, to look up which transaction wrote a value. */
 export class KeyValueIndex<T> {
   readonly #keys = new Map<ValueKey, Map<ValueKey, T>>();
 
@@ -69,7 +69,7 @@ export class KeyValueIndex<T> {
   }
 }
 
-/** The reads of successful transactions. What other transactions read is unknown. */
+/** Returns the reads from successful transactions. We don't know what the other transactions read. */
 export function successfulReadsIn(
   transactions: readonly Transaction[],
 ): readonly (readonly [Transaction, MicroOp])[] {
@@ -96,7 +96,7 @@ export function indexBySteps(
   return index;
 }
 
-/** The writer of each value. */
+/** Maps each written value to the transaction that wrote it. */
 export function writersIn(transactions: readonly Transaction[]): KeyValueIndex<Transaction> {
   const writers = new KeyValueIndex<Transaction>();
   for (const transaction of transactions) {
@@ -107,7 +107,7 @@ export function writersIn(transactions: readonly Transaction[]): KeyValueIndex<T
   return writers;
 }
 
-/** Writes that the same transaction has overwritten, which no other transaction should see. */
+/** Indexes writes that were overwritten within the same transaction. No other transaction should see them. */
 export function intermediateWritesIn(
   transactions: readonly Transaction[],
 ): KeyValueIndex<Transaction> {

@@ -1,25 +1,25 @@
-/** For transactions: describes the worst anomaly, with the transactions that cause it. */
+/** Explains the most serious transaction anomaly and lists the transactions involved. */
 import type { BigJsonObject } from '../../../json.ts';
 import { jsonListOf, jsonObjectOf, textOrJson } from '../../checkers/values.ts';
 import { describeOp, type Explanation, type BlameContext } from './evidence.ts';
 
 /**
- * What the names mean, for readers who do not know the papers. The clearest and worst come first, so cycles come after
- * errors that a single read shows.
+ * A plain description of each anomaly, for readers who don't know the literature. The clearest and most serious
+ * anomalies come first, so those that show up in a single read are listed before cycles.
  */
 const MEANINGS: Readonly<Record<string, string>> = {
-  'unexpected-steps': 'an answer with other steps than were asked for',
-  'garbage-read': 'a read of what nobody wrote',
-  'duplicate-elements': 'an element twice in a list',
+  'unexpected-steps': "a response whose steps don't match the request",
+  'garbage-read': 'a read of a value that was never written',
+  'duplicate-elements': 'an element that appears twice in a list',
   internal: 'a transaction that contradicts itself',
-  'future-read': 'a read of what the transaction writes later',
+  'future-read': "a read of the transaction's own later write",
   G1a: 'an aborted read',
   G1b: 'an intermediate read',
-  'incompatible-order': 'two reads that fit no common order',
-  'dirty-update': 'an update built on an aborted one',
-  G0: 'a dirty write: writes that interleave',
+  'incompatible-order': 'two reads that disagree about the append order',
+  'dirty-update': 'an update based on an aborted write',
+  G0: 'a write cycle',
   G1c: 'circular information flow',
-  'cyclic-versions': 'versions in a circle',
+  'cyclic-versions': 'a cycle in the version order',
   'lost-update': 'a lost update',
   'G-single': 'read skew',
   'G-nonadjacent': 'a long fork',
@@ -37,11 +37,15 @@ export function explainAnomaly({ history, results }: BlameContext): Explanation 
   const base = name.replace(/-(process|realtime)$/, '');
   const meaning = MEANINGS[base] ?? base;
   const order =
-    name === base ? '' : name.endsWith('realtime') ? ' across real time' : ' within a process';
+    name === base
+      ? ''
+      : name.endsWith('realtime')
+        ? ' involving real-time order'
+        : ' involving process order';
   const others = Object.keys(anomalies).filter((other) => other !== name);
   return {
     sentence:
-      `${name}, ${meaning}${order}: ${textOrJson(first['explanation'])}.` +
+      `${name} (${meaning}${order}): ${textOrJson(first['explanation'])}.` +
       (others.length === 0 ? '' : ` Also found: ${others.join(', ')}.`),
     evidence: indicesIn(first).flatMap((index) => {
       const op = history[index];
@@ -50,7 +54,7 @@ export function explainAnomaly({ history, results }: BlameContext): Explanation 
   };
 }
 
-/** An unusual observation of the checker that violates no guarantee. */
+/** Reports the checker's warning, if any. A warning flags something unusual that doesn't violate a guarantee. */
 export function explainWarning({ results: { warning } }: BlameContext): Explanation | undefined {
   return typeof warning === 'string' ? { sentence: warning, evidence: [] } : undefined;
 }
@@ -62,7 +66,7 @@ function severityRank(name: string): number {
   return order * SEVERITY.length + (at === -1 ? SEVERITY.length - 1 : at);
 }
 
-/** The positions of the transactions in a case, without duplicates. */
+/** Returns the distinct history indices of the transactions in an anomaly case. */
 function indicesIn(found: BigJsonObject): readonly number[] {
   const quoted = [
     ...jsonListOf(found['cycle']),

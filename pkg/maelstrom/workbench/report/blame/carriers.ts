@@ -1,6 +1,6 @@
 /**
- * Finds the message fields from which nodes learn broadcast values. Values are small integers, so a counter or a term in
- * an unrelated message often equals one.
+ * Finds the message fields that carry broadcast values between nodes. The values are small integers, so a counter or
+ * term number in an unrelated message often matches one by coincidence.
  */
 import { getOrInsert } from '../../../../core/maps.ts';
 import { involvesClient } from '../../../message.ts';
@@ -8,12 +8,12 @@ import { jsonKeyOf, jsonListOf, type ValueKey } from '../../checkers/values.ts';
 import { partsOfBody, type BlameContext } from './evidence.ts';
 
 /**
- * A field is a carrier if a node once returned a value that it had received only in that field.
- * @returns no fields if a node learned a value that no recorded message contains, because then values also travel in a
- *   form that we can't see.
+ * Returns the carrier fields. A field is a carrier if a node returned a value that it had received only in that field.
+ * The set is empty if a node learned a value that isn't in any recorded message, because values must then also be
+ * traveling in a form that we can't see.
  */
 export function carrierFields({ history, journal }: BlameContext): ReadonlySet<string> {
-  // For each node, when each value first appeared in a read. A value that a client gave it wasn't learned from a peer.
+  // Record when each value first appeared in a read on each node. Skip values that the node got from a client.
   const learned = new Map<string, Map<ValueKey, { time: number; fields: Set<string> }>>();
   const adds = history.filter(({ type, f }) => type === 'invoke' && f !== 'read');
   const origins = new Map(adds.map(({ value, node }) => [jsonKeyOf(value), node]));
