@@ -1,28 +1,27 @@
-/** The combinations that a sweep asks for, as plain data that is still to be validated. */
+/** Expands a sweep into its combinations, as plain data that hasn't been validated yet. */
 import { mapValues } from '../core/maps.ts';
 import { setAt } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { addDependentDefaults } from './dependent-defaults.ts';
 import { isMapping } from '../experiment/schema/problem.ts';
 
-/** Most combinations of one sweep. */
+/** The maximum number of combinations in a sweep. */
 export const COMBINATIONS_MAX = 2000;
 
 export interface SweptValue {
-  /** The path as the file has it: `nodes.count`. */
+  /** The setting's path as written in the file, such as `nodes.count`. */
   readonly name: string;
   readonly value: unknown;
 }
 
-/** One combination. */
 export interface Combination {
   readonly values: readonly SweptValue[];
-  /** The experiment with these values; undefined if a value cannot be set, for the reason `problem`. */
+  /** The experiment with these values applied. Undefined if a value can't be set, in which case `problem` says why. */
   readonly data: unknown;
   readonly problem?: string;
 }
 
-/** The fields that vary, in the order of the file. */
+/** Returns the swept settings in file order. */
 export function axesOf({ sweep }: Pick<Experiment, 'sweep'>): readonly SweptField[] {
   return Object.entries(sweep ?? {}).flatMap(([name, values]) =>
     typeof values === 'object' ? [{ name, values: listOf(values) }] : [],
@@ -34,7 +33,7 @@ export interface SweptField {
   readonly values: readonly unknown[];
 }
 
-/** The number of combinations, computed without listing them. */
+/** Counts the combinations without building them. */
 export function combinationCount({ sweep }: Pick<Experiment, 'sweep'>): number {
   return Object.values(sweep ?? {}).reduce<number>(
     (product, values) => (typeof values === 'object' ? product * lengthOf(values) : product),
@@ -42,7 +41,7 @@ export function combinationCount({ sweep }: Pick<Experiment, 'sweep'>): number {
   );
 }
 
-/** All combinations; the last field varies fastest. */
+/** Returns every combination. The last setting varies fastest. */
 export function combinationsOf(experiment: Experiment): readonly Combination[] {
   const { sweep: _, fromFiles, ...data } = experiment;
   const read = fromFiles?.combinations ?? [];
@@ -52,7 +51,7 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
     [[]],
   );
   return choices.map((values) => {
-    // The values that name files are replaced by what was read from them.
+    // Replace values that refer to files with the data that was read from those files.
     const files = read.find((each) =>
       values.every(
         ({ name, value }) =>
@@ -68,7 +67,7 @@ export function combinationsOf(experiment: Experiment): readonly Combination[] {
   });
 }
 
-/** A section that's swept as a whole has lost the defaults that it had. */
+/** Reapplies the dependent defaults, which are lost when a sweep replaces a whole section. */
 function withDefaults(data: unknown): unknown {
   if (!isMapping(data)) return data;
   const copy = mapValues(data, (section) => (isMapping(section) ? { ...section } : section));
@@ -97,8 +96,8 @@ function lengthOf(values: Values): number {
 }
 
 /**
- * A range counts its steps and rounds to twelve digits: 0.1 three times is 0.3. A range too long for any sweep
- * is truncated.
+ * Expands a range into a list. Values are rounded to 12 digits, so three steps of 0.1 give exactly 0.3. A range that's
+ * too long for any sweep is truncated.
  */
 function listOf(values: Values): readonly unknown[] {
   if (!('from' in values)) return values;

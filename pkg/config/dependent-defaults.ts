@@ -1,10 +1,10 @@
-/** The defaults that depend on other fields. All other defaults are in the schema. */
+/** Applies the defaults that depend on other settings. All other defaults are in the schema. */
 import { isLoopback } from '../core/ip.ts';
 import { PER_NODE_LISTS } from '../experiment/schema/nodes.ts';
 import { setDefault, valueAt } from '../experiment/schema/problem.ts';
 import { KIND_LIST } from '../kinds/kind-lookup.ts';
 
-/** Changes `data` and its sections in place. */
+/** Modifies `data` and its sections in place. */
 export function addDependentDefaults(data: unknown): void {
   const perNode = PER_NODE_LISTS.map((path) => valueAt(data, path)).find((list) =>
     Array.isArray(list),

@@ -1,11 +1,11 @@
 /**
- * Numbers with more digits than a double holds. Rounding them is right for times and shares. But an experiment that
- * computes in exact fractions must get the values that the file says, so there such a number is kept as text.
+ * Handles numbers that have more digits than a double can hold. Rounding is fine for times and probabilities, but an
+ * experiment that uses exact arithmetic needs the values as written, so it keeps them as strings.
  */
 import { type Document, visit } from 'yaml';
 import { rational } from '../algorithms/agreement/arithmetic.ts';
 
-/** A number that differs from its nearest double. `parse.ts` chooses one of the two forms by the field. */
+/** A number that differs from the nearest double. `parse.ts` picks one of the two forms, depending on the setting. */
 export class LongNumber {
   readonly rounded: number;
   readonly text: string;
@@ -16,7 +16,7 @@ export class LongNumber {
   }
 }
 
-/** Replaces each number of a YAML document that had to be rounded by a `LongNumber`. */
+/** Replaces each number in a YAML document that had to be rounded with a `LongNumber`. */
 export function markLongNumbers(document: Document): void {
   visit(document, {
     Scalar: (key, scalar) => {
@@ -27,10 +27,10 @@ export function markLongNumbers(document: Document): void {
   });
 }
 
-/** The number in a cell of a table; a `LongNumber` if it has to be rounded. */
+/** Parses a table cell as a number. Returns a `LongNumber` if the value has to be rounded. */
 export function readNumber(text: string): number | LongNumber {
   const value = Number(text);
-  // A double holds any 15 digits.
+  // A double can hold any 15-digit number.
   const isShort = text.length <= 15 && !/e/i.test(text);
   return isShort || !Number.isFinite(value) ? value : markIfRounded(value, text);
 }
@@ -43,7 +43,7 @@ function markIfRounded(value: number, text: string): number | LongNumber {
     : new LongNumber(value, text);
 }
 
-/** Rewrites the other forms that YAML accepts: 0x1F, 0o17, +1, .5 and 5. */
+/** Converts YAML's other number formats (`0x1F`, `0o17`, `+1`, `.5`, and `5.`) to plain decimal. */
 function toDecimal(source: string): string {
   if (/^0[xo]/.test(source)) return `${BigInt(source)}`;
   return source

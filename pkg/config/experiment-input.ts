@@ -1,12 +1,12 @@
-/** The type of an experiment as a program passes it to `murmuration/lab`: the file's fields, before defaults. */
+/** The experiment type that programs pass to `murmuration/lab`: the file's settings before defaults are applied. */
 import type * as z from 'zod';
 import type { DeepReadonly } from '../experiment/schema/sections/common.ts';
 import type { KindName, KindTypes } from '../experiment/experiment.ts';
 
-// Programs that import `murmuration/lab` get the types of all kinds through this line.
+// This export gives programs that import `murmuration/lab` the types for every experiment kind.
 export type * from '../kinds/registry.ts';
 
-/** One experiment, with the fields of the file. The kind of a literal follows from its `experiment`. */
+/** An experiment with the same settings as an experiment file. Its kind is inferred from the `experiment` field. */
 export type ExperimentInput<K extends KindName = KindName> = {
   readonly experiment: K;
 } & { [Name in K]: InputFields<z.input<KindTypes[Name]['schema']>> }[K];
@@ -16,7 +16,7 @@ type InputFields<Fields extends { readonly nodes: unknown }> = DeepReadonly<
 > &
   NodesField<DeepReadonly<WithOptionalCount<Fields['nodes']>>>;
 
-/** The section `nodes` is optional if none of its fields is required. */
+/** The `nodes` section is optional if it has no required fields. */
 type NodesField<Section> = object extends Section
   ? { readonly nodes?: Section | undefined }
   : { readonly nodes: Section };

@@ -1,9 +1,9 @@
-/** Turns the name of an experiment into the name of a folder. */
+/** Converts an experiment name to a folder name. */
 
 /** Long enough to tell experiments apart, and short enough for every file system. */
 const LENGTH_MAX = 64;
 
-/** Drops accents, and writes "-" for characters that a file system or shell may reject. */
+/** Strips accents, and replaces characters that a file system or shell might reject with "-". */
 export function folderName(name: string): string {
   const safe = name
     .normalize('NFD')

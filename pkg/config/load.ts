@@ -1,4 +1,4 @@
-/** Loads an experiment from a file, or from a program's object reduced to plain data, and applies the options. */
+/** Loads an experiment from a file or a JavaScript object, and applies any overrides. */
 import { dirname, join, parse, resolve } from 'node:path';
 import { ConfigError } from '../core/errors.ts';
 import { getOrInsert } from '../core/maps.ts';
@@ -19,19 +19,17 @@ import type { FileLayout } from './tables/rows.ts';
 import type { GraphOptions } from './graphs/named-graph.ts';
 
 export interface LoadOptions {
-  /** Path of the file; named in messages also when `text` is given. */
+  /** The file's path. It appears in error messages even if `text` is provided. */
   readonly file: string;
-  /** The file's text, when it was read already. */
+  /** The file's contents, if they've already been read. */
   readonly text?: string;
   readonly overrides?: Overrides;
 }
 
 /**
- * Reads, overrides and validates an experiment. Starts nothing and writes nothing.
- *
- * @returns the experiment with all defaults applied.
- * @throws {ConfigError} with everything that is wrong, in the order of the file's lines; what came
- *   from an option is listed last, under the option's name.
+ * Reads an experiment, applies overrides and defaults, and validates it. Doesn't start or write anything.
+ * @throws {ConfigError} listing every problem in line order. Problems caused by an override come last, labeled with
+ *   the option's name.
  */
 export function loadConfig({ file, text, overrides = {} }: LoadOptions): ExperimentConfig {
   return parseAt(parseYaml(text ?? readTextFile(file)), { file, label: file, overrides });
@@ -43,13 +41,12 @@ export interface ObjectOptions {
   readonly overrides?: Overrides;
 }
 
-/** What messages call an experiment without a file; also its default name. */
+/** The default name of an experiment that has no file. It's also used in error messages. */
 const NO_FILE = 'experiment';
 
 /**
- * Like `loadConfig`, for an object with the fields of the file.
- *
- * @throws {ConfigError} with everything that is wrong.
+ * Like `loadConfig`, but takes an object with the same settings as an experiment file.
+ * @throws {ConfigError} listing every problem.
  */
 export function configOf(
   data: unknown,
@@ -65,9 +62,9 @@ export function configOf(
 }
 
 interface Place {
-  /** Gives the experiment its folder, and its name where it has none. */
+  /** Determines the experiment's folder and its default name. */
   readonly file: string;
-  /** The name of the file in messages. */
+  /** The file name to show in messages. */
   readonly label: string;
   readonly overrides: Overrides;
 }
@@ -84,7 +81,7 @@ function parseAt(source: Parameters<typeof parseExperiment>[0], place: Place): E
   return withAbsolutePaths(config, folder);
 }
 
-/** A sweep can name a file many times, so each result is kept. */
+/** Returns readers that cache their results, because a sweep can refer to the same file many times. */
 function tablesAt(folder: string): Tables {
   const remembered = <Options, Result>(read: (text: string, options: Options) => Result) => {
     const results = new Map<string, Result | TableError>();
@@ -103,14 +100,14 @@ function tablesAt(folder: string): Tables {
   };
 }
 
-/** A program's experiment object, reduced to what a file can express. */
+/** An experiment object, reduced to what a YAML file can express. */
 interface PlainData {
   readonly value: unknown;
-  /** The values that a file cannot express. */
+  /** One problem for each value that a file can't express. */
   readonly problems: readonly Problem[];
 }
 
-/** A deep copy of plain data. Fields that are undefined are left out. */
+/** Makes a deep copy of plain data, omitting undefined fields. */
 function plainData(data: unknown): PlainData {
   const problems: Problem[] = [];
   const copy = (value: unknown, path: Path, ancestors: readonly object[]): unknown => {
@@ -118,7 +115,7 @@ function plainData(data: unknown): PlainData {
     if (found !== undefined) {
       problems.push({
         path,
-        message: `expected numbers, texts, true or false, lists and plain objects, found ${found}`,
+        message: `Expected a number, string, boolean, array, or plain object, but got ${found}.`,
       });
     }
     if (found !== undefined || typeof value !== 'object' || value === null) return value;
@@ -133,14 +130,14 @@ function plainData(data: unknown): PlainData {
   return { value: copy(data, [], []), problems };
 }
 
-/** Names the type of a value that is not plain data. */
+/** Describes the type of a value that isn't plain data. Returns undefined for plain data. */
 function nonDataType(value: unknown, ancestors: readonly object[]): string | undefined {
   if (typeof value === 'bigint' || typeof value === 'function' || typeof value === 'symbol') {
     return `a ${typeof value}`;
   }
   if (typeof value !== 'object' || value === null) return undefined;
   if (ancestors.includes(value)) return 'an object that contains itself';
-  // Objects of another context, as in notebooks, have other prototypes.
+  // Don't compare prototypes, because objects from another context (such as a notebook) have different ones.
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   return kind === 'Object' || kind === 'Array' ? undefined : `a ${kind}`;
 }

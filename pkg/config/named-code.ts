@@ -2,12 +2,12 @@
 import type { Path } from '../experiment/schema/problem.ts';
 import { isArray } from '../core/json.ts';
 
-/** These fields name tables, not code. */
+/** These settings refer to data files, not code. */
 const DATA = /^(sweep\.)?(nodes\.inputs|network\.delayMs)/;
 
 const SCRIPT = /\.[cm]?[jt]sx?$/i;
 
-/** @returns each program with its arguments, and each file with code, as the experiment names them. */
+/** Returns each program (with its arguments) and each source file, as written in the experiment. */
 export function codeNamedIn(data: unknown, path: Path = []): readonly string[] {
   const key = path.at(-1);
   if (key === 'program' && isArray(data)) return [data.join(' ')];

@@ -1,37 +1,37 @@
-/** Applies what the command line says about an experiment: `--set`, `--seed` and `--engine`. */
+/** Applies command-line overrides to an experiment: `--set`, `--seed`, and `--engine`. */
 import type { ConfigIssue } from '../core/errors.ts';
-import { type Path, pathText, valueText } from '../experiment/schema/problem.ts';
+import { type Path, pathText, valueText, withPeriod } from '../experiment/schema/problem.ts';
 import { parseYaml } from './yaml-source.ts';
 
-/** Options of the command line that replace or add fields of the file. */
+/** Command-line options that add or replace settings in the experiment file. */
 export interface Overrides {
-  /** `path.to.field=value` each; the value is YAML. Later ones win. */
+  /** Assignments of the form `path.to.setting=value`, where the value is YAML. Later assignments win. */
   readonly sets?: readonly string[];
   readonly seed?: number;
-  /** Validated later, like a value of the file. */
+  /** Validated later, along with the values from the file. */
   readonly engine?: string;
-  /** The prefix of option names in messages. Default: `--`. */
+  /** The prefix for option names in messages. Defaults to `--`. */
   readonly prefix?: string;
 }
 
-/** One value and the option that it came from, for messages. */
+/** An overridden value, along with the option that set it (for error messages). */
 export interface Override {
   readonly source: string;
   readonly path: Path;
   readonly value: unknown;
 }
 
-/** The outcome: new data, the overrides in force, and what is wrong with the options themselves. */
+/** The updated data, the overrides that were applied, and any problems with the options themselves. */
 interface Overridden {
   readonly value: unknown;
   readonly applied: readonly Override[];
   readonly issues: readonly ConfigIssue[];
 }
 
-/** Applies the overrides in order: sets, seed, engine. `value` is not modified. */
+/** Applies `sets`, then `seed`, then `engine`. Doesn't modify `value`. */
 export function applyOverrides(value: unknown, overrides: Overrides): Overridden {
   const { sets = [], seed, engine, prefix = '--' } = overrides;
-  // The validation refuses such data as a whole, so problems of single options would add nothing.
+  // Validation will reject this data outright, so there's no point in reporting problems with individual options.
   const isScalar = typeof value !== 'object' && value !== undefined;
   if (isScalar || Array.isArray(value)) return { value, applied: [], issues: [] };
   const parsed = sets.map((text) => parseSet(text, prefix));
@@ -63,21 +63,21 @@ function parseSet(text: string, prefix: string): Override | ConfigIssue {
   const source = `${prefix}set ${text}`;
   const equals = text.indexOf('=');
   const wrong = (message: string): ConfigIssue => ({ source, path: '', message });
-  if (equals < 0) return wrong('expected path.to.field=value, for example agreement.f=2');
+  if (equals < 0) return wrong('Expected SETTING=VALUE, for example agreement.f=2.');
   const path = withSweptField(parsePath(text.slice(0, equals)));
-  if (path === undefined) return wrong('expected a path before "=", for example agreement.f=2');
+  if (path === undefined) return wrong('Expected a setting before "=", for example agreement.f=2.');
   const yaml = parseYaml(text.slice(equals + 1));
-  if (!('value' in yaml)) return wrong(yaml.map(({ message }) => message).join('; '));
+  if (!('value' in yaml)) return wrong(yaml.map(({ message }) => withPeriod(message)).join(' '));
   return { source, path, value: yaml.value };
 }
 
-/** `sweep.agreement.f` is the field `agreement.f` of the section `sweep`. */
+/** Treats `sweep.agreement.f` as the single key `agreement.f` in the `sweep` section. */
 function withSweptField(path: Path | undefined): Path | undefined {
   if (path === undefined || path[0] !== 'sweep' || path.length < 3) return path;
   return ['sweep', path.slice(1).join('.')];
 }
 
-/** `nodes[2].port`, or `nodes.2.port`; undefined when a step is empty. */
+/** Parses a path such as `nodes[2].port` or `nodes.2.port`. Returns undefined if any segment is empty. */
 export function parsePath(text: string): Path | undefined {
   const steps = text
     .trim()
@@ -87,30 +87,31 @@ export function parsePath(text: string): Path | undefined {
   return steps.map((step) => (/^\d+$/.test(step) ? Number(step) : step));
 }
 
-/** A copy of `data` with another value at a path such as `nodes[2].port`. */
+/** Returns a copy of `data` with a new value at a path such as `nodes[2].port`. */
 export function setAt(data: unknown, path: string, value: unknown): SetResult {
   const steps = parsePath(path);
-  if (steps === undefined) return { problem: `${path} is no path such as agreement.f` };
+  if (steps === undefined)
+    return { problem: `Expected a path such as agreement.f, but got ${path}.` };
   return withValue(data, steps, 0, value);
 }
 
 type SetResult =
   { readonly value: unknown; readonly problem?: undefined } | { readonly problem: string };
 
-/** A copy of `data` with another value at the path from step `depth` on. */
+/** Returns a copy of `data` with a new value at `path`, skipping the first `depth` segments of the path. */
 function withValue(data: unknown, path: Path, depth: number, value: unknown): SetResult {
   const step = path[depth];
   if (step === undefined) return { value };
-  const here = depth === 0 ? 'the experiment' : pathText(path.slice(0, depth));
+  const here = depth === 0 ? 'The experiment' : pathText(path.slice(0, depth));
   if (Array.isArray(data)) {
     if (typeof step !== 'number' || step >= data.length) {
-      return { problem: `${here} is a list of ${data.length}; expected ${here}[0] and so on` };
+      return { problem: `${here} is a list of length ${data.length}. Use an index such as [0].` };
     }
     const below = withValue(data[step], path, depth + 1, value);
     return below.problem === undefined ? { value: data.with(step, below.value) } : below;
   }
   if (typeof data !== 'object' && data !== undefined) {
-    return { problem: `${here} is ${valueText(data)}, which has no fields of its own` };
+    return { problem: `${here} is ${valueText(data)}, so it can't have nested settings.` };
   }
   const key = String(step);
   const entries = new Map(Object.entries(data ?? {}));

@@ -1,7 +1,6 @@
 /**
- * Parses the data of a file or a program into a valid experiment, in four steps: apply the options of the command
- * line, normalize what people write, inline the tables that the experiment names, and validate. Everything
- * afterwards works with the typed result. Reads no files itself, so browsers can run it too.
+ * Turns raw data into a valid, typed experiment in four steps: apply command-line overrides, normalize the input,
+ * inline data files, and validate. This module doesn't read any files itself, so it also runs in the browser.
  */
 import { ConfigError, type ConfigIssue } from '../core/errors.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
@@ -23,23 +22,23 @@ import { validate } from './validate.ts';
 import type { YamlSource } from './yaml-source.ts';
 import { inlineWithSweep } from './tables/swept-files.ts';
 
-// Pages are compiled against declarations, and get the types of all kinds through this line.
+// The web pages compile against declaration files, and this export gives them the types for every experiment kind.
 export type * from '../kinds/registry.ts';
 
 export interface ParseOptions {
-  /** What messages call the experiment, such as the path of its file. */
+  /** How to refer to the experiment in messages, such as its file path. */
   readonly label: string;
-  /** The default of the field `name`. */
+  /** The default for the `name` setting. */
   readonly name: string;
   readonly overrides: Overrides;
   readonly tables: Tables;
 }
 
 /**
- * @param source What `parseYaml` returns. It is not modified.
- * @returns the experiment with all defaults applied.
- * @throws {ConfigError} with everything that is wrong, in the order of the lines; problems that an option caused
- *   come last, under the option's name.
+ * Returns the experiment with all defaults applied.
+ * @param source The result of `parseYaml`, which isn't modified.
+ * @throws {ConfigError} listing every problem in line order. Problems caused by an override come last, labeled with
+ *   the option's name.
  */
 export function parseExperiment(
   source: YamlSource | readonly ConfigIssue[],
@@ -47,7 +46,7 @@ export function parseExperiment(
 ): ExperimentConfig {
   if (!('value' in source)) throw new ConfigError(label, source);
   const { value, applied, issues } = applyOverrides(source.value, overrides);
-  // The only copy of the data before the validation; the next two steps change it in place.
+  // `normalize` makes the only copy before validation. The next two steps modify that copy in place.
   const { data, problems: unread } = inlineWithSweep(normalize(value, [], value), (each) => {
     const found = inlineTables(each, tables, (numbers, path) => normalize(numbers, path, each));
     addDependentDefaults(each);
@@ -57,9 +56,9 @@ export function parseExperiment(
   if (experiment !== undefined && issues.length === 0 && unread.length === 0) {
     return { ...experiment, name: experiment.name ?? name };
   }
-  // Other problems in the section of an unreadable table are only its consequences.
+  // If a data file can't be read, any other problems in the same section are just side effects.
   const sections = unread.map(({ path }) => path.slice(0, -1));
-  // So are unknown nodes, if the graph that names them is missing.
+  // The same goes for unknown nodes when the graph that defines them can't be read.
   const lacksGraph = unread.some(({ path }) => path.at(-1) === 'topology');
   const others = problems.filter(
     ({ path, code }) =>
@@ -71,15 +70,15 @@ export function parseExperiment(
 }
 
 /**
- * A deep copy in the form that the schema describes: a key without a value counts as absent, names have the
- * letter case of the schema, and long numbers are rounded or kept as text.
+ * Returns a deep copy in the form that the schema expects. Keys without values are dropped, enum values are converted
+ * to the schema's case, and long numbers are either rounded or kept as strings.
  */
 function normalize(value: unknown, path: Path, root: unknown): unknown {
   if (Array.isArray(value)) {
     const name = path.length === 2 && path[0] === 'sweep' ? String(path[1]) : undefined;
     return value.map((entry, i) => {
       if (typeof entry === 'number') return entry;
-      // A swept value is normalized as if its field had been set to it.
+      // Normalize a swept value as if it had been assigned to its setting.
       const changed = name === undefined ? undefined : setAt(root, name, entry);
       return changed !== undefined && 'value' in changed
         ? normalize(entry, parsePath(name ?? '') ?? [], changed.value)
@@ -90,7 +89,7 @@ function normalize(value: unknown, path: Path, root: unknown): unknown {
   if (typeof value === 'string') return /[A-Z]/.test(value) ? fixCase(value, path, root) : value;
   if (!isMapping(value)) return value;
   const entries = Object.entries(value);
-  // An unknown key stays even without a value, so that the validation reports it.
+  // Keep unknown keys even if they have no value, so that validation reports them.
   const known = entries.some(([, entry]) => entry === null) ? knownKeys(path, root) : [];
   return Object.fromEntries(
     entries
@@ -99,13 +98,13 @@ function normalize(value: unknown, path: Path, root: unknown): unknown {
   );
 }
 
-/** Whether the experiment computes with this field as a fraction. */
+/** Whether the experiment treats this setting as an exact fraction. */
 function isExactField(path: Path, root: unknown): boolean {
   const field = path.join('.').replaceAll(/\.\d+(?=\.|$)/g, '');
   return KIND_LIST.some(([, kind]) => kind.exactFields?.(root).includes(field));
 }
 
-/** Corrects the letter case of a name from a fixed list; other texts stay as they are. */
+/** Corrects the case of an enum value. Other strings are returned unchanged. */
 function fixCase(value: string, path: Path, root: unknown): string {
   const nodes = schemasAt(path, root).flatMap(branches);
   const names = nodes.flatMap(
@@ -119,7 +118,7 @@ function fixCase(value: string, path: Path, root: unknown): string {
   return names.find((name): name is string => String(name).toLowerCase() === lower) ?? value;
 }
 
-/** Adds where the value of a problem came from: the option that set it last, or a line of the file. */
+/** Attaches a problem's source: either the last option that set the value, or a line in the file. */
 function locate(problem: Problem, yaml: YamlSource, applied: readonly Override[]): ConfigIssue {
   const { path, value, message } = problem;
   const override = applied.findLast((entry) => isUnder(path, entry.path));
@@ -133,7 +132,7 @@ function locate(problem: Problem, yaml: YamlSource, applied: readonly Override[]
   };
 }
 
-/** Sorts issues: first the file as a whole, then its lines, then options. */
+/** The sort key for issues. File-level issues come first, then issues by line, then issues caused by options. */
 function rank(issue: ConfigIssue): number {
   return issue.source === undefined ? (issue.line ?? 0) : Number.MAX_SAFE_INTEGER;
 }

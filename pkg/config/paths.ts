@@ -1,4 +1,4 @@
-/** The paths of user code in an experiment. In a file they are relative to its folder; in memory they are absolute. */
+/** Converts paths to user code. They're relative to the experiment file on disk, and absolute in memory. */
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { ExperimentConfig, KindName } from '../experiment/experiment.ts';
@@ -13,8 +13,8 @@ export function mapPaths<K extends KindName>(
 }
 
 /**
- * A word of a command counts as a path if it looks like one and exists, such as `./maximum.py`.
- * @param folder The folder of the experiment's file.
+ * Makes paths absolute. A command argument counts as a path if it looks like one and exists, such as `./maximum.py`.
+ * @param folder The folder that contains the experiment file.
  */
 export function withAbsolutePaths<K extends KindName>(
   config: ExperimentConfig<K>,
@@ -27,8 +27,8 @@ export function withAbsolutePaths<K extends KindName>(
 }
 
 /**
- * The inverse of `withAbsolutePaths`, so that a file runs the code beside it wherever both are checked out. An
- * installed program, such as `/usr/bin/python3`, keeps its path.
+ * The inverse of `withAbsolutePaths`. Relative paths let an experiment file find its code wherever the two are checked
+ * out. Installed programs, such as `/usr/bin/python3`, keep their absolute paths.
  */
 export function withRelativePaths<K extends KindName>(
   config: ExperimentConfig<K>,

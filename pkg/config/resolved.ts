@@ -1,6 +1,6 @@
 /**
- * The resolved experiment: the file with everything that the seed drew written out. Running it repeats a simulated
- * run to the byte; over TCP, messages may arrive in another order.
+ * Builds the resolved experiment, which spells out every choice that was generated from the seed. Running it
+ * reproduces a simulated run byte for byte. Over TCP, messages can still arrive in a different order.
  */
 import { stringify } from 'yaml';
 import { invariant } from '../core/errors.ts';
@@ -14,13 +14,13 @@ import { faultsOf, nodeCount } from '../experiment/schema/nodes.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
 /**
- * Replaces the instructions for drawing by what was drawn: the seed, the inputs as a list, the
- * crashes as `faults.plan`, the nodes of the schedule by name. Every other field stays as it is, whatever the
- * kind. All defaults are written out, so that a later version with other defaults runs the same.
+ * Replaces random settings with the values that were chosen: the seed, the list of inputs, the crashes (as
+ * `faults.plan`), and the IDs of the nodes in the schedule. All other settings are unchanged, for every experiment
+ * kind. Defaults are written out so that the run stays the same even if a later version changes them.
  */
 export function resolveDraws<C extends ExperimentConfig>(config: C, drawn: RunDraws): C;
 export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object {
-  // A run is one of the combinations of a sweep, not all of them.
+  // A run is a single combination from a sweep, so drop the `sweep` section.
   const {
     name,
     experiment,
@@ -39,7 +39,7 @@ export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object 
     ...sections,
     ...withInputs(config, drawn.inputs),
     faults: {
-      // A plan overrides it.
+      // `faults.plan` overrides random crashes.
       ...(crash !== undefined && { crash: { probability: 0 } }),
       plan: drawn.crashes,
       ...others,
@@ -51,13 +51,13 @@ export function resolveDraws(config: ExperimentConfig, drawn: RunDraws): object 
   };
 }
 
-/** The section that holds this kind's inputs, with the given inputs filled in. */
+/** Returns the section that holds the inputs for this experiment kind, with the given inputs filled in. */
 function withInputs(config: ExperimentConfig, inputs: RunDraws['inputs']): object {
   const { nodes } = config;
   const { inputsField } = kindOf(config);
   if (inputs.length === 0 || inputsField === undefined) return {};
   const n = nodeCount(config);
-  invariant(inputs.length === n, `${inputs.length} inputs were drawn for ${n} nodes`);
+  invariant(inputs.length === n, `Expected ${n} generated inputs, but got ${inputs.length}`);
   const [section, field] = inputsField;
   if (section === 'nodes' && !('count' in nodes)) {
     return { nodes: nodes.map((node, i) => ({ ...node, input: inputs[i] })) };
@@ -66,12 +66,10 @@ function withInputs(config: ExperimentConfig, inputs: RunDraws['inputs']): objec
   return { [section]: { ...asRecord(others, section), [field]: inputs } };
 }
 
-/**
- * The resolved experiment as YAML; loading it gives what `resolve` returns. For the run folder.
- */
+/** Serializes the resolved experiment for the run folder. Loading the YAML gives back the resolved experiment. */
 export function toYaml(config: ExperimentConfig, drawn: RunDraws): string {
   const { faults, ...rest } = resolveDraws(config, drawn);
   const { crash: _replaced, ...explicit } = { crash: undefined, ...faults };
   const text = stringify({ ...rest, faults: explicit }, { aliasDuplicateObjects: false });
-  return `# What ran, with everything that was drawn written down: the same inputs, crashes and delays again.\n${text}`;
+  return `# The exact settings for this run. Running this file uses the same inputs, crashes, and delays.\n${text}`;
 }

@@ -1,4 +1,4 @@
-/** Turns the issues of zod into problems that say, in plain words, what would be right. */
+/** Translates zod issues into plain-language messages that say what was expected. */
 import type { z } from 'zod';
 import {
   acceptedByAny,
@@ -11,18 +11,12 @@ import {
   schemasAt,
 } from './schema.ts';
 import { FILE_NOT_READ } from '../experiment/schema/sections/table-reference.ts';
-import {
-  typeText,
-  type Path,
-  pathText,
-  type Problem,
-  valueAt,
-} from '../experiment/schema/problem.ts';
+import { type Path, pathText, type Problem, valueAt } from '../experiment/schema/problem.ts';
 import { nearestSetting } from './suggest.ts';
 
 type Issue = z.core.$ZodIssue;
 
-/** The problems behind the issues of one validation of `root`; one per path. */
+/** Converts the issues from validating `root` into problems, at most one per path. */
 export function problemsOf(issues: readonly Issue[], root: unknown): readonly Problem[] {
   const problems = issues.flatMap((issue) => explain(issue, [], root));
   return [
@@ -30,7 +24,7 @@ export function problemsOf(issues: readonly Issue[], root: unknown): readonly Pr
   ].toReversed();
 }
 
-/** The most unknown keys of a section that are explained, because finding suggestions is slow. */
+/** The maximum number of unknown keys to explain per section. Finding suggestions is slow. */
 const UNKNOWN_KEYS_MAX = 10;
 
 function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
@@ -41,7 +35,7 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
     const more = issue.keys.length - keys.length;
     return [
       ...keys.map((key) => unknownKey(path, key, root)),
-      ...(more === 0 ? [] : [{ path, message: `has ${more} more unknown settings` }]),
+      ...(more === 0 ? [] : [{ path, message: `This section has ${more} more unknown settings.` }]),
     ];
   }
   if (issue.code === 'invalid_union') {
@@ -52,8 +46,8 @@ function explain(issue: Issue, base: Path, root: unknown): readonly Problem[] {
 }
 
 /**
- * The alternative of a union that the writer had in mind: of the right type and, for a mapping, with the most
- * keys in common. Undefined when none fits.
+ * Guesses which branch of a union the user intended. It must have the right type and, for a mapping, the most keys in
+ * common with the value. Returns undefined if no branch fits.
  */
 function intendedBranch(
   alternatives: readonly (readonly Issue[])[],
@@ -78,35 +72,42 @@ function expectation(issue: Issue, path: Path, root: unknown): string {
   const isSize = issue.code === 'too_small' || issue.code === 'too_big';
   if (isSize && Array.isArray(value)) {
     return issue.code === 'too_small'
-      ? 'the list is empty; add at least one entry'
-      : `the list has ${value.length} entries; at most ${issue.maximum} are allowed`;
+      ? `must have ${issue.minimum} or more entries.`
+      : `The list has ${value.length} entries, but the limit is ${issue.maximum}.`;
   }
   const schemas = schemasAt(path, root);
   const words = acceptedByAny(schemas);
-  if (value === undefined) return `is missing; add ${words}`;
+  if (value === undefined) return `is missing. Set it to ${words}.`;
   const names =
     issue.code === 'invalid_value' ? issue.values.map(String) : discriminatorValues(schemas);
   if (typeof value === 'string' && DECIMAL_COMMA.test(value)) {
-    return `has a decimal comma; write ${value.replace(',', '.')}`;
+    return `Use a decimal point instead of a comma: ${value.replace(',', '.')}`;
   }
   const sibling = typeof value === 'string' ? siblingAccepting(value, path, root) : undefined;
-  if (sibling !== undefined) return `must be ${words}; did you mean it for ${sibling}?`;
+  if (sibling !== undefined) return `must be ${words}. Did you mean to set ${sibling}?`;
   if (typeof value === 'string' && names.length > 0) {
     const near =
       namesContaining(value, names) ??
       nearestSetting(value, names) ??
       asSingletonList(value, schemas);
-    return `must be ${words}${near === undefined ? '' : `; did you mean ${near}?`}`;
+    return `must be ${words}.${near === undefined ? '' : ` Did you mean ${near}?`}`;
   }
   const isWrongType = ['invalid_type', 'invalid_union', 'invalid_value'].includes(issue.code);
-  if (isWrongType) return `must be ${words}, not ${typeText(value)}`;
+  if (isWrongType) return `must be ${words}.${typeHint(value)}`;
   const reason =
     issue.code === 'too_big' ? schemas.find((node) => 'reason' in node)?.['reason'] : '';
-  const why = typeof reason === 'string' && reason !== '' ? `: ${reason}` : '';
-  return `must be ${words}${why}${percentHint(issue, value)}`;
+  const why = typeof reason === 'string' && reason !== '' ? ` ${reason}` : '';
+  return `must be ${words.replace(/^a number that is /, '')}.${why}${percentHint(issue, value)}`;
 }
 
-/** Another setting in the same section that has this value among its choices. */
+/** Explains the type errors that wouldn't be obvious from the value alone. */
+function typeHint(value: unknown): string {
+  if (value === null) return " It's currently empty.";
+  const isQuoted = typeof value === 'string' && value !== '' && Number.isFinite(Number(value));
+  return isQuoted ? ' Remove the quotes around the number.' : '';
+}
+
+/** Finds another setting in the same section that accepts this value as one of its choices. */
 function siblingAccepting(value: string, path: Path, root: unknown): string | undefined {
   const section = path.slice(0, -1);
   return knownKeys(section, root)
@@ -120,14 +121,14 @@ function siblingAccepting(value: string, path: Path, root: unknown): string | un
     .map(pathText)[0];
 }
 
-/** Shares are often typed as percentages. */
+/** People often enter a fraction as a percentage, so suggest the equivalent fraction. */
 function percentHint(issue: Issue, value: unknown): string {
   const isShare = issue.code === 'too_big' && issue.maximum === 1;
   if (!isShare || typeof value !== 'number' || value > 100) return '';
-  return `; for ${value} %, write ${value / 100}`;
+  return ` For ${value}%, use ${value / 100}.`;
 }
 
-/** Suggests `[n1]` for `n1`, if a list of such texts is accepted. */
+/** Suggests `[n1]` for `n1` if the setting accepts a list of such strings. */
 function asSingletonList(value: string, schemas: readonly SchemaNode[]): string | undefined {
   const entries = schemas.flatMap(branches).flatMap((node) => childSchemas(node, 0));
   const fits = entries.some(({ pattern }) => new RegExp(pattern ?? '(?!)').test(value));
@@ -136,7 +137,7 @@ function asSingletonList(value: string, schemas: readonly SchemaNode[]): string 
 
 const DECIMAL_COMMA = /^[+-]?\d+,\d+$/;
 
-/** Names that the text is a part of: `sync-byzantine or async-byzantine` for `byzantine`. */
+/** Lists the names that contain the value. For example, `byzantine` gives `sync-byzantine or async-byzantine`. */
 function namesContaining(value: string, names: readonly string[]): string | undefined {
   const typed = value.toLowerCase();
   const longer = typed.length < 3 ? [] : names.filter((name) => name.toLowerCase().includes(typed));
@@ -145,17 +146,14 @@ function namesContaining(value: string, names: readonly string[]): string | unde
 
 function unknownKey(section: Path, key: string, root: unknown): Problem {
   const path = [...section, key];
-  // In braces `{input: 21,5}` is two keys, and `{count:5}` is one with nothing behind it.
+  // Inside braces, YAML parses `{input: 21,5}` as two keys, and `{count:5}` as one key with no value.
   if (valueAt(root, path) === null) {
     if (/^\d+$/.test(key)) {
-      return {
-        path,
-        message: `a comma ends the value inside braces; write a decimal point: .${key}`,
-      };
+      return { path, message: `A comma ends a value inside braces. Use a decimal point: .${key}` };
     }
     const [, name, rest] = /^([\w-]+):(.+)$/.exec(key) ?? [];
     if (name !== undefined) {
-      return { path, message: `put a space after the colon: ${name}: ${rest}` };
+      return { path, message: `Add a space after the colon, as in "${name}: ${rest}".` };
     }
   }
   return { path, value: valueAt(root, path), message: whyUnknown(section, key, root) };
@@ -164,17 +162,16 @@ function unknownKey(section: Path, key: string, root: unknown): Problem {
 function whyUnknown(section: Path, key: string, root: unknown): string {
   const known = knownKeys(section, root);
   if (known.includes(key))
-    return `cannot be combined with ${siblingKeys(root, section, key)}; remove one of them`;
+    return `This setting can't be combined with ${siblingKeys(root, section, key)}. Remove one of them.`;
   if (!knownKeys(section).includes(key)) {
-    return `unknown setting; ${suggestion(section, key, root)}`;
+    return `Unknown setting. ${suggestion(section, key, root)}`;
   }
   const kind = discriminatorAt(section, root);
   if (kind === undefined) {
-    const name = pathText([...section, key]);
-    return `${discriminatorAt([], root)?.join(' ')} takes no ${name}; ${suggestion(section, key, root)}`;
+    return `This setting doesn't apply to ${discriminatorAt([], root)?.[1]} experiments. ${suggestion(section, key, root)}`;
   }
   const others = known.filter((name) => name !== kind[0]).join(', ');
-  return `${kind[0]} ${kind[1]} takes no ${key}; it takes ${others}`;
+  return `This setting doesn't apply when ${kind[0]} is ${kind[1]}. Valid settings: ${others}.`;
 }
 
 function suggestion(section: Path, key: string, root: unknown): string {
@@ -183,10 +180,10 @@ function suggestion(section: Path, key: string, root: unknown): string {
     knownKeys(name === '' ? [] : [name], root).includes(key),
   );
   if (home !== undefined && pathText(section) !== home) {
-    return `did you mean ${home === '' ? `${key} at the top level` : `${home}.${key}`}?`;
+    return `Did you mean ${home === '' ? `${key} at the top level` : `${home}.${key}`}?`;
   }
   const near = nearestSetting(key, known);
-  return near === undefined ? `known here are ${known.join(', ')}` : `did you mean ${near}?`;
+  return near === undefined ? `Valid settings: ${known.join(', ')}.` : `Did you mean ${near}?`;
 }
 
 function siblingKeys(root: unknown, section: Path, key: string): string {

@@ -1,9 +1,9 @@
 /**
- * The one definition of an experiment file: the union of the schemas of all kinds. The validation, the JSON schema
- * for editors, `docs/config.md` and the words of error messages all come from it, so they never disagree.
+ * The single definition of the experiment file format, as a union of the schemas for all experiment kinds. Validation,
+ * the JSON Schema for editors, `docs/config.md`, and error messages are all derived from it, so they can't disagree.
  *
- * In the metadata of a field, `description` gives its meaning and trade-off, `unit` its unit, and `title` what it
- * accepts, where type and range alone do not say that.
+ * In a setting's metadata, `description` explains what it means and any trade-offs, and `unit` gives its unit. `title`
+ * describes the accepted values when the type and range aren't enough.
  */
 import * as z from 'zod';
 import type { Experiment } from '../experiment/experiment.ts';
@@ -16,23 +16,23 @@ export const experimentSchema: z.ZodType<Experiment> = z
   .discriminatedUnion('experiment', [first, ...others])
   .meta({
     title: 'Murmuration experiment',
-    description: 'One experiment of the lab.',
+    description: 'The settings for a Murmuration experiment.',
   });
 
-/** One part of the JSON schema. */
+/** A node in the JSON Schema tree. */
 export type SchemaNode = z.core.JSONSchema.BaseSchema;
 
 let cached: SchemaNode | undefined;
 
-/** The JSON schema (draft 7, the one that editors of YAML know best) of an experiment file. */
+/** Returns the JSON Schema for experiment files. It targets draft 7, which YAML editors support best. */
 export function experimentJsonSchema(): SchemaNode {
   cached ??= z.toJSONSchema(experimentSchema, { io: 'input', target: 'draft-7' });
   return cached;
 }
 
 /**
- * The parts of the schema that describe a path; a union may have several.
- * @param root The data of the experiment. Where it selects an alternative of a union, the others are left out.
+ * Returns the schema nodes that describe a path. A union can produce more than one.
+ * @param root The experiment data. If it selects one branch of a union, the other branches are omitted.
  */
 export function schemasAt(path: Path, root?: unknown): readonly SchemaNode[] {
   let nodes: readonly SchemaNode[] = [experimentJsonSchema()];
@@ -45,7 +45,7 @@ export function schemasAt(path: Path, root?: unknown): readonly SchemaNode[] {
   return nodes;
 }
 
-/** The keys allowed in the mapping at a path, in the order of the schema. */
+/** Returns the keys allowed in the mapping at a path, in schema order. */
 export function knownKeys(path: Path, root?: unknown): readonly string[] {
   const value = valueAt(root, path);
   return schemasAt(path, root)
@@ -53,7 +53,7 @@ export function knownKeys(path: Path, root?: unknown): readonly string[] {
     .flatMap((node) => Object.keys(node.properties ?? {}));
 }
 
-/** The key and value that select the alternative of a mapping: `['fault', 'crash']`. */
+/** Returns the key and value that select a mapping's union branch, such as `['fault', 'crash']`. */
 export function discriminatorAt(
   path: Path,
   root: unknown,
@@ -63,56 +63,57 @@ export function discriminatorAt(
   return meant === undefined ? undefined : discriminatorsOf(meant)[0];
 }
 
-/** The values that any of several parts of the schema accepts, in words. */
+/** Describes the values that at least one of the schema nodes accepts. */
 export function acceptedByAny(nodes: readonly SchemaNode[]): string {
   const kinds = discriminatorValues(nodes);
   if (kinds.length > 1) return `one of ${kinds.join(', ')}`;
   return [...new Set(nodes.map(acceptedValuesText))].join(' or ');
 }
 
-/** The values of a discriminator such as `fault`, which is constant in each alternative. */
+/** Returns the values of a discriminator such as `fault`, which is a constant in each branch. */
 export function discriminatorValues(nodes: readonly SchemaNode[]): readonly string[] {
   return [...new Set(nodes.flatMap(({ const: kind }) => (typeof kind === 'string' ? [kind] : [])))];
 }
 
-/** The values that a part of the schema accepts, in words: `an integer from 0 to 999`. */
+/** Describes the values that a schema node accepts, such as `an integer from 0 to 999`. */
 export function acceptedValuesText(node: SchemaNode): string {
   if (node.title !== undefined) return node.title;
   if (typeof node.const === 'string') return node.const;
   const { type } = node;
   if (node.enum !== undefined)
     return `${node.enum.length > 1 ? 'one of ' : ''}${node.enum.join(', ')}`;
-  if (type === 'integer') return `a whole number${rangeText(node)}`;
+  if (type === 'integer') return `an integer${rangeText(node)}`;
   if (type === 'number') return `a number${rangeText(node)}`;
   if (type === 'boolean') return 'true or false';
   if (type === 'array') return `a list${rangeText(node)}`;
   const fields = Object.keys(node.properties ?? {}).join(', ');
   if (type === 'object')
-    return fields === ''
-      ? 'a section with names and values, such as {name: 1}'
-      : `a section with ${fields}`;
-  return 'a text';
+    return fields === '' ? 'a mapping such as {name: 1}' : `a section with the settings ${fields}`;
+  return 'a string';
 }
 
-/** The range of a number or the length of a list, in words with a space before; '' when free. */
+/** Describes a number's range or a list's length, with a leading space. Returns '' if there's no lower bound. */
 export function rangeText(node: SchemaNode): string {
   const { minimum, exclusiveMinimum, maximum, exclusiveMaximum, minItems, maxItems } = node;
-  if (minItems !== undefined) return ` with ${minItems} to ${maxItems ?? 'any number of'} entries`;
-  const low = exclusiveMinimum === undefined ? minimum : `above ${exclusiveMinimum}`;
-  const high = exclusiveMaximum === undefined ? maximum : `below ${exclusiveMaximum}`;
-  if (low === undefined) return '';
-  const from = exclusiveMinimum === undefined ? `from ${low}` : `${low}`;
-  if (high === undefined) return ` ${from}`;
-  return ` ${from} to ${high === Number.MAX_SAFE_INTEGER ? '2^53 - 1' : high}`;
+  if (minItems !== undefined)
+    return ` of ${minItems} ${maxItems === undefined ? 'or more' : `to ${maxItems}`} entries`;
+  if ((exclusiveMinimum ?? minimum) === undefined) return '';
+  const low =
+    exclusiveMinimum === undefined ? `at least ${minimum}` : `greater than ${exclusiveMinimum}`;
+  if (exclusiveMaximum !== undefined) return ` that is ${low} and less than ${exclusiveMaximum}`;
+  if (maximum === undefined) return ` that is ${low}`;
+  const high = maximum === Number.MAX_SAFE_INTEGER ? '2^53 - 1' : maximum;
+  if (exclusiveMinimum === undefined) return ` from ${minimum} to ${high}`;
+  return ` that is ${low} and at most ${high}`;
 }
 
-/** The alternatives of a union; any other part is its own only alternative. */
+/** Returns the branches of a union. Any other schema node is its own only branch. */
 export function branches(node: SchemaNode): readonly SchemaNode[] {
-  // A mapping may use `oneOf` as well, for which of its keys go together.
+  // A mapping can also use `oneOf` to say which keys go together, but that doesn't make it a union.
   return node.anyOf ?? (node.properties === undefined ? node.oneOf : undefined) ?? [node];
 }
 
-/** The alternative that the discriminator of a value selects, or else all alternatives. */
+/** Returns the branch that the value's discriminator selects, or all branches if it doesn't select any. */
 export function branchesFor(node: SchemaNode, value: unknown): readonly SchemaNode[] {
   const all = branches(node);
   const meant = all.filter((branch) => {
@@ -128,7 +129,7 @@ function discriminatorsOf(node: SchemaNode): readonly (readonly [key: string, ki
   );
 }
 
-/** The part of the schema that a key or an index leads to; empty when it leads nowhere. */
+/** Returns the schema node for a key or an index, or an empty array if there isn't one. */
 export function childSchemas(node: SchemaNode, step: string | number): readonly SchemaNode[] {
   const found =
     typeof step === 'number'

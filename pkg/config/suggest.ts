@@ -1,7 +1,7 @@
 /** Suggests corrections for mistyped names. */
 import { closest, distance } from 'fastest-levenshtein';
 
-/** `; did you mean ...?` if a name differs in two letters or a third of them, but not in all; otherwise ''. */
+/** Returns `; did you mean ...?` if a name is within two edits (or a third of its length), and '' otherwise. */
 export function suggest(name: string, names: readonly string[], prefix = ''): string {
   if (names.length === 0) return '';
   const typed = name.toLowerCase();
@@ -11,7 +11,7 @@ export function suggest(name: string, names: readonly string[], prefix = ''): st
   return near ? `; did you mean ${prefix}${nearest}?` : '';
 }
 
-/** The key or value of the schema that a typo would explain: at most two letters in five differ. */
+/** Finds the key or value that `text` is probably a typo for. At most two in five letters can differ. */
 export function nearestSetting(text: string, candidates: readonly string[]): string | undefined {
   if (candidates.length === 0) return undefined;
   const near = closest(text, [...candidates]);

@@ -1,27 +1,18 @@
-/**
- * Conditions on the paths that a sweep varies. A row of its table is labelled with the values of its
- * combination, so each of them must be one with which the runs were made.
- */
+/** Validates the paths that a sweep varies. Results are labeled with the swept values, so each must take effect. */
 import { isUnder, pathText, type Path, type Problem } from '../experiment/schema/problem.ts';
 import { axesOf } from './combinations.ts';
 import { parsePath } from './overrides.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 
-/** Fields that change nothing about the runs of a sweep, and what to do instead. */
+/** Settings that have no effect on a sweep's runs, each with a suggested fix. */
 const WITHOUT_EFFECT: readonly (readonly [path: Path, remedy: string])[] = [
-  [
-    ['seed'],
-    'run k of every combination has the seed `seed` + k; for more seeds raise sweep.repeat',
-  ],
-  [['name'], 'the name of an experiment changes nothing about its runs; leave it out'],
-  [
-    ['sweep'],
-    'a sweep cannot vary itself; write its fields without "sweep.", for example repeat: 3',
-  ],
-  [['trace'], 'a sweep keeps no traces; leave it out'],
+  [['seed'], 'Run k of each combination uses seed + k. For more seeds, raise sweep.repeat.'],
+  [['name'], "An experiment's name doesn't affect its runs, so remove it from the sweep."],
+  [['sweep'], 'Write sweep options without the "sweep." prefix, for example repeat: 3.'],
+  [['trace'], "Sweeps don't keep traces, so remove it from the sweep."],
 ];
 
-/** The same in the simulator, which has no sockets. */
+/** Settings that have no effect in the simulator, which doesn't use sockets. */
 const WITHOUT_EFFECT_IN_SIMULATOR: readonly Path[] = [
   ['security'],
   ['master', 'ip'],
@@ -36,29 +27,29 @@ interface Axis {
   readonly path: Path;
 }
 
-/** Problems that would make the row labels of a sweep wrong. */
+/** Returns the problems that would cause a sweep's results to be mislabeled. */
 export function sweptPathProblems(experiment: Experiment): readonly Problem[] {
   return [...pathProblems(experiment), ...kindProblems(experiment), ...seedProblems(experiment)];
 }
 
-/** Kinds have figures of their own, and so other columns. */
+/** A sweep can't mix experiment kinds, because each kind has its own metrics and so its own columns. */
 function kindProblems(experiment: Experiment): readonly Problem[] {
   return axesOf(experiment).flatMap(({ name, values }) => {
     if (name !== 'experiment' || values.every((kind) => kind === experiment.experiment)) return [];
-    const message = 'a sweep compares runs of one kind; make a file for each';
+    const message = "A sweep can't mix experiment kinds. Use a separate file for each kind.";
     return [{ path: ['sweep', name], message }];
   });
 }
 
-/** Beyond the largest exact integer, seeds would be the same. */
+/** Seeds above the largest safe integer would collide. */
 function seedProblems({ seed = 0, sweep }: Experiment): readonly Problem[] {
   const repeat = sweep?.repeat ?? 1;
   if (seed <= Number.MAX_SAFE_INTEGER - (repeat - 1)) return [];
-  const message = `leaves no room for the seeds of sweep.repeat = ${repeat} runs; use a smaller one`;
+  const message = `The seed is too large for sweep.repeat = ${repeat}, because run k uses seed + k. Use a smaller seed.`;
   return [{ path: ['seed'], value: seed, message }];
 }
 
-/** Paths that have no effect, and those of which one sets what another one sets as well. */
+/** Finds swept paths that have no effect or that overlap another swept path. */
 function pathProblems(experiment: Experiment): readonly Problem[] {
   const axes = axesOf(experiment).flatMap(({ name }): readonly Axis[] => {
     const path = parsePath(name);
@@ -74,17 +65,14 @@ function pathProblems(experiment: Experiment): readonly Problem[] {
 
 function withoutEffect({ path }: Axis, simulated: boolean): string | undefined {
   const idle = WITHOUT_EFFECT.find(([field]) => isUnder(path, field));
-  if (idle !== undefined) return `has no effect in a sweep: ${idle[1]}`;
+  if (idle !== undefined) return `Sweeping this setting has no effect. ${idle[1]}`;
   const field = WITHOUT_EFFECT_IN_SIMULATOR.find((other) => isUnder(path, other));
   if (field === undefined || !simulated) return undefined;
-  return `has no effect in the simulator: use engine: tcp, or leave ${pathText(field)} out`;
+  return `This setting has no effect in the simulator. Use engine: tcp, or remove ${pathText(field)} from the sweep.`;
 }
 
 function overlapOf({ path }: Axis, earlier: readonly Axis[]): string | undefined {
   const other = earlier.find((axis) => isUnder(path, axis.path) || isUnder(axis.path, path));
   if (other === undefined) return undefined;
-  return (
-    `sets the same as ${other.name}, so that one of them would replace the other; use one of the two, ` +
-    'with all that is to vary in its values'
-  );
+  return `This overlaps with ${other.name}, so one would overwrite the other. Keep just one, and put everything that varies in its values.`;
 }

@@ -1,23 +1,23 @@
-/** Reads an experiment file or a table as text. The path may also be a pipe, a device or a folder. */
+/** Reads an experiment file or a data file as text. The path might turn out to be a pipe, a device, or a folder. */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { basename, dirname } from 'node:path';
 import { ConfigError, errorCode, errorText } from '../core/errors.ts';
 import { suggest } from './suggest.ts';
 
-/** The largest file. It leaves room for the edges of the largest graph, which a run folder stores in its experiment. */
+/** The maximum file size. It's large enough for a run folder's experiment file, which inlines every graph edge. */
 const FILE_MIB_MAX = 128;
 const FILE_BYTES_MAX = FILE_MIB_MAX * 2 ** 20;
 
 /**
- * The text of a file, which may be compressed with gzip.
- * @throws {ConfigError} when it is missing, unreadable, a directory, too large or no text.
+ * Reads a text file, decompressing it if it's gzipped.
+ * @throws {ConfigError} if the file is missing, unreadable, too large, a directory, or not text.
  */
 export function readTextFile(file: string): string {
   let bytes: Uint8Array;
   try {
     const stats = statSync(file);
-    if (stats.isDirectory()) throw fileError(file, 'is a directory, not a file');
+    if (stats.isDirectory()) throw fileError(file, 'This is a directory, not a file.');
     if (stats.size > FILE_BYTES_MAX) throw tooLarge(file);
     bytes = readAtMost(file, FILE_BYTES_MAX + 1);
     if (bytes[0] === 0x1f && bytes[1] === 0x8b)
@@ -32,7 +32,7 @@ export function readTextFile(file: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw fileError(file, 'is not UTF-8 text; save it as UTF-8');
+    throw fileError(file, "The file isn't valid UTF-8. Save it as UTF-8 text.");
   }
 }
 
@@ -42,7 +42,7 @@ function encodingOf([first, second]: Uint8Array): string {
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** Reads in pieces, because a pipe has no size and a device may never end. */
+/** Reads in chunks, because a pipe has no known size and a device might never reach end of file. */
 function readAtMost(file: string, bytesMax: number): Uint8Array {
   const buffer = new Uint8Array(bytesMax);
   const handle = openSync(file, 'r');
@@ -61,12 +61,12 @@ function readAtMost(file: string, bytesMax: number): Uint8Array {
 function cannotRead(file: string, error: unknown): string {
   switch (errorCode(error)) {
     case 'ENOENT':
-      return `this file does not exist${suggest(basename(file), siblingFiles(file))}`;
+      return `File not found${suggest(basename(file), siblingFiles(file)) || '.'}`;
     case 'EACCES':
     case 'EPERM':
-      return 'may not be read; check its permissions';
+      return "Permission denied. Check the file's permissions.";
     default:
-      return `cannot be read: ${errorText(error)}`;
+      return `Can't read the file: ${errorText(error)}`;
   }
 }
 
@@ -79,10 +79,7 @@ function siblingFiles(file: string): readonly string[] {
 }
 
 function tooLarge(file: string): ConfigError {
-  return fileError(
-    file,
-    `is larger than ${FILE_MIB_MAX} MiB, which is the limit for experiments and their tables`,
-  );
+  return fileError(file, `The file is larger than the limit of ${FILE_MIB_MAX} MiB.`);
 }
 
 function fileError(file: string, message: string): ConfigError {

@@ -1,7 +1,7 @@
 /**
- * Turns plain data into a typed experiment, or lists all its problems. It checks the schema and the rules that
- * span several fields. Most broken rules reject the experiment; conditions of a model may be broken on request
- * (`agreement.outsideModel: label`) and then label the result.
+ * Turns plain data into a typed experiment, or lists all of its problems. It checks the schema, and then the rules that
+ * span several settings. Breaking a rule normally rejects the experiment. The exception is the fault model's
+ * assumptions, which the user can choose to violate (`agreement.outsideModel: label`). The result is then labeled.
  */
 import * as z from 'zod';
 import {
@@ -18,6 +18,7 @@ import {
   type Problem,
   valueText,
   valueAt,
+  withPeriod,
 } from '../experiment/schema/problem.ts';
 import { PER_NODE_LISTS } from '../experiment/schema/nodes.ts';
 import { checkRule, type ConfigRule, type FieldName } from '../experiment/schema/rules/rule.ts';
@@ -27,15 +28,15 @@ import { experimentSchema } from './schema.ts';
 import type { Experiment, KindName } from '../experiment/experiment.ts';
 import { isRecord, type UnknownRecord } from '../core/json.ts';
 
-/** `experiment` is present exactly when there are no problems. */
+/** `experiment` is present if and only if there are no problems. */
 export interface Validated {
   readonly experiment?: Experiment;
   readonly problems: readonly Problem[];
 }
 
 /**
- * Validates fields, then the rules between them. When fields are wrong, the rules that do not read
- * any of them are checked all the same, so that one attempt shows everything that needs fixing.
+ * Validates individual settings, and then the rules between them. If some settings are invalid, the rules that don't
+ * depend on them are still checked, so that the user sees as many problems as possible in one attempt.
  */
 export function validate(data: unknown): Validated {
   if (!isRecord(data)) return { problems: [{ path: [], message: notMapping(data) }] };
@@ -48,7 +49,7 @@ export function validate(data: unknown): Validated {
   }
   const parsed = experimentSchema.safeParse(data);
   if (parsed.success) {
-    // Rules on swept fields are checked for each combination instead.
+    // Rules that involve swept settings are checked per combination instead.
     const replaced = axesOf(parsed.data).map(({ name }) => name);
     const problems = checkConfig(parsed.data, replaced);
     if (problems.length > 0) return { problems };
@@ -62,16 +63,16 @@ export function validate(data: unknown): Validated {
   return { problems: [...problems, ...checkConfig(repaired.data, broken)] };
 }
 
-/** Guesses the kind from the sections, for data that names no valid kind. */
+/** Guesses the experiment kind from the sections that are present, for when `experiment` is missing or invalid. */
 function guessKind(data: UnknownRecord): string {
   const meant = KIND_LIST.find(([, { sections }]) => sections.some((name) => name in data));
   return meant?.[0] ?? 'agreement';
 }
 
-/** Most combinations of a sweep whose problems are shown. */
+/** The maximum number of invalid sweep combinations to report. */
 const BROKEN_SHOWN_MAX = 3;
 
-/** What is wrong with the combinations of a sweep, each of which is an experiment of its own. */
+/** Validates each combination in a sweep as a separate experiment. */
 function sweepProblems(experiment: Experiment): readonly Problem[] {
   if (experiment.sweep === undefined) return [];
   const path = ['sweep'];
@@ -79,10 +80,10 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
   if (ofPaths.length > 0) return ofPaths;
   const empty = axesOf(experiment).find(({ values }) => values.length === 0);
   if (empty !== undefined) {
-    return [{ path: [...path, empty.name], message: 'to must not be below from' }];
+    return [{ path: [...path, empty.name], message: '"to" must be at least "from".' }];
   }
   if (combinationCount(experiment) > COMBINATIONS_MAX) {
-    const message = `asks for ${combinationCount(experiment)} combinations; at most ${COMBINATIONS_MAX} are run`;
+    const message = `The sweep has ${combinationCount(experiment)} combinations, but the limit is ${COMBINATIONS_MAX}.`;
     return [{ path, message }];
   }
   const combinations = combinationsOf(experiment);
@@ -91,21 +92,21 @@ function sweepProblems(experiment: Experiment): readonly Problem[] {
     .filter(({ problems }) => problems !== '');
   const someRun = broken.length < combinations.length;
   if (someRun && experiment.sweep.skipInvalid) return [];
-  // Each problem is told once, with the first combination that has it.
+  // Report each problem once, along with the first combination that has it.
   const shown = [...new Set(broken.map(({ problems }) => problems))]
     .slice(0, BROKEN_SHOWN_MAX)
     .flatMap((text) => broken.find(({ problems }) => problems === text) ?? [])
-    .map(({ combination, problems }) => `with ${combinationText(combination)}: ${problems}`);
+    .map(({ combination, problems }) => `With ${combinationText(combination)}: ${problems}`);
   const more = broken.length - shown.length;
   return shown.map((message, index) => {
     if (index < shown.length - 1) return { path, message };
-    const others = more > 0 ? ` (and ${more} more like this)` : '';
-    const hint = someRun ? '; sweep.skipInvalid: true leaves such combinations out' : '';
+    const others = more > 0 ? ` Similar problems affect ${more} more of the combinations.` : '';
+    const hint = someRun ? ' To skip invalid combinations, set sweep.skipInvalid=true.' : '';
     return { path, message: `${message}${others}${hint}` };
   });
 }
 
-/** What is wrong with a combination, on one line; empty when it can be run. */
+/** Describes a combination's problems on one line. Returns '' if the combination is valid. */
 export function combinationProblems({ data, problem, values }: Combination): string {
   if (problem !== undefined) return problem;
   const { problems } = validate(data);
@@ -114,23 +115,24 @@ export function combinationProblems({ data, problem, values }: Combination): str
     .map(({ path, message }) => {
       const where = pathText(path);
       const isPerNode = PER_NODE_LISTS.some((list) => pathText(list) === where);
-      return `${where}: ${isCounted && isPerNode ? drawnInstead(where) : message}`;
+      const text = withPeriod(isCounted && isPerNode ? drawnInstead(where) : message);
+      return `${where}${/^(?:must|is missing)\b/.test(text) ? '' : ':'} ${text}`;
     })
-    .join('; ');
+    .join(' ');
 }
 
-/** A list with one entry per node fits one number of nodes only. */
+/** Suggests random values, because a list with one entry per node works for only one node count. */
 function drawnInstead(list: string): string {
   const range = list === 'nodes.inputs' ? '{min: 0, max: 1}' : '...';
-  return `with nodes.count swept, use ${list}: {uniform: ${range}}`;
+  return `To sweep nodes.count, use ${list}: {uniform: ${range}}`;
 }
 
-/** `nodes.count = 4, agreement.rule = mean`. */
+/** Formats a combination, for example `nodes.count = 4, agreement.rule = mean`. */
 export function combinationText({ values }: Pick<Combination, 'values'>): string {
   return values.map(({ name, value }) => `${name} = ${valueText(value)}`).join(', ');
 }
 
-/** A copy without the broken fields, completed so that the schema accepts it. */
+/** Returns a copy without the invalid settings, adding placeholders so that the schema accepts it. */
 function withPlaceholders(data: UnknownRecord, broken: readonly FieldName[]): UnknownRecord {
   const copy: UnknownRecord = Object.fromEntries(
     Object.entries(data)
@@ -138,10 +140,10 @@ function withPlaceholders(data: UnknownRecord, broken: readonly FieldName[]): Un
       .map(([key, section]) => [key, isRecord(section) ? without(section, key, broken) : section]),
   );
   const kind = KIND_LIST.find(([name]) => name === copy['experiment'])?.[1] ?? KINDS.agreement;
-  // No rule sees the placeholders, because rules that read a broken field are skipped.
+  // Rules never see the placeholders, because any rule that reads an invalid setting is skipped.
   const completed = Object.entries(kind.placeholders).map(([name, placeholder]) => {
     const section = copy[name];
-    // `nodes` may be a list, so it cannot be merged with its placeholder.
+    // `nodes` can be a list, so it can't be merged with its placeholder.
     if (name === 'nodes') return [name, section ?? placeholder];
     return [name, { ...placeholder, ...(isRecord(section) ? section : {}) }];
   });
@@ -160,20 +162,20 @@ function without(
 
 function notMapping(data: unknown): string {
   return data === null || data === undefined
-    ? 'is empty; an experiment has at least the keys experiment and nodes, and what is to be done'
-    : `expected keys and values (experiment: agreement, nodes: ...), found ${typeText(data)}`;
+    ? 'The experiment is empty. It needs at least "experiment", "nodes", and a section that says what to run.'
+    : `Expected a mapping of settings (experiment: agreement, nodes: ...), but got ${typeText(data)}.`;
 }
 
 /**
- * Every rule that the experiment breaks and that it did not ask to break.
- * @param broken Fields that are not valid themselves; rules that read one of them are left out.
+ * Returns the experiment's rule violations, except for any that it explicitly allows.
+ * @param broken Settings that are already known to be invalid. Rules that read any of them are skipped.
  */
 export function checkConfig<K extends KindName>(
   experiment: Experiment<K>,
   broken: readonly FieldName[],
 ): readonly Problem[] {
   const label = valueAt(experiment, [experiment.experiment, 'outsideModel']) === 'label';
-  const hint = `${experiment.experiment}.outsideModel: label runs it anyway, without any guarantee`;
+  const hint = `To run without guarantees, set ${experiment.experiment}.outsideModel=label.`;
   const rules: readonly ConfigRule<Experiment<K>>[] = kindOf<K>(experiment).rules;
   return rules
     .filter(({ reads }) => !reads.some((name) => broken.some(overlaps(name))))
@@ -182,12 +184,12 @@ export function checkConfig<K extends KindName>(
       if (label) return [];
       return checkRule(rule, experiment).map((problem) => ({
         ...problem,
-        message: `${problem.message}; ${hint}`,
+        message: `${problem.message} ${hint}`,
       }));
     });
 }
 
-/** True for the field itself, the section around it and the fields inside it. */
+/** Returns a predicate that matches the setting itself, its enclosing sections, and anything nested in it. */
 function overlaps(name: FieldName): (other: FieldName) => boolean {
   return (other) => `${other}.`.startsWith(`${name}.`) || `${name}.`.startsWith(`${other}.`);
 }

@@ -1,7 +1,7 @@
 /**
- * Parses YAML 1.2 into plain data, with the line of every value. Parser warnings are errors too: an experiment
- * should say exactly what it means. Syntax mistakes are located here, because the parser names the line where it
- * gave up, which is often a different one.
+ * Parses YAML 1.2 into plain data, keeping the line number of every value. Parser warnings are treated as errors,
+ * because an experiment should be unambiguous. We locate common syntax mistakes ourselves, because the parser reports
+ * the line where it gave up, which often isn't the line with the mistake.
  */
 import {
   type Document,
@@ -21,34 +21,34 @@ import { errorText, type ConfigIssue } from '../core/errors.ts';
 import { markLongNumbers } from './exact-numbers.ts';
 import type { Path } from '../experiment/schema/problem.ts';
 
-/** The most values that aliases may expand to: several for each node. Guards against "billion laughs". */
+/** The limit on alias expansion, which allows several values per node. Guards against "billion laughs" attacks. */
 const ALIASES_MAX = 10_000;
 /**
- * Deepest nesting, in tokens that are open at once. An experiment needs about 15; thousands let the parser,
- * which is recursive, exhaust the stack and with it the process.
+ * The maximum nesting depth, measured in open tokens. An experiment needs about 15. The parser is recursive, so a depth
+ * in the thousands would overflow the stack and crash the process.
  */
 const DEPTH_MAX = 100;
-/** After one syntax error the parser reports many more, and only the first ones help. */
+/** One syntax error makes the parser report many more, and only the first few are useful. */
 const SYNTAX_ISSUES_MAX = 5;
 
 export interface YamlSource {
-  /** Plain data except for each `LongNumber`; null for an empty text. */
+  /** Plain data, apart from any `LongNumber` values. Null if the text is empty. */
   readonly value: unknown;
   /**
-   * The 1-based line of the key or list entry at a path, or of the nearest ancestor that appears in the text;
-   * undefined for the root.
+   * Returns the 1-based line of the key or list entry at a path, falling back to the nearest ancestor that appears in
+   * the text. Returns undefined for the root.
    */
   lineOf(path: Path): number | undefined;
 }
 
-/** Spaces that word processors and web pages put in place of ordinary ones. */
+/** Nonbreaking spaces, which word processors and web pages substitute for ordinary ones. */
 const OTHER_SPACES = /[\u00a0\u2007\u202f]/g;
 
-/** Parses one YAML document. @returns the data, or what is wrong with the text. */
+/** Parses a single YAML document, and returns either its data or its syntax errors. */
 export function parseYaml(original: string): YamlSource | readonly ConfigIssue[] {
-  // Old programs on a Mac end lines with \r alone.
+  // Older Mac programs end lines with a bare \r.
   const text = original.replaceAll(OTHER_SPACES, ' ').replaceAll(/\r\n?/g, '\n');
-  if (isTooDeep(text)) return [{ path: '', message: 'is nested far deeper than any experiment' }];
+  if (isTooDeep(text)) return [{ path: '', message: 'The YAML is nested too deeply.' }];
   const lines = new LineCounter();
   const document = parseDocument(text, {
     version: '1.2',
@@ -70,7 +70,7 @@ export function parseYaml(original: string): YamlSource | readonly ConfigIssue[]
     JSON.stringify(value); // Throws if an alias is circular.
     return { value, lineOf: (path) => lineOf(document, lines, path) };
   } catch (error) {
-    const message = `YAML aliases: ${errorText(error).split('\n')[0]}`;
+    const message = `Invalid YAML alias: ${errorText(error).split('\n')[0]}`;
     const offset = badAlias(document);
     return [{ path: '', message, ...(offset !== undefined && placeOf(offset, lines)) }];
   }
@@ -81,7 +81,7 @@ function placeOf(offset: number, lines: LineCounter): { line: number; column: nu
   return { line, column: col };
 }
 
-/** The offset of an undefined alias, or else of the first key whose aliases are circular or too many. */
+/** Returns the offset of an undefined alias, or else of the first key with circular or excessive aliases. */
 function badAlias(document: Document): number | undefined {
   let offset: number | undefined;
   visit(document, {
@@ -120,13 +120,13 @@ function isTooDeep(text: string): boolean {
 function reword(code: string, message: string, rest: string): string {
   switch (code) {
     case 'DUPLICATE_KEY':
-      return `${/^[^\s:]+/.exec(rest)?.[0] ?? ''} is set a second time here; remove one of the two lines`;
+      return `Duplicate key ${/^[^\s:]+/.exec(rest)?.[0] ?? ''}. Remove one of the two lines.`;
     case 'MULTIPLE_DOCS':
-      return 'a second YAML document begins here; an experiment file holds one, without "---"';
+      return 'A second YAML document starts here, but only one is allowed. Remove the "---".';
     case 'TAB_AS_INDENT':
-      return 'this line begins with a tab; YAML allows only spaces there';
+      return 'This line is indented with a tab. YAML allows only spaces for indentation.';
     default:
-      return `YAML syntax: ${message.replace(/\s+/g, ' ')}`;
+      return `Invalid YAML: ${message.replace(/\s+/g, ' ')}`;
   }
 }
 
@@ -158,18 +158,18 @@ function startOf(node: unknown): number | undefined {
   return isNode(node) ? node.range?.[0] : undefined;
 }
 
-/** A key with its value on the same line, so that nothing may be nested under it. */
+/** Matches a key whose value is on the same line, which means that nothing can be nested under it. */
 const WITH_VALUE = /^\s*(?:- +)?[\w-]+: +(?![|>])[^#\s]/;
 const WITHOUT_SPACE = /^\s*(?:- +)?([\w-]+):([^\s:/][^#]*?)\s*(?:#.*)?$/;
 
-/** Finds a missing space after a colon, or wrong indentation: the usual slips in a file typed by hand. */
+/** Looks for the two most common typos in handwritten YAML: a missing space after a colon, and bad indentation. */
 function findMistake(text: string): ConfigIssue | undefined {
   let above: { readonly indent: number; readonly hasValue: boolean } | undefined;
   let open = 0;
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (/^\s*(?:#|$)/.test(line)) continue;
     const indent = line.search(/\S/);
-    // Within brackets lines may be indented as one likes.
+    // Indentation doesn't matter inside brackets.
     const isShifted = open === 0 && above?.hasValue === true && indent > above.indent;
     const found =
       missingSpace(line) ?? (isShifted ? wrongIndent(indent, above?.indent ?? 0) : undefined);
@@ -183,9 +183,9 @@ function findMistake(text: string): ConfigIssue | undefined {
 function missingSpace(line: string): string | undefined {
   const [, key, value] = WITHOUT_SPACE.exec(line) ?? [];
   if (key === undefined) return undefined;
-  return `put a space after the colon: ${key}: ${value}`;
+  return `Add a space after the colon, as in "${key}: ${value}".`;
 }
 
 function wrongIndent(indent: number, above: number): string {
-  return `this line has ${indent} spaces in front, and the one above ${above}; give both the same number`;
+  return `This line has ${indent} leading spaces, but the line above has ${above}. Indent both lines the same way.`;
 }

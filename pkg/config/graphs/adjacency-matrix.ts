@@ -1,11 +1,11 @@
-/** Turns a matrix into a graph, and tells matrices from edge lists that happen to have the same shape. */
+/** Converts a matrix to a graph, and distinguishes matrices from edge lists that happen to have the same shape. */
 import { isMatrixEntry, type Matrix } from '../tables/matrix.ts';
 import { isMissingValue, roughValue } from '../tables/numbers.ts';
 import { DataFileError } from '../tables/readings.ts';
 import { usualWidth, type Row } from '../tables/rows.ts';
 import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.ts';
 
-/** Whether nothing but a matrix could be meant. Three weighted edges also form a square of numbers, for example. */
+/** Whether the data can only be a matrix. Being square isn't enough, since three weighted edges also form a square. */
 export function isClearlyMatrix(matrix: Matrix): boolean {
   const { entries, hasAllTitles, titles } = matrix;
   const values = entries.map((row) => row.map(roughValue));
@@ -17,19 +17,19 @@ export function isClearlyMatrix(matrix: Matrix): boolean {
   return isHollow(matrix) && (n > 3 || isSymmetric || titles !== undefined);
 }
 
-/** Whether the diagonal has at least three entries, which are all 0. */
+/** Whether the matrix is at least 3 by 3 and its diagonal is all zeros. */
 export function isHollow({ entries }: Matrix): boolean {
   return entries.length > 2 && entries.every((row, i) => roughValue(row[i]) === 0);
 }
 
-/** Whether these rows look so much like a matrix, intact or damaged, that they mustn't be taken for edges. */
+/** Whether the rows look so much like a matrix, even a malformed one, that it's unsafe to read them as edges. */
 export function resemblesMatrix(rows: readonly Row[]): boolean {
   if (isLabeledTwice(rows) || isSquareOfTwoWords(rows)) return true;
   const body = rows.filter(({ cells }) => cells.slice(1).some(isMatrixEntry));
   const width = usualWidth(body);
   const entries = body.flatMap(({ cells }) => cells.slice(1));
   if (width < 3 || body.length < 2) return false;
-  // A matrix may have an extra column of text. Each of its rows still has the 0 on the diagonal.
+  // A matrix can have an extra column of text. Even then, each row contains the 0 from the diagonal.
   if (entries.filter((cell) => !isEntry(cell)).length > 1)
     return (
       body.length > 2 &&
@@ -66,7 +66,7 @@ export function graphOfMatrix(
   const negative = links.find((value) => value < 0);
   if (format === undefined && negative !== undefined && !links.includes(0))
     throw new DataFileError(
-      `is a matrix with no zeros, so its entry ${negative} may mean "no link"; write 0 for that, or set {file: ..., format: matrix} to make every entry an edge`,
+      `The matrix has no zeros, so the entry ${negative} might mean "no link". Use 0 for missing links, or set {file: ..., format: matrix} to treat every entry as an edge.`,
     );
   for (const name of names) graph.node(name);
   for (const [from, row] of values.entries()) {
@@ -74,7 +74,7 @@ export function graphOfMatrix(
       if (value === 0 || from === to) continue;
       if (directed === undefined && values[to]?.[from] === 0) {
         throw new DataFileError(
-          `is a matrix with an entry from ${names[from]} to ${names[to]}, but none back; set {file: ..., directed: true} if rows send to columns, reversed: true if columns send to rows, or directed: false to make every edge two-way`,
+          `The matrix has an entry from ${names[from]} to ${names[to]}, but not in the other direction. Set {file: ..., directed: true} if rows send to columns, reversed: true if columns send to rows, or directed: false to make every edge two-way.`,
         );
       }
       graph.edge(names[from] ?? '', names[to] ?? '', directed === true);
@@ -87,11 +87,11 @@ export function graphOfMatrix(
         : 'rows send to columns (for the opposite, set reversed: true)',
     );
   if (values.some((row) => row.some((value) => value !== 0 && value !== 1)))
-    graph.remark('weights ignored (agreement.weights can read them)');
+    graph.remark('weights ignored (to use them, set agreement.weights)');
   return graph.finish();
 }
 
-/** Whether the rows are labeled with the names in a header that has no title for the labels. */
+/** Whether the row labels repeat the names in the header, and the header has no cell for the label column. */
 function isLabeledTwice([header, ...body]: readonly Row[]): boolean {
   const titles = new Set(header?.cells.filter((cell) => !isEntry(cell)));
   return (
@@ -105,7 +105,7 @@ function isLabeledTwice([header, ...body]: readonly Row[]): boolean {
   );
 }
 
-/** Such as T and F. */
+/** Whether the rows form a square with at most two distinct values, such as T and F. */
 function isSquareOfTwoWords(rows: readonly Row[]): boolean {
   const isSquare = rows.length > 2 && rows.every(({ cells }) => cells.length === rows.length);
   return isSquare && new Set(rows.flatMap(({ cells }) => cells)).size <= 2;

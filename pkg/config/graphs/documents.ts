@@ -1,4 +1,4 @@
-/** Reads the graph formats that have a grammar: JSON, GML, GraphML and GEXF. */
+/** Reads the structured graph formats: JSON, GML, GraphML, and GEXF. */
 import { createRequire } from 'node:module';
 import { errorText } from '../../core/errors.ts';
 import { isRecord, isArray } from '../../core/json.ts';
@@ -6,7 +6,7 @@ import { GraphBuilder, type GraphOptions, type NamedGraph } from './named-graph.
 import type * as sax from 'sax';
 import { DataFileError } from '../tables/readings.ts';
 
-/** Node-link data of NetworkX and D3, a list of pairs, or neighbours by node. */
+/** Reads NetworkX or D3 node-link data, a list of pairs, or a map from each node to its neighbors. */
 export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   const data: unknown = parseJson(text);
   const top = isRecord(data) ? data : { edges: data };
@@ -18,10 +18,10 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
     for (const [from, neighbours] of Object.entries(top)) {
       if (!isArray(neighbours) || from === 'nodes' || from === 'vertices')
         throw new DataFileError(
-          'has JSON that is no graph; expected {"nodes": [...], "links": [...]} or a list of pairs',
+          `The JSON in this file doesn't describe a graph. Expected {"nodes": [...], "links": [...]} or a list of pairs.`,
         );
       graph.node(from);
-      for (const to of neighbours) graph.edge(from, nameIn(to, `a neighbour of ${from}`), directed);
+      for (const to of neighbours) graph.edge(from, nameIn(to, `a neighbor of ${from}`), directed);
     }
     return graph.finish();
   }
@@ -35,21 +35,21 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
   for (const name of names) graph.node(name);
   const ends = edges.map((edge): readonly unknown[] => {
     if (isArray(edge) && edge.length > 3)
-      throw new DataFileError('has lists in JSON that are neither pairs nor a matrix of 0 and 1');
+      throw new DataFileError('The JSON lists must be either pairs or rows of a 0/1 matrix.');
     return isRecord(edge)
       ? [edge['source'] ?? edge['from'], edge['target'] ?? edge['to']]
       : [edge].flat();
   });
-  // Older versions of D3 refer to nodes by their place.
+  // Older versions of D3 refer to nodes by index.
   const arePlaces =
     known.size > 0 &&
     ends.some(([from, to]) =>
       [from, to].some((end) => typeof end === 'number' && !known.has(`${end}`)),
     );
   const nameOf = (end: unknown, i: number): string => {
-    const name = nameIn(arePlaces ? names[Number(end)] : end, `an end of edge ${i + 1}`);
+    const name = nameIn(arePlaces ? names[Number(end)] : end, `an endpoint of edge ${i + 1}`);
     if (known.size > 0 && !known.has(name))
-      throw new DataFileError(`has an edge to "${name}", which is not among its nodes`);
+      throw new DataFileError(`An edge refers to "${name}", which isn't in the file's node list.`);
     return name;
   };
   for (const [i, [from, to]] of ends.entries())
@@ -60,7 +60,7 @@ export function readJsonGraph(text: string, options: GraphOptions): NamedGraph {
 function nameIn(value: unknown, what: string): string {
   if (typeof value === 'string' || typeof value === 'number') return `${value}`;
   if (isArray(value)) return `(${value.join(', ')})`;
-  throw new DataFileError(`has no name or number as ${what}`);
+  throw new DataFileError(`Expected a name or a number for ${what}.`);
 }
 
 function parseJson(text: string): unknown {
@@ -68,7 +68,7 @@ function parseJson(text: string): unknown {
     return JSON.parse(text);
   } catch (error) {
     throw new DataFileError(
-      `is not valid JSON: ${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
+      `The file isn't valid JSON: ${errorText(error).replaceAll(/\s+/g, ' ').slice(0, 200)}`,
     );
   }
 }
@@ -88,7 +88,7 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
       if (open.length !== 1) continue;
       if (name === 'edge') edges.push(fields);
       if (name !== 'node') continue;
-      const id = nameIn(fields.get('id'), 'the id of a node');
+      const id = nameIn(fields.get('id'), "a node's ID");
       graph.node(id);
       labels.set(id, fields.get('label') ?? fields.get('name') ?? '');
     } else if (key === undefined) {
@@ -105,7 +105,7 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
       key = undefined;
     }
   }
-  if (open.length > 0) throw new DataFileError('is GML that ends before its brackets are closed');
+  if (open.length > 0) throw new DataFileError('The GML file is missing a closing bracket.');
   for (const fields of edges) {
     const [from = '', to = ''] = ['source', 'target'].map((end) =>
       nameIn(fields.get(end), `the ${end} of an edge`),
@@ -115,20 +115,20 @@ export function readGml(text: string, options: GraphOptions): NamedGraph {
   return graph.finish(labels);
 }
 
-/** GraphML and GEXF have the same elements for nodes and edges. */
+/** Reads GraphML or GEXF. Both use the same elements for nodes and edges. */
 export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
-  // The parsers are loaded only when they are needed.
+  // Load the parser only when it's needed.
   const { parser }: typeof sax = createRequire(import.meta.url)('sax');
   const xml = parser(true);
   const graph = new GraphBuilder();
   const labels = new Map<string, string>();
   let [root, isDirected, labelKey] = ['', false, ''];
-  /** The node whose label is being read, and the node that was opened last. */
+  /** The node whose label is being read, and the most recently opened node. */
   let [labelled, latest]: (string | undefined)[] = [];
   const onOpen = ({ name, attributes }: sax.Tag): void => {
     root ||= name;
     if (!['graphml', 'gexf'].includes(root))
-      throw new DataFileError(`is XML, but begins with <${root}> instead of <graphml> or <gexf>`);
+      throw new DataFileError(`The root element must be <graphml> or <gexf>, but got <${root}>.`);
     const { id, label, source, target, directed, type, key } = attributes;
     if (
       name === 'key' &&
@@ -139,17 +139,17 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
     if (name === 'graph')
       isDirected = (attributes['edgedefault'] ?? attributes['defaultedgetype']) === 'directed';
     if (name === 'hyperedge')
-      throw new DataFileError('has hyperedges; an edge of the lab has two ends');
+      throw new DataFileError("Hyperedges aren't supported. Each edge must have two endpoints.");
     labelled = name === 'data' && key === labelKey ? latest : undefined;
     if (name === 'node') {
-      latest = nameIn(id, `the id of the node in line ${xml.line + 1}`);
+      latest = nameIn(id, `the node ID on line ${xml.line + 1}`);
       graph.node(latest);
       if (label !== undefined) labels.set(latest, label);
     } else if (name === 'edge') {
       latest = undefined;
       const own = directed ?? type;
       const [from = '', to = ''] = [source, target].map((end) =>
-        nameIn(end, `an end of the edge in line ${xml.line + 1}`),
+        nameIn(end, `an endpoint of the edge on line ${xml.line + 1}`),
       );
       graph.edge(
         from,
@@ -165,7 +165,7 @@ export function readXmlGraph(text: string, options: GraphOptions): NamedGraph {
       labelled = undefined;
     },
     onerror: ({ message }: Error) => {
-      throw new DataFileError(`is not valid XML: line ${xml.line + 1}: ${message.split('\n')[0]}`);
+      throw new DataFileError(`Invalid XML on line ${xml.line + 1}: ${message.split('\n')[0]}`);
     },
   });
   xml.write(text.trimStart()).close();

@@ -1,6 +1,6 @@
 /**
- * Reads Graphviz's DOT (graphviz.org/doc/info/lang.html) token by token. Parsers that build a syntax tree take
- * kilobytes for each edge, which is too much for the graphs that the other formats allow.
+ * Reads Graphviz DOT (graphviz.org/doc/info/lang.html) one token at a time. Parsers that build a syntax tree use
+ * kilobytes of memory per edge, which is too much for graphs as large as the other formats allow.
  */
 import {
   FILE_EDGES_MAX,
@@ -18,11 +18,11 @@ const SYMBOL = /--|->|[{}[\]=;,:+]/y;
 const WORD = /[a-z_\u0080-\uffff][\w\u0080-\uffff]*|-?(?:\.\d+|\d+(?:\.\d*)?)/iy;
 const KEYWORD = /^(?:strict|graph|digraph|subgraph|node|edge)$/i;
 
-/** The rest of `{a b c}`. Its nodes get their places in the order of their edges. */
+/** Matches the rest of `{a b c}`. The nodes in such a list are numbered in the order that their edges appear. */
 const PLAIN_LIST = /(?:"[^"\\]*"|-(?![->])|[^{}[\]=<>/#"-]){0,100000}\}/y;
 
 class DotTokens {
-  /** A symbol, a keyword in lower case, `name` or `end`. */
+  /** A symbol, a lowercase keyword, `name`, or `end`. */
   kind = '';
   #text = '';
   readonly #source: string;
@@ -34,7 +34,7 @@ class DotTokens {
     this.#advance();
   }
 
-  /** Whether the present token is a brace with only names behind it. */
+  /** Whether the current token is an opening brace that's followed only by names. */
   get beginsPlainList(): boolean {
     if (this.kind !== '{') return false;
     PLAIN_LIST.lastIndex = this.#end;
@@ -55,7 +55,7 @@ class DotTokens {
     if (!this.skip(kind)) throw this.error(kind === 'name' ? 'a name' : kind);
   }
 
-  /** Quoted names may be joined with `+`. */
+  /** Reads a name. Quoted names can be concatenated with `+`. */
   name(): string {
     let name = '';
     do {
@@ -69,9 +69,7 @@ class DotTokens {
     const line = this.#source.slice(0, this.#start).split('\n').length;
     const [found = 'the end of the file'] =
       /.{1,20}/.exec(this.#source.slice(this.#start, this.#start + 20)) ?? [];
-    return new DataFileError(
-      `is not valid DOT: line ${line}: expected ${expected}, but found ${found}`,
-    );
+    return new DataFileError(`Invalid DOT on line ${line}: expected ${expected}, but got ${found}`);
   }
 
   #advance(): void {
@@ -99,7 +97,7 @@ class DotTokens {
     return pattern.test(this.#source) && this.#takeUntil(pattern.lastIndex);
   }
 
-  /** A regular expression would overflow the stack on millions of escapes. */
+  /** Scans by hand, because a regular expression would overflow the stack on millions of escapes. */
   #matchQuoted(): boolean {
     if (this.#source[this.#end] !== '"') return false;
     for (let at = this.#end + 1; at < this.#source.length; at++) {
@@ -109,7 +107,7 @@ class DotTokens {
     return false;
   }
 
-  /** Angle brackets nest. */
+  /** Matches an HTML string, in which angle brackets can nest. */
   #matchHtml(): boolean {
     if (this.#source[this.#end] !== '<') return false;
     for (let [at, depth] = [this.#end, 0]; at < this.#source.length; at++) {
@@ -126,15 +124,15 @@ class DotTokens {
   }
 }
 
-/** What a graph or a subgraph passes to its statements. */
+/** The context that a graph or subgraph provides to its statements. */
 interface Scope {
-  /** The attribute `dir` of edges that have none. */
+  /** The default `dir` attribute for edges. */
   direction: string | undefined;
   readonly parent: Scope | undefined;
   readonly depth: number;
-  /** A subgraph that is named again is continued. */
+  /** Subgraphs by name. Reusing a name adds to the existing subgraph. */
   readonly subgraphs: Map<string, Scope>;
-  /** The nodes that a subgraph has named, as it may be an end of edges. */
+  /** The nodes mentioned in a subgraph. We track them because a subgraph can be an edge endpoint. */
   readonly nodes: Set<string> | undefined;
 }
 
@@ -162,14 +160,14 @@ class DotReader {
       subgraphs: new Map(),
       nodes: undefined,
     });
-    if (!tokens.is('end')) throw tokens.error('the end of the file, as it may hold only one graph');
+    if (!tokens.is('end')) throw tokens.error('the end of the file (only one graph is allowed)');
     return this.#graph.finish();
   }
 
   #body(scope: Scope): void {
     const tokens = this.#tokens;
     if (scope.depth > SUBGRAPHS_DEEP_MAX)
-      throw new DataFileError(`has subgraphs that are nested more than ${SUBGRAPHS_DEEP_MAX} deep`);
+      throw new DataFileError(`Subgraphs are nested more than ${SUBGRAPHS_DEEP_MAX} levels deep.`);
     tokens.expect('{');
     while (!tokens.skip('}')) if (!tokens.skip(';', ',')) this.#statement(scope);
   }
@@ -197,7 +195,7 @@ class DotReader {
     }
   }
 
-  /** The nodes at one end of an edge, or those of a statement without edges. */
+  /** Reads the nodes at one end of an edge, or the nodes in a statement that has no edges. */
   #end(scope: Scope): readonly string[] {
     const tokens = this.#tokens;
     const nodes = new Set<string>();
@@ -227,14 +225,14 @@ class DotReader {
     return [...(scope.nodes ?? [])];
   }
 
-  /** A name, without its port. */
+  /** Reads a node name and discards its port. */
   #node(): string {
     const name = this.#tokens.name();
     while (this.#tokens.skip(':')) this.#tokens.name();
     return name;
   }
 
-  /** Reads lists of attributes, of which only `dir` matters. */
+  /** Reads attribute lists and returns `dir`, the only attribute that we use. */
   #direction(): string | undefined {
     const tokens = this.#tokens;
     let direction: string | undefined;
@@ -254,7 +252,7 @@ function directionIn(scope: Scope | undefined): string | undefined {
   return scope === undefined ? undefined : (scope.direction ?? directionIn(scope.parent));
 }
 
-/** Whether a text begins as a graph does, after any comments. */
+/** Whether the text starts like a DOT graph, ignoring any leading comments. */
 export function beginsAsDot(text: string): boolean {
   try {
     const tokens = new DotTokens(text);

@@ -1,4 +1,4 @@
-/** Adds the notations of edge lists to the row reader: arrows, attributes, and neighbors after a colon. */
+/** Extends the row reader with edge list notation: arrows, attributes, and neighbors listed after a colon. */
 import type { Delimiter } from '../../experiment/schema/sections/table-reference.ts';
 import {
   arrayRows,
@@ -24,7 +24,7 @@ const LIST_SEPARATOR = /(?::(?=\s|$)|[\s,;[\]])+/;
 const WHOLE_DECIMAL = /^\d+\.(?:0+|\d+e\+\d+)$/;
 const SAMPLE_LINES = 200;
 
-/** The rows have no empty cells at the end. */
+/** Splits an edge list into rows, dropping any trailing empty cells. */
 export function edgeTable(text: string, given?: Delimiter): Table {
   const array = arrayRows(text);
   if (array !== undefined) return { delimiter: 'comma', rows: array.map(tidied), comments: [] };

@@ -1,4 +1,4 @@
-/** A graph as a file describes it: nodes with names, and edges that go one way or both. */
+/** A graph as it's described in a file, with named nodes and one-way or two-way edges. */
 import { count } from '../../core/wording.ts';
 import { CROWD_MAX } from '../../experiment/schema/sections/nodes.ts';
 import type { GRAPH_FORMATS } from '../../experiment/schema/sections/table-reference.ts';
@@ -10,20 +10,20 @@ export const FILE_EDGES_MAX = 2_000_000;
 export type GraphFormat = (typeof GRAPH_FORMATS)[number];
 
 export interface GraphOptions extends FileLayout {
-  /** Absent: as the file declares it, and both ways for lists of edges. */
+  /** Defaults to what the file declares. Edge lists default to two-way edges. */
   readonly directed?: boolean | undefined;
-  /** The caller turns the edges round. */
+  /** Whether the caller will reverse the edges. */
   readonly reversed?: boolean | undefined;
   readonly format?: GraphFormat | undefined;
 }
 
 export interface NamedGraph {
-  /** Numbers ascend; other names keep the order of the file. */
+  /** Numeric names are sorted in ascending order. Other names stay in file order. */
   readonly names: readonly string[];
   readonly hasNumbers: boolean;
-  /** Each once, in the order of the file, without loops. The ends are places in `names`. */
+  /** The edges in file order, without duplicates or self-loops. Endpoints are indexes into `names`. */
   readonly edges: readonly { readonly from: number; readonly to: number; readonly both: boolean }[];
-  /** What a reader of the file might not expect. */
+  /** Notes about how the file was read that might surprise the user. */
   readonly remarks: readonly string[];
 }
 
@@ -39,13 +39,13 @@ export class GraphBuilder {
     if (place === undefined) {
       place = this.#places.size;
       if (place >= CROWD_MAX)
-        throw new DataFileError(`has more than ${CROWD_MAX} nodes, which is the limit`);
+        throw new DataFileError(`The graph has more than ${CROWD_MAX} nodes, which is the limit.`);
       this.#places.set(name, place);
     }
     return place;
   }
 
-  /** Adds the nodes `first`, `first + 1`, ... */
+  /** Adds `length` nodes, numbered consecutively from `first`. */
   numberedNodes(first: number, length: number): void {
     for (let i = 0; i < length; i++) this.node(`${first + i}`);
   }
@@ -60,7 +60,7 @@ export class GraphBuilder {
     this.#remarks.push(text);
   }
 
-  /** @param labels Better names, by name. They are used if each node has one of its own. */
+  /** @param labels Maps node names to display labels, which are used only if every node has a unique label. */
   finish(labels: ReadonlyMap<string, string> = new Map()): NamedGraph {
     const keys = [...this.#places.keys()];
     const labelled = keys.map((key) => labels.get(key) ?? '');
@@ -76,36 +76,35 @@ export class GraphBuilder {
         both,
       })),
     );
-    if (edges.length === 0) throw new DataFileError('has no edges: it needs two columns of nodes');
+    if (edges.length === 0)
+      throw new DataFileError('No edges found. Expected two columns of nodes.');
     if (edges.length > FILE_EDGES_MAX) throw tooManyEdges();
     const loops = this.#edges.filter(({ from, to }) => from === to).length;
-    if (loops > 0) this.remark(`${count(loops, 'loop')} left out`);
+    if (loops > 0) this.remark(`${count(loops, 'self-loop')} ignored`);
     return { names, hasNumbers, edges, remarks: this.#remarks };
   }
 }
 
 export function tooManyEdges(): DataFileError {
-  return new DataFileError(`has more than ${FILE_EDGES_MAX} edges, which is the limit`);
+  return new DataFileError(`The graph has more than ${FILE_EDGES_MAX} edges, which is the limit.`);
 }
 
 const MISTAKES_SHOWN = 3;
 
-/** Rejects a file if any of its rows are wrong. The message names the first few, and counts the rest. */
+/** Throws if there are any invalid rows. The message describes the first few and counts the rest. */
 export function refuseRows(
   wrong: readonly Row[],
   what: (row: Row) => string,
   advice: string,
 ): void {
   if (wrong.length === 0) return;
-  const shown = wrong.slice(0, MISTAKES_SHOWN).map((row) => `line ${row.line} ${what(row)}`);
-  const more =
-    wrong.length > shown.length
-      ? `, and so on for ${count(wrong.length - shown.length, 'more line')}`
-      : '';
-  throw new DataFileError(`${shown.join(', ')}${more}; ${advice}`);
+  const shown = wrong.slice(0, MISTAKES_SHOWN).map((row) => `Line ${row.line} ${what(row)}.`);
+  const hidden = wrong.length - shown.length;
+  const more = hidden > 0 ? ` The same problem occurs on ${count(hidden, 'more line')}.` : '';
+  throw new DataFileError(`${shown.join(' ')}${more} ${advice}`);
 }
 
-/** Drops loops and repetitions. Two opposite edges become one that goes both ways. */
+/** Drops self-loops and duplicates, and merges opposite edges into a single two-way edge. */
 function distinct(
   edges: readonly { from: number; to: number; both: boolean }[],
 ): NamedGraph['edges'] {
@@ -120,7 +119,7 @@ function distinct(
   return [...known.values()];
 }
 
-/** `34 nodes, 78 edges, one component`. Components are counted without regard to directions. */
+/** Returns a summary such as `34 nodes, 78 edges, 1 component`. Edge direction is ignored when counting components. */
 export function describeGraph({ names, edges }: NamedGraph): string {
   const roots = Int32Array.from(names, (_, node) => node);
   const rootOf = (start: number): number => {
@@ -134,7 +133,7 @@ export function describeGraph({ names, edges }: NamedGraph): string {
   for (const { from, to } of edges) roots[rootOf(from)] = rootOf(to);
   const parts = roots.filter((root, node) => root === node).length;
   const oneWay = edges.filter(({ both }) => !both).length;
-  const ways = oneWay === 0 ? '' : ` (${oneWay === edges.length ? 'all' : oneWay} one way)`;
-  const components = parts === 1 ? 'one component' : `${parts} components`;
+  const ways = oneWay === 0 ? '' : ` (${oneWay === edges.length ? 'all' : oneWay} one-way)`;
+  const components = parts === 1 ? '1 component' : `${parts} components`;
   return `${count(names.length, 'node')}, ${count(edges.length, 'edge')}${ways}, ${components}`;
 }

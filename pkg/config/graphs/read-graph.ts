@@ -1,4 +1,4 @@
-/** Recognizes the format of a graph file by its content, and reads it. */
+/** Detects a graph file's format from its contents, and reads the graph. */
 import { DataFileError } from '../tables/readings.ts';
 import { isArrayText } from '../tables/rows.ts';
 import { beginsAsDot, readDot } from './dot.ts';
@@ -9,7 +9,7 @@ import { readDimacs, readMatrixMarket, readPajek } from './tagged-formats.ts';
 
 type Reader = (text: string, options: GraphOptions) => NamedGraph;
 
-/** The formats that name themselves, each with a pattern for the beginning of the file. */
+/** The self-identifying formats, each with a pattern that matches the start of the file. */
 const SIGNATURES: readonly (readonly [RegExp, Reader])[] = [
   [/^%+ ?MatrixMarket/i, readMatrixMarket],
   [/^</, readXmlGraph],
@@ -28,7 +28,7 @@ const SIGNATURES: readonly (readonly [RegExp, Reader])[] = [
 
 const BEGINNING_CHARS = 16_384;
 
-/** @param file Its extension can imply a format. */
+/** @param file The file name, whose extension can imply a format. */
 export function graphIn(text: string, file: string, options: GraphOptions): NamedGraph {
   const beginning = text.trimStart().slice(0, BEGINNING_CHARS);
   // An array of numbers is a matrix or a list of pairs, whether or not it's valid JSON.
@@ -41,7 +41,7 @@ export function graphIn(text: string, file: string, options: GraphOptions): Name
     (key) => options[key] !== undefined,
   );
   if (read !== undefined && ignored !== undefined)
-    throw new DataFileError(`declares its own format, so ${ignored} doesn't apply; remove it`);
+    throw new DataFileError(`The file declares its own format, so remove the ${ignored} setting.`);
   return read === undefined
     ? readLines(text, { ...options, format })
     : read(text.trimEnd(), options);

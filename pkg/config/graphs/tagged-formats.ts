@@ -1,4 +1,4 @@
-/** Reads the formats whose lines begin with a banner or a tag: Matrix Market, Pajek and DIMACS. */
+/** Reads the formats whose lines start with a banner or a tag: Matrix Market, Pajek, and DIMACS. */
 import {
   GraphBuilder,
   isWholeNumber,
@@ -13,29 +13,29 @@ import { DataFileError } from '../tables/readings.ts';
 export function readMatrixMarket(text: string, { directed = false }: GraphOptions): NamedGraph {
   const [banner = ''] = text.trimStart().toLowerCase().split('\n', 1);
   if (banner.includes('array')) {
-    throw new DataFileError('is a dense matrix of Matrix Market; save it in the form "coordinate"');
+    throw new DataFileError(`Dense Matrix Market files aren't supported. Use "coordinate" format.`);
   }
   const { rows, comments } = edgeTable(text);
-  // People comment the size out, so that other programs take the file for a list of edges.
+  // The size line is sometimes commented out so that other programs can read the file as an edge list.
   const hidden = comments.findLast(
     ({ cells }) => isSquareSize(cells) && Number(cells[2]) === rows.length,
   );
   const [size, entries] = hidden === undefined ? [rows[0], rows.slice(1)] : [hidden, rows];
   if (size === undefined || !isSquareSize(size.cells)) {
     throw new DataFileError(
-      `line ${size?.line ?? 2} should have the size of a square matrix, such as "34 34 78"`,
+      `Line ${size?.line ?? 2} must give the size of a square matrix, such as "34 34 78".`,
     );
   }
   const [n = 0, , announced] = size.cells.map(Number);
   if (entries.length !== announced) {
     throw new DataFileError(
-      `line ${size.line} announces ${announced} entries, but the file has ${entries.length}`,
+      `Line ${size.line} declares ${announced} entries, but the file has ${entries.length}.`,
     );
   }
   demandNumbers(entries, 0, n);
   const graph = new GraphBuilder();
   graph.numberedNodes(1, n);
-  // A symmetric matrix stores one triangle, which stands for both directions.
+  // A symmetric matrix stores only one triangle, so each entry represents both directions.
   const isGeneral = !/symmetric|hermitian/.test(banner);
   for (const {
     cells: [from = '', to = '', ...value],
@@ -49,13 +49,13 @@ function isSquareSize(cells: readonly string[]): boolean {
   return cells.length === 3 && cells.every(isWholeNumber) && cells[0] === cells[1];
 }
 
-/** Refuses rows whose two cells from `place` on are not among the nodes 1 to n. */
+/** Throws unless every row has node numbers from 1 to `n` in the two cells starting at index `place`. */
 function demandNumbers(rows: readonly Row[], place: number, n: number): void {
   const isNode = (cell = ''): boolean => /^[1-9]\d*$/.test(cell) && Number(cell) <= n;
   refuseRows(
     rows.filter(({ cells }) => !isNode(cells[place]) || !isNode(cells[place + 1])),
     ({ cells }) => `has "${cells.join(' ')}"`,
-    `an edge has two ends from 1 to ${n}`,
+    `An edge needs two endpoints, each numbered from 1 to ${n}.`,
   );
 }
 
@@ -68,9 +68,9 @@ export function readPajek(text: string, { directed }: GraphOptions): NamedGraph 
     if (first.startsWith('*')) {
       section = first.toLowerCase();
       if (section === '*matrix')
-        throw new DataFileError(`line ${line}: save this Pajek file with *Edges or *Arcs`);
+        throw new DataFileError(`*Matrix on line ${line} isn't supported. Use *Edges or *Arcs.`);
       if (section === '*vertices' && !isWholeNumber(rest[0] ?? ''))
-        throw new DataFileError(`line ${line} lacks the number of nodes`);
+        throw new DataFileError(`Line ${line} is missing the number of nodes.`);
       if (section === '*vertices') graph.numberedNodes(1, (n = Number(rest[0])));
     } else if (section === '*vertices') {
       labels.set(first, rest[0] ?? '');
@@ -94,7 +94,7 @@ export function readDimacs(text: string, { directed }: GraphOptions): NamedGraph
   const edges = rows.filter(({ cells: [tag] }) => tag === 'e' || tag === 'a');
   // Some files count both directions of an edge.
   if (edges.length < announced && 2 * edges.length !== announced) {
-    throw new DataFileError(`announces ${announced} edges, but has ${edges.length}`);
+    throw new DataFileError(`The file declares ${announced} edges, but has only ${edges.length}.`);
   }
   demandNumbers(edges, 1, n);
   const graph = new GraphBuilder();

@@ -1,4 +1,4 @@
-/** Reads one number for each node from a column or a row of a table. */
+/** Reads one number per node from a single table column or row. */
 import { count, shortList } from '../../core/wording.ts';
 import { readNumber } from '../exact-numbers.ts';
 import {
@@ -26,13 +26,13 @@ import { findSummary, isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Column {
   readonly values: readonly unknown[];
-  /** The other columns, or the titles above a row. One of them may name the nodes. */
+  /** The other columns (or the header, when reading a row). One of these lists might hold the node names. */
   readonly labels: readonly (readonly string[])[];
   /** Where the values were found, and what was skipped. */
   readonly place: string;
 }
 
-/** A column or row is selected by its title, or by its position starting at 1. */
+/** Selects a column or row by name, or by position starting at 1. */
 export interface Selection extends FileLayout {
   readonly column?: string | number | undefined;
   readonly row?: string | number | undefined;
@@ -40,13 +40,13 @@ export interface Selection extends FileLayout {
   readonly firstCell?: 'name' | 'value' | undefined;
 }
 
-/** @throws {DataFileError} unless all readings that explain the text give the same numbers. */
+/** @throws {DataFileError} unless every plausible interpretation of the text gives the same numbers. */
 export function columnIn(text: string, selection: Selection): Column {
   const { column, row } = selection;
   if (column !== undefined && row !== undefined)
-    throw new DataFileError('takes either a column or a row, not both');
+    throw new DataFileError('Set either column or row, but not both.');
   if (/^\s*(?:\{|\[\s*["{])/.test(text))
-    throw new DataFileError('has JSON other than a list of numbers, such as [1, 2.5, 3]');
+    throw new DataFileError('A JSON file must contain a list of numbers, such as [1, 2.5, 3].');
   const all = tablesIn(text, selection);
   const needsColumns = row !== undefined || (typeof column === 'number' && column > 1);
   const single = all.find(({ delimiter }) => delimiter === 'none');
@@ -62,7 +62,7 @@ export function columnIn(text: string, selection: Selection): Column {
   return agreedResult(readings, ({ values }) => values);
 }
 
-/** Lines such as `21,5` and `12 500` could each be one number. This tells whether they could also be several. */
+/** Whether lines such as `21,5` or `12 500`, which could each be a single number, could also be several columns. */
 function rivalsOneColumn(table: Table, single: Table): boolean {
   if (hasHeader(table)) return true;
   const body = table.rows.filter(({ cells }) => isNumber(cells[0]));
@@ -103,7 +103,7 @@ function valuesOf(cells: readonly Cell[], table: Table): readonly unknown[] {
 }
 
 function notNumber({ line, text }: Cell): string {
-  return `line ${line} has ${cellText(text)} instead of a number`;
+  return `Line ${line} has ${cellText(text)} instead of a number.`;
 }
 
 function numbersInColumn(table: Table, column: string | number | undefined): Column {
@@ -116,13 +116,13 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   const data = rest[first];
   if (data === undefined) {
     if (header !== undefined && rest.length > 0) demandFit(header, rest, table);
-    throw new DataFileError(`has no numbers in column ${column ?? place + 1}`);
+    throw new DataFileError(`Column ${column ?? place + 1} doesn't contain any numbers.`);
   }
   const start = header || data.cells.length < 2 ? 0 : rest.findIndex(mayBeHeader);
   const above = rest.slice(Math.max(0, start), first);
   const skipped = above.find((row) => !isTitleRow(row, place, data, row === (header ?? above[0])));
   if (skipped !== undefined) {
-    const hint = '; if that line is the header, set {file: ..., header: true}';
+    const hint = ' If that line is the header, set {file: ..., header: true}.';
     throw new DataFileError(
       notNumber(cellOf(skipped)) + (skipped === (header ?? above[0]) ? hint : ''),
     );
@@ -136,7 +136,7 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   if (summary !== undefined) {
     const label = summary.cells.find((cell, i) => i !== place && !isNumber(cell));
     throw new DataFileError(
-      `line ${summary.line} looks like a summary, because its label is ${cellText(label)}; remove it or rename it`,
+      `Line ${summary.line} looks like a summary row, because its label is ${cellText(label)}. Remove the row or change its label.`,
     );
   }
   const labels = data.cells.flatMap((_, other) =>
@@ -145,7 +145,7 @@ function numbersInColumn(table: Table, column: string | number | undefined): Col
   return { values, labels, place: `column ${place + 1}, starting at line ${data.line}` };
 }
 
-/** A heading above the header only fills its first cell. */
+/** A caption above the header fills only the first cell, whereas a header fills several. */
 function mayBeHeader({ cells }: Row): boolean {
   return filledWidth(cells) > 1;
 }
@@ -155,7 +155,7 @@ function maySplitNumbers(body: readonly Row[], { delimiter }: Table): boolean {
   return delimiter === 'comma' && body.some(({ text }) => /(?:^|[,\s])-?\d+,\d+(?:,|$)/.test(text));
 }
 
-/** Rows may only differ in the text or empty cells that follow their last number. */
+/** Throws if the rows differ in width, ignoring any text or empty cells after their last number. */
 function demandEvenRows(body: readonly Row[]): void {
   const width = usualWidth(body);
   const extent = numbersEnd(body.filter(({ cells }) => cells.length === width));
@@ -163,7 +163,7 @@ function demandEvenRows(body: readonly Row[]): void {
   if (uneven !== undefined) throw unevenRow(uneven, width);
 }
 
-/** The position of the last column that has a number. */
+/** Returns the 1-based position of the last column that contains a number. */
 function numbersEnd(rows: readonly Row[]): number {
   return rows.reduce((end, { cells }) => Math.max(end, cells.findLastIndex(isNumber) + 1), 0);
 }
@@ -180,21 +180,21 @@ function demandFit(header: Row, body: readonly Row[], table: Table): void {
   const [own, width] = [header.cells.length, usualWidth(body)];
   const fix =
     own === width - 1
-      ? 'add the missing title, or set {file: ..., rowLabels: true} if the first column has none'
+      ? 'Add the missing name, or set {file: ..., rowLabels: true} if the first column is unnamed'
       : isSpaced(table)
-        ? 'put quotes around titles that contain spaces, or select the column by position'
-        : 'give each column one title';
+        ? 'Quote any names that contain spaces, or select the column by position'
+        : 'Give each column exactly one name';
   throw new DataFileError(
-    `line ${header.line} has ${count(own, 'title')}, but the rows have ${count(width, 'cell')}; ${fix}`,
+    `Line ${header.line} has ${count(own, 'column name')}, but the data rows have ${count(width, 'cell')}. ${fix}.`,
   );
 }
 
-/** `(ms)` */
+/** A unit in brackets, such as `(ms)`. */
 const UNIT = /^[[(].*[\])]$/;
 /** A number with one stray character, such as `21.5x`, `2O.9`, or `21..5`. */
 const MISTYPED = /^[+-]?\d[\d.,]*(?: ?[^\s:/-])?[\d.,]*$|^[+-]?\d[\d.,]*e[+-]\d/i;
 
-/** Tells titles and units from a data row whose number is missing or mistyped. */
+/** Whether a row holds column names or units, as opposed to data with a missing or mistyped number. */
 function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean): boolean {
   const own = cells[place] ?? '';
   const pairs = cells.flatMap((cell, i) =>
@@ -219,9 +219,9 @@ function isTitleRow({ cells }: Row, place: number, data: Row, isHeader: boolean)
 }
 
 interface ColumnPosition {
-  /** Counted from 0. */
+  /** The 0-based column index. */
   readonly place: number;
-  /** Absent if the header, if any, is just the text above the first number. */
+  /** Undefined if there's no header, or if it's simply the text above the first number. */
   readonly header: Row | undefined;
 }
 
@@ -242,12 +242,12 @@ function columnTitled({ rows, comments }: Table, title: string): ColumnPosition 
       break;
     if (header.cells.findLastIndex(isWanted) === place) return { place, header };
     throw new DataFileError(
-      `has two columns titled ${cellText(title)}; select one by its position`,
+      `More than one column is named ${cellText(title)}. Select the column by position instead.`,
     );
   }
   const known = textHeader(rows)?.cells.filter(Boolean);
   throw new DataFileError(
-    `has no column ${cellText(title)}${known === undefined ? '' : `; its columns are ${shortList(known, 12)}`}`,
+    `There's no column named ${cellText(title)}.${known === undefined ? '' : ` The columns are ${shortList(known, 12)}.`}`,
   );
 }
 
@@ -255,13 +255,13 @@ function textHeader(rows: readonly Row[]): Row | undefined {
   return rows[rows.findIndex(({ cells }) => cells.some(isNumber)) - 1];
 }
 
-/** @param position Default: that of the only column with numbers. */
+/** @param position The 1-based column number. Defaults to the only numeric column. */
 function columnAt(table: Table, position: number | undefined): ColumnPosition {
   const { rows } = table;
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   if (position !== undefined && position > width)
     throw new DataFileError(
-      `has ${count(width, 'column')}, so there's no column ${position}; if that's a title, write "${position}"`,
+      `The file has ${count(width, 'column')}, so there's no column ${position}. If that's a column name, quote it: "${position}".`,
     );
   // Choosing the first column of a one-column file is another way to say that it has no header.
   const header =
@@ -289,7 +289,7 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
     numeric.join() === '0' && body.length > 1 && countsUp(body.map(({ cells }) => cells[0] ?? ''));
   if (hasOnlyIds && meant !== undefined)
     throw new AmbiguousFileError(
-      `line ${body[0]?.line} has ${cellText(body[0]?.cells[meant])} instead of a number in column ${meant + 1}; to use the first column, set {file: ..., column: 1}`,
+      `Line ${body[0]?.line} has ${cellText(body[0]?.cells[meant])} instead of a number in column ${meant + 1}. To use the first column, set {file: ..., column: 1}.`,
     );
   if (numeric.length <= 1) return { place: numeric[0] ?? 0, header };
   const titles = textHeader(rows)?.cells;
@@ -297,11 +297,11 @@ function columnAt(table: Table, position: number | undefined): ColumnPosition {
     (place) => (titles?.length === width && titles[place]) || `${place + 1}`,
   );
   throw new AmbiguousFileError(
-    `has numbers in the columns ${shortList(names, 12)}; choose one with {file: ..., column: ${names.at(-1)}}`,
+    `The file has more than one numeric column (${shortList(names, 12)}). Choose one, for example {file: ..., column: ${names.at(-1)}}.`,
   );
 }
 
-/** The first row, if it's a header although its titles are numbers, as in `station,2023,2024` or `,70411,70502`. */
+/** Returns the first row if it's a header with numeric column names, as in `station,2023,2024` or `,70411,70502`. */
 function numericHeader({ rows, header }: Table): Row | undefined {
   const [head, ...below] = rows;
   if (header !== undefined) {
@@ -318,7 +318,7 @@ function numericHeader({ rows, header }: Table): Row | undefined {
   const next = below[0];
   if (head === undefined || next === undefined) return undefined;
   const [corner = '', ...titles] = head.cells;
-  // This is what pandas calls unnamed columns. A lone 0 is only suspicious above numbers that all have decimals.
+  // pandas labels unnamed columns 0, 1, 2, and so on. A lone 0 is suspicious only if no value below it is an integer.
   if (
     corner === '0' &&
     countsUp(head.cells) &&
@@ -326,7 +326,7 @@ function numericHeader({ rows, header }: Table): Row | undefined {
     (titles.length > 0 || below.every(({ text }) => !/^\s*[+-]?\d+\s*$/.test(text)))
   )
     throw new AmbiguousFileError(
-      `starts with ${shortList(head.cells, 4)}, which could be a header or data; set {file: ..., header: true} or header: false`,
+      `The file starts with ${shortList(head.cells, 4)}, which could be a header or data. Set {file: ..., header: true} or header: false.`,
     );
   if (isNumber(corner) || titles.length === 0 || !titles.every((title) => /^\d+$/.test(title)))
     return undefined;
@@ -339,7 +339,7 @@ function numericHeader({ rows, header }: Table): Row | undefined {
     : undefined;
 }
 
-/** Consecutive indexes or years. */
+/** Whether the cells are consecutive indexes or years. */
 function isSequence(cells: readonly string[]): boolean {
   const first = Number(cells[0]);
   const isStart = first === 0 || (first >= 1900 && first <= 2100);
@@ -365,17 +365,17 @@ function numbersInRow(
   if (found === undefined)
     throw new DataFileError(
       typeof row === 'number'
-        ? `has ${count(body.length, 'row')} of numbers, so there's no row ${row}`
-        : `has no row labeled ${cellText(row)}`,
+        ? `The file has ${count(body.length, 'row')} of numbers, so there's no row ${row}.`
+        : `There's no row labeled ${cellText(row)}.`,
     );
   if (again !== undefined)
     throw new DataFileError(
-      `has two rows labeled ${cellText(`${row}`)}; select one by its position`,
+      `More than one row is labeled ${cellText(`${row}`)}. Select the row by position instead.`,
     );
   const [name = ''] = found.cells;
   if (typeof row === 'number' && isNumber(name) && firstCell === undefined)
     throw new AmbiguousFileError(
-      `line ${found.line} starts with ${name}, which could be a value or the row's label; set {file: ..., row: ${row}, firstCell: value} or firstCell: name`,
+      `Line ${found.line} starts with ${name}, which could be a value or the row's label. Set {file: ..., row: ${row}, firstCell: value} or firstCell: name.`,
     );
   const header = rows[start - 1];
   demandEvenRows(body);

@@ -23,17 +23,17 @@ import {
 import { isSummaryTitle, summaryColumn } from './summaries.ts';
 
 export interface Matrix {
-  /** The names of the rows and columns, which are in the same order. Absent if the file has none. */
+  /** The row and column names, which are in the same order. Undefined if the file has none. */
   readonly titles: readonly string[] | undefined;
-  /** It has both a header and row labels. */
+  /** Whether the file has both a header and row labels. */
   readonly hasAllTitles: boolean;
-  /** Numbers in JavaScript's notation, or fractions such as `2/5`. */
+  /** Numbers in JavaScript notation, or fractions such as `2/5`. */
   readonly entries: readonly (readonly string[])[];
 }
 
 export type MatrixUse = 'delays' | 'weights' | 'graph';
 
-/** What each use accepts as an entry besides numbers, and which placeholders stand for 0 off the diagonal. */
+/** For each matrix type, the non-numeric entries that it accepts and the off-diagonal placeholders that mean 0. */
 const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly zero?: RegExp }>> = {
   delays: {},
   weights: { other: /^-?\d+ ?\/ ?[1-9]\d*$|%$/, zero: /^-?$/ },
@@ -43,10 +43,10 @@ const ENTRIES: Readonly<Record<MatrixUse, { readonly other?: RegExp; readonly ze
   },
 };
 
-/** @throws {DataFileError} unless all readings that explain the text give the same matrix. */
+/** @throws {DataFileError} unless every plausible interpretation of the text gives the same matrix. */
 export function matrixIn(text: string, use: MatrixUse, layout: FileLayout): Matrix {
   if (/^\s*%+ ?MatrixMarket/i.test(text))
-    throw new DataFileError('is a Matrix Market file, which only works as a graph; save it as CSV');
+    throw new DataFileError('Matrix Market format works only for graphs. Save the matrix as CSV.');
   const readings = tablesIn(text, layout).map((table) => ({
     settings: `delimiter: ${table.delimiter}`,
     read: () => agreedResult(readingsOf(table, use), ({ entries }) => entries),
@@ -59,11 +59,11 @@ export function isMatrixEntry(cell: string): boolean {
   return isNumber(cell.replace(/ ?%$/, '')) || isFraction(cell) || /^(?:true|false)$/i.test(cell);
 }
 
-/** The ways to divide a table into a header, row labels, and entries, the most likely first. */
+/** Lists the ways to split a table into a header, row labels, and entries, most likely first. */
 function readingsOf(table: Table, use: MatrixUse): readonly FileReading<Matrix>[] {
   const { header: words, rows } = cropped(table);
   const [first] = rows;
-  if (first === undefined) throw new DataFileError("doesn't contain a matrix of numbers");
+  if (first === undefined) throw new DataFileError("The file doesn't contain a numeric matrix.");
   const reading = (hasHeader: boolean, hasLabels: boolean): FileReading<Matrix> => ({
     settings: `header: ${hasHeader}, rowLabels: ${hasLabels}`,
     read: () => {
@@ -75,7 +75,7 @@ function readingsOf(table: Table, use: MatrixUse): readonly FileReading<Matrix>[
   const [width, corner = ''] = [usualWidth(rows), first.cells[0]];
   const labels = rows.map(({ cells }) => cells[0] ?? '');
   const hasNamedRows = 2 * labels.filter(isWord).length > labels.length;
-  // Numbers only count as labels if the shape calls for labels.
+  // Treat numbers as row labels only if the table has an extra column for them.
   const hasNumberedRows = width === rows.length + 1 && areIndexes(labels);
   const hasLabels = table.rowLabels ?? (hasNamedRows || hasNumberedRows);
   if (words !== undefined)
@@ -120,7 +120,7 @@ function cropped(table: Table): {
   const size = above.at(-1);
   if (size?.cells.length === 1 && isNumber(size.cells[0]) && Number(size.cells[0]) !== rows.length)
     throw new DataFileError(
-      `line ${size.line} gives the size ${size.cells[0]}, but ${count(rows.length, 'row')} follow`,
+      `Line ${size.line} gives the size as ${size.cells[0]}, but the matrix has ${count(rows.length, 'row')}.`,
     );
   const labels = new Set(rows.map(({ cells }) => cells.find((cell) => cell !== '')));
   const namesRows = (row: Row): boolean =>
@@ -204,12 +204,12 @@ function squareOf({ header, body, hasLabels }: Parts, table: Table, use: MatrixU
 function notSquare(rows: number, columns: number): DataFileError {
   const hint =
     rows === columns + 1
-      ? 'if the first row is a header, set {file: ..., header: true}'
+      ? 'If the first row is a header, set {file: ..., header: true}'
       : rows === columns - 1
-        ? 'if the first column labels the rows, set {file: ..., rowLabels: true}'
-        : 'it needs one row and one column for each node or region';
+        ? 'If the first column labels the rows, set {file: ..., rowLabels: true}'
+        : 'It needs one row and one column for each node or region';
   return new DataFileError(
-    `has ${count(rows, 'row')} of ${count(columns, 'value')}, so it isn't a square matrix; ${hint}`,
+    `The matrix isn't square: it has ${count(rows, 'row')} of ${count(columns, 'value')}. ${hint}.`,
   );
 }
 
@@ -218,28 +218,28 @@ function titlesOf(header: Row, columns: number, hasLabels: boolean): readonly st
   const last = titles.at(-1) ?? '';
   if (isSummaryTitle(last)) throw summaryColumn(last);
   if (/^(?:from|source|src),(?:to|target|dst),/i.test(titles.join()))
-    throw new DataFileError('is a list of pairs, but it has to be a square matrix');
+    throw new DataFileError('Expected a square matrix, but the file contains a list of pairs.');
   if (titles.length === columns) return distinct(titles, 'column', [header]);
   throw new DataFileError(
-    `line ${header.line} has ${count(titles.length, 'title')} for ${count(columns, 'column')}; ` +
-      "if it isn't a header, set {file: ..., header: false}",
+    `Line ${header.line} has ${count(titles.length, 'name')} for ${count(columns, 'column')}. ` +
+      "If that line isn't a header, set {file: ..., header: false}.",
   );
 }
 
-/** @param rows The row of each name, or the one row that has them all. */
+/** @param rows The row that each name came from, or a single row that contains every name. */
 function distinct(names: readonly string[], what: string, rows: readonly Row[]): readonly string[] {
   const seen = new Set<string>();
   for (const [i, name] of names.entries()) {
     const problem =
       name === '' ? `a ${what} without a name` : `a second ${what} named ${cellText(name)}`;
     if (name === '' || seen.has(name))
-      throw new DataFileError(`line ${(rows[i] ?? rows[0])?.line} has ${problem}`);
+      throw new DataFileError(`Line ${(rows[i] ?? rows[0])?.line} has ${problem}.`);
     seen.add(name);
   }
   return names;
 }
 
-/** The rows in the order of the columns, or undefined if their names don't say, so that positions must do. */
+/** Sorts the rows to match the column order. Returns undefined if rows must be matched by position instead. */
 function rowOrder(
   titles: readonly string[],
   labels: readonly string[],
@@ -261,8 +261,8 @@ function rowOrder(
   const extra = body.find((row) => !matched.has(row));
   throw new DataFileError(
     extra === undefined
-      ? `has a column ${cellText(titles.find((title) => !rows.has(key(title))))}, but no row with that name`
-      : `line ${extra.line} starts with ${cellText(extra.cells[0])}, but the columns are ${shortList(titles, 8)}`,
+      ? `There's a column named ${cellText(titles.find((title) => !rows.has(key(title))))}, but no row with that name.`
+      : `Line ${extra.line} starts with ${cellText(extra.cells[0])}, which doesn't match any column (${shortList(titles, 8)}).`,
   );
 }
 
@@ -296,11 +296,11 @@ function entriesOf(
       if (isEntry(cell))
         return /[.,\p{Sc}]|^[1-9]/u.test(cell) ? { line, text: cell.replace(/ ?%$/, '') } : [];
       if (standsForZero(cell, i, j)) return [];
-      const place = titles ? `from ${titles[i]} to ${titles[j]}` : `in column ${j + 1}`;
-      throw new DataFileError(`line ${line} has ${cellText(cell)} instead of a number ${place}`);
+      const place = titles ? `for ${titles[i]} to ${titles[j]}` : `in column ${j + 1}`;
+      throw new DataFileError(`Line ${line} has ${cellText(cell)} instead of a number ${place}.`);
     }),
   );
-  // A graph only depends on which entries are 0, so the decimal mark can't change it.
+  // For a graph, all that matters is which entries are 0, so the decimal mark is irrelevant.
   const mark = use === 'graph' ? undefined : decimalMarkOf(numbers, table);
   const entryOf = (cell: string): string => {
     if (cell.endsWith('%')) return hundredth(entryOf(cell.slice(0, -1).trim()));

@@ -1,16 +1,16 @@
-/** Chooses among the possible readings of a data file, without ever guessing between different results. */
+/** Chooses among the possible interpretations of a data file. If they disagree, it reports an error. */
 import { ConfigError } from '../../core/errors.ts';
 import { readTextFile } from '../text-file.ts';
 
-/** What is wrong with a file. The message continues the file's name. */
+/** A problem with a data file. The message is printed after the file name. */
 export interface TableError {
   readonly message: string;
 }
 
-/** The file doesn't fit a reading. */
+/** The file is invalid under the interpretation being tried. */
 export class DataFileError extends Error {}
 
-/** The file fits a reading, but the result depends on a setting that the user has to choose. */
+/** The file is valid, but the result depends on a setting that the user has to choose. */
 export class AmbiguousFileError extends DataFileError {}
 
 /** Passes a file's text to `read`, with its line endings normalized. */
@@ -25,16 +25,16 @@ export function readDataFile<T>(file: string, read: (text: string) => T): T | Ta
 }
 
 export interface FileReading<T> {
-  /** The settings that select this reading, such as `delimiter: comma`. */
+  /** The settings that select this interpretation, such as `delimiter: comma`. */
   readonly settings: string;
-  /** @throws {DataFileError} if this reading doesn't explain the file. */
+  /** @throws {DataFileError} if the file is invalid under this interpretation. */
   readonly read: () => T;
 }
 
 /**
- * Returns the result that all fitting readings agree on.
- * @param readings The most likely first. If none fits, its error is the one reported.
- * @param numbersOf The part of a result that readings have to agree on.
+ * Returns the result that all valid interpretations agree on.
+ * @param readings The interpretations, most likely first. If none is valid, the first one's error is reported.
+ * @param numbersOf Extracts the part of a result that the interpretations must agree on.
  */
 export function agreedResult<T>(
   readings: readonly FileReading<T>[],
@@ -52,22 +52,22 @@ export function agreedResult<T>(
   }
   const [first, ...others] = results;
   const question = errors.find((error) => error instanceof AmbiguousFileError);
-  if (first === undefined) throw question ?? errors[0] ?? new DataFileError('is empty');
+  if (first === undefined) throw question ?? errors[0] ?? new DataFileError('The file is empty.');
   if (question !== undefined)
     throw new AmbiguousFileError(
-      `${question.message}. If its cells aren't separated that way, set ${first.settings}`,
+      `${question.message} To split the file into cells differently, set ${first.settings}.`,
     );
   const textOf = (result: T): string => JSON.stringify(numbersOf(result));
   const rival = others.find(({ result }) => textOf(result) !== textOf(first.result));
   if (rival === undefined) return first.result;
   throw new AmbiguousFileError(
-    `can be read in two ways that give different numbers; set {file: ..., ${first.settings}} or {file: ..., ${rival.settings}}`,
+    `The file can be read in two ways that give different numbers. Set {file: ..., ${first.settings}} or {file: ..., ${rival.settings}}.`,
   );
 }
 
 const CELL_CHARS_SHOWN = 40;
 
-/** A cell as a message shows it. */
+/** Formats a cell for an error message. */
 export function cellText(cell = ''): string {
   if (cell === '') return 'an empty cell';
   return `"${cell.length > CELL_CHARS_SHOWN ? `${cell.slice(0, CELL_CHARS_SHOWN)}...` : cell}"`;

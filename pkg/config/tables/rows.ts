@@ -3,7 +3,7 @@ import type { DecimalMark, Delimiter } from '../../experiment/schema/sections/ta
 import { countsUp, isNumber } from './numbers.ts';
 import { DataFileError } from './readings.ts';
 
-/** The user's description of a file. Whatever is left out is inferred. */
+/** The user's description of a file's layout. Anything that's omitted is inferred. */
 export interface FileLayout {
   readonly delimiter?: Delimiter | undefined;
   readonly decimal?: DecimalMark | undefined;
@@ -12,26 +12,26 @@ export interface FileLayout {
 }
 
 export interface Line {
-  /** Counted from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly text: string;
 }
 
 export interface Row extends Line {
-  /** Trimmed and unquoted. */
+  /** The cells, trimmed and with quotes removed. */
   readonly cells: readonly string[];
 }
 
 export interface Lines {
   readonly content: readonly Line[];
-  /** Without their comment markers. */
+  /** The comment lines, with their comment markers removed. */
   readonly comments: readonly Line[];
 }
 
-/** A file as one delimiter splits it. */
+/** A file that's been split with a particular delimiter. */
 export interface Table extends FileLayout {
   readonly delimiter: Delimiter;
-  /** Without empty rows. */
+  /** The nonempty rows. */
   readonly rows: readonly Row[];
   readonly comments: readonly Row[];
 }
@@ -52,11 +52,11 @@ const COMMENT = /^\s*(?:#(?!N\/A|[A-Z/0]+[!?]|\d)|%|\/\/)[#%/]*/;
 const ENCLOSED = /(?<![\p{L}\d])"[^"]*(?:""[^"]*)*"|\([^()]*\)/gu;
 /** Stands in for enclosed text while a line is split. */
 const MASK = '\u{E000}';
-/** How many lines are used to rule out delimiters. The remaining ones are then checked against the whole file. */
+/** The number of lines sampled to rule out delimiters. The remaining candidates are tried on the whole file. */
 const SAMPLE_LINES = 200;
 const LINES_MAX = 4_100_000;
 
-/** One table for each delimiter that could explain the text, the most likely first. */
+/** Returns one table for each plausible delimiter, most likely first. */
 export function tablesIn(text: string, layout: FileLayout): readonly Table[] {
   const rows = arrayRows(text);
   if (rows !== undefined) return [{ ...layout, delimiter: 'comma', rows, comments: [] }];
@@ -65,10 +65,10 @@ export function tablesIn(text: string, layout: FileLayout): readonly Table[] {
   return delimiters.map((delimiter) => splitLines(lines, { ...layout, delimiter }));
 }
 
-/** The lines that aren't blank. A quoted cell may span several lines. */
+/** Splits text into content lines and comments, skipping blank lines. A quoted cell can span several lines. */
 export function linesIn(text: string, commentMarker: RegExp = COMMENT): Lines {
   const all = text.split('\n', LINES_MAX + 1);
-  if (all.length > LINES_MAX) throw new DataFileError(`has more than ${LINES_MAX} lines`);
+  if (all.length > LINES_MAX) throw new DataFileError(`The file has over ${LINES_MAX} lines.`);
   const content: Line[] = [];
   const comments: Line[] = [];
   for (let index = 0; index < all.length; index++) {
@@ -82,7 +82,7 @@ export function linesIn(text: string, commentMarker: RegExp = COMMENT): Lines {
     if (own.includes('"') && /(?:^|[,;\t]) *"/.test(own.replaceAll(ENCLOSED, MASK))) {
       do {
         if (++index === all.length)
-          throw new DataFileError(`line ${line} has a quotation mark that is never closed`);
+          throw new DataFileError(`Line ${line} has an unclosed quotation mark.`);
         own += `\n${all[index]}`;
       } while ((all[index] ?? '').split('"').length % 2 === 1);
     }
@@ -140,11 +140,11 @@ export function splitLines(
   return { ...layout, rows, comments: comments.map(split) };
 }
 
-/** Typical titles of a table's first column. */
+/** Common names for a table's first column. */
 export const CORNER =
   /^(?:time(?:stamp)?|date(?:time)?|day|year|id|sensor|station|node|name|index)?$/i;
 
-/** R and pandas leave the column of row labels untitled, so the header is one cell shorter than the rows. */
+/** R and pandas don't name the row label column, so the header is one cell shorter than the data rows. */
 function lacksCorner({ cells }: Row, body: readonly Row[], layout: FileLayout): boolean {
   if (cells.length !== usualWidth(body) - 1) return false;
   if (layout.rowLabels !== undefined) return layout.rowLabels;
@@ -155,7 +155,7 @@ function lacksCorner({ cells }: Row, body: readonly Row[], layout: FileLayout): 
     )
   )
     return true;
-  // With other delimiters, the extra cell may as well be half of a number with a decimal comma.
+  // With other delimiters, the extra cell could just as easily be half of a number that has a decimal comma.
   if (!isSpaced(layout) || CORNER.test(cells[0] ?? '')) return false;
   return cells.length > 1 || countsUp(labels) || !labels.some(isNumber);
 }
@@ -164,7 +164,7 @@ export function isSpaced({ delimiter }: FileLayout): boolean {
   return delimiter === 'space' || delimiter === 'aligned';
 }
 
-/** The delimiters that could explain the lines, the most likely first. */
+/** Returns the plausible delimiters for these lines, most likely first. */
 export function delimitersOf({ content }: Lines): readonly Delimiter[] {
   const head = { content: content.slice(0, SAMPLE_LINES), comments: [] };
   const start = head.content.findIndex(({ text }) => /(?:^|[\s,;"])[-+.]?\d/.test(text));
@@ -237,7 +237,7 @@ export function usualWidth(rows: readonly Pick<Row, 'cells'>[]): number {
 
 export function unevenRow({ line, cells }: Row, width: number): DataFileError {
   const own = cells.length === 1 ? '1 cell' : `${cells.length} cells`;
-  return new DataFileError(`line ${line} has ${own}, but the other rows have ${width}`);
+  return new DataFileError(`Line ${line} has ${own}, but the other rows have ${width}.`);
 }
 
 /** The start of an array of numbers in JSON, NumPy, or MATLAB, such as `[[`, `array([[`, or `W = [`. */
@@ -247,7 +247,7 @@ export function isArrayText(text: string): boolean {
   return ARRAY_START.test(text) && /^\]\)?;?$/.test(text.slice(text.lastIndexOf(']')).trim());
 }
 
-/** The rows of an array of numbers, or undefined for any other text. A flat list is one column. */
+/** Parses an array of numbers into rows, treating a flat list as one column. Returns undefined for other text. */
 export function arrayRows(text: string): readonly Row[] | undefined {
   if (!isArrayText(text)) return undefined;
   const [start, end] = [text.indexOf('[') + 1, text.lastIndexOf(']')];

@@ -11,11 +11,11 @@ export function isSummaryTitle(title: string): boolean {
 
 export function summaryColumn(title: string): DataFileError {
   return new DataFileError(
-    `has a column ${cellText(title)}, which looks like a summary; remove it or rename it`,
+    `The column ${cellText(title)} looks like a summary. Remove it or rename it.`,
   );
 }
 
-/** The first row that summarizes the others. `Max` is also a name, so it only counts if it repeats another value. */
+/** Finds the first summary row. `Max` is also a name, so it counts only if its value appears in another row. */
 export function findSummary(rows: readonly Row[], place: number): Row | undefined {
   const labelsOf = ({ cells }: Row): readonly string[] =>
     cells.filter((cell, i) => i !== place && cell !== '');
@@ -32,7 +32,7 @@ export function findSummary(rows: readonly Row[], place: number): Row | undefine
       (label) =>
         SUMMARY.test(label) || (/^m(?:in|ax)$/i.test(label) && uses.get(row.cells[place]) !== 1),
     );
-  // A word that every row has is a category, such as the `mean` of each sensor.
+  // If every row has such a label, then it's a category rather than a summary, such as each sensor's `mean`.
   const labeled = rows.filter(isSummary);
   return (
     (labeled.length < rows.length ? labeled[0] : undefined) ?? (isUnlabeled ? last : undefined)

@@ -1,4 +1,4 @@
-/** Reads the files that a sweep names among its values, so that its combinations need no access to files. */
+/** Reads the data files in a sweep's values up front, so that its combinations don't need file access. */
 import { mapValues } from '../../core/maps.ts';
 import { parsePath, setAt } from '../overrides.ts';
 import { isMapping, isUnder, valueAt, type Problem } from '../../experiment/schema/problem.ts';
@@ -6,7 +6,7 @@ import { fileFieldsOf, isFileSetting } from './inline.ts';
 import { isArray } from '../../core/json.ts';
 import { COMBINATIONS_MAX } from '../combinations.ts';
 
-/** The fields that inlining a file may change. */
+/** The settings that can change when a file is inlined. */
 const AFFECTED = [
   'nodes',
   'faults',
@@ -23,9 +23,9 @@ interface Variant {
 }
 
 /**
- * Inlines the files of an experiment. If its sweep names files, that is done for each combination of them: the first
- * gives the result, and `fromFiles.combinations` has the fields of all.
- * @param inline Changes its argument in place.
+ * Inlines an experiment's data files. If the sweep varies the files, this is done once for each combination. The first
+ * combination is returned, and `fromFiles.combinations` holds the affected settings for all of them.
+ * @param inline Modifies its argument in place.
  */
 export function inlineWithSweep(
   data: unknown,
@@ -79,7 +79,7 @@ export function inlineWithSweep(
   };
 }
 
-/** Whether a swept field has to be set before the files are read, because setting it afterward would differ. */
+/** Whether a swept setting must be applied before the files are read, because the order affects the result. */
 function dependsOnFiles(
   data: unknown,
   name: string,
