@@ -1,27 +1,27 @@
-/** The nodes of an experiment, for both forms of the `nodes` section. */
+/** Accessors for an experiment's nodes that work with both forms of the `nodes` section. */
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import { type NodeId, nodeId } from '../../core/ids.ts';
 import { valueAt } from './problem.ts';
 import { NODES_MAX, portsOf } from './sections/nodes.ts';
 import type { Experiment, CommonFaults } from '../experiment.ts';
 
-/** One node and where it listens. */
+/** A node's ID and network address. */
 export interface NodePlace {
   readonly id: NodeId;
   readonly ip: string;
-  /** 0: any free port. */
+  /** 0 means any free port. */
   readonly port: number;
-  /** The address on which the node listens, if that differs from `ip`. */
+  /** The address that the node listens on, if it differs from `ip`. */
   readonly listen?: string;
-  /** The machine on which it runs, if that is given. */
+  /** The machine that the node runs on, if one is specified. */
   readonly host?: string;
 }
 
-/** How the inputs are given: one value per node in the order of `nodePlaces`, or to be drawn. */
+/** Either one input per node, in the same order as `nodePlaces`, or a range to pick random inputs from. */
 export type Inputs =
   readonly ValueJson[] | { readonly uniform: { readonly min: number; readonly max: number } };
 
-/** Section and field of the lists with one entry per node. */
+/** The settings that hold a list with one entry per node. */
 export const PER_NODE_LISTS: readonly (readonly [section: string, field: string])[] = [
   ['nodes', 'inputs'],
   ['vectors', 'inputs'],
@@ -30,7 +30,7 @@ export const PER_NODE_LISTS: readonly (readonly [section: string, field: string]
 
 type WithNodes = Pick<Experiment, 'nodes'>;
 
-/** The nodes in the order of the file. */
+/** Returns the nodes in file order. */
 export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
   if (!('count' in nodes)) {
     return nodes.map(({ id, ip, port, listen, host }, i) => ({
@@ -50,7 +50,7 @@ export function nodePlaces({ nodes }: WithNodes): readonly NodePlace[] {
   });
 }
 
-/** The ids in the order of the file. */
+/** Returns the node IDs in file order. */
 export function nodeIds(experiment: WithNodes): readonly NodeId[] {
   return nodePlaces(experiment).map(({ id }) => id);
 }
@@ -59,7 +59,7 @@ export function nodeCount({ nodes }: WithNodes): number {
   return 'count' in nodes ? nodes.count : nodes.length;
 }
 
-/** Whether a node of this name takes part. O(1) where nodes are only counted: there may be a million. */
+/** Whether a node with this ID exists. This is O(1) for default IDs, since there can be a million nodes. */
 export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
   if (!('count' in nodes)) return nodes.some((node, i) => (node.id ?? nthId(i)) === id);
   if (nodes.ids !== undefined) return nodes.ids.includes(id);
@@ -68,14 +68,14 @@ export function hasNode({ nodes }: WithNodes, id: NodeId): boolean {
 }
 
 /**
- * Whether a run only counts its nodes instead of recording what each did: there are too many, or the file asks for
- * `trace.level: sums`. This is the only place that decides it.
+ * Whether a run is a large-scale simulation, which records totals instead of per-node events. That's the case if there
+ * are too many nodes or `trace.level` is `sums`. This is the only place that makes this decision.
  */
 export function isCrowd(experiment: Pick<Experiment, 'nodes' | 'trace'>): boolean {
   return nodeCount(experiment) > NODES_MAX || experiment.trace.level === 'sums';
 }
 
-/** Changes the trace level, except `sums`: that is a different simulation, in which the seed gives another run. */
+/** Sets the trace level, unless it's `sums`, which uses a different simulator and so would give a different run. */
 export function withTrace<E extends Pick<Experiment, 'trace'>>(
   experiment: E,
   level: 'facts' | 'full',
@@ -83,7 +83,7 @@ export function withTrace<E extends Pick<Experiment, 'trace'>>(
   return experiment.trace.level === 'sums' ? experiment : { ...experiment, trace: { level } };
 }
 
-/** The inputs, for kinds in which they are optional; undefined unless every node has one. */
+/** Returns the inputs for experiment kinds where they're optional. Returns undefined unless every node has one. */
 export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
   if ('count' in nodes) return 'inputs' in nodes ? nodes.inputs : undefined;
   const inputs = nodes.flatMap((node) =>
@@ -92,7 +92,7 @@ export function inputsIfAny({ nodes }: WithNodes): Inputs | undefined {
   return inputs.length === nodes.length ? inputs : undefined;
 }
 
-/** A number from the section that is named like the kind, such as `agreement.f`; undefined if the kind has none. */
+/** Reads a number from the kind's own section, such as `agreement.f`. Returns undefined if there's no such setting. */
 export function kindSetting(
   experiment: Pick<Experiment, 'experiment'>,
   field: 'f' | 'maxRounds',
@@ -101,7 +101,7 @@ export function kindSetting(
   return typeof value === 'number' ? value : undefined;
 }
 
-/** The Byzantine nodes: those named, or the last ones when only their number is given. */
+/** Returns the IDs of the Byzantine nodes. If only a count is given, they're the last nodes. */
 export function liarIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
   const liars = faultsOf(config).liars?.nodes ?? [];
   if (typeof liars !== 'number') return liars;
@@ -112,7 +112,7 @@ export function honestCount(config: Pick<Experiment, 'nodes' | 'faults'>): numbe
   return nodeCount(config) - new Set(liarIds(config)).size;
 }
 
-/** The nodes that do not lie, in the order of the file. */
+/** Returns the IDs of the honest nodes in file order. */
 export function honestIds(config: Pick<Experiment, 'nodes' | 'faults'>): readonly NodeId[] {
   const liars = new Set(liarIds(config));
   return nodeIds(config).filter((id) => !liars.has(id));
@@ -122,7 +122,7 @@ function nthId(index: number): NodeId {
   return nodeId(`n${index + 1}`);
 }
 
-/** The section `faults`, with the fields of all kinds. */
+/** Returns the `faults` section, widened to a type that includes the settings for every experiment kind. */
 export function faultsOf({ faults }: { readonly faults: CommonFaults }): CommonFaults {
   return faults;
 }

@@ -1,4 +1,4 @@
-/** Reads the entries of `faults.schedule`: what each does, when it begins, and how many nodes it can affect. */
+/** Interprets `faults.schedule` entries: what each one does, when it starts, and how many nodes it can affect. */
 import type { NodeId } from '../../core/ids.ts';
 import type { NodeActivity, ScheduledAction, Trigger } from '../../faults/schedule.ts';
 import { honestCount, nodeCount, kindSetting } from './nodes.ts';
@@ -9,7 +9,7 @@ export type ScheduleEntry = Experiment['faults']['schedule'][number];
 
 type NodeSelection = ScheduleEntry['nodes'];
 
-/** What an entry does. @param seed Draws the edges of a `cut`. */
+/** Converts an entry to an action. `seed` determines which random edges a `cut` affects. */
 export function actionOf(entry: ScheduleEntry, seed = 0): ScheduledAction {
   switch (entry.fault) {
     case 'crash':
@@ -35,7 +35,7 @@ export function actionOf(entry: ScheduleEntry, seed = 0): ScheduledAction {
   }
 }
 
-/** When an entry begins. A valid entry has exactly one trigger. */
+/** Returns the conditions that start an entry's fault. A valid entry has exactly one. */
 export function triggersOf(entry: ScheduleEntry): readonly Trigger[] {
   const { atMs, atRound, whenDecided } = entry;
   return [
@@ -45,7 +45,7 @@ export function triggersOf(entry: ScheduleEntry): readonly Trigger[] {
   ];
 }
 
-/** Whether an entry never begins if its node does not do what `after` names. */
+/** Whether the fault will never start unless its node performs the activity given in `after`. */
 export function waitsWithoutLimit(entry: ScheduleEntry): boolean {
   const { after, latestMs } = afterOf(entry);
   return entry.fault === 'restart' && after !== undefined && latestMs === undefined;
@@ -60,24 +60,24 @@ function afterOf(entry: ScheduleEntry): {
   return latestMs === undefined ? { after } : { after, latestMs };
 }
 
-/** How long an entry lasts, in ms; undefined: to the end of the run. */
+/** Returns the fault's duration in ms, or undefined if it lasts until the end of the run. */
 export function durationOf(entry: ScheduleEntry): number | undefined {
   return 'forMs' in entry ? entry.forMs : undefined;
 }
 
-/** Whether an action loses messages. A pause only delays them; a restart loses those sent to the old process. */
+/** Whether an action loses messages. A pause only delays them, but a restart loses any sent to the old process. */
 export function losesMessages(action: ScheduledAction): boolean {
   const { kind } = action;
   if (kind === 'cut') return action.edges !== 0;
   return kind === 'partition' || kind === 'restart' || (kind === 'loss' && action.share > 0);
 }
 
-/** Whether an action cuts nodes off until the end of the run, which is as bad as a crash. */
+/** Whether an action isolates nodes until the end of the run, which is as bad as a crash. */
 export function cutsOffPermanently(action: ScheduledAction, forMs: number | undefined): boolean {
   return forMs === undefined && (action.kind === 'pause' || losesMessages(action));
 }
 
-/** How many nodes the field `nodes` selects. Each named node counts once. */
+/** Returns the number of nodes that a `nodes` setting selects. Duplicate IDs count once. */
 export function selectionSize(selection: NodeSelection, experiment: Experiment): number {
   if (typeof selection === 'object') return new Set(selection).size;
   if (typeof selection === 'number') return selection;
@@ -93,16 +93,13 @@ export function selectionSize(selection: NodeSelection, experiment: Experiment):
   }
 }
 
-/** The nodes that are affected by name, and the number of further nodes that the seed draws. */
+/** The nodes that are affected by ID, plus the number of additional nodes that are chosen at random. */
 export interface AffectedNodes {
   readonly named: ReadonlySet<NodeId>;
   readonly drawn: number;
 }
 
-/**
- * The nodes that the entries and `others` affect at worst: named nodes count once, and drawn nodes are all
- * distinct.
- */
+/** Returns the affected nodes in the worst case, where no node is randomly chosen twice. Named nodes count once. */
 export function affectedNodes(
   experiment: Experiment,
   entries: readonly ScheduleEntry[],
@@ -122,12 +119,11 @@ export function isKilling(fault: ScheduleEntry['fault']): boolean {
   return fault === 'crash' || fault === 'restart';
 }
 
-/** The entries that kill nodes. */
 export function killEntries({ faults }: Pick<Experiment, 'faults'>): readonly ScheduleEntry[] {
   return faults.schedule.filter(({ fault }) => isKilling(fault));
 }
 
-/** How many nodes the schedule kills. A drawn node is never one that is named. */
+/** Returns the number of nodes that the schedule kills. Randomly chosen nodes never overlap with named nodes. */
 export function scheduledCrashes(experiment: Experiment): number {
   const { named, drawn } = affectedNodes(experiment, killEntries(experiment));
   return named.size + drawn;

@@ -1,4 +1,4 @@
-/** Turns a `topology` field into the description of a graph, and checks that the graph can be built. */
+/** Converts a `topology` setting to a graph specification, and checks that the graph can be built. */
 import type { NodeId } from '../../core/ids.ts';
 import { topologyProblem } from '../../algorithms/topology/build.ts';
 import type { Edge, TopologySpec } from '../../algorithms/topology/spec.ts';
@@ -14,8 +14,8 @@ import { graphOf } from '../../algorithms/gossip/neighbours.ts';
 type WithNodes = Pick<Experiment, 'nodes'>;
 
 /**
- * The topology that an experiment asks for; the nodes are numbered in the order of the file.
- * @param seed The seed for random graphs that have none of their own.
+ * Converts a `topology` setting to a graph specification, numbering the nodes in file order.
+ * @param seed The seed for random graphs that don't specify their own.
  */
 export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 1): TopologySpec {
   if (typeof topology === 'string') {
@@ -32,7 +32,7 @@ export function topologySpec(topology: TopologyConfig, nodes: WithNodes, seed = 
   return { kind: 'edges', edges };
 }
 
-/** The graph that was unpacked last: validating and planning ask for it several times. */
+/** Caches the most recently unpacked graph, because validation and planning each request it several times. */
 let unpacked: { readonly packed: string; readonly spec: TopologySpec } | undefined;
 
 function unpack(packed: string): TopologySpec {
@@ -47,7 +47,7 @@ function unpack(packed: string): TopologySpec {
   return unpacked.spec;
 }
 
-/** An edge without one in the opposite direction, if the graph has any. */
+/** Finds an edge that has no reverse edge, if there is one. */
 export function oneWayEdgeOf(topology: TopologyConfig, nodes: WithNodes): string | undefined {
   const { kind } = topologySpec(topology, nodes);
   const graph = kind === 'edges' || kind === 'chord' ? (fixedGraphOf(topology, nodes) ?? []) : [];
@@ -60,7 +60,7 @@ export function oneWayEdgeOf(topology: TopologyConfig, nodes: WithNodes): string
   return undefined;
 }
 
-/** The graph of a topology; undefined if it is complete, depends on the seed of the run, or cannot be built. */
+/** Builds a topology's graph. Returns undefined if it's complete, depends on the run's seed, or can't be built. */
 export function fixedGraphOf(topology: TopologyConfig, nodes: WithNodes): Graph | undefined {
   const spec = topologySpec(topology, nodes, 1);
   const isDrawn =
@@ -71,7 +71,7 @@ export function fixedGraphOf(topology: TopologyConfig, nodes: WithNodes): Graph 
   return graphOf(spec, nodeCount(nodes));
 }
 
-/** Refuses a topology that cannot be built on the nodes of the experiment. */
+/** Rejects a topology that can't be built from the experiment's nodes. */
 export function checkTopology(
   path: Path,
   topology: TopologyConfig,
@@ -90,9 +90,12 @@ export function checkTopology(
     return unknown === undefined ? [] : [{ i, unknown }];
   });
   for (const { i, unknown } of wrong.slice(0, SHOWN_MAX))
-    refuse([...path, i], `there is no node ${unknown}; the nodes are ${abbreviateIds([...ids])}`);
+    refuse([...path, i], `Unknown node ${unknown}. The nodes are ${abbreviateIds([...ids])}.`);
   if (wrong.length > SHOWN_MAX)
-    refuse.withoutValue(path, `${wrong.length - SHOWN_MAX} more edges lead to unknown nodes`);
+    refuse.withoutValue(
+      path,
+      `Unknown nodes appear in ${wrong.length - SHOWN_MAX} more of the edges.`,
+    );
 }
 
 const SHOWN_MAX = 3;

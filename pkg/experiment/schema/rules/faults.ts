@@ -1,4 +1,4 @@
-/** Checks of `faults.plan` and `faults.liars` that the rules of several kinds share. */
+/** Validation for `faults.plan` and `faults.liars` that's shared by several experiment kinds. */
 import { count } from '../../../core/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Experiment } from '../../experiment.ts';
@@ -7,18 +7,18 @@ import { hasNode, liarIds, nodeCount, kindSetting, faultsOf } from '../nodes.ts'
 import { noSuchNode } from './nodes.ts';
 import type { Refuse } from './rule.ts';
 
-/** The nodes that crash or lie exist, and each is named once. */
+/** Checks that every crashing or Byzantine node exists and is listed only once. */
 export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
   const n = nodeCount(experiment);
   const { plan = [], liars } = faultsOf(experiment);
   if (typeof liars?.nodes === 'number' && liars.nodes > n) {
-    refuse('faults.liars.nodes', `there are only ${n} nodes`);
+    refuse('faults.liars.nodes', `must be at most the number of nodes (${n}).`);
     return;
   }
   const named = typeof liars?.nodes === 'object' ? liars.nodes : [];
   const faulty = new Set<NodeId>(named.length === 0 ? liarIds(experiment) : []);
   const add = (id: NodeId, path: Path): void => {
-    if (faulty.has(id)) refuse(path, `${id} fails already; one fault per node`);
+    if (faulty.has(id)) refuse(path, `${id} is already faulty. Each node can have only one fault.`);
     else if (!hasNode(experiment, id)) refuse(path, noSuchNode(experiment));
     faulty.add(id);
   };
@@ -26,22 +26,26 @@ export function checkFaultyNodes(experiment: Experiment, refuse: Refuse): void {
   for (const [i, { node }] of plan.entries()) add(node, ['faults', 'plan', i, 'node']);
 }
 
-/** Also demands that at most f nodes crash or lie. Crashes of the schedule are not counted. */
-export function checkFaultBudget(experiment: Experiment, refuse: Refuse, fix = 'name fewer'): void {
+/** Like `checkFaultyNodes`, but also requires at most f faulty nodes. Crashes in `faults.schedule` don't count. */
+export function checkFaultBudget(
+  experiment: Experiment,
+  refuse: Refuse,
+  fix = 'Use fewer faulty nodes',
+): void {
   checkFaultyNodes(experiment, refuse);
   const f = kindSetting(experiment, 'f') ?? 0;
   const liars = liarIds(experiment).length;
   const crashes = experiment.faults.plan?.length ?? 0;
   if (liars + crashes <= f) return;
-  const excess = overBudgetText(crashes, liars, `${experiment.experiment}.f = ${f}`);
-  refuse.withoutValue(liars > 0 ? 'faults.liars' : 'faults.plan', `${excess}; ${fix}`);
+  const text = overBudgetText(crashes, liars, `${experiment.experiment}.f = ${f}`);
+  refuse.withoutValue(liars > 0 ? 'faults.liars' : 'faults.plan', { text, fix });
 }
 
-/** `2 crashes and 1 lying node are more than agreement.f = 2` */
+/** Returns a clause such as `2 crashes and 1 Byzantine node exceed agreement.f = 2`. */
 export function overBudgetText(crashes: number, liars: number, limit: string): string {
   const kinds = [
     ...(crashes === 0 ? [] : [count(crashes, 'crash', 'crashes')]),
-    ...(liars === 0 ? [] : [count(liars, 'lying node')]),
+    ...(liars === 0 ? [] : [count(liars, 'Byzantine node')]),
   ];
-  return `${kinds.join(' and ')} ${crashes + liars === 1 ? 'is' : 'are'} more than ${limit}`;
+  return `${kinds.join(' and ')} ${crashes + liars === 1 ? 'exceeds' : 'exceed'} ${limit}`;
 }

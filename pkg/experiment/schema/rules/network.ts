@@ -1,4 +1,4 @@
-/** Rules on the network that hold in every model. */
+/** Validation rules for network settings that apply to every fault model. */
 import { isLoopback } from '../../../core/ip.ts';
 import { nodeIds } from '../nodes.ts';
 import { noSuchNode } from './nodes.ts';
@@ -9,7 +9,10 @@ export const networkRules: readonly ConfigRule[] = [
     reads: ['engine', 'network.clockDrift'],
     check({ engine, network }, refuse) {
       if (engine === 'sim' || network.clockDrift === 0) return;
-      refuse('network.clockDrift', 'only simulated clocks can drift; use engine: sim, or 0');
+      refuse(
+        'network.clockDrift',
+        'Only simulated clocks can drift. Use engine: sim, or set it to 0.',
+      );
     },
   },
   {
@@ -20,7 +23,7 @@ export const networkRules: readonly ConfigRule[] = [
     },
   },
   {
-    // Every region has a delay to every region, and `network.delayMs.nodes` names nodes and regions that exist.
+    // Each region needs a delay to every region, and `network.delayMs.nodes` must use existing nodes and regions.
     reads: ['network.delayMs', 'nodes'],
     check(experiment, refuse) {
       const { delayMs } = experiment.network;
@@ -29,22 +32,25 @@ export const networkRules: readonly ConfigRule[] = [
       const names = Object.keys(regions);
       const list = names.join(', ');
       if (names.length === 0) {
-        refuse('network.delayMs.regions', 'name at least one: {eu: [1]}');
+        refuse('network.delayMs.regions', 'Add at least one region, for example {eu: [1]}.');
         return;
       }
       for (const [name, row] of Object.entries(regions)) {
         const path = ['network', 'delayMs', 'regions', name];
-        // JavaScript sorts numeric keys, so they would lose the order of the file.
-        if (/^\d+$/.test(name)) refuse(path, `a region name cannot be a number; use r${name}`);
+        // JavaScript sorts numeric keys, so numbered regions wouldn't stay in file order.
+        if (/^\d+$/.test(name)) refuse(path, `A region name can't be a number. Use r${name}.`);
         else if (row.length !== names.length) {
-          refuse(path, `has ${row.length} of ${names.length} delays; give one to each of ${list}`);
+          refuse(
+            path,
+            `Expected ${names.length} delays, one for each region (${list}), but got ${row.length}.`,
+          );
         }
       }
       const ids = new Set<string>(nodeIds(experiment));
       for (const [id, region] of Object.entries(nodes)) {
         const path = ['network', 'delayMs', 'nodes', id];
         if (!ids.has(id)) refuse(path, noSuchNode(experiment));
-        else if (!names.includes(region)) refuse(path, `there is no such region; they are ${list}`);
+        else if (!names.includes(region)) refuse(path, `Unknown region. The regions are ${list}.`);
       }
     },
   },
@@ -52,21 +58,18 @@ export const networkRules: readonly ConfigRule[] = [
     reads: ['network.frameBytesMax', 'network.queueBytesMax'],
     check({ network: { frameBytesMax, queueBytesMax } }, refuse) {
       if (queueBytesMax >= frameBytesMax) return;
-      refuse(
-        'network.queueBytesMax',
-        `must hold the largest frame: at least frameBytesMax, which is ${frameBytesMax}`,
-      );
+      refuse('network.queueBytesMax', `must be at least frameBytesMax (${frameBytesMax}).`);
     },
   },
   {
-    // `security.mode: off` is only for loopback addresses.
+    // `security.mode: off` is allowed only with loopback addresses.
     reads: ['security.mode', 'master.ip', 'nodes'],
     check({ nodes, master, security }, refuse) {
       const places = 'count' in nodes ? [{ ip: nodes.ip, listen: undefined }] : nodes;
       const ips = [master, ...places].flatMap(({ ip, listen = ip }) => [ip, listen]);
       const open = ips.find((ip) => !isLoopback(ip));
       if (security.mode !== 'off' || open === undefined) return;
-      refuse('security.mode', `other machines can reach ${open}; use auth or tls`);
+      refuse('security.mode', `Other machines can reach ${open}, so use auth or tls.`);
     },
   },
 ];

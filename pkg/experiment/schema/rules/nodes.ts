@@ -1,4 +1,4 @@
-/** Rules on the nodes: their names, their addresses and the number of inputs. */
+/** Validation rules for node IDs, addresses, and the number of inputs. */
 import { MASTER, type NodeId } from '../../../core/ids.ts';
 import { isLoopback } from '../../../core/ip.ts';
 import type { Experiment } from '../../experiment.ts';
@@ -6,37 +6,39 @@ import { inputsIfAny, nodeCount, nodeIds, nodePlaces } from '../nodes.ts';
 import { portsOf } from '../sections/nodes.ts';
 import { checkBounds, type ConfigRule, type Complaint } from './rule.ts';
 
-/** Addresses that mean all interfaces of a machine. */
+/** Addresses that bind to every network interface. */
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::'];
 
 export const nodeRules: readonly ConfigRule[] = [
   {
-    // Names of nodes differ, and none is `master`.
+    // Node IDs must be unique, and `master` is reserved.
     reads: ['nodes'],
     check(experiment, refuse) {
       const { nodes } = experiment;
       if ('count' in nodes && nodes.ids === undefined) return;
       if ('count' in nodes && nodes.ids?.length !== nodes.count) {
-        refuse.withoutValue('nodes.ids', `has ${nodes.ids?.length} names for ${nodes.count} nodes`);
+        refuse.withoutValue(
+          'nodes.ids',
+          `Expected ${nodes.count} IDs, one per node, but got ${nodes.ids?.length}.`,
+        );
         return;
       }
       const ids = nodeIds(experiment);
       for (const [i, id] of ids.entries()) {
         const path = 'count' in nodes ? ['nodes', 'ids', i] : ['nodes', i, 'id'];
         const first = ids.indexOf(id);
-        if (id === MASTER) refuse(path, 'is the name of the coordinator; use another');
-        else if (first < i) {
-          refuse(path, `nodes[${first}] is called ${id} too; every node needs its own name`);
-        }
+        if (id === MASTER) refuse(path, 'This ID is reserved for the master. Choose another one.');
+        else if (first < i)
+          refuse(path, `nodes[${first}] is also named ${id}. IDs must be unique.`);
       }
     },
   },
   {
-    doc: 'Nodes and master have different addresses.',
+    doc: 'The master and each node must have different addresses.',
     reads: ['nodes', 'master'],
     check(experiment, refuse) {
       const { nodes, master } = experiment;
-      // Such nodes listen on any free port.
+      // Without `nodes.ports`, each node listens on any free port.
       if ('count' in nodes && nodes.ports === undefined) return;
       const owners = new Map<string, string>([[`${master.ip} ${master.port} `, 'the master']]);
       for (const [i, { id, ip, port, host = '' }] of nodePlaces(experiment).entries()) {
@@ -47,41 +49,45 @@ export const nodeRules: readonly ConfigRule[] = [
         else {
           refuse(
             ['nodes', i, 'port'],
-            `${owner} listens on ${ip}:${port} already; use another port, or 0 for any`,
+            `${ip}:${port} is already used by ${owner}. Choose another port, or use 0 for any free port.`,
           );
         }
       }
     },
   },
   {
-    doc: 'Where `nodes.hosts` names several machines, `nodes.ip` is not the address of one.',
+    doc: "If `nodes.hosts` lists several machines, `nodes.ip` can't be the address of a specific machine.",
     reads: ['nodes'],
     check({ nodes }, refuse) {
       const { ip = '', hosts = [] } = 'count' in nodes ? nodes : {};
       if (new Set(hosts).size < 2 || isLoopback(ip) || WILDCARDS.includes(ip)) return;
       refuse.withoutValue(
         'nodes.ip',
-        'each machine of nodes.hosts has its own address: leave ip out, or list the nodes, each with host and ip',
+        'Each machine in nodes.hosts has its own address. Remove nodes.ip, or list the nodes individually with a host and ip for each.',
       );
     },
   },
   {
-    // `nodes.ports` has a port for each node.
+    // `nodes.ports` must include a port for each node.
     reads: ['nodes'],
     check({ nodes }, refuse) {
       const { ports = '', count = 0 } = 'count' in nodes ? nodes : {};
       const range = portsOf(ports);
       if (range === undefined) return;
       const size = range.last - range.first + 1;
-      if (size < count) refuse.withoutValue('nodes.ports', `has ${size} ports for ${count} nodes`);
+      if (size < count)
+        refuse.withoutValue(
+          'nodes.ports',
+          `The range needs at least ${count} ports, one per node, but has ${size}.`,
+        );
     },
   },
 ];
 
-/** Rules for kinds whose nodes start with numbers. */
+/** Rules for experiment kinds whose nodes have numeric inputs. */
 export const inputRules: readonly ConfigRule[] = [
   {
-    // A list of inputs has one entry per node; the bounds of uniform inputs are in order.
+    // An input list must have one entry per node, and a uniform range must have `min` <= `max`.
     reads: ['nodes'],
     check(experiment, refuse) {
       const inputs = inputsIfAny(experiment);
@@ -91,20 +97,20 @@ export const inputRules: readonly ConfigRule[] = [
       else if (inputs.length !== n) {
         refuse.withoutValue(
           'nodes.inputs',
-          `there are ${inputs.length} inputs for ${n} nodes; set nodes.count: ${inputs.length}, or draw them: {uniform: {min: 0, max: 1}}`,
+          `Expected ${n} inputs, one per node, but got ${inputs.length}. Set nodes.count to ${inputs.length}, or use random inputs: {uniform: {min: 0, max: 1}}.`,
         );
       }
     },
   },
 ];
 
-/** The message for a field that names an unknown node. */
+/** Builds the error for a setting that refers to an unknown node. */
 export function noSuchNode(experiment: Pick<Experiment, 'nodes'>): Complaint {
-  const fix = `the nodes are ${abbreviateIds(nodeIds(experiment))}`;
-  return { text: 'there is no such node', fix, code: 'unknown-node' };
+  const fix = `The nodes are ${abbreviateIds(nodeIds(experiment))}`;
+  return { text: 'Unknown node', fix, code: 'unknown-node' };
 }
 
-/** `n1, n2, n3 ... n20`; a short list is shown in full. */
+/** Abbreviates a long list of IDs as `n1, n2, n3 ... n20`. A short list is shown in full. */
 export function abbreviateIds(ids: readonly NodeId[]): string {
   return ids.length <= 8 ? ids.join(', ') : `${ids.slice(0, 3).join(', ')} ... ${ids.at(-1)}`;
 }

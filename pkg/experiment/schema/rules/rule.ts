@@ -1,43 +1,44 @@
 /**
- * Rules that span several fields of an experiment. A rule that is a condition of the model may be broken on
- * request; the result then carries a label that names the broken conditions.
+ * Validation rules that span several settings. The user can choose to break a rule that's one of the fault model's
+ * assumptions, in which case the result is labeled with the assumptions that were violated.
  */
+import { capitalize } from '../../../core/wording.ts';
 import type { Experiment } from '../../experiment.ts';
-import { type Path, type Problem, pathText, valueAt } from '../problem.ts';
+import { type Path, type Problem, pathText, valueAt, withPeriod } from '../problem.ts';
 
-/** A field or a section: `agreement.f`, `nodes`. */
+/** The name of a setting or section, such as `agreement.f` or `nodes`. */
 export type FieldName = string;
 
-/** A condition on several fields, each of which is valid by itself. */
+/** A constraint across several settings that are each valid on their own. */
 export interface ConfigRule<E = Experiment> {
-  /** The rule as a sentence, for `docs/config.md`. Absent where the description of a field says the same. */
+  /** The rule's text in `docs/config.md`. Omitted if a setting's description already covers it. */
   readonly doc?: string;
-  /** Everything that `check` reads. The rule is skipped if one of these is invalid. */
+  /** Every setting that `check` reads. The rule is skipped if any of them is invalid. */
   readonly reads: readonly FieldName[];
-  /** Set if the rule is a condition of the model. */
+  /** Set if the rule is one of the fault model's assumptions. */
   readonly ofModel?: true;
   check(experiment: E, refuse: Refuse): void;
 }
 
-/** A problem with a field, for callers that need its parts separately. */
+/** A problem with a setting, for callers that need the description and the fix separately. */
 export interface Complaint extends Pick<Problem, 'code'> {
   /** What's wrong. A run outside its fault model is labeled with this, without the fix. */
   readonly text: string;
   readonly fix?: string | undefined;
 }
 
-/** Reports a problem with a field. The message says what's wrong and how to fix it. */
+/** Reports a problem with a setting. The message says what's wrong and how to fix it. */
 export interface Refuse {
   (field: FieldName | Path, message: string | Complaint): void;
-  /** Does not quote the value of the field, such as a long list or a whole section. */
+  /** Reports a problem without quoting the value, which is useful for a long list or a whole section. */
   withoutValue(field: FieldName | Path, message: string | Complaint): void;
 }
 
-/** Runs one rule. */
+/** Runs a rule and returns its problems, with each message ending in a complete sentence. */
 export function checkRule<E>(rule: ConfigRule<E>, experiment: E): readonly Problem[] {
   return complaintsOf(rule, experiment).map(({ text, fix, ...problem }) => ({
     ...problem,
-    message: fix === undefined ? text : `${text}; ${fix}`,
+    message: withPeriod(fix === undefined ? text : `${withPeriod(text)} ${capitalize(fix)}`),
   }));
 }
 
@@ -63,7 +64,7 @@ function toPath(field: FieldName | Path): Path {
   return typeof field === 'string' ? field.split('.') : field;
 }
 
-/** Each broken condition of the model, as a sentence that begins with its field. */
+/** Describes each violated assumption of the fault model, prefixed with the path of its setting. */
 export function conditionsBroken<E>(
   rules: readonly ConfigRule<E>[],
   experiment: E,
@@ -71,19 +72,19 @@ export function conditionsBroken<E>(
   return rules
     .filter(({ ofModel }) => ofModel)
     .flatMap((rule) => complaintsOf(rule, experiment))
-    .map(({ path, text }) => `${pathText(path)}: ${text}`);
+    .map(({ path, text }) => `${pathText(path)}: ${text.replace(/\.$/, '')}`);
 }
 
-/** Joins broken conditions into the label of a result; undefined if there are none. */
+/** Joins the violated assumptions into a label for the result. Returns undefined if there are none. */
 export function outsideModelLabel(broken: readonly string[]): string | undefined {
   return broken.length === 0 ? undefined : broken.join('; ');
 }
 
-/** Refuses a range whose bounds are in the wrong order. @param field The mapping that has `min` and `max`. */
+/** Rejects a range whose bounds are reversed. `field` is the mapping that contains `min` and `max`. */
 export function checkBounds(
   field: FieldName,
   { min, max }: { readonly min: number; readonly max: number },
   refuse: Refuse,
 ): void {
-  if (min > max) refuse(`${field}.max`, `must not be below min, which is ${min}`);
+  if (min > max) refuse(`${field}.max`, `must be at least min (${min}).`);
 }

@@ -1,4 +1,4 @@
-/** Rules on `faults.schedule`: when its entries begin, and which nodes they affect. */
+/** Validation rules for `faults.schedule`, covering when each fault starts and which nodes it affects. */
 import type { Experiment } from '../../experiment.ts';
 import type { Path } from '../problem.ts';
 import {
@@ -25,14 +25,14 @@ import { type TopologyConfig, edgeOf } from '../sections/topology.ts';
 import { WINDOW_MS } from '../sections/random-faults.ts';
 import { LISTED_MAX } from '../sections/schedule.ts';
 
-/** The drawn absences must fit into the schedule of a run folder. */
+/** The limit on churn events, which must all fit in the schedule that's saved in the run folder. */
 const CHURN_MAX = 700;
 
 const SCHEDULE = 'faults.schedule';
 
 const GRAPH_FIELDS = ['gossip', 'averaging', 'agreement.topology', 'protocol.topology'] as const;
 
-/** What every kind demands of its schedule. */
+/** Schedule rules that apply to every experiment kind. */
 export const commonScheduleRules: readonly ConfigRule[] = [
   {
     reads: [SCHEDULE],
@@ -40,39 +40,42 @@ export const commonScheduleRules: readonly ConfigRule[] = [
       for (const [entry, path] of scheduleEntries(experiment)) {
         const given = triggersOf(entry).length;
         if (given === 1) continue;
-        const found = given === 0 ? 'none' : `${given} of them`;
+        const found = given === 0 ? 'none' : `${given}`;
         refuse.withoutValue(
           path,
-          `expected exactly one of atMs, atRound and whenDecided, found ${found}`,
+          `Expected exactly one of atMs, atRound, or whenDecided, but got ${found}.`,
         );
       }
     },
   },
   {
     doc:
-      'An entry of `faults.schedule` can begin: `atMs` is below `master.runMs`, `atRound` at most ' +
-      '`agreement.maxRounds`, `whenDecided` at most the number of nodes that do not lie.',
+      'Every fault in `faults.schedule` must be able to start: `atMs` must be less than `master.runMs`, `atRound` ' +
+      'at most `agreement.maxRounds`, and `whenDecided` at most the number of honest nodes.',
     reads: ['nodes', 'agreement.maxRounds', 'faults.liars', SCHEDULE, 'master.runMs'],
     check(experiment, refuse) {
       const maxRounds = kindSetting(experiment, 'maxRounds');
       for (const [{ atMs, atRound, whenDecided }, path] of scheduleEntries(experiment)) {
         if (atMs !== undefined) checkBeforeEnd([...path, 'atMs'], atMs, experiment, refuse);
-        // Kinds without rounds have rules of their own on the other triggers.
+        // Experiment kinds without rounds have their own rules for the other triggers.
         if (maxRounds === undefined) continue;
         if (atRound !== undefined && atRound > maxRounds) {
-          const limit = `${experiment.experiment}.maxRounds = ${maxRounds}`;
-          refuse([...path, 'atRound'], `no node goes beyond round ${limit}`);
+          const limit = `${experiment.experiment}.maxRounds (${maxRounds})`;
+          refuse([...path, 'atRound'], `must be at most ${limit}.`);
         }
         const honest = honestCount(experiment);
         if (whenDecided !== undefined && whenDecided > honest)
-          refuse([...path, 'whenDecided'], `only ${honest} nodes can decide`);
+          refuse(
+            [...path, 'whenDecided'],
+            `must be at most the number of honest nodes (${honest}).`,
+          );
       }
     },
   },
   {
     doc:
-      'An entry of `faults.schedule` concerns at least one node, and each only once. It chooses no more than there ' +
-      'are honest nodes. A partition leaves a node on the other side.',
+      "Every fault in `faults.schedule` must affect at least one node, can't list a node twice, and can't select " +
+      'more random nodes than there are honest nodes. A partition must leave at least one node on the other side.',
     reads: ['nodes', 'agreement.f', 'faults.liars', SCHEDULE],
     check(experiment, refuse) {
       for (const [entry, path] of scheduleEntries(experiment)) {
@@ -83,23 +86,20 @@ export const commonScheduleRules: readonly ConfigRule[] = [
     },
   },
   {
-    doc: '`latestMs` of an entry of `faults.schedule` goes with `after`, and is not before `atMs`.',
+    doc: "In `faults.schedule`, `latestMs` requires `after` and can't be earlier than `atMs`.",
     reads: [SCHEDULE],
     check(experiment, refuse) {
       for (const [entry, path] of scheduleEntries(experiment)) {
         if (!('latestMs' in entry) || entry.latestMs === undefined) continue;
         if (entry.after === undefined || entry.atMs === undefined)
-          refuse(
-            [...path, 'latestMs'],
-            'limits the wait of an entry with atMs and after; remove it',
-          );
+          refuse([...path, 'latestMs'], 'This setting requires both atMs and after. Remove it.');
         else if (entry.latestMs < entry.atMs)
-          refuse([...path, 'latestMs'], `must not be before atMs = ${entry.atMs}`);
+          refuse([...path, 'latestMs'], `must be at least atMs (${entry.atMs}).`);
       }
     },
   },
   {
-    doc: `Beside \`faults.random\`, \`faults.schedule\` has ${LISTED_MAX} entries at most. With \`churn\`, nodes leave about ${CHURN_MAX} times at most.`,
+    doc: `With \`faults.random\`, \`faults.schedule\` can have at most ${LISTED_MAX} entries. With \`churn\`, the expected number of departures can't exceed ${CHURN_MAX}.`,
     reads: ['nodes', 'faults.random', SCHEDULE],
     check(experiment, refuse) {
       const { random, schedule } = faultsOf(experiment);
@@ -107,31 +107,31 @@ export const commonScheduleRules: readonly ConfigRule[] = [
       if (random !== undefined && schedule.length > LISTED_MAX)
         refuse.withoutValue(
           SCHEDULE,
-          `has ${schedule.length} entries; beside faults.random, ${LISTED_MAX} are the most`,
+          `The schedule has ${schedule.length} entries, but the limit is ${LISTED_MAX} when faults.random is set.`,
         );
       const times =
         churn === undefined ? 0 : (nodeCount(experiment) * forMs) / (churn.stayMs + churn.awayMs);
       if (times > CHURN_MAX)
         refuse.withoutValue(
           'faults.random.churn',
-          `nodes would leave about ${Math.round(times)} times; ${CHURN_MAX} are the most`,
+          `Nodes would leave about ${Math.round(times)} times, but the limit is ${CHURN_MAX}.`,
         );
     },
   },
   {
-    doc: 'A `clock` is for protocols of your own, and begins with `atMs`.',
+    doc: 'A `clock` fault works only with custom protocols, and requires `atMs`.',
     reads: [SCHEDULE],
     check(experiment, refuse) {
       for (const [{ fault, atMs }, path] of scheduleEntries(experiment)) {
         if (fault !== 'clock') continue;
         if (experiment.experiment !== 'protocol')
-          refuse([...path, 'fault'], 'only protocols of your own read the time of day');
-        else if (atMs === undefined) refuse.withoutValue(path, 'a clock jumps at a time: use atMs');
+          refuse([...path, 'fault'], 'Clock faults apply only to custom protocols.');
+        else if (atMs === undefined) refuse.withoutValue(path, 'A clock fault requires atMs.');
       }
     },
   },
   {
-    doc: 'A `cut` names only edges of the graph.',
+    doc: 'A `cut` can list only edges that exist in the graph.',
     reads: ['nodes', ...GRAPH_FIELDS, SCHEDULE],
     check(experiment, refuse) {
       for (const [entry, path] of scheduleEntries(experiment)) {
@@ -142,8 +142,8 @@ export const commonScheduleRules: readonly ConfigRule[] = [
   },
   {
     doc:
-      'A node fails in one way only: it lies, crashes by `faults.plan`, or is killed by `faults.schedule`, once or ' +
-      'several times. Enough honest nodes are left for random crashes.',
+      'A node can fail in only one way: it can be Byzantine, crash in `faults.plan`, or be killed (once or more) ' +
+      'by `faults.schedule`. There must be enough honest nodes left for random crashes.',
     reads: ['nodes', 'agreement.f', 'faults.plan', 'faults.liars', SCHEDULE],
     check(experiment, refuse) {
       const planned = experiment.faults.plan?.map(({ node }) => node) ?? [];
@@ -159,17 +159,17 @@ export const commonScheduleRules: readonly ConfigRule[] = [
             if (nodes.indexOf(id) < i || !(liars.has(id) || planned.includes(id))) continue;
             refuse(
               [...path, 'nodes', i],
-              `${id} lies, or crashes by faults.plan: the schedule cannot kill it as well`,
+              `The schedule can't kill ${id}, because it's already Byzantine or crashes in faults.plan.`,
             );
           }
           continue;
         }
         const size = selectionSize(nodes, experiment);
-        // The rule above reports an entry that is too large even without other crashes.
+        // An earlier rule reports entries that select too many nodes regardless of other crashes.
         if (size > left && size <= honest) {
           refuse(
             [...path, 'nodes'],
-            `would kill ${size} nodes, but only ${left} are left that do not fail anyway`,
+            `This fault would kill ${size} nodes, but the number of nonfaulty nodes left is ${left}.`,
           );
         }
         left = Math.max(0, left - size);
@@ -178,26 +178,30 @@ export const commonScheduleRules: readonly ConfigRule[] = [
   },
 ];
 
-/** The entries of the schedule, each with its path. */
+/** Returns each schedule entry along with its path. */
 export function scheduleEntries({
   faults,
 }: Experiment): readonly (readonly [ScheduleEntry, Path])[] {
   return faults.schedule.map((entry, i) => [entry, ['faults', 'schedule', i]]);
 }
 
-/** For kinds without rounds, decisions and f: every entry begins at a time, and none selects `f` nodes. */
+/** For experiment kinds without rounds, decisions, or f, checks that every entry uses `atMs` and none selects `f`. */
 export function checkTimedSchedule(experiment: Experiment, refuse: Refuse): void {
   const kind = experiment.experiment;
   for (const [entry, path] of scheduleEntries(experiment)) {
     const [trigger] = triggersOf(entry);
-    if (entry.nodes === 'f') refuse([...path, 'nodes'], `${kind} has no f; use a number of nodes`);
+    if (entry.nodes === 'f')
+      refuse(
+        [...path, 'nodes'],
+        `There's no f in ${kind} experiments. Use a number of nodes instead.`,
+      );
     else if (trigger !== undefined && trigger.kind !== 'time') {
-      refuse.withoutValue(path, `in ${kind} an entry begins at a time: use atMs`);
+      refuse.withoutValue(path, `In ${kind} experiments, faults can only be triggered by atMs.`);
     }
   }
 }
 
-/** Refuses a time that the run cannot reach. */
+/** Rejects a time that the run can never reach. */
 export function checkBeforeEnd(
   path: Path,
   ms: number,
@@ -205,10 +209,13 @@ export function checkBeforeEnd(
   refuse: Refuse,
 ): void {
   if (ms >= runMs)
-    refuse(path, `the run ends at master.runMs = ${runMs} at the latest; raise that`);
+    refuse(
+      path,
+      `must be less than master.runMs (${runMs}). To allow a longer run, raise master.runMs.`,
+    );
 }
 
-/** The field `nodes` of an entry selects at least one node, and only nodes that exist. */
+/** Checks that an entry's `nodes` setting selects at least one node, and only nodes that exist. */
 function checkSelection(
   path: Path,
   { fault, nodes }: ScheduleEntry,
@@ -219,27 +226,24 @@ function checkSelection(
   const honest = honestCount(experiment);
   const hasF = kindSetting(experiment, 'f') !== undefined;
   if ((fault === 'partition' || fault === 'split') && size === nodeCount(experiment)) {
-    refuse(path, 'a partition of all nodes cuts no node off; leave at least one out');
+    refuse(path, 'A partition needs nodes on both sides. Leave at least one node out.');
   } else if (typeof nodes === 'object') {
     for (const [i, id] of nodes.entries()) {
-      if (nodes.indexOf(id) < i) refuse([...path, i], `${id} is already in this list`);
+      if (nodes.indexOf(id) < i) refuse([...path, i], `${id} is already in this list.`);
       else if (!hasNode(experiment, id)) refuse([...path, i], noSuchNode(experiment));
     }
   } else if (size > honest) {
-    refuse(
-      path,
-      `would draw ${size} nodes, but only ${honest} ${hasF ? 'do not lie' : 'there are'}`,
-    );
+    refuse(path, `Can't select ${size} nodes out of ${honest}${hasF ? ' honest nodes' : ''}.`);
   } else if (size === 0 && nodes === 'f') {
-    // For a kind without f, `checkTimedSchedule` reports it.
-    if (hasF) refuse(path, `selects no nodes, as ${experiment.experiment}.f is 0`);
+    // `checkTimedSchedule` reports this for experiment kinds that have no f.
+    if (hasF) refuse(path, `No nodes are selected, because ${experiment.experiment}.f is 0.`);
   } else if (size === 0) {
-    const reason = nodes === 'minority' ? 'a minority needs at least 3 nodes' : 'all of them lie';
-    refuse(path, `selects no nodes, as ${reason}`);
+    const why = nodes === 'minority' ? 'a minority requires at least 3 nodes' : 'none is honest';
+    refuse(path, `No nodes are selected, because ${why}.`);
   }
 }
 
-/** The graphs on which the nodes of an experiment talk; none if each may talk to all. */
+/** Returns the graphs that an experiment's nodes communicate over. Empty if any node can send to any other. */
 function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
   if (experiment.experiment === 'agreement') return [experiment.agreement.topology];
   if (experiment.experiment === 'protocol') return [experiment.protocol.topology];
@@ -249,7 +253,7 @@ function topologiesOf(experiment: Experiment): readonly TopologyConfig[] {
   );
 }
 
-/** Refuses edges that no graph of the experiment has in either direction: cutting them would test nothing. */
+/** Rejects edges that aren't in any of the graphs in either direction, because cutting them wouldn't test anything. */
 function checkCutEdges(
   path: Path,
   edges: readonly string[],
@@ -273,7 +277,7 @@ function checkCutEdges(
     );
     refuse(
       [...path, i],
-      `the graph has no edge between ${from} and ${to}; ${from} sends to ${neighbours.length === 0 ? 'no node' : abbreviateIds(neighbours)}`,
+      `The graph has no edge between ${from} and ${to}. Node ${from} sends to ${neighbours.length === 0 ? 'no other nodes' : abbreviateIds(neighbours)}.`,
     );
   }
 }

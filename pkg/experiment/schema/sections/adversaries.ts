@@ -1,4 +1,4 @@
-/** The fields of the `faults` section that describe liars and schedulers. */
+/** The settings in the `faults` section for Byzantine nodes and adversarial schedulers. */
 import * as z from 'zod';
 import {
   LIAR_NAMES,
@@ -10,30 +10,31 @@ import { DEFAULT_LAST_ROUND } from '../../../faults/liar.ts';
 import { NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema } from './values.ts';
 
-/** How long a scheduler holds messages back by default: many times the duration of a round. */
+/** The default time that a scheduler holds a message, which is many times longer than a round. */
 export const HOLD_MS = 1000;
 
 export const liarNodes = z
   .union([z.int().min(1).max(NODES_MAX), z.array(nodeIdSchema).min(1).max(NODES_MAX)])
   .meta({
-    title: 'a list of node ids, or a number from 1 (then the last nodes)',
-    description: 'Which nodes lie: a list of ids, or how many; then the last ones do.',
+    title: 'a list of node IDs, or a count of at least 1',
+    description:
+      'The Byzantine nodes, as a list of IDs or a count. A count of k selects the last k nodes.',
   });
 
 const LIARS_DOC =
-  'Byzantine nodes. They count against f. The model or rule must tolerate lies or omissions.';
+  'Byzantine nodes. They count toward f. The model or rule must tolerate Byzantine or omission faults.';
 
-/** Liars of clocks. */
+/** Byzantine nodes in clock synchronization experiments. */
 export const twoFacedSchema = z
   .strictObject({ nodes: liarNodes })
   .optional()
   .meta({
     description:
-      'Byzantine nodes. They count against f. They show a late time to the nodes that are ' +
-      'ahead and an early one to the others, so that neither group corrects its clocks.',
+      'Byzantine nodes. They count toward f. They report a later time to nodes that are ahead and an earlier ' +
+      'time to the rest, so that neither group corrects its clocks.',
   });
 
-/** Liars of vectors. */
+/** Byzantine nodes in vector agreement experiments. */
 export const pointLiarsSchema = z
   .strictObject({
     nodes: liarNodes,
@@ -42,8 +43,8 @@ export const pointLiarsSchema = z
       .default('split-brain')
       .meta({
         description:
-          'How they lie ([more](adversaries.md)). Points are ordered by their first coordinate, and a number ' +
-          'stands for all coordinates.',
+          'The Byzantine strategy ([more](adversaries.md)). Points are ordered by their first coordinate, and a ' +
+          'single number applies to every coordinate.',
       }),
   })
   .optional()
@@ -57,10 +58,10 @@ export const liarsSchema = z
     strategy: z
       .enum(LIAR_NAMES)
       .default('split-brain')
-      .meta({ description: `How they lie ([more](adversaries.md)). ${lines(LIARS)}` }),
+      .meta({ description: `The Byzantine strategy ([more](adversaries.md)). ${lines(LIARS)}` }),
     value: z.number().optional().meta({
       description:
-        'Of `constant`: what they say. Default: 0. Other strategies ignore it, so a sweep can vary the strategy.',
+        'The value that the `constant` strategy sends. Default: 0. Other strategies ignore it, so you can set it in a sweep that varies the strategy.',
     }),
     lastRound: z
       .int()
@@ -68,7 +69,7 @@ export const liarsSchema = z
       .max(100_000)
       .optional()
       .meta({
-        description: `Of \`silent-after\`: the last round in which they speak. Default: ${DEFAULT_LAST_ROUND}.`,
+        description: `The last round in which the \`silent-after\` strategy sends messages. Default: ${DEFAULT_LAST_ROUND}.`,
       }),
   })
   .optional()
@@ -79,23 +80,24 @@ export const liarsSchema = z
 export const schedulerSchema = z
   .strictObject({
     strategy: z.enum(SCHEDULER_NAMES).meta({
-      description: `Which messages are slow ([more](adversaries.md)). ${lines(SCHEDULERS)}`,
+      description: `How to choose which messages to delay ([more](adversaries.md)). ${lines(SCHEDULERS)}`,
     }),
     holdMs: millisSchema
       .gt(0)
       .default(HOLD_MS)
       .meta({
         description:
-          'How long each slow message is held back by its receiver, in addition to ' +
-          '`network.delayMs`. Many times as long as a round has the same effect as forever. ' +
-          '`core-split` holds some twice as long.',
+          'How long the receiver holds each delayed message, in addition to `network.delayMs`. A delay of many ' +
+          'rounds has the same effect as holding the message forever. The `core-split` strategy holds some ' +
+          'messages for twice this long.',
         unit: 'ms',
       }),
-    node: nodeIdSchema.optional().meta({ description: 'Of `slow-node`: which one.' }),
+    node: nodeIdSchema.optional().meta({ description: 'The node that `slow-node` delays.' }),
   })
   .optional()
   .meta({
-    description: 'Whose messages are slow, in asynchronous models only. This makes no node faulty.',
+    description:
+      "Adversarial message delays, for asynchronous models only. They don't count as faults.",
   });
 
 export const highSideSchema = z
@@ -105,9 +107,9 @@ export const highSideSchema = z
   .optional()
   .meta({
     description:
-      'Some strategies treat two groups of honest nodes differently. This is the size of the ' +
-      'upper group, the nodes with the largest inputs. Default: those at or above the ' +
-      'midpoint of the inputs; liars without a scheduler choose the groups again in every round.',
+      'Some strategies split the honest nodes into two groups. This is the size of the upper group, which has the ' +
+      'largest inputs. Default: the nodes at or above the midpoint of the input range. In that case, Byzantine ' +
+      "nodes choose new groups every round unless there's a scheduler.",
     unit: 'nodes',
   });
 

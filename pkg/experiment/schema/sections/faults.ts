@@ -1,4 +1,4 @@
-/** The section `faults`: which nodes crash, which lie, and what happens on a schedule. */
+/** The `faults` section, which configures crashes, Byzantine nodes, and scheduled faults. */
 import * as z from 'zod';
 import {
   highSideSchema,
@@ -12,13 +12,13 @@ import { scheduleSchema } from './schedule.ts';
 import { nodeIdSchema, shareSchema } from './values.ts';
 
 const CRASHES =
-  'Random crashes, chosen before the run. They use what is left of f after liars and other crashes. Except in your own ' +
-  'protocols, a node that is paused or cut off for good counts as crashed.';
+  "Random crashes, chosen before the run starts. They're limited to what remains of f after Byzantine nodes and other " +
+  'crashes. A node that is permanently paused or partitioned counts as crashed, except in custom protocols.';
 
 const probability = shareSchema.default(0).meta({
   description:
-    'Probability, at each message that a node sends, that it crashes after this message. 0: ' +
-    'nobody crashes; 1: as many as f allows crash at once.',
+    'The probability that a node crashes after each message it sends. With 0, no nodes crash. With 1, as many ' +
+    'nodes as f allows crash right away.',
 });
 
 const crash = z
@@ -30,11 +30,11 @@ const crash = z
       .max(NODES_MAX)
       .optional()
       .meta({
-        title: 'how many crash in round 0, 1, ...: a list such as [1, 1, 2]',
+        title: 'a list with the number of crashes in each round, such as [1, 1, 2]',
         description:
-          'How many nodes crash in each round: those with the lowest inputs first, after ' +
-          'sending only to the nodes that crash in the next round. It does most harm when the ' +
-          'nodes that crash in round 0 have input 0 and all others 1.',
+          'The number of nodes that crash in each round, starting at round 0. Nodes with the lowest inputs crash ' +
+          'first, after sending only to the nodes that will crash in the next round. This does the most harm when ' +
+          'the nodes that crash in round 0 have input 0 and all other nodes have input 1.',
       }),
   })
   .prefault({})
@@ -47,7 +47,7 @@ const plan = z
     z.strictObject({
       node: nodeIdSchema.meta({ description: 'The node that crashes.' }),
       afterSends: z.int().min(1).meta({
-        description: 'It dies when it has sent this many messages of the experiment.',
+        description: 'The node crashes after sending this many protocol messages.',
         unit: 'messages',
       }),
     }),
@@ -56,8 +56,8 @@ const plan = z
   .optional()
   .meta({
     description:
-      'Exactly these crashes, instead of random ones (`faults.crash` is then ignored). An ' +
-      'empty list: nobody crashes.',
+      'An exact list of crashes to use instead of random ones. If you set this, `faults.crash` is ignored. Use an ' +
+      'empty list for no crashes.',
   });
 
 const faults = z.strictObject({
@@ -72,8 +72,8 @@ const faults = z.strictObject({
     .default(false)
     .meta({
       description:
-        'Lets `plan`, `crash.ladder`, `liars` and the crashes of `schedule` concern more than `agreement.f` nodes. ' +
-        'The result is labelled: no guarantee holds.',
+        'Allows `plan`, `crash.ladder`, `liars`, and the crashes in `schedule` to affect more than `agreement.f` ' +
+        'nodes. The result is labeled to show that no guarantees apply.',
     }),
 });
 
@@ -81,7 +81,7 @@ const about = { description: 'Which nodes fail, and how.' };
 
 export const faultsSchema = faults.prefault({}).meta(about);
 
-/** No model bounds how many nodes may fail: those that do are named, or drawn by the schedule. */
+/** Gossip has no fault budget. Faulty nodes are either listed by ID or chosen at random by the schedule. */
 export const gossipFaultsSchema = faults
   .pick({ plan: true, schedule: true })
   .prefault({})
@@ -91,14 +91,14 @@ export const drawnCrash = z.strictObject({ probability }).prefault({}).meta({
   description: CRASHES,
 });
 
-/** Crashes and liars; a rule says that the schedule is empty. */
+/** Allows crashes and Byzantine nodes. A separate rule requires the schedule to be empty. */
 export const vectorsFaultsSchema = faults
   .pick({ plan: true, schedule: true })
   .extend({ crash: drawnCrash, liars: pointLiarsSchema })
   .prefault({})
   .meta(about);
 
-/** Crashes and clocks with two faces; a rule says that the schedule is empty. */
+/** Allows crashes and two-faced clocks. A separate rule requires the schedule to be empty. */
 export const clocksFaultsSchema = faults
   .pick({ plan: true, schedule: true })
   .extend({ crash: drawnCrash, liars: twoFacedSchema })

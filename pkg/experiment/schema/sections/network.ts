@@ -1,4 +1,4 @@
-/** The section `network`: what the links do to messages, and the limits on them. */
+/** The `network` section, which configures message delays, link faults, and size limits. */
 import * as z from 'zod';
 import type { DeepReadonly } from './common.ts';
 import { matrixSchemas } from './table-reference.ts';
@@ -16,17 +16,17 @@ const regional = z.strictObject({
   regions: z.union([z.record(z.string(), delaysOfRegion), ...matrixSchemas]).meta({
     title: 'a list of delays for each region, or {file: latencies.csv}',
     description:
-      'Delays between regions. `{eu: [1, 40], us: [45, 1]}`: a message takes 40 ms from eu to us, and 45 ms back. A ' +
-      'file holds a [square matrix](data-files.md#matrices).',
+      'The delays between regions. For example, with `{eu: [1, 40], us: [45, 1]}`, a message takes 40 ms from eu ' +
+      'to us and 45 ms from us to eu. You can also read a [square matrix](data-files.md#matrices) from a file.',
     unit: 'ms',
   }),
   jitter: shareSchema
     .default(0)
-    .meta({ description: 'Up to this share of the delay is added at random.' }),
+    .meta({ description: 'Adds a random extra delay, up to this fraction of the base delay.' }),
   nodes: z.record(nodeIdSchema, z.string()).optional().meta({
-    title: 'regions by node: {n1: eu, n2: us}',
+    title: 'a mapping from nodes to regions, such as {n1: eu, n2: us}',
     description:
-      'The region of each node. By default, a node is in the region that has its name, and other nodes are assigned round-robin.',
+      'The region that each node is in. By default, a node whose name matches a region is placed in that region, and the rest are assigned round-robin.',
   }),
 });
 
@@ -40,22 +40,21 @@ const delayMs = z
   .prefault(0)
   .meta({
     title:
-      'a number from 0 (always the same), {min, max} (uniform), {mean} (exponential) or {regions} (by sender and receiver)',
+      'a number that is at least 0 (constant), {min, max} (uniform), {mean} (exponential), or {regions} (by sender and receiver)',
     description:
-      'Delay of every message, in addition to that of the link (`latencyMs`). Exponential ones have no upper bound.',
+      'The delay added to every message, on top of the link latency (`latencyMs`). Exponential delays have no upper bound.',
     unit: 'ms',
   });
 
-/** How long messages take, in ms: constant, uniform, exponential, or by the regions of sender and receiver. */
+/** The message delay in ms, which is constant, uniform, exponential, or based on the sender and receiver regions. */
 export type DelayMs = DeepReadonly<z.output<typeof delayMs>>;
 
-/** Delays by region. */
 export type RegionalMs = Extract<DelayMs, { readonly regions: unknown }>;
 
 const links = z.strictObject({
   delayMs,
   latencyMs: millisSchema.optional().meta({
-    description: `In the simulator: each link adds from 0 to this much to every message, at random. Default: ${LATENCY_MS}.`,
+    description: `In the simulator, each link adds a random latency between 0 and this value to every message. Default: ${LATENCY_MS}.`,
     unit: 'ms',
   }),
   loss: z
@@ -65,15 +64,15 @@ const links = z.strictObject({
     .default(0)
     .meta({
       description:
-        'Share of messages that the lab drops. In agreement nodes then ask again after `resendMs`, ' +
-        'and synchronous models do not allow it.',
+        'The fraction of messages that are dropped. In agreement experiments, nodes request missing messages again ' +
+        "after `resendMs`. Synchronous models don't allow message loss.",
     }),
   duplicate: shareSchema.default(0).meta({
-    description: 'Share of messages that arrive twice.',
+    description: 'The fraction of messages that are delivered twice.',
   }),
   reorder: shareSchema.default(0).meta({
     description:
-      'Share of messages that are held back, so that later ones overtake them. Others do so only where `delayMs` is random.',
+      'The fraction of messages that are held back so that later messages arrive first. Other messages are reordered only if `delayMs` is random.',
   }),
   clockDrift: z
     .number()
@@ -82,8 +81,8 @@ const links = z.strictObject({
     .default(0)
     .meta({
       description:
-        'In the simulator: by what share the clocks of the nodes are fast or slow at most, ' +
-        'chosen at random for each node.',
+        "In the simulator, the maximum rate at which a node's clock runs fast or slow, as a fraction. Each node's " +
+        'drift is chosen at random.',
     }),
   frameBytesMax: z
     .int()
@@ -91,7 +90,8 @@ const links = z.strictObject({
     .max(2 ** 30)
     .default(16 * 2 ** 20)
     .meta({
-      description: 'Largest message between nodes. Exact fractions of many rounds need room.',
+      description:
+        'The maximum size of a message between nodes. Exact fractions can get large after many rounds.',
       unit: 'bytes',
     }),
   queueBytesMax: z
@@ -101,15 +101,15 @@ const links = z.strictObject({
     .default(64 * 2 ** 20)
     .meta({
       description:
-        'How much may wait for one peer, such as a paused one; at least `frameBytesMax`. Beyond ' +
-        'that, a run over TCP ends as `unknown`.',
+        'The maximum amount of data that can be queued for one peer, such as a paused node. It must be at least ' +
+        '`frameBytesMax`. If a queue exceeds this limit, a run over TCP ends as `unknown`.',
       unit: 'bytes',
     }),
 });
 
-const about = { description: 'What links do to messages, and their limits.' };
+const about = { description: 'Message delays, link faults, and size limits.' };
 
-/** For agreement, with the timeouts of its nodes. */
+/** The `network` section for agreement experiments, which adds the nodes' timeouts. */
 export const agreementNetworkSchema = links
   .extend({
     roundMs: millisSchema
@@ -117,9 +117,9 @@ export const agreementNetworkSchema = links
       .default(1000)
       .meta({
         description:
-          'Synchronous models: longest duration of a round. At least 3 times the longest delay, as ' +
-          'nodes begin a round at different times; larger is safer and costs time only when a node ' +
-          'is silent.',
+          'The maximum length of a round in synchronous models. It must be at least 3 times the longest delay, ' +
+          'because nodes start each round at different times. A larger value is safer, and it slows the run down ' +
+          'only when a node is silent.',
         unit: 'ms',
       }),
     resendMs: millisSchema
@@ -127,15 +127,15 @@ export const agreementNetworkSchema = links
       .default(200)
       .meta({
         description:
-          'With `loss` above 0, or a loss or partition in `faults.schedule`: a node that made no ' +
-          'progress for this long asks again. Smaller recovers sooner and sends more.',
+          'How long a node waits without progress before it requests missing messages again. It applies if `loss` is above 0, or if ' +
+          '`faults.schedule` has a loss or partition. A smaller value recovers sooner but sends more messages.',
         unit: 'ms',
       }),
   })
   .prefault({})
   .meta(about);
 
-/** The algorithms of agreement do not rely on the order of messages; programs may. */
+/** Adds `ordered`. The agreement algorithms don't depend on message order, but other protocols might. */
 export const networkSchema = links
   .extend({
     ordered: z
@@ -143,8 +143,8 @@ export const networkSchema = links
       .default(false)
       .meta({
         description:
-          'Each link keeps the order of its messages, as a TCP connection does: a slow message holds up those behind it. ' +
-          'Then `reorder` only makes messages slower.',
+          'Whether each link delivers messages in order, like a TCP connection. If so, a slow message holds up the ones ' +
+          'behind it, and `reorder` only delays messages.',
       }),
   })
   .prefault({})

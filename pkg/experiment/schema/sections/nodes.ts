@@ -1,4 +1,4 @@
-/** The section `nodes`: their names, addresses and inputs. */
+/** The `nodes` section, which configures node IDs, addresses, and inputs. */
 import * as z from 'zod';
 import { columnSchemas } from './table-reference.ts';
 import {
@@ -10,15 +10,15 @@ import {
   valueSchema,
 } from './values.ts';
 
-/** Most nodes of one experiment, if each has records and links of its own. */
+/** The maximum number of nodes when each node has its own links and trace records. */
 export const NODES_MAX = 1000;
 
-/** Most nodes of simulated gossip, where they are only counted (`nodes.ts`, `isCrowd`). */
+/** The maximum number of nodes in a large-scale gossip simulation (see `isCrowd`). */
 export const CROWD_MAX = 1_000_000;
 
 const PORTS = /^\d{1,5}-\d{1,5}$/;
 
-/** Parses a range such as `7100-7199`; undefined if it is invalid. */
+/** Parses a port range such as `7100-7199`. Returns undefined if it's invalid. */
 export function portsOf(
   text: string,
 ): { readonly first: number; readonly last: number } | undefined {
@@ -36,34 +36,35 @@ const inputs = z
     ...columnSchemas,
   ])
   .meta({
-    title: 'a list of values, one per node, {uniform: {min, max}}, or a file such as data.csv',
+    title: 'a list with one value per node, {uniform: {min, max}}, or a file such as data.csv',
     description:
-      'The value that each node starts with. Of a table in which several columns have numbers: `{file: data.csv, ' +
-      'column: price}`.',
+      'The value that each node starts with. If a file has several numeric columns, choose one with ' +
+      '`{file: data.csv, column: price}`.',
   });
 
-/** The number of nodes. @param most The limit for this kind of experiment. */
+/** The schema for `nodes.count`, where `most` is the limit for this experiment kind. */
 const count = (most: number) => z.int().min(1).max(most);
 
 const COUNT =
-  'Number of nodes; they are called n1, n2, ... More nodes tolerate more faults, but send n (n - 1) messages per ' +
-  `round. Default: as many as a list of inputs has. More than ${NODES_MAX} are for gossip with \`engine: sim\`.`;
+  'The number of nodes, which are named n1, n2, and so on. More nodes can tolerate more faults, but they send n(n - 1) messages per ' +
+  `round. Default: the length of the input list. Only gossip with \`engine: sim\` supports more than ${NODES_MAX} nodes.`;
 
 const counted = z.strictObject({
   count: count(NODES_MAX).meta({
     description: COUNT,
     reason:
-      'each node has a link to every other one, and all that it does is recorded; only gossip with engine: sim ' +
-      'takes more',
+      'The limit exists because every pair of nodes has a link and every event is recorded. Only gossip with ' +
+      'engine: sim supports more nodes.',
   }),
   inputs,
   ids: z.array(nodeIdSchema).min(1).max(NODES_MAX).optional().meta({
-    description: 'Names of the nodes. Default: those of a graph file, else n1, n2, ...',
+    description:
+      'The node IDs. Default: the names in the graph file if there is one, or else n1, n2, and so on.',
   }),
   ip: ip.meta({
     description:
-      'Address on which every node listens. 0.0.0.0: on all; the others then use the one from which it ' +
-      'reached the master.',
+      'The address that every node listens on. With 0.0.0.0, each node listens on all interfaces, and its peers ' +
+      'reach it at the address that it used to connect to the master.',
   }),
   hosts: z
     .array(hostNameSchema)
@@ -72,8 +73,8 @@ const counted = z.strictObject({
     .optional()
     .meta({
       description:
-        'Machines on which the nodes run, in turn: with [alpha, beta], n1 and n3 run on alpha. ' +
-        '`run --launch` says how to reach them; see [several machines](several-machines.md).',
+        'The machines to run nodes on, assigned round-robin. With [alpha, beta], n1 and n3 run on alpha. Use ' +
+        '`run --launch` to say how to reach them. See [running on multiple machines](several-machines.md).',
     }),
   ports: z
     .string()
@@ -81,32 +82,32 @@ const counted = z.strictObject({
     .refine((text) => portsOf(text) !== undefined)
     .optional()
     .meta({
-      title: 'a range of ports such as 7100-7199',
+      title: 'a port range such as 7100-7199',
       description:
-        'Ports on which the nodes listen, one each, for firewalls that allow only some. Default: any free ones.',
+        'The ports that the nodes listen on, one per node. Use this if a firewall allows only certain ports. Default: any free ports.',
     }),
 });
 
 const listed = z.strictObject({
   id: nodeIdSchema.optional().meta({
     description:
-      'Name of the node, once per experiment and not `master`. Default: n1, n2, ... by position.',
+      "The node's ID, which must be unique and can't be `master`. Default: n1, n2, and so on, by position.",
   }),
   ip: ip.meta({
-    description: 'Address on which this node listens, as `nodes.ip`.',
+    description: 'The address that this node listens on. See `nodes.ip`.',
   }),
   listen: listenSchema.meta({
     description:
-      'Address on which this node listens, if the others reach it by another one, which is `ip` then.',
+      'The address that this node listens on, if it differs from the address that other nodes connect to (`ip`).',
   }),
   host: hostNameSchema.optional().meta({
     description:
-      'Machine on which this node runs, as in `nodes.hosts`. Default: that of the master. Others reach the node at ' +
-      '`ip`; if that is left out, at the address from which its machine has reached the master.',
+      "The machine that this node runs on, as in `nodes.hosts`. Default: the master's machine. Other nodes reach it at " +
+      '`ip` or, if `ip` is omitted, at the address that its machine used to connect to the master.',
   }),
   port: portSchema.default(0).meta({
     description:
-      'Port on which this node listens. 0: any free one, which the node reports to the master.',
+      'The port that this node listens on. With 0, the node picks a free port and reports it to the master.',
   }),
   input: valueSchema.meta({ description: 'The value that this node starts with.' }),
 });
@@ -114,8 +115,8 @@ const listed = z.strictObject({
 const about = {
   title: '{count, inputs} or a list of {id, ip, port, input}',
   description:
-    'Who takes part: either `{count, inputs}`, or a list with one `{id, ip, port, input}` per node ' +
-    'where their names or addresses matter. Gossip needs inputs for averaging only.',
+    'The nodes in the experiment. Use `{count, inputs}`, or list each node as `{id, ip, port, input}` if you need ' +
+    'specific IDs or addresses. Gossip experiments need inputs only for averaging.',
 };
 
 export const nodesSchema = z
@@ -129,10 +130,9 @@ const listedWithoutInputs = z
   .min(1)
   .max(NODES_MAX);
 
-/** Inputs may be left out. */
 export const optionalInputsNodesSchema = z.union([withoutInputs, listedWithoutInputs]).meta(about);
 
-/** For gossip: inputs are optional, and there may be a million nodes. */
+/** The `nodes` section for gossip, where inputs are optional and there can be up to a million nodes. */
 export const gossipNodesSchema = z
   .union([
     withoutInputs
@@ -142,7 +142,7 @@ export const gossipNodesSchema = z
   ])
   .meta(about);
 
-/** The names and addresses of the nodes, without inputs. */
+/** The `nodes` section for experiment kinds that have only node IDs and addresses, without inputs. */
 export const noInputsNodesSchema = z
   .union([
     counted.omit({ inputs: true }).meta({ required: [] }),

@@ -1,9 +1,9 @@
-/** The section `faults.random`: faults whose times, nodes and durations the seed draws. */
+/** The `faults.random` section, for faults whose times, nodes, and durations are generated from the seed. */
 import type { DeepReadonly } from './common.ts';
 import { millisSchema } from './values.ts';
 import * as z from 'zod';
 
-/** The default of `forMs`, in a run that is long enough. */
+/** The default for `forMs`, provided that the run lasts long enough. */
 export const WINDOW_MS = 1000;
 
 const times = z.int().min(0).max(100).optional();
@@ -11,59 +11,61 @@ const times = z.int().min(0).max(100).optional();
 const common = z.strictObject({
   all: times.meta({
     description:
-      'The default of each of the following numbers, which is 0 otherwise. Each seed leaves out some of these kinds.',
+      'The default for each of the fault counts below, which otherwise default to 0. Each seed omits some of the fault types.',
   }),
   restarts: times.meta({
     description:
-      'How often nodes are killed and started again; in your protocols mostly just after they have sent or saved something.',
+      'How many times nodes are killed and restarted. In custom protocols, this usually happens right after a node sends or saves something.',
   }),
-  partitions: times.meta({ description: 'How often a minority is cut off from the others.' }),
-  pauses: times.meta({ description: 'How often nodes are stopped for a while.' }),
-  splits: times.meta({ description: 'How often the nodes are divided anew into two groups.' }),
+  partitions: times.meta({
+    description: 'How many times a minority is partitioned from the rest.',
+  }),
+  pauses: times.meta({ description: 'How many times nodes are temporarily paused.' }),
+  splits: times.meta({ description: 'How many times the nodes are split into two new groups.' }),
   churn: z
     .strictObject({
       stayMs: millisSchema
         .gt(0)
-        .meta({ description: 'The mean time for which a node stays.', unit: 'ms' }),
+        .meta({ description: 'The mean time that a node stays up.', unit: 'ms' }),
       awayMs: millisSchema
         .gt(0)
-        .meta({ description: 'The mean time for which it stays away.', unit: 'ms' }),
+        .meta({ description: 'The mean time that a node stays down.', unit: 'ms' }),
     })
     .optional()
     .meta({
       description:
-        'Every node dies and returns again and again, after exponential times. All are back when `forMs` is over.',
+        'Makes every node crash and restart repeatedly, with exponentially distributed uptimes and downtimes. All nodes are back up by the end of `forMs`.',
     }),
-  fromMs: millisSchema.default(0).meta({ description: 'When the first may come.', unit: 'ms' }),
+  fromMs: millisSchema.default(0).meta({ description: 'When faults can start.', unit: 'ms' }),
   forMs: millisSchema
     .gt(0)
     .optional()
     .meta({
-      description: `For how long they come. Default: for ${WINDOW_MS} ms, or until the run would end without them, if that is sooner. To find that time, a short run is simulated twice, so setting this makes searches faster.`,
+      description: `The length of the window in which faults occur. Default: ${WINDOW_MS} ms, or until the run would end without these faults, whichever is sooner. Finding that time means simulating a short run twice, so setting this speeds up simulation testing.`,
       unit: 'ms',
     }),
   lastMs: millisSchema
     .gt(1)
     .default(1000)
-    .meta({ description: 'How long each of them lasts at most.', unit: 'ms' }),
+    .meta({ description: 'The maximum duration of each fault.', unit: 'ms' }),
 });
 
 const about = {
   description:
-    'Faults at random times, of random nodes. `shrunk.yaml` has them as entries of `faults.schedule`.',
+    'Faults that hit random nodes at random times. In `shrunk.yaml`, they appear as `faults.schedule` entries.',
 };
 
 export const randomFaultsSchema = common.optional().meta(about);
 
-/** For protocols, which can read the time of day, and say how many nodes may die. */
+/** Adds the faults for custom protocols, which can read the wall clock and set their own crash limit. */
 export const protocolRandomFaultsSchema = common
   .extend({
     crashes: times.meta({
       description:
-        'How many nodes die for good: at most `protocol.f`, less the liars and the nodes that `faults.plan` and `faults.schedule` crash.',
+        'How many nodes crash permanently. The limit is `protocol.f`, minus the Byzantine nodes and the nodes that crash in `faults.plan` or `faults.schedule`.',
     }),
     clockJumps: times.meta({
-      description: 'How often the time of day of a node jumps, by 10 ms to 10 s.',
+      description: "How many times a node's wall clock jumps. Each jump is between 10 ms and 10 s.",
     }),
   })
   .optional()

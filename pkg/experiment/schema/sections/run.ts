@@ -1,16 +1,16 @@
-/** The sections `trace`, `master` and `security`: how any experiment is run and kept. */
+/** The `trace`, `master`, and `security` sections, which control how an experiment is run and recorded. */
 import * as z from 'zod';
 import { SECURITY_MODES } from '../../../net/security-mode.ts';
 import { hostSchema, listenSchema, millisSchema, portSchema } from './values.ts';
 
-/** The default of `master.runMs`. */
+/** The default for `master.runMs`. */
 export const RUN_MS = 120_000;
 
 const KEPT =
-  'What is kept of the run. `facts`: rounds, decisions, crashes; `full`: also every send and ' +
-  'receive, much larger; `off`: nothing is written to disk';
+  'How much of the run to record. `facts` records rounds, decisions, and crashes. `full` also records every send ' +
+  'and receive, which makes the trace much larger. `off` writes nothing to disk';
 
-const about = { description: 'The journal of the run.' };
+const about = { description: 'The recorded history of the run.' };
 
 export const traceSchema = z
   .strictObject({
@@ -22,7 +22,7 @@ export const traceSchema = z
   .prefault({})
   .meta(about);
 
-/** For gossip, where the simulator can count nodes instead of following each (`nodes.ts`, `isCrowd`). */
+/** Adds the `sums` level for gossip, where the simulator can record totals instead of each node (see `isCrowd`). */
 export const gossipTraceSchema = z
   .strictObject({
     level: z
@@ -30,7 +30,7 @@ export const gossipTraceSchema = z
       .default('facts')
       .meta({
         description:
-          `${KEPT}. Or \`sums\`: only totals for each round, which is much faster, and the only choice for ` +
+          `${KEPT}. Use \`sums\` to record only per-round totals, which is much faster and is the only option for ` +
           '[more than 1,000 nodes](gossip.md#a-million-nodes).',
       }),
   })
@@ -40,28 +40,30 @@ export const gossipTraceSchema = z
 export const masterSchema = z
   .strictObject({
     ip: hostSchema.default('127.0.0.1').meta({
-      description: 'Address at which the nodes reach the master, and on which it listens.',
+      description: 'The address that the master listens on and that nodes connect to.',
     }),
     listen: listenSchema.meta({
       description:
-        'Address on which the master listens, if it is not `ip`; 0.0.0.0: on all. Default with `--launch`: on ' +
-        'all, unless only this machine can reach `ip`.',
+        'The address that the master listens on, if it differs from `ip`. Use 0.0.0.0 for all interfaces. With ' +
+        '`--launch`, the default is all interfaces, unless `ip` is reachable only from this machine.',
     }),
     port: portSchema.default(0).meta({
       description:
-        'Port on which the master listens. 0: any free one; set one if you start nodes by hand.',
+        'The port that the master listens on, or 0 for any free port. Choose a port if you start nodes manually.',
     }),
     joinMs: millisSchema.gt(0).default(30_000).meta({
-      description: 'The run ends as `unknown` when not every node has joined after this long.',
+      description:
+        "How long to wait for all nodes to join. If they don't, the run ends as `unknown`.",
       unit: 'ms',
     }),
     runMs: millisSchema.gt(0).default(RUN_MS).meta({
-      description: 'The run ends as `unknown` when it has not come to an end after this long.',
+      description:
+        "The time limit for the run. If it doesn't finish in time, it ends as `unknown`.",
       unit: 'ms',
     }),
   })
   .prefault({})
-  .meta({ description: 'The coordinator: it starts, watches and judges the run.' });
+  .meta({ description: 'The coordinator process, which starts, monitors, and checks the run.' });
 
 export const securitySchema = z
   .strictObject({
@@ -70,11 +72,11 @@ export const securitySchema = z
       .default('auth')
       .meta({
         description:
-          'How the processes of a run know each other. `auth`: each proves that it knows the ' +
-          "run's secret; `tls`: the same, and messages are encrypted; `off`: nothing is " +
-          'proved, for addresses of this machine (127.0.0.1) only. Default: `auth`, or `tls` where other ' +
-          'machines can reach the master or a node.',
+          "How processes authenticate each other. With `auth`, each process proves that it knows the run's secret. " +
+          'With `tls`, messages are also encrypted. With `off`, there is no authentication, which is allowed only ' +
+          'for loopback addresses such as 127.0.0.1. Default: `tls` if other machines can reach the master or a ' +
+          'node, and `auth` otherwise.',
       }),
   })
   .prefault({})
-  .meta({ description: 'Who may connect, and whether messages are encrypted.' });
+  .meta({ description: 'Authentication and encryption for connections between processes.' });

@@ -1,17 +1,17 @@
-/** The list `faults.schedule`: what happens to which nodes, when, and for how long. */
+/** The `faults.schedule` list, which says what happens to which nodes, when, and for how long. */
 import * as z from 'zod';
 import { NODE_ACTIVITIES } from '../../../faults/schedule.ts';
 import { CROWD_MAX, NODES_MAX } from './nodes.ts';
 import { millisSchema, nodeIdSchema, shareSchema, TIME_MS_MAX } from './values.ts';
 import { edgeSchema } from './topology.ts';
 
-/** Ways to choose nodes without naming them; the seed draws which ones. */
+/** Ways to select nodes without listing their IDs. The nodes are chosen at random, based on the seed. */
 const CHOICES = ['one', 'minority', 'f', 'all'] as const;
 
-/** Most entries of one schedule. Those that `faults.random` adds for a seed must fit too. */
+/** The maximum number of entries in a schedule, including the ones that `faults.random` generates. */
 const ENTRIES_MAX = 3000;
 
-/** Most entries beside `faults.random`, and most edges of one cut. */
+/** The maximum number of explicit entries when `faults.random` is set, and the maximum number of edges in a cut. */
 export const LISTED_MAX = 1000;
 
 const EXAMPLE = 'an entry such as {fault: pause, nodes: [n2], atMs: 50, forMs: 300}';
@@ -23,25 +23,25 @@ const nodes = z
     z.int().min(1).max(CROWD_MAX),
   ])
   .meta({
-    title: 'a list of node ids, one, minority, f, all, or a number from 1',
+    title: 'a list of node IDs, a count of at least 1, "one", "minority", "f", or "all"',
     description:
-      'Which nodes it happens to: a list of ids, or how many honest ones are chosen at ' +
-      'random: `one`, `minority` (the largest number below half of all nodes), `f` (as many ' +
-      'as `agreement.f`), a number, or `all`, the default of `cut`, `loss`, `duplicate`, `reorder` and `delay`.',
+      'The affected nodes. Give a list of IDs, or say how many honest nodes to choose at random: a number, `one`, ' +
+      '`minority` (the largest number that is less than half of all nodes), `f` (the value of `agreement.f`), or ' +
+      '`all`. For `cut`, `loss`, `duplicate`, `reorder`, and `delay`, the default is `all`.',
   });
 
-/** An entry has exactly one of these. A rule enforces that; `oneTrigger` tells editors. */
+/** An entry must have exactly one trigger. A validation rule enforces that, and `oneTrigger` tells editors about it. */
 const trigger = {
   atMs: millisSchema.optional().meta({
-    description: 'Begins this long after the start of the run.',
+    description: 'Starts the fault this long after the run starts.',
     unit: 'ms',
   }),
   atRound: z.int().min(0).max(100_000).optional().meta({
-    description: 'Begins when the first node reaches this round. Rounds count from 0.',
+    description: 'Starts the fault when the first node reaches this round, counting from 0.',
   }),
   whenDecided: z.int().min(1).max(NODES_MAX).optional().meta({
     description:
-      'Begins when this many nodes have decided. With `stop: master` all decide almost at once.',
+      'Starts the fault once this many nodes have decided. With `stop: master`, all nodes decide at almost the same time.',
     unit: 'nodes',
   }),
 };
@@ -51,15 +51,15 @@ const after = z
   .optional()
   .meta({
     description:
-      'Of a `restart`: waits until one of its nodes has sent a message (`send`), one of another kind than before ' +
-      '(`turn`), saved a value (`save`) or answered a client (`answer`), and kills it before it does anything else. ' +
-      'Over TCP it does not wait.',
+      'For `restart`, waits for one of the affected nodes to act, and then kills it before it can do anything else. The action can be ' +
+      'sending a message (`send`), sending a different type of message than the previous one (`turn`), saving a ' +
+      "value (`save`), or responding to a client (`answer`). Over TCP, the restart doesn't wait.",
   });
 
 const latestMs = millisSchema.optional().meta({
   description:
-    'With `after`: when it begins even if it has waited in vain. Default: never for a `restart`, unless there is ' +
-    '`protocol.settleMs`; otherwise 1 s after `atMs`, and for a `split` at most `forMs` after it.',
+    "The time at which a fault that's waiting for `after` starts anyway. Default: 1 s after `atMs`, but no more than " +
+    '`forMs` after it for a `split`. By default, a `restart` waits indefinitely unless `protocol.settleMs` is set.',
   unit: 'ms',
 });
 
@@ -70,8 +70,8 @@ const forMs = millisSchema
   .optional()
   .meta({
     description:
-      'How long the fault lasts. Default: to the end of the run. The run then waits until `master.runMs` for ' +
-      'nodes that are paused or cut off, as they are not dead. A crash has no `forMs`.',
+      'How long the fault lasts. Default: until the end of the run. In that case, the run waits until `master.runMs` for ' +
+      "paused or partitioned nodes, because they haven't crashed. A `crash` doesn't take `forMs`.",
     unit: 'ms',
   });
 
@@ -79,10 +79,10 @@ const healable = { ...trigger, forMs };
 const onLinks = { nodes: nodes.default('all'), ...healable };
 
 const share = shareSchema.meta({
-  description: 'Of a `loss`, `duplicate` or `reorder`: the share of the messages.',
+  description: 'For `loss`, `duplicate`, and `reorder`, the fraction of messages affected.',
 });
 
-/** The schema of the entries for one kind of fault. */
+/** Builds the entry schema for one type of fault. */
 function entry<Fault extends string, Fields extends z.ZodRawShape>(
   fault: Fault,
   description: string,
@@ -93,39 +93,37 @@ function entry<Fault extends string, Fields extends z.ZodRawShape>(
     .meta(oneTrigger);
 }
 
-const crash = entry('crash', '`crash` kills the processes of the nodes.', { nodes, ...trigger });
+const crash = entry('crash', "`crash` kills the nodes' processes.", { nodes, ...trigger });
 
 const burn = entry(
   'burn',
-  '`burn` keeps them busy with useless work, 200 ms at a time with pauses of 1 ms, as on an ' +
-    'overloaded machine.',
+  '`burn` simulates an overloaded machine by keeping the nodes busy for 200 ms at a time, with 1 ms breaks.',
   { nodes, ...healable },
 );
 
 const restart = entry(
   'restart',
-  '`restart` kills them, and after `forMs` starts others that continue from their saved state.',
+  '`restart` kills the nodes, and restarts them from their saved state after `forMs`.',
   {
     nodes,
     ...trigger,
     after,
     latestMs,
     forMs: millisSchema.gt(0).meta({
-      description: 'Of a `restart`: how long they are dead. Over TCP, the time to boot is added.',
+      description: 'For `restart`, how long the nodes stay down. Over TCP, startup time is extra.',
       unit: 'ms',
     }),
   },
 );
 
-const pause = entry('pause', '`pause` stops them without killing them; messages to them wait.', {
+const pause = entry('pause', '`pause` suspends the nodes. Messages to them are queued.', {
   nodes,
   ...healable,
 });
 
 const partition = entry(
   'partition',
-  '`partition` drops all messages between them and the other nodes; they can still ' +
-    'reach each other.',
+  '`partition` drops all messages between the selected nodes and the rest. The selected nodes can still reach each other.',
   {
     nodes,
     direction: z
@@ -133,60 +131,60 @@ const partition = entry(
       .default('both')
       .meta({
         description:
-          'Of a `partition`: drops in `both` directions, only what its nodes are sent (`in`), or ' +
-          'only what they send (`out`).',
+          'For `partition`, which messages to drop: those sent to the selected nodes (`in`), those sent by them ' +
+          '(`out`), or `both`.',
       }),
     ...healable,
   },
 );
 
-const split = entry('split', '`split` is a partition that ends the previous split.', {
+const split = entry('split', '`split` is a partition that replaces the previous split.', {
   nodes,
   ...healable,
   after: z.literal('emit').optional().meta({
-    description: 'Of a `split`: waits until any node calls `emit`.',
+    description: 'For `split`, waits until any node calls `emit`.',
   }),
   latestMs,
 });
 
-const clock = entry('clock', '`clock` moves the time of day (`Date.now()`) of your protocol.', {
+const clock = entry('clock', "`clock` shifts a custom protocol's wall clock (`Date.now()`).", {
   nodes,
   ...trigger,
   ms: z
     .number()
     .min(-TIME_MS_MAX)
     .max(TIME_MS_MAX)
-    .meta({ description: 'Of a `clock`: by how much; negative: back.', unit: 'ms' }),
+    .meta({ description: 'For `clock`, how far to jump. Negative values go back.', unit: 'ms' }),
 });
 
-const cut = entry('cut', '`cut` drops all messages on some of the edges at its nodes.', {
+const cut = entry('cut', "`cut` drops all messages on some of the nodes' edges.", {
   edges: z.union([shareSchema, z.array(edgeSchema).min(1).max(LISTED_MAX)]).meta({
-    title: 'a share from 0 to 1, or a list of edges such as ["n1 <> n2"]',
+    title: 'a fraction from 0 to 1, or a list of edges such as ["n1 <> n2"]',
     description:
-      'Of a `cut`: a share of the edges, chosen at random, or a list: `n1 <> n2` both ways, `n1 > n2` one way.',
+      'For `cut`, either the fraction of edges to cut at random, or a list of edges. Use `n1 <> n2` for both directions and `n1 > n2` for one.',
   }),
   ...onLinks,
 });
 
-const loss = entry('loss', '`loss` drops a share of the messages from and to its nodes.', {
+const loss = entry('loss', '`loss` drops a fraction of the messages to and from the nodes.', {
   share,
   ...onLinks,
 });
 
-const duplicate = entry('duplicate', '`duplicate` lets a share of them arrive twice.', {
+const duplicate = entry('duplicate', '`duplicate` delivers a fraction of those messages twice.', {
   share,
   ...onLinks,
 });
 
 const reorder = entry(
   'reorder',
-  '`reorder` holds a share of them back, so that later ones overtake them.',
+  '`reorder` holds back a fraction of those messages so that later ones arrive first.',
   { share, ...onLinks },
 );
 
-const delay = entry('delay', '`delay` makes all of them slower.', {
+const delay = entry('delay', '`delay` slows down all of those messages.', {
   ms: millisSchema.meta({
-    description: 'Of a `delay`: by how much, in addition to `network.delayMs`.',
+    description: 'For `delay`, the extra delay on top of `network.delayMs`.',
     unit: 'ms',
   }),
   ...onLinks,
@@ -215,8 +213,8 @@ export const scheduleSchema = z
   .default([])
   .meta({
     description:
-      'Faults that begin at a time, at a round, or when nodes have decided: each entry has ' +
-      'exactly one of `atMs`, `atRound` and `whenDecided`. Entries that last at the same time ' +
-      'add up. A node may die several times: the last entry that killed it decides whether it ' +
-      'comes back. A new process is neither paused nor busy because the old one was.',
+      'Faults that start at a given time, in a given round, or once nodes have decided. Each entry needs exactly ' +
+      'one of `atMs`, `atRound`, or `whenDecided`. The effects of overlapping faults add up. A node can be killed ' +
+      'more than once, and the last fault that killed it determines whether it restarts. A restarted process ' +
+      "doesn't inherit a `pause` or `burn` from the old one.",
   });

@@ -1,13 +1,13 @@
-/** The section `sweep`: one file, many experiments. */
+/** The `sweep` section, which expands one file into many experiments. */
 import * as z from 'zod';
 
-/** Most values of one field. */
+/** The maximum number of values for one swept setting. */
 const VALUES_MAX = 1000;
 
 const range = z.strictObject({
-  from: z.number().meta({ description: 'First value.' }),
-  to: z.number().meta({ description: 'Last value, if a step falls on it; at least `from`.' }),
-  step: z.number().gt(0).meta({ description: 'From one value to the next.' }),
+  from: z.number().meta({ description: 'The first value.' }),
+  to: z.number().meta({ description: 'The inclusive upper bound. It must be at least `from`.' }),
+  step: z.number().gt(0).meta({ description: 'The increment between values.' }),
 });
 
 const values = z.union([z.array(z.unknown()).min(1).max(VALUES_MAX), range]).meta({
@@ -23,8 +23,8 @@ export const sweepSchema = z
       .default(10)
       .meta({
         description:
-          'Runs of every combination. Run k has the seed `seed` + k in all of them, so that ' +
-          'all meet the same random choices; more runs narrow the intervals.',
+          'The number of runs per combination. Run k of every combination uses `seed` + k, so all combinations ' +
+          'see the same random choices. More runs give narrower confidence intervals.',
         unit: 'runs',
       }),
     skipInvalid: z
@@ -32,17 +32,17 @@ export const sweepSchema = z
       .default(false)
       .meta({
         description:
-          'Leaves out the combinations that are not valid experiments, and lists them with ' +
-          'the reason. Otherwise a single one stops the whole sweep.',
+          "Skips any combinations that aren't valid experiments, and lists them with the reason. Otherwise, one " +
+          'invalid combination stops the whole sweep.',
       }),
   })
   .catchall(values)
   .optional()
   .meta({
     description:
-      'Runs every combination of values. Each key is the path of a field, with its values: a list ' +
-      '(`nodes.count: [4, 8, 16]`) or a range (`agreement.f: {from: 0, to: 3, step: 1}`). Every ' +
-      'combination must be a valid experiment (see `skipInvalid`); when `nodes.count` varies, the inputs have to be ' +
-      '`{uniform: {min, max}}`, or vary with it: `nodes: [{count: 2, inputs: [0, 1]}, ...]`. The results go into ' +
-      'a table and [files](sweeps.md). `null` stands for no sweep, as in `--set sweep=null`.',
+      "Runs the experiment with every combination of the given values. Each key is a setting's path, and its value is a list " +
+      '(`nodes.count: [4, 8, 16]`) or a range (`agreement.f: {from: 0, to: 3, step: 1}`). Every combination must be a ' +
+      'valid experiment, unless you set `skipInvalid`. To vary `nodes.count`, either use `{uniform: {min, max}}` inputs ' +
+      'or vary both together: `nodes: [{count: 2, inputs: [0, 1]}, ...]`. The results are shown in a table and ' +
+      '[saved to files](sweeps.md). To run without the sweep, use `--set sweep=null`.',
   });

@@ -1,4 +1,4 @@
-/** The `topology` fields: which nodes can send to which. */
+/** The `topology` settings, which determine which nodes can send to each other. */
 import * as z from 'zod';
 import {
   TOPOLOGIES,
@@ -13,7 +13,7 @@ import { nodeId, type NodeId } from '../../../core/ids.ts';
 
 const ID = '[A-Za-z][\\w-]{0,31}';
 
-/** One edge, as text: `n1 > n2`, or `n1 <> n2` for both ways; arrows may be drawn as `->` and `<->`. */
+/** Matches an edge: `n1 > n2` for one-way, or `n1 <> n2` for two-way. The arrows `->` and `<->` also work. */
 const EDGE = new RegExp(`^\\s*(${ID}?)\\s*(<?)-?>\\s*(${ID})\\s*$`);
 
 export const edgeSchema = z
@@ -21,7 +21,7 @@ export const edgeSchema = z
     z.string().regex(EDGE).overwrite(plainEdge),
     z.tuple([nodeIdSchema, nodeIdSchema]).transform(([from, to]) => `${from} > ${to}`),
   ])
-  .meta({ title: 'an edge such as n1 > n2, or n1 <> n2 for both ways' });
+  .meta({ title: 'an edge such as n1 > n2 (one-way) or n1 <> n2 (two-way)' });
 
 function plainEdge(text: string): string {
   return text.replace(EDGE, '$1 $2> $3');
@@ -31,27 +31,27 @@ function plainEdge(text: string): string {
 export interface NamedEdge {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** `<>`: the other way as well. */
+  /** True for a two-way edge (`<>`). */
   readonly both: boolean;
 }
 
-/** Reads a text of the form that the schema has accepted. */
+/** Parses an edge string that the schema has already validated. */
 export function edgeOf(text: string): NamedEdge {
   const [from = '', to = ''] = text.split(/<?>/).map((id) => id.trim());
   return { from: nodeId(from), to: nodeId(to), both: text.includes('<>') };
 }
 
-/** The edges of a list, each one way. */
+/** Converts a list of edges to directed pairs. A two-way edge produces two pairs. */
 export function directedEdges(texts: readonly string[]): readonly (readonly [NodeId, NodeId])[] {
   return texts
     .map(edgeOf)
     .flatMap(({ from, to, both }) => [[from, to] as const, ...(both ? [[to, from] as const] : [])]);
 }
 
-/** Most edges of a list. */
+/** The maximum number of edges in a list. */
 const EDGES_MAX = 100_000;
 
-/** The value of `topology` for these edges, whose ends are places in `ids`. */
+/** Builds the `topology` value for these edges, whose endpoints are indexes into `ids`. */
 export function edgesField(
   edges: readonly { readonly from: number; readonly to: number; readonly both: boolean }[],
   ids: readonly string[],
@@ -95,59 +95,61 @@ const size = z.int().min(1).max(NODES_MAX);
 const seedOfItsOwn = z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
 const fixedSeed = seedOfItsOwn.default(1).meta({
-  description: 'What the graph is drawn from; it does not change with the seed of the run.',
+  description: "The seed for generating the graph. It's independent of the run's seed.",
 });
 
 const seedOfRun = z
   .union([z.literal('run'), seedOfItsOwn])
   .default('run')
   .meta({
-    title: 'run, or a number',
+    title: '"run" or a number',
     description:
-      'What the graph is drawn from. `run`: each run of a sweep has a graph of its own. A number: all have the same.',
+      'The seed for generating the graph. With `run`, each run in a sweep gets a different graph. With a number, every run gets the same graph.',
   });
 
-const degree = size.meta({ description: 'How many others each node speaks to.' });
+const degree = size.meta({ description: 'The number of neighbors per node.' });
 
 const withParameters = <S extends z.ZodType>(seed: S) =>
   z.discriminatedUnion('kind', [
     z.strictObject({
       kind: kind('torus'),
-      columns: size.meta({ description: 'Nodes in a row; it divides their number.' }),
+      columns: size.meta({
+        description: 'The number of nodes per row. It must divide `nodes.count`.',
+      }),
     }),
     z.strictObject({
       kind: kind('tree'),
-      k: size.meta({ description: 'Most children of a node.' }),
+      k: size.meta({ description: 'The maximum number of children per node.' }),
     }),
     z.strictObject({
       kind: kind('chord'),
       offsets: z.array(size).min(1).max(NODES_MAX).meta({
-        description: 'How many places further the nodes are to which a node speaks.',
+        description: 'Each node sends to the nodes that are this many positions ahead of it.',
       }),
     }),
     z.strictObject({
       kind: kind('core'),
-      size: size.meta({ description: 'Nodes in the middle: the first ones.' }),
+      size: size.meta({ description: 'The number of core nodes, which come first.' }),
     }),
     z.strictObject({
       kind: kind('barbell'),
-      clique: size.meta({ description: 'Nodes of each of the two cliques.' }),
+      clique: size.meta({ description: 'The number of nodes in each of the two cliques.' }),
     }),
     z.strictObject({ kind: kind('random-regular'), degree, seed }),
     z.strictObject({
       kind: kind('erdos-renyi'),
-      probability: shareSchema.meta({ description: 'Probability of each edge.' }),
+      probability: shareSchema.meta({ description: 'The probability that each edge exists.' }),
       seed,
     }),
     z.strictObject({
       kind: kind('small-world'),
       degree,
-      rewire: shareSchema.meta({ description: 'Probability that an edge leads elsewhere.' }),
+      rewire: shareSchema.meta({ description: 'The probability that each edge is rewired.' }),
       seed,
     }),
     z.strictObject({
       kind: kind('geometric'),
-      radius: z.number().gt(0).max(2).meta({ description: 'How far a node reaches.' }),
+      radius: z.number().gt(0).max(2).meta({ description: 'The maximum distance to a neighbor.' }),
       seed,
     }),
     z.strictObject({
@@ -157,7 +159,7 @@ const withParameters = <S extends z.ZodType>(seed: S) =>
         .regex(/^[\d\s>-]+$/)
         .meta({
           title: 'a string',
-          description: 'How the lab stores a large graph, by the places of nodes: `1-2 2>3`.',
+          description: 'The compact form used to store large graphs, by node position: `1-2 2>3`.',
         }),
     }),
     ...IMPERFECT.map((name) => z.strictObject({ kind: kind(name), seed })),
@@ -180,19 +182,18 @@ export const topologySchema = forms(fixedSeed)
   .meta({
     title,
     description:
-      'Who speaks to whom, in sync-graph. The nodes take their places in the order of the file; random graphs have ' +
-      'a `seed` of their own. ' +
-      '`run --list topologies` explains each name.',
+      'The communication graph for `sync-graph`. Nodes are placed on the graph in file order. Random graphs have ' +
+      'their own `seed`. For a description of each topology, use `run --list topologies`.',
   });
 
-/** For kinds in which each run may draw its own graph. */
+/** For experiment kinds where each run can generate its own random graph. */
 export const drawnTopologySchema = forms(seedOfRun)
   .optional()
   .meta({
     title,
     description:
-      'Who can speak to whom, in the same forms as `agreement.topology`. Random graphs differ from run to run, unless ' +
-      'they have a `seed`. Default: all to all.',
+      'The communication graph, in the same forms as `agreement.topology`. Random graphs differ from run to run ' +
+      'unless you give them a `seed`. Default: every node can send to every other node.',
   });
 
 export type TopologyConfig = DeepReadonly<
