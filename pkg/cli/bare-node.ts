@@ -1,4 +1,4 @@
-/** `node --ip --port`: starts one standalone node that offers services and belongs to no experiment. */
+/** `node --ip --port`: starts a standalone node that provides services and isn't part of an experiment. */
 import { parse } from 'yaml';
 import { LabError, errorText } from '../core/errors.ts';
 import { readSecret } from '../lab/launch/secret.ts';
@@ -25,7 +25,7 @@ const VALUE_OPTIONS: ValueOptions = {
   functions: { referenceOf: () => undefined, resolve: rejectRemoteFunction, ...CODE_PORT },
 };
 
-/** Whether a command line requests a standalone node rather than a node of an experiment. */
+/** Whether the arguments ask for a standalone node rather than an experiment node. */
 export function isBareNodeCommand(argv: readonly string[]): boolean {
   return argv.some(
     (argument, i) =>
@@ -38,14 +38,14 @@ export function isBareNodeCommand(argv: readonly string[]): boolean {
 export const runBareNode = defineCommand('node', async (argv, script) => {
   const args = await withSecretOption(createParser(argv, script))
     .options({
-      ip: stringOption('Where to listen; 127.0.0.1 unless it is given'),
-      port: stringOption('Where to listen; 0 takes a free port'),
+      ip: stringOption('Listen on this IP address (default: 127.0.0.1)'),
+      port: stringOption('Listen on this port (0 picks a free port)'),
       config: stringOption(
-        'The node, serialized (util.serialize): {"ip":"127.0.0.1","port":7001}, and more of it, ' +
-          'for example its onStart',
+        'Configure the node from util.serialize output, such as {"ip":"127.0.0.1","port":7001}. It can include onStart',
       ),
     })
-    .usage('$0 --ip 127.0.0.1 --port 7001\n\nOne node with services, for programs to use.')
+    .group(['ip', 'port', 'config', 'secretFile'], 'Options:')
+    .usage('$0 --ip 127.0.0.1 --port 7001\n\nStart a standalone node that provides services.')
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const text = args.config === undefined ? undefined : normalizeConfig(args.config);
@@ -55,7 +55,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
   const distribution = createDistribution({
     ...config,
     secret,
-    // Deserialized again, so that its code can refer to the node as `distribution`.
+    // Deserialize the config again so that `onStart` can refer to the node as `distribution`.
     onStart: (server) => {
       const { onStart } = asRecord(distribution.util.deserialize(text ?? '{}'), '--config');
       return isCallable(onStart) ? onStart(server) : undefined;
@@ -65,7 +65,7 @@ export const runBareNode = defineCommand('node', async (argv, script) => {
   Reflect.set(globalThis, 'distribution', distribution);
   const server = await distribution.node.start();
   const { ip, port } = server.address;
-  process.stdout.write(`listening on ${ip}:${port}\n`);
+  process.stdout.write(`Listening on ${ip}:${port}\n`);
   await new Promise<void>((resolve) => {
     const end = (): void => server.close(resolve);
     void distribution.node.ended.then(resolve);
@@ -84,13 +84,13 @@ function nodeConfigOf(args: {
   const { onStart, ...more } = asRecord(parseConfig(args.config ?? '{}'), '--config');
   const { ip = more['ip'] ?? '127.0.0.1', port } = args;
   if (port === undefined && more['port'] === undefined) {
-    throw new UsageError('say where to listen: --port 7001, or 0 for any free port');
+    throw new UsageError('No port specified. Use --port 7001, or --port 0 for any free port.');
   }
   if (port !== undefined && (!/^\d{1,5}$/.test(port) || Number(port) > 65_535)) {
-    throw new UsageError(`--port ${port}: expected a number from 0 to 65535`);
+    throw new UsageError(`--port must be an integer from 0 to 65535, but got ${port}.`);
   }
   if (onStart !== undefined && !isCallable(onStart)) {
-    throw new UsageError('--config: onStart must be a function');
+    throw new UsageError('"onStart" in --config must be a function.');
   }
   return asNodeInfo(
     { ...more, ip, port: port === undefined ? more['port'] : Number(port) },
@@ -98,10 +98,7 @@ function nodeConfigOf(args: {
   );
 }
 
-/**
- * Rewrites `--config` as `util.serialize` would have written it. Users also write it by hand, with unquoted keys and
- * with `onStart` as the source text of a function.
- */
+/** Normalizes `--config`, which users can also write by hand, with unquoted keys and `onStart` as source code. */
 function normalizeConfig(text: string): string {
   const config = asRecord(parseConfig(text), '--config');
   const { onStart } = config;
@@ -109,8 +106,8 @@ function normalizeConfig(text: string): string {
   try {
     return serialize({ ...config, onStart: CODE_PORT.compile(onStart) }, VALUE_OPTIONS);
   } catch {
-    const hint = 'the shell may have removed its quotes';
-    throw new UsageError(`--config: onStart is not a function: ${onStart}; ${hint}`);
+    const hint = 'The shell may have stripped its quotes.';
+    throw new UsageError(`"onStart" in --config must be a function, but got ${onStart}. ${hint}`);
   }
 }
 
@@ -121,11 +118,11 @@ function parseConfig(text: string): unknown {
     try {
       return parse(text);
     } catch {
-      throw new UsageError(`--config is not a serialized node: ${errorText(error)}`);
+      throw new UsageError(`--config isn't a valid node configuration: ${errorText(error)}`);
     }
   }
 }
 
 function rejectRemoteFunction(): never {
-  throw new LabError('ERR_NO_RPC', '--config cannot refer to a function of another node');
+  throw new LabError('ERR_NO_RPC', "--config can't refer to a function on another node.");
 }

@@ -49,16 +49,17 @@ export const main = defineCommand('challenge', async (argv, script) => {
     arg === '--hint' && !/^-?\d+$/.test(argv[i + 1] ?? '') ? '--hint=2' : arg,
   );
   const args = await createParser(typed, script, 2)
-    .option('start', stringOption('Write a program to begin with: .mjs, .ts or .py'))
+    .option('start', stringOption('Create a starter file with this name (.mjs, .ts, or .py)'))
     .option('hint', {
       type: 'number',
       default: 1,
-      describe: 'How many hints to show; without a number, 2',
+      describe: 'Show this many hints (2 if you omit the number)',
     })
-    .option('seed', numberOption('The first seed, to repeat the same runs'))
-    .option('json', flagOption('Print only a line of JSON for each world'))
+    .option('seed', numberOption('Start from this seed to reproduce the same runs'))
+    .option('json', flagOption('Print only one line of JSON per scenario'))
+    .group(['start', 'hint', 'seed', 'json'], 'Options:')
     .usage(
-      '$0 [NAME] [FILE]\n\nLists the challenges, shows the task of one, or checks your program. NAME may be a folder.',
+      '$0 [NAME] [FILE]\n\nList the challenges, show the task for challenge NAME, or check your solution in FILE. NAME can also be a folder.',
     )
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -67,7 +68,7 @@ export const main = defineCommand('challenge', async (argv, script) => {
   const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
   if (args.start !== undefined && args._.length !== 1) {
     throw new UsageError(
-      `--start needs one challenge, for example: ${script} hello --start mine.mjs`,
+      `--start requires exactly one challenge name, for example: ${script} hello --start mine.mjs`,
     );
   }
   if (name === undefined) return listChallenges(script);
@@ -75,9 +76,7 @@ export const main = defineCommand('challenge', async (argv, script) => {
   const command = `${script} ${shellWord(name)}`;
   if (program === undefined) return showTask(challenge, command, args.start);
   if (!existsSync(program)) {
-    throw new UsageError(
-      `there is no file ${program}; name your program, or write one with --start`,
-    );
+    throw new UsageError(`${program} doesn't exist. Check the path, or create it with --start.`);
   }
   const options = {
     json: args.json,
@@ -106,7 +105,7 @@ export const main = defineCommand('challenge', async (argv, script) => {
 
 export function demandWholeNumber(option: string, value: number): number {
   if (Number.isInteger(value) && value >= 0 && value <= 1e15) return value;
-  throw new UsageError(`${option} needs a whole number from 0, for example ${option} 2`);
+  throw new UsageError(`${option} must be a non-negative integer, for example ${option} 2.`);
 }
 
 export function loadChallengeByName(name: string): Promise<Challenge> {
@@ -114,12 +113,12 @@ export function loadChallengeByName(name: string): Promise<Challenge> {
   if (folder !== undefined) return loadChallenge(folder);
   if (GLOMERS_CHALLENGES.some(({ id }) => id === name)) {
     throw new UsageError(
-      `${name} belongs to Gossip Glomers: ${commandText('maelstrom')} challenge ${name}`,
+      `${name} is a Gossip Glomers challenge. Run: ${commandText('maelstrom')} challenge ${name}`,
     );
   }
   const names = [...builtInChallengeFolders().keys()];
   throw new UsageError(
-    `there is no challenge ${name}; choose ${names.join(', ')}, or a folder with a challenge.mjs${suggest(name, names)}`,
+    `Unknown challenge "${name}"${suggest(name, names) || '.'} Choose ${names.join(', ')}, or a folder that contains challenge.mjs.`,
   );
 }
 
@@ -130,10 +129,10 @@ function print(...lines: readonly string[]): void {
 async function listChallenges(script: string): Promise<number> {
   const series = await Promise.all([...builtInChallengeFolders().values()].map(loadChallenge));
   print(
-    `Agreement, lies and failures. Begin with: ${script} hello --start hello.mjs`,
+    `Consensus and fault tolerance. To get started, run: ${script} hello --start hello.mjs`,
     ...series.map(({ name, title, minutes }) => `  ${name.padEnd(9)}${title} (${minutes} minutes)`),
     '',
-    `Gossip Glomers. Begin with: ${commandText('maelstrom')} challenge 1`,
+    `Gossip Glomers. To get started, run: ${commandText('maelstrom')} challenge 1`,
     ...GLOMERS_CHALLENGES.map(({ id, title }) => `  ${id.padEnd(9)}${title}`),
   );
   return EXIT.pass;
@@ -152,18 +151,18 @@ function showTask(challenge: Challenge, command: string, file: string | undefine
   );
   print(
     file === undefined
-      ? `Begin with a file that ends in .mjs, .ts or .py: ${command} --start ${shellWord(`${name}.mjs`)}`
-      : `Wrote ${file}. See how it fails: ${command} ${shellWord(file)}`,
+      ? `To create a starter file (.mjs, .ts, or .py), run: ${command} --start ${shellWord(`${name}.mjs`)}`
+      : `Created ${file}. To see how it fails, run: ${command} ${shellWord(file)}`,
   );
   return EXIT.pass;
 }
 
 function writeStarterFile(challenge: Challenge, file: string): void {
   if (!/\.(?:m?[jt]s|py)$/.test(file))
-    throw new UsageError(`--start ${file}: name a file that ends in .mjs, .ts or .py`);
+    throw new UsageError(`--start must be a .mjs, .ts, or .py file, but got ${file}.`);
   if (existsSync(file))
     throw new UsageError(
-      `${file} exists already; choose another name, or check it without --start`,
+      `${file} already exists. Choose another name, or omit --start to check it.`,
     );
   const isPython = extname(file) === '.py';
   const code = readFileSync(starterFileOf(challenge, isPython ? '.py' : '.mjs'), 'utf8');
@@ -177,7 +176,7 @@ function writeStarterFile(challenge: Challenge, file: string): void {
     writeFileSync(module, readFileSync(packageFile('#examples/protocol/murmuration.py')));
 }
 
-/** Adds type annotations, so that an editor can complete the API of a node. */
+/** Adds type annotations so that editors can autocomplete the node API. */
 function withTypes(code: string): string {
   const typed = code.replace(/^(export default \{.*?^\});/ms, '$1 satisfies Protocol<any, any>;');
   return `import type { Protocol } from 'murmuration/protocol';\n\n${typed}`;
@@ -186,11 +185,11 @@ function withTypes(code: string): string {
 interface CheckOptions {
   readonly json: boolean;
   readonly hints: number;
-  /** What the submission calls the program. */
+  /** The program's file name within the submission. */
   readonly file: string;
-  /** The program is a temporary copy, which no later command can run. */
+  /** Whether the program is a temporary copy, which won't exist for later commands. */
   readonly isUnpacked: boolean;
-  /** The command that repeats the same runs. */
+  /** The command that reproduces the same runs. */
   readonly repeatCommand: string;
 }
 
@@ -199,7 +198,7 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
   const { json } = options;
   if (!json)
     print(
-      `${challenge.title}: ${options.isUnpacked ? options.file : program}, ${count(challenge.runs, 'run')} per world, seed ${seed}`,
+      `${challenge.title}: checking ${options.isUnpacked ? options.file : program} (${count(challenge.runs, 'run')} per scenario, seed ${seed})`,
       '',
     );
   const line = createStatusLine(process.stdout, json);
@@ -226,7 +225,7 @@ async function checkProgram(attempt: Attempt, options: CheckOptions): Promise<nu
   const next = nextChallengeOf(challenge);
   const file = `${next}${languageOf(program) === 'python' ? '.py' : '.mjs'}`;
   if (next !== undefined)
-    print('', labelledLine('next', `${commandText('challenge')} ${next} --start ${file}`));
+    print('', labelledLine('Next', `${commandText('challenge')} ${next} --start ${file}`));
   return EXIT.pass;
 }
 
@@ -238,7 +237,7 @@ async function explainResult(
   const { verdict, check: name = '', reason = '', failure } = result;
   const story = failure && (await storyOf(challenge, failure.config, name));
   const headline =
-    verdict === 'fail' ? `Failed check: ${promiseOf(name)}.` : 'Your program could not be judged.';
+    verdict === 'fail' ? `Failed check: ${promiseOf(name)}.` : "Your program couldn't be checked.";
   print(
     '',
     verdictText(verdict, headline),
@@ -246,10 +245,10 @@ async function explainResult(
     '',
   );
   if (story !== undefined) {
-    const head = `The smallest run that shows it, with ${count(nodeCount(story.config), 'node')}:`;
+    const head = `Smallest failing run (${count(nodeCount(story.config), 'node')}):`;
     print(
       head,
-      ...(story.lines.length > 0 ? story.lines : ['No node does anything.']).map(
+      ...(story.lines.length > 0 ? story.lines : ['No node did anything.']).map(
         (line) => `  ${line}`,
       ),
       '',
@@ -263,14 +262,14 @@ async function explainResult(
   };
   const all = verdict === 'fail' ? hintsFor(challenge, name, run) : [];
   for (const hint of all.slice(0, hints)) print(...wrap(`Hint: ${hint}`, WIDTH), '');
-  if (hints < all.length) print(labelledLine('next hint', `${repeatCommand} --hint ${hints + 1}`));
+  if (hints < all.length) print(labelledLine('Next hint', `${repeatCommand} --hint ${hints + 1}`));
   if (story === undefined || isUnpacked) return;
   const folder = RunFolder.create(undefined, challenge.name, { holds: 'search' }).path;
   const file = displayPath(join(folder, 'shrunk.yaml'));
   writeFileSync(file, minimalYaml(story.config));
   print(
-    labelledLine('run again', `${commandText('run')} --config ${shellWord(file)}`),
-    labelledLine('step through', `${commandText('play')} ${shellWord(file)} --open`),
+    labelledLine('Reproduce', `${commandText('run')} --config ${shellWord(file)}`),
+    labelledLine('Watch', `${commandText('play')} ${shellWord(file)} --open`),
   );
   await publishReport(story.page, { folder, out: process.stdout, quiet: false, open: false });
 }

@@ -1,6 +1,6 @@
 /**
- * The entry point for programs and tests of Brown's CS1380 (docs/cs1380.md): requiring it makes a node configured by
- * `global.nodeConfig`. `cmd/distribution.cjs` loads it.
+ * The entry point for programs and tests from Brown's CS1380 course (docs/cs1380.md). Requiring it creates a node from
+ * `global.nodeConfig`. It's loaded by `cmd/distribution.cjs`.
  */
 import { inspect } from 'node:util';
 import type { Server } from '../services/api.ts';
@@ -10,22 +10,22 @@ import { createCourseUtil } from './course/util.ts';
 type StartCallback = (serverOrError: unknown) => void;
 
 /**
- * The source of a function whose first parameter is `server`. Some tests of 2025 call the export as those of 2026 do,
- * but expect the server from `start`, and nothing else tells them apart.
+ * Matches the source of a function whose first parameter is `server`. Some 2025 tests call the export as the 2026 tests
+ * do, but still expect `start` to pass them the server. The parameter name is the only way to tell them apart.
  */
 const TAKES_SERVER = /^(?:[^(=]*\(\s*|async\s+)?server\b/;
 
 /**
- * Makes the global `distribution`. It is also a function, which takes a configuration and returns `distribution`.
- * @param startsItself Whether the node listens without a call of `node.start`.
+ * Creates the global `distribution` object. It can also be called with a configuration, and then returns itself.
+ * @param startsItself Whether the node starts listening without a call to `node.start`.
  */
 export function bootGlobal(startsItself: boolean): object {
   const node = new RestartableNode(Reflect.get(globalThis, 'nodeConfig') ?? {});
-  /** Programs of 2026 call the export, and expect an error or null from `start`. Earlier ones expect the server. */
+  /** 2026 programs call the export and expect `start` to pass an error or null. Older programs expect the server. */
   let wasCalled = false;
 
   const startSoon = (): void => {
-    // Not at once, so that the program can still pass a configuration.
+    // Defer the start so that the program still has a chance to pass a configuration.
     if (startsItself) queueMicrotask(() => void node.listen());
   };
   const configure = (config?: unknown): object => {
@@ -72,10 +72,10 @@ export function bootGlobal(startsItself: boolean): object {
   return distribution;
 }
 
-/** A function with the properties of `own`, and otherwise those of `base`, where groups come and go. */
+/** Wraps `call` in a proxy that looks up properties in `own`, then in `base()`, whose groups can change over time. */
 function overlay(call: () => object, base: () => object, own: object): object {
   const holderOf = (key: string | symbol): object => (Object.hasOwn(own, key) ? own : base());
-  // `console.log` looks at the target of a proxy, and would show only a function.
+  // `console.log` inspects the proxy's target, so without this it would show only a function.
   Object.assign(call, { [inspect.custom]: base });
   return new Proxy(call, {
     get: (_, key): unknown => Reflect.get(holderOf(key), key),

@@ -1,4 +1,4 @@
-/** The options of `report --to svg`: what a figure shows, and how it looks on paper. */
+/** The options for `report --to svg`, which control what a figure shows and how it looks in print. */
 import type { Argv } from 'yargs';
 import type { FileOptions } from '../report/draw/figure.ts';
 import { FONT_PX } from '../report/draw/text.ts';
@@ -17,7 +17,7 @@ export interface FigureArguments extends PlotChoice {
   readonly noBackground?: boolean | undefined;
 }
 
-const GROUP = 'With --to svg:';
+const GROUP = 'Figure options (with --to svg):';
 const SCALES = ['linear', 'log'] as const;
 
 const text = (describe: string) => ({ ...stringOption(describe), group: GROUP });
@@ -26,23 +26,23 @@ const texts = (describe: string) => ({ ...text(describe), array: true, nargs: 1 
 
 export function withFigureOptions<T>(parser: Argv<T>) {
   return parser
-    .option('y', text('Of a sweep: the quantity, such as rounds or sent; spread shows progress'))
-    .option('x', text('Of a sweep: the swept setting on the x axis'))
-    .option('curves', text('Of a sweep: the swept setting with a curve for each value'))
-    .option('only', texts('Of a sweep: only these combinations, such as f=1; picks a panel'))
-    .option('label', texts("Of a sweep: words for a setting or a value, such as 'mine=our rule'"))
-    .option('x-label', text('The title of the x axis'))
-    .option('y-label', text('The title of the y axis'))
-    .option('x-scale', { ...text('Of a sweep: the scale of the x axis'), choices: SCALES })
-    .option('y-scale', { ...text('Of a sweep: the scale of the y axis'), choices: SCALES })
-    .option('figure', { ...text('Only this figure of the page, from 1'), type: 'number' })
-    .option('width', text('Such as 85mm, 3.3in or 600px; on paper, type is 8 pt'))
-    .option('height', text('The same, for line charts'))
-    .option('no-title', { type: 'boolean', group: GROUP, describe: 'Leave out the title' })
+    .option('y', text('Plot this sweep metric, such as rounds or sent (spread plots convergence)'))
+    .option('x', text('Put this swept setting on the x-axis'))
+    .option('curves', text('Draw one curve for each value of this swept setting'))
+    .option('only', texts('Plot only the matching sweep combinations, as in --only f=1'))
+    .option('label', texts("Rename a swept setting or value, as in --label 'mine=our rule'"))
+    .option('x-label', text('Set the x-axis label'))
+    .option('y-label', text('Set the y-axis label'))
+    .option('x-scale', { ...text('Set the x-axis scale of a sweep plot'), choices: SCALES })
+    .option('y-scale', { ...text('Set the y-axis scale of a sweep plot'), choices: SCALES })
+    .option('figure', { ...text('Export only this figure (numbered from 1)'), type: 'number' })
+    .option('width', text('Set the width, such as 85mm, 3.3in, or 600px (print uses 8 pt text)'))
+    .option('height', text('Set the height of line charts, in the same units as --width'))
+    .option('no-title', { type: 'boolean', group: GROUP, describe: 'Omit the title' })
     .option('no-background', {
       type: 'boolean',
       group: GROUP,
-      describe: 'Leave out the background (the default for sizes on paper)',
+      describe: 'Omit the background (the default for sizes in mm, cm, in, or pt)',
     });
 }
 
@@ -60,13 +60,13 @@ export function hasFigureOptions(args: FigureArguments): boolean {
   );
 }
 
-/** Gives the axes of a line chart the titles that the user wants, in place of name and unit. */
+/** Replaces the name and unit on each axis of a line chart with the user's label, if there is one. */
 export function withAxisLabels(figure: Figure, { xLabel, yLabel }: FigureArguments): Figure {
   if (figure.kind !== 'lines') return figure;
   return { ...figure, x: titled(figure.x, xLabel), y: titled(figure.y, yLabel) };
 }
 
-/** @throws {UsageError} if there is no figure of that number. */
+/** @throws {UsageError} if there's no figure with that number. */
 export function chosenFigures(
   figures: readonly Figure[],
   { figure }: FigureArguments,
@@ -77,18 +77,18 @@ export function chosenFigures(
   const known = figures.flatMap(({ kind, title }, i) =>
     kind === 'table' ? [] : [`\n  ${i + 1}  ${title}`],
   );
-  throw new UsageError(`--figure ${figure}: there is no such figure; choose from${known.join('')}`);
+  throw new UsageError(`--figure ${figure} doesn't exist. Choose one of:${known.join('')}`);
 }
 
 const MM_PER_UNIT: Readonly<Record<string, number>> = { mm: 1, cm: 10, in: 25.4, pt: 25.4 / 72 };
 
-/** Type is 8 pt on paper, as journals ask. */
+/** The scale at which text prints at 8 pt, the size that journals require. */
 const MM_PER_PX = (8 * 25.4) / 72 / FONT_PX;
 
 /** Smaller figures have no room for their axes. */
 const SIDE_PX = { min: 180, max: 10_000 };
 
-/** @throws {UsageError} */
+/** @throws {UsageError} if the width or height is invalid. */
 export function fileOptionsOf({
   width,
   height,
@@ -111,8 +111,8 @@ function pixelsOf(length: string, option: string): number {
   const pixels = (Number(number) * (MM_PER_UNIT[unit] ?? MM_PER_PX)) / MM_PER_PX;
   if (pixels >= SIDE_PX.min && pixels <= SIDE_PX.max) return pixels;
   throw new UsageError(
-    `--${option} ${length}: must be a length such as 85mm, 3.3in or 600px, ` +
-      `from ${Math.ceil(SIDE_PX.min * MM_PER_PX)}mm or ${SIDE_PX.min}px to ${SIDE_PX.max}px`,
+    `--${option} must be a length from ${SIDE_PX.min}px (${Math.ceil(SIDE_PX.min * MM_PER_PX)}mm) to ${SIDE_PX.max}px, ` +
+      `but got ${length}. Use a value such as 85mm, 3.3in, or 600px.`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** `grade`: checks the submissions of a class, and writes a table with points and one reason for each. */
+/** `grade`: checks student submissions, and writes a score and a reason for each one to CSV and JSON files. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gradeAttempt, type Grade, notGraded } from '../challenge/grader.ts';
@@ -20,47 +20,50 @@ import { numberOption, stringOption } from './option-types.ts';
 
 const COLUMNS = ['submission', 'verdict', 'points', 'of', 'world', 'promise', 'reason'] as const;
 
-/** Files that `submissions/*` matches but that are not submissions. */
+/** Files that match `submissions/*` but aren't submissions. */
 const IGNORED = new Set(['murmuration.py', '__pycache__']);
 
 export const main = defineCommand('grade', async (argv, script) => {
   const args = await createParser(argv, script, Infinity)
-    .option('seed', numberOption('The first seed, the same for all submissions'))
+    .option('seed', numberOption('Start from this seed for every submission'))
     .option('limit', {
-      ...numberOption('Seconds after which a submission is stopped'),
+      ...numberOption('Stop a submission after this many seconds'),
       default: 180,
     })
-    .option('out', stringOption('The folder for grades.csv and grades.json'))
+    .option('out', stringOption('Write grades.csv and grades.json to this folder'))
+    .group(['out', 'seed', 'limit'], 'Options:')
     .usage(
-      '$0 NAME submissions/*\n\nGives each submission a point for each world of the challenge that it passes.',
+      '$0 NAME submissions/*\n\nGrade submissions to challenge NAME. Each scenario passed earns one point.',
     )
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const [name, ...paths] = args._.map(String);
   const programs = onePerStudent(paths.filter((path) => !IGNORED.has(basename(path))));
   if (name === undefined || programs.length === 0) {
-    throw new UsageError(`name a challenge and its submissions: ${script} rounds submissions/*`);
+    throw new UsageError(
+      `Specify a challenge and submissions, as in: ${script} rounds submissions/*`,
+    );
   }
   const missing = programs.find((path) => !existsSync(path));
-  if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
+  if (missing !== undefined) throw new UsageError(`${missing} doesn't exist.`);
   if (!(args.limit > 0 && args.limit <= 86_400))
-    throw new UsageError('--limit needs seconds, above 0 and up to 86400');
+    throw new UsageError('--limit must be greater than 0 and at most 86400 seconds.');
   if (args.out !== undefined && existsSync(join(args.out, 'grades.csv'))) {
-    throw new UsageError(`--out ${args.out} holds grades already; choose another folder`);
+    throw new UsageError(`${args.out} already contains grades. Choose another folder for --out.`);
   }
   const seed = demandWholeNumber('--seed', args.seed ?? drawSeed());
   const challenge = await loadChallengeByName(name);
   validateChallenge(challenge);
   const folder = RunFolder.create(args.out, `${challenge.name}-grades`).path;
   process.stdout.write(
-    `${challenge.title}: ${count(programs.length, 'submission')}, seed ${seed}\n\n`,
+    `${challenge.title}: grading ${count(programs.length, 'submission')} (seed ${seed})\n\n`,
   );
 
   const width = Math.max(...programs.map(({ length }) => length));
   const grades: Grade[] = [];
   const { signal, dispose } = listenForInterrupt();
   try {
-    // One at a time, so that no submission slows down another.
+    // Grade one at a time so that submissions can't slow each other down.
     for (const program of programs) {
       if (signal.aborted) break;
       const grade = await gradeAttempt({ challenge, program, seed }, args.limit, signal);
@@ -83,9 +86,9 @@ export const main = defineCommand('grade', async (argv, script) => {
   const left = programs.slice(grades.length);
   if (left.length > 0)
     process.stdout.write(printable(`\nInterrupted. Not graded: ${left.join(', ')}\n`));
-  const tables = labelledLine('results', `${displayPath(folder)}: grades.csv, grades.json`);
+  const tables = labelledLine('Results', `${displayPath(folder)} (grades.csv, grades.json)`);
   const again = labelledLine(
-    'explain one',
+    'Details',
     `${commandText('challenge')} ${shellWord(name)} FILE --seed ${seed}`,
   );
   process.stdout.write(`\n${tables}\n${again}\n`);
@@ -96,7 +99,7 @@ export const main = defineCommand('grade', async (argv, script) => {
 
 const MOODLE_NOTE = /_assignsubmission_(?:onlinetext|comments)/;
 
-/** One file of a student stands for all that Canvas has exported. Moodle has a second folder for typed text. */
+/** Keeps one path per student. Canvas exports each file separately, and Moodle adds a folder for typed comments. */
 function onePerStudent(paths: readonly string[]): readonly string[] {
   const students = paths.map((path) => canvasStudentOf(path));
   const isNote = (path: string): boolean =>

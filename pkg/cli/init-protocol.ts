@@ -1,16 +1,15 @@
-/** `init --protocol`: the files of a small working protocol, and of the experiment that runs it. */
+/** `init --protocol`: generates a small working protocol and an experiment that runs it. */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { packageFile } from '../runtime/files.ts';
 import { UsageError } from './command.ts';
 
-/** A file to write. */
 export interface NewFile {
   readonly file: string;
   readonly text: string;
 }
 
-/** The template of a new protocol, by file extension. */
+/** The starter template for each file extension. */
 const TEMPLATES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>> = {
   '.mjs': 'start.mjs',
   '.js': 'start.mjs',
@@ -23,9 +22,9 @@ const TEMPLATES: Readonly<Record<string, 'start.mjs' | 'start.ts' | 'start.py'>>
 export const PYTHON_MODULE = 'murmuration.py';
 
 /**
- * @param file The path of the protocol; its extension selects the language.
+ * @param file The path of the protocol. Its extension selects the language.
  * @param runText Returns the command that runs an experiment file.
- * @returns the experiment, the protocol and the files that it needs, all in one folder.
+ * @returns the experiment, the protocol, and any supporting files, all in the same folder.
  */
 export function protocolFiles(
   file: string,
@@ -35,7 +34,7 @@ export function protocolFiles(
   const example = TEMPLATES[extension];
   if (example === undefined) {
     const extensions = Object.keys(TEMPLATES).join(', ');
-    throw new UsageError(`--protocol ${file}: name a file that ends in one of ${extensions}`);
+    throw new UsageError(`--protocol must end in one of ${extensions}, but got ${file}.`);
   }
   const experiment = `${file.slice(0, -extension.length)}.yaml`;
   const name = basename(file);

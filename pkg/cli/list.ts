@@ -11,11 +11,11 @@ export function withListOption<T>(argv: Argv<T>) {
   return argv.option('list', {
     choices: CATALOGUE_NAMES,
     requiresArg: true,
-    describe: 'Run nothing; list the available items, one per line',
+    describe: 'List the available items, one per line, and exit',
   });
 }
 
-/** @param json Returns a JSON array of `{name, kind, doc}` instead of aligned lines. */
+/** @param json Whether to return a JSON array of `{name, kind, doc}` instead of aligned columns. */
 export function catalogueText(name: CatalogueName, json: boolean): string {
   const entries: readonly CatalogueEntry[] = CATALOGUE[name];
   if (json) return `${JSON.stringify(entries, undefined, 2)}\n`;

@@ -1,4 +1,4 @@
-/** `--ui`: serves a page that follows a run over TCP, through server-sent events, and lets the user inject faults. */
+/** `--ui`: serves a page that shows a TCP run live through server-sent events, and lets the user inject faults. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -20,13 +20,13 @@ import type { ExperimentConfig, Result } from '../experiment/experiment.ts';
 import { resolvedOf } from '../lab/planner.ts';
 import { resolveRun } from '../lab/resolve.ts';
 
-/** The minimum time between two snapshots. Records from different nodes arrive up to 200 ms late. */
+/** The minimum time between snapshots. Records from different nodes can arrive up to 200 ms late. */
 const REFRESH_MS = 250;
 
-/** Building snapshots takes at most this share of the master's time. */
+/** The maximum fraction of the master's time to spend building snapshots. */
 const CPU_SHARE_MAX = 0.1;
 
-/** How long the run waits for the page to be opened, and at its end for the last snapshot to be sent. */
+/** How long to wait for the user to open the page, and for the final snapshot to be sent. */
 const OPEN_TIMEOUT_MS = 60_000;
 const FLUSH_TIMEOUT_MS = 1000;
 
@@ -37,13 +37,12 @@ const REQUEST_BYTES_MAX = 100_000;
 
 interface AnnounceOptions {
   readonly out: NodeJS.WritableStream;
-  /** Opens the page in a browser. */
   readonly open: boolean;
   readonly signal: AbortSignal;
 }
 
 export class LiveView {
-  /** The URL of the page. Its path is secret, as it grants the right to inject faults. */
+  /** The page's URL. The path is secret because anyone who knows it can inject faults. */
   readonly url: string;
   readonly #secretPath: string;
   readonly #server: PageServer;
@@ -74,14 +73,14 @@ export class LiveView {
     return view;
   }
 
-  /** Prints the address and waits until the page is opened, so that the user misses nothing. */
+  /** Prints the URL and waits for the page to be opened, so that the user doesn't miss the start of the run. */
   async announce({ out, open, signal }: AnnounceOptions): Promise<void> {
     out.write(`Open this page to start the run: ${this.url}\n`);
     const failure = open ? await openInBrowser(this.url) : undefined;
-    if (failure !== undefined) process.stderr.write(`No browser could be opened (${failure}).\n`);
+    if (failure !== undefined) process.stderr.write(`Couldn't open a browser (${failure}).\n`);
     await this.#waitForClient(signal);
     if (this.#clients.size === 0 && !signal.aborted)
-      out.write('No browser has opened the page, so the run starts without it.\n');
+      out.write('No browser connected, starting the run anyway\n');
   }
 
   /** Resolves when a browser connects, or after the timeout. */
@@ -97,7 +96,7 @@ export class LiveView {
     });
   }
 
-  /** The engine calls this to hand over its control of faults. */
+  /** Called by the engine to provide the interface for injecting faults. */
   readonly control = (faults: FaultControl): void => {
     this.#faults = faults;
     for (const client of this.#clients) client.write(BEGIN_EVENT);
@@ -111,7 +110,7 @@ export class LiveView {
     if (this.#clients.size > 0) this.#timer ??= setTimeout(() => this.#refresh(), REFRESH_MS);
   }
 
-  /** Shows the result. The page stays readable when this process has ended. */
+  /** Shows the final result. The page remains readable after this process exits. */
   async end(result: Result): Promise<void> {
     clearTimeout(this.#timer);
     this.#faults = undefined;
@@ -151,13 +150,13 @@ export class LiveView {
 
   #snapshot(): Page {
     const ending = {
-      cause: 'it goes on',
+      cause: 'it is still running',
       orderly: true,
       startupMs: 0,
       runMs: performance.now() - this.#startedAt,
     };
     const parts = { plan: this.#plan, resolved: this.#resolved, records: this.#records, ending };
-    // Nothing can be judged before the end.
+    // The checks can't be evaluated until the run ends.
     const soFar = { ...buildResult(parts), verdict: 'unknown', checks: [] } as const;
     const page = pageOf(soFar, this.#plan.setup.plan, this.#records);
     // Drop the last sentence, which describes how the run ended.
@@ -167,13 +166,13 @@ export class LiveView {
   #route(url: string, request: IncomingMessage, response: ServerResponse): void {
     const path = url.slice(this.#secretPath.length);
     if (!url.startsWith(this.#secretPath))
-      sendError(response, 404, 'this address is incomplete; copy all of it from the terminal');
+      sendError(response, 404, 'This URL is incomplete. Copy the full URL from the terminal.');
     else if (request.method === 'POST' && path === 'faults')
       void this.#injectFault(request, response);
-    else if (request.method !== 'GET') sendError(response, 405, 'this page is read-only');
+    else if (request.method !== 'GET') sendError(response, 405, 'This page is read-only.');
     else if (path === 'events') this.#subscribe(response);
     else if (path === '') sendPage(response, readFileSync(packageFile('#lib/live.html'), 'utf8'));
-    else sendError(response, 404, 'there is no such page');
+    else sendError(response, 404, 'Page not found.');
   }
 
   #subscribe(response: ServerResponse): void {
@@ -187,16 +186,15 @@ export class LiveView {
   }
 
   async #injectFault(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    // Reject cross-origin requests, so that no other site can inject faults. The server has already validated the Host
-    // header.
+    // Reject cross-origin requests so that other sites can't inject faults. The server has already validated `Host`.
     const own = `http://${request.headers.host}`;
     if (request.headers.origin !== own) {
-      sendError(response, 403, `only ${own} may do this`);
+      sendError(response, 403, `Only pages from ${own} can inject faults.`);
       return;
     }
     try {
       const fault = parseFaultRequest(await readJsonBody(request), this.#plan.setup.plan.ids);
-      if (this.#faults === undefined) throw new RangeError('the run is over');
+      if (this.#faults === undefined) throw new RangeError("The run isn't in progress.");
       applyFaultRequest(fault, this.#faults);
       response.writeHead(204).end();
     } catch (error) {
@@ -205,7 +203,7 @@ export class LiveView {
   }
 }
 
-/** A server-sent event that carries a page: packed, gzipped and encoded in base64. */
+/** Formats a page as a server-sent event. The page is packed, gzipped, and Base64-encoded. */
 function eventText(name: 'page' | 'end', page: Page): string {
   return `event: ${name}\ndata: ${gzipSync(packPage(page), { level: 1 }).toString('base64')}\n\n`;
 }
@@ -214,7 +212,7 @@ async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   let text = '';
   for await (const piece of request) {
     text += String(piece);
-    if (text.length > REQUEST_BYTES_MAX) throw new RangeError('this request is not a valid fault');
+    if (text.length > REQUEST_BYTES_MAX) throw new RangeError('The fault request is too large.');
   }
   return JSON.parse(text);
 }

@@ -1,11 +1,11 @@
-/** `maelstrom`: runs nodes of the Gossip Glomers challenges, in any language, and judges them. */
+/** `maelstrom`: runs and checks solutions to the Gossip Glomers challenges, written in any language. */
 import { withExitCode, UsageError } from './command.ts';
 import { suggest } from '../config/suggest.ts';
 import { createParser } from './parser.ts';
 import { EXIT } from './exit-codes.ts';
 import { commandText } from './invocation.ts';
 
-/** Commands are loaded on demand: `compare` needs the whole lab, `test` does not. */
+/** Subcommands are loaded on demand because `compare` needs most of Murmuration, but `test` doesn't. */
 const COMMANDS: Readonly<
   Record<string, (argv: readonly string[], script: string) => Promise<number>>
 > = {
@@ -17,21 +17,21 @@ const COMMANDS: Readonly<
   doc: async (...call) => (await import('./maelstrom/doc.ts')).docCommand(...call),
 };
 
-const help = (script: string): string => `${script} <command>
+const help = (script: string): string => `Usage: ${script} COMMAND [OPTIONS]
 
-Runs your node on a simulated network and checks whether it does what the workload requires.
+Run your node on a simulated network and check it against a workload.
 
 Commands:
-  test -w <workload> --bin <program>   run a workload with options of your choice
-  challenge <number> [--bin <program>] run a challenge by its number, or all of them
-  compare                              compare our broadcast on pipes, over TCP and simulated
-  serve                                say where the results are
-  doc                                  print the protocol and the workloads
+  test -w WORKLOAD --bin PROGRAM    Run a workload with custom options
+  challenge NUMBER [--bin PROGRAM]  Run one challenge, or all of them
+  compare                           Compare the built-in broadcast over pipes, TCP, and the simulator
+  serve                             Show where the results are stored
+  doc                               Print the protocol and workload reference
 
-${script} <command> --help lists its options.
+For help on a command: ${script} COMMAND --help
 `;
 
-/** @param argv The arguments after the script's name. @returns the exit code. */
+/** Takes the arguments after the script name and returns the exit code. */
 export function main(argv: readonly string[]): Promise<number> {
   const [name, ...rest] = argv;
   const all = commandText('maelstrom');
@@ -47,7 +47,7 @@ export function main(argv: readonly string[]): Promise<number> {
     }
     const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
     if (command === undefined) {
-      throw new UsageError(`there is no command ${name}${suggest(name, Object.keys(COMMANDS))}`);
+      throw new UsageError(`Unknown command "${name}"${suggest(name, Object.keys(COMMANDS))}`);
     }
     return command(rest, script);
   });

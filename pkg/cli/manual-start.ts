@@ -1,4 +1,4 @@
-/** The option and the validation shared by the commands that start one process of a run by hand. */
+/** Options and validation shared by the commands that start a single process manually. */
 import type { Argv } from 'yargs';
 import { ConfigError } from '../core/errors.ts';
 import { commandText } from './invocation.ts';
@@ -9,45 +9,36 @@ import { stringOption } from './option-types.ts';
 export function withSecretOption<T>(argv: Argv<T>) {
   return argv.option('secretFile', {
     ...stringOption(
-      'File with the secret that all processes of the run share (default: .murmuration-secret ' +
-        'beside the experiment; created if missing)',
+      "Read the run's shared secret from this file, creating it if needed (default: .murmuration-secret " +
+        'next to the experiment file)',
     ),
     alias: 'secret-file',
   });
 }
 
-/**
- * Only a run over TCP has processes to start.
- * @throws {ConfigError} for another engine.
- */
+/** @throws {ConfigError} unless the engine is `tcp`, the only one with processes to start. */
 export function demandTcp({ engine }: ExperimentConfig, file: string): void {
   if (engine === 'tcp') return;
-  const message = `a simulated run has no processes to start by hand; use ${commandText('run')}, or engine: tcp`;
+  const message = `A simulated run has no processes to start manually. Use ${commandText('run')}, or set engine: tcp.`;
   throw new ConfigError(file, [{ path: 'engine', value: engine, message }]);
 }
 
-/**
- * Processes that are started by hand must know the address of the master in advance.
- * @throws {ConfigError} if `master.port` is 0, which means any free port.
- */
+/** Rejects `master.port: 0` (any free port), because manually started processes need the port in advance. */
 export function demandFixedPort({ master }: ExperimentConfig, file: string): void {
   if (master.port !== 0) return;
   const message =
-    'processes started by hand must know the port of the master: set one, for example ' +
-    `--set master.port=7200, or let ${commandText('run')} --print-scripts choose one`;
+    "Manually started processes need to know the master's port. Set a fixed port, for example " +
+    `--set master.port=7200, or let ${commandText('run')} --print-scripts choose one.`;
   throw new ConfigError(file, [{ path: 'master.port', value: '0', message }]);
 }
 
-/**
- * The lab cannot signal processes that it has not started.
- * @throws {ConfigError} if the experiment kills or pauses nodes.
- */
+/** Rejects experiments that kill or pause nodes, because Murmuration can only signal processes that it started. */
 export function demandNoSignals(config: ExperimentConfig, file: string): void {
   const kinds = planRun(config, config.seed ?? 0).schedule.map(({ action }) => action.kind);
   const kind = kinds.find((each) => ['crash', 'restart', 'pause'].includes(each));
   if (kind === undefined) return;
   const message =
-    `a scheduled ${kind} works only on nodes that the lab has started itself; remove it, or use ` +
-    `${commandText('run')}, with --launch for other machines`;
+    `A scheduled ${kind} only works on nodes that Murmuration starts itself. Remove it, or use ` +
+    `${commandText('run')} (with --launch for remote machines).`;
   throw new ConfigError(file, [{ path: 'faults', message }]);
 }

@@ -1,4 +1,4 @@
-/** `master`: runs only the master of an experiment whose nodes are started by hand. */
+/** `master`: runs only the master, for an experiment whose nodes are started manually. */
 import { readSecret } from '../lab/launch/secret.ts';
 import { tcpEngine } from '../lab/tcp-engine.ts';
 import { RunFolder } from '../lab/run-folder.ts';
@@ -20,10 +20,11 @@ export const main = defineCommand('master', async (argv, script) => {
   const args = await withSecretOption(
     withOutputOptions(withExperimentOptions(createParser(argv, script))),
   )
+    .group(['config', 'set', 'seed', 'secretFile', 'open'], 'Common options:')
+    .group(['out', 'details', 'quiet', 'json', 'engine', 'help', 'version'], 'Other options:')
     .usage(
-      '$0 --config config.yaml\n\nWaits for the nodes of an experiment, runs it with them, ' +
-        'and checks whether the outcome is what theory guarantees.\nStart the nodes with: ' +
-        `${commandText('node')} --config config.yaml --id n1`,
+      '$0 --config config.yaml\n\nWait for the nodes to join, run the experiment, and check the results.\n' +
+        `Start each node with: ${commandText('node')} --config config.yaml --id n1`,
     )
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -33,7 +34,7 @@ export const main = defineCommand('master', async (argv, script) => {
   demandNoSignals(config, args.config);
   warnIfUnencrypted(config);
   const secret = readSecret(args.secretFile, args.config);
-  // A master that finds its port taken must not take `runs/latest` from the one that has it.
+  // Update `runs/latest` only once we're listening. If another master has the port, the link belongs to its run.
   const folder = RunFolder.create(args.out, config.name, {
     source: args.config,
     isLatest: false,

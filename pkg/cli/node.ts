@@ -1,4 +1,4 @@
-/** `node`: one node of an experiment, started by hand, on any host that reaches the master. */
+/** `node`: manually starts one node of an experiment, on any host that can reach the master. */
 import { isNodeId } from '../core/ids.ts';
 import { nodePlaces } from '../experiment/schema/nodes.ts';
 import { readSecret } from '../lab/launch/secret.ts';
@@ -23,13 +23,15 @@ const runExperimentNode = defineCommand('node', async (argv, script) => {
   const { stdout, stderr } = process;
   const args = await withSecretOption(withExperimentOptions(createParser(argv, script)))
     .option('id', {
-      ...stringOption('Which node of the experiment this is'),
-      demandOption: 'say which node this is: --id n1',
+      ...stringOption('Run as the node with this ID'),
+      demandOption: 'Specify which node to start, for example --id n1.',
     })
+    .group(['config', 'id', 'set', 'secretFile'], 'Common options:')
+    .group(['seed', 'engine', 'help', 'version'], 'Other options:')
     .usage(
-      '$0 --config config.yaml --id n3\n\nOne node of an experiment; the master runs elsewhere: ' +
+      '$0 --config config.yaml --id n3\n\nStart one node of an experiment. Start the master separately with: ' +
         `${commandText('master')} --config config.yaml\n\n` +
-        'Or one node with services and nothing else, for programs: $0 --ip 127.0.0.1 --port 7001',
+        'To start a standalone node that only provides services, run: $0 --ip 127.0.0.1 --port 7001',
     )
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -40,12 +42,16 @@ const runExperimentNode = defineCommand('node', async (argv, script) => {
   const place = places.find(({ id }) => id === args.id);
   if (place === undefined || !isNodeId(args.id)) {
     const known = places.map(({ id }) => id).join(', ');
-    throw new UsageError(`--id ${args.id}: there is no such node; the nodes are ${known}`);
+    throw new UsageError(
+      `--id ${args.id} isn't a node in this experiment. Choose one of ${known}.`,
+    );
   }
   const secret = readSecret(args.secretFile, args.config);
   const { frameBytesMax, queueBytesMax } = config.network;
   const interrupt = listenForInterrupt();
-  stdout.write(`${place.id} waits for the master at ${config.master.ip}:${config.master.port}\n`);
+  stdout.write(
+    `${place.id} is waiting for the master at ${config.master.ip}:${config.master.port}\n`,
+  );
   const end = await joinRun({
     ...place,
     master: config.master,
@@ -68,7 +74,7 @@ const runExperimentNode = defineCommand('node', async (argv, script) => {
   });
   interrupt.dispose();
   if (end.kind === 'done') {
-    stdout.write(`${place.id} has finished; the master shows the result\n`);
+    stdout.write(`${place.id} finished (see the master's output for the result)\n`);
     return EXIT.pass;
   }
   stderr.write(`${place.id}: ${end.why}\n`);

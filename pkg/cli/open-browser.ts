@@ -6,13 +6,10 @@ import { errorText } from '../core/errors.ts';
 const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer.exe' };
 const DEFAULT_OPENER = 'xdg-open';
 
-/** How long to wait for the opener to fail. It may keep running for as long as the browser does. */
+/** How long to wait for the opener to fail. On success, it can keep running for as long as the browser does. */
 const OPENER_TIMEOUT_MS = 2000;
 
-/**
- * Starts the browser without a shell, and does not wait for it to exit.
- * @returns the reason why no browser opened, if one is known.
- */
+/** Launches the browser in the background, without a shell. If the launch fails, returns the reason. */
 export function openInBrowser(
   path: string,
   platform: NodeJS.Platform = process.platform,
@@ -29,7 +26,7 @@ export function openInBrowser(
     child.once('exit', (code) => {
       // Windows Explorer always exits with 1.
       const failed = code !== 0 && platform !== 'win32';
-      end(failed ? `${opener} ended with code ${code}` : undefined);
+      end(failed ? `${opener} exited with code ${code}` : undefined);
     });
     child.unref();
   });

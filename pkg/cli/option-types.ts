@@ -1,4 +1,4 @@
-/** The three kinds of command-line options, as yargs defines them. Spread the result to add a default or choices. */
+/** Helpers for defining yargs options. Spread the result to add a default or choices. */
 
 export const stringOption = (describe: string) =>
   ({ type: 'string', requiresArg: true, describe }) as const;

@@ -6,17 +6,17 @@ import { LabError, errorCode, errorText } from '../core/errors.ts';
 const HTTP_PORT = 80;
 
 export interface PageServer {
-  /** `http://127.0.0.1:8080`. */
+  /** For example, `http://127.0.0.1:8080`. */
   readonly origin: string;
   /** Stops listening and closes all connections, including active ones. */
   close(): void;
 }
 
 /**
- * Listens on the loopback address. Requests for any other host name are refused, which prevents DNS rebinding: another
- * site could point its own name at this machine and read the pages.
+ * Listens on the loopback address. Requests for any other host name are rejected to prevent DNS rebinding, in which
+ * another site points its own name at this machine to read the pages.
  * @param port 0 selects any free port.
- * @throws {LabError} `ERR_PORT_TAKEN`, or `ERR_LISTEN` if it cannot listen for another reason.
+ * @throws {LabError} `ERR_PORT_TAKEN`, or `ERR_LISTEN` if listening fails for any other reason.
  */
 export async function servePages(
   handle: (path: string, request: IncomingMessage, response: ServerResponse) => void,
@@ -26,7 +26,7 @@ export async function servePages(
   const server = createServer((request, response) => {
     const { host = '' } = request.headers;
     if (hosts.includes(host)) handle(request.url ?? '/', request, response);
-    else sendError(response, 421, `this page is at ${hosts[0]}`);
+    else sendError(response, 421, `This page is only available at ${hosts[0]}.`);
   });
   server.listen(port, '127.0.0.1');
   try {
@@ -34,9 +34,9 @@ export async function servePages(
   } catch (error) {
     const [code, reason] =
       errorCode(error) === 'EADDRINUSE'
-        ? ['ERR_PORT_TAKEN', 'it is taken; choose another port, or 0 for any free one']
+        ? ['ERR_PORT_TAKEN', 'The port is in use. Choose another, or use 0 for any free port.']
         : ['ERR_LISTEN', errorText(error)];
-    throw new LabError(code, `cannot serve pages on port ${port}: ${reason}`, { cause: error });
+    throw new LabError(code, `Can't listen on port ${port}: ${reason}`, { cause: error });
   }
   const address = server.address();
   const boundPort = typeof address === 'object' && address !== null ? address.port : port;

@@ -1,4 +1,4 @@
-/** The parser of all command lines: it rejects mistakes that yargs silently accepts. */
+/** The argument parser for all commands. It rejects mistakes that yargs would silently accept. */
 import yargs from 'yargs';
 import type { Argv } from 'yargs';
 import { suggest } from '../config/suggest.ts';
@@ -11,15 +11,12 @@ type Arguments = Readonly<Record<string, unknown>>;
 /** The start of the yargs message for a missing option. */
 const MISSING_PREFIX = 'Missing required argument';
 
-/** Options that may be given more than once. */
+/** Options that can be repeated. */
 const REPEATABLE = new Set(['_', 'set', 'merge', 'node', 'n', 'only', 'label']);
 
-/**
- * Creates a parser that throws a `UsageError` instead of exiting the process.
- * @param positionalsMax The number of positional arguments allowed.
- */
+/** Creates a parser that throws a `UsageError` instead of exiting the process. */
 export function createParser(argv: readonly string[], script: string, positionalsMax = 0): Argv {
-  // Reported only if nothing else is wrong, as the missing option may just be mistyped.
+  // Report a missing option only if nothing else is wrong, because the user may have just mistyped it.
   let missing: string | undefined;
   const instance: Argv = yargs([...argv]);
   return (
@@ -30,7 +27,7 @@ export function createParser(argv: readonly string[], script: string, positional
         'dot-notation': false,
         'parse-positional-numbers': false,
       })
-      // Messages are compared below, and yargs would translate them.
+      // We match on yargs messages below, so they must not be translated.
       .locale('en')
       .strictOptions()
       .check((args) => {
@@ -61,7 +58,7 @@ export function createParser(argv: readonly string[], script: string, positional
   );
 }
 
-/** An option or a word that the command doesn't accept. */
+/** An option or positional argument that the command doesn't accept. */
 export class UnknownArgumentError extends UsageError {
   readonly argument: string;
 
@@ -71,7 +68,7 @@ export class UnknownArgumentError extends UsageError {
   }
 }
 
-/** Adds a suggestion to a message from yargs, which reports its errors only as text. */
+/** Converts a yargs error to a `UsageError` with a suggestion. yargs reports errors only as text, so we parse it. */
 function usageErrorOf(message: string, instance: Argv): UsageError {
   const { key, choices } = optionsOf(instance);
   const [, unknown] = /^Unknown arguments?: ([^,]+)/.exec(message) ?? [];
@@ -86,7 +83,9 @@ function usageErrorOf(message: string, instance: Argv): UsageError {
   const [, bare = ''] = /^Not enough arguments following: ([\w-]+)/.exec(message) ?? [];
   const names = choices[bare];
   return new UsageError(
-    names === undefined ? message : `--${bare} needs one of ${names.join(', ')}`,
+    names === undefined
+      ? message
+      : `--${bare} requires a value. Choose one of ${names.join(', ')}.`,
   );
 }
 
@@ -95,18 +94,18 @@ interface KnownOptions {
   readonly choices: Readonly<Record<string, readonly string[] | undefined>>;
 }
 
-/** yargs has `getOptions`, but its types do not declare it. */
+/** yargs has a `getOptions` method, but its type declarations omit it. */
 function optionsOf(instance: Argv): KnownOptions {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return (instance as unknown as { getOptions(): KnownOptions }).getOptions();
 }
 
-/** Whether the parser has already printed the help or the version, so that the command has nothing left to do. */
+/** Whether the parser already printed the help or version, in which case the command has nothing left to do. */
 export function isHelpOrVersion(args: Arguments): boolean {
   return args['help'] === true || args['version'] === true;
 }
 
-/** Whether the command only prints information, and so needs no experiment. */
+/** Whether the command only prints information, and so doesn't need an experiment. */
 function isInformational(args: Arguments): boolean {
   return isHelpOrVersion(args) || args['list'] !== undefined;
 }
@@ -114,26 +113,26 @@ function isInformational(args: Arguments): boolean {
 /** yargs would turn a repeated option into an array, even where one value is expected. */
 function rejectRepeatedOptions(args: Arguments): void {
   const twice = Object.keys(args).find((key) => !REPEATABLE.has(key) && Array.isArray(args[key]));
-  if (twice !== undefined) throw new UsageError(`--${kebabCase(twice)} is given more than once`);
+  if (twice !== undefined) throw new UsageError(`--${kebabCase(twice)} can only be used once.`);
 }
 
-/** yargs would read an empty value, such as that of an unset shell variable, as 0. */
+/** yargs would parse an empty value, such as an unset shell variable, as 0. */
 function rejectEmptyValues(argv: readonly string[]): void {
   const end = argv.indexOf('--');
   for (const [index, text] of argv.slice(0, end < 0 ? undefined : end).entries()) {
     const [, inline] = /^--([^=]+)=$/.exec(text) ?? [];
     const [, before] = text === '' ? (/^--?([^=]+)$/.exec(argv[index - 1] ?? '') ?? []) : [];
     const name = inline ?? before;
-    if (name !== undefined) throw new UsageError(`--${name} is given without a value`);
+    if (name !== undefined) throw new UsageError(`--${name} can't have an empty value.`);
   }
 }
 
-/** yargs would read any unknown value after `--json=` as false. */
+/** yargs would parse any unrecognized value after `--json=` as false. */
 function rejectInvalidBooleans(argv: readonly string[], args: Arguments): void {
   for (const text of argv) {
     const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(text) ?? [];
     if (typeof args[name] !== 'boolean' || value === 'true' || value === 'false') continue;
-    throw new UsageError(`--${name} takes no value, or true or false: ${text}`);
+    throw new UsageError(`--${name} accepts only true, false, or no value, but got ${text}.`);
   }
 }
 

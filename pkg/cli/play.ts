@@ -28,35 +28,35 @@ import { planRun } from '../lab/planner.ts';
 import { flagOption, numberOption } from './option-types.ts';
 import { once } from 'node:events';
 
-/** The seed of experiments that set none. It must equal `PLAYGROUND_SEED` in `web/simulate.ts`. */
+/** The seed for experiments that don't set one. It must match `PLAYGROUND_SEED` in `web/simulate.ts`. */
 const DEFAULT_SEED = 1;
 
 export const main = defineCommand('play', async (argv, script) => {
   const args = await createParser(argv, script, 1)
     .usage(
-      '$0 [RUN or FILE]\n\nOpens the playground in the browser: watch an experiment, let more nodes fail, and ' +
-        'look at each step. RUN is a run folder, FILE an experiment, such as the shrunk.yaml of a search.',
+      '$0 [RUN or FILE]\n\nServe the playground, where you can step through a run in the browser and inject faults. ' +
+        'RUN is a run folder. FILE is an experiment file, such as the shrunk.yaml that sim writes.',
     )
     .option('port', {
-      ...numberOption('Listen on this port of 127.0.0.1 (0: any free one)'),
+      ...numberOption('Listen on this port on 127.0.0.1 (0 picks a free port)'),
       default: 0,
     })
-    .option('open', flagOption('Open it in the browser'))
+    .option('open', flagOption('Open the playground in a browser'))
+    .group(['open', 'port'], 'Options:')
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
   const { port } = args;
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-    throw new UsageError('--port takes a number from 0 to 65535');
+    throw new UsageError('--port must be an integer from 0 to 65535.');
   }
   const [given] = args._;
   const experiment = given === undefined ? undefined : readExperiment(String(given));
-  // The file may come from a stranger, so its code must not run before the user agrees.
+  // The file may be untrusted, so don't run its code until the user agrees.
   let html =
     experiment === undefined || experiment.code.length === 0
       ? await playgroundHtml(experiment)
       : undefined;
   const action = `/run/${randomUUID()}`;
-  /** Called when the user has agreed to run the code. */
   const onConsent = async (response: ServerResponse): Promise<void> => {
     try {
       html = await playgroundHtml(experiment);
@@ -67,7 +67,7 @@ export const main = defineCommand('play', async (argv, script) => {
   };
   const server = await servePages((path, { method }, response) => {
     if (path === action && method === 'POST' && experiment !== undefined) void onConsent(response);
-    else if (path !== '/') sendError(response, 404, 'the playground is at /');
+    else if (path !== '/') sendError(response, 404, 'Page not found. The playground is at /.');
     else sendPage(response, html ?? consentPage({ file: '', code: [], ...experiment, action }));
   }, port);
   const url = `${server.origin}/`;
@@ -75,7 +75,7 @@ export const main = defineCommand('play', async (argv, script) => {
   process.stdout.write(`${url}\nPress Ctrl-C to stop the playground.\n`);
   const failure = args.open ? await openInBrowser(url) : undefined;
   if (failure !== undefined) {
-    process.stderr.write(`No browser could be opened (${failure}). Open the address above.\n`);
+    process.stderr.write(`Couldn't open a browser (${failure}). Open the URL above manually.\n`);
   }
   if (!signal.aborted) await once(signal, 'abort');
   dispose();
@@ -83,7 +83,6 @@ export const main = defineCommand('play', async (argv, script) => {
   return EXIT.pass;
 });
 
-/** The experiment file to be shown. */
 interface ExperimentSource {
   readonly file: string;
   readonly text: string;
@@ -106,7 +105,7 @@ async function playgroundHtml(experiment: ExperimentSource | undefined): Promise
   return page.replace('id="data">', () => `id="data">${packed}`);
 }
 
-/** The data that the page needs to show a file or a run folder. */
+/** Returns the data that the page needs to show an experiment file or a run folder. */
 async function pageDataOf({ file, text }: ExperimentSource): Promise<PlayLaunch> {
   const overTcp = outcomeOverTcp(file);
   const data = {
@@ -118,7 +117,7 @@ async function pageDataOf({ file, text }: ExperimentSource): Promise<PlayLaunch>
   if (config === undefined) return data;
   const seed = config.seed ?? DEFAULT_SEED;
   if (!hasUserCode(config, seed)) return data;
-  // A browser cannot run user code, so the run is simulated here and embedded in the page.
+  // The browser can't run user code, so simulate the run here and embed it in the page.
   return { ...data, recorded: playSceneOf(config, await play(config, { seed })) };
 }
 
@@ -126,11 +125,11 @@ function experimentFileIn(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return path;
   const file = ['shrunk.yaml', 'config.yaml'].map((name) => join(path, name)).find(existsSync);
   if (file !== undefined) return file;
-  const message = 'this folder holds no run: it has no config.yaml';
+  const message = "This isn't a run folder, because it has no config.yaml.";
   throw new ConfigError(path, [{ path: '', message }]);
 }
 
-/** The outcome of the run to which this file belongs, if it was one over TCP. */
+/** If this file belongs to a finished TCP run, returns a summary of that run's outcome. */
 function outcomeOverTcp(file: string): string | undefined {
   const folder = dirname(file);
   if (basename(file) !== 'config.yaml' || !existsSync(join(folder, 'result.json')))
@@ -139,7 +138,7 @@ function outcomeOverTcp(file: string): string | undefined {
   return result.engine === 'tcp' ? summaryOf(result) : undefined;
 }
 
-/** @returns undefined if the experiment is invalid; the page then shows the errors, which can be fixed there. */
+/** Returns undefined if the experiment is invalid. The page then shows the errors and lets the user fix them. */
 function tryLoadConfig(file: string, text: string): ExperimentConfig | undefined {
   try {
     return loadConfig({ file, text, overrides: { engine: 'sim' } });
@@ -149,7 +148,7 @@ function tryLoadConfig(file: string, text: string): ExperimentConfig | undefined
   }
 }
 
-/** Whether the experiment runs user code, which needs Node. */
+/** Whether the experiment runs user code, which requires Node.js. */
 function hasUserCode<K extends KindName>(config: ExperimentConfig<K>, seed: number): boolean {
   const kind = kindOf<K>(config);
   return (

@@ -1,4 +1,4 @@
-/** Writes `report.html` after all other output, and prints its path. */
+/** Writes `report.html` and prints its path. Building the page can be slow, so commands print the verdict first. */
 import { errorText } from '../core/errors.ts';
 import { writeReport } from '../lab/report-file.ts';
 import type { Page } from '../report/page.ts';
@@ -12,7 +12,6 @@ interface ReportOptions {
   readonly folder: string;
   readonly out: NodeJS.WritableStream;
   readonly quiet: boolean;
-  /** Whether to open the report in a browser. */
   readonly open: boolean;
 }
 
@@ -23,23 +22,21 @@ export async function publishReport(
 ): Promise<void> {
   const path = await tryWriteReport(folder, makePage);
   if (path === undefined) return;
-  if (!quiet) out.write(`${labelledLine('pictures', displayPath(path))}\n`);
+  if (!quiet) out.write(`${labelledLine('Report', displayPath(path))}\n`);
   if (open) await openReport(path);
 }
 
-/** Opens a report in the browser, or prints why that failed. */
+/** Opens a report in the browser, or prints why it couldn't. */
 export async function openReport(path: string): Promise<void> {
   const failure = await openInBrowser(path);
   if (failure !== undefined) {
-    process.stderr.write(`No browser could be opened (${failure}). Open this file: ${path}\n`);
+    process.stderr.write(
+      `Couldn't open a browser (${failure}). Open this file manually: ${path}\n`,
+    );
   }
 }
 
-/**
- * Never throws, as a missing report must not fail the run. An error becomes one line on stderr.
- * @param makePage May be slow, and may throw.
- * @returns the path of the report; undefined after an error.
- */
+/** Writes the report and returns its path. On error, it warns and returns undefined so that the run doesn't fail. */
 export async function tryWriteReport(
   folder: string,
   makePage: MakePage,
@@ -48,7 +45,7 @@ export async function tryWriteReport(
     return writeReport(folder, await makePage());
   } catch (error) {
     const [reason] = errorText(error).split('\n', 1);
-    process.stderr.write(`The page report.html could not be written: ${reason}\n`);
+    process.stderr.write(`Couldn't write report.html: ${reason}\n`);
     return undefined;
   }
 }

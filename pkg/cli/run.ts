@@ -1,4 +1,4 @@
-/** `run`: launches the master and the nodes of an experiment, shows the run and its verdict. */
+/** `run`: starts an experiment's master and nodes, and shows the run's progress and verdict. */
 import { errorText } from '../core/errors.ts';
 import { launchFor } from '../lab/launch/other-hosts.ts';
 import { engineFor } from '../lab/engine-for.ts';
@@ -22,13 +22,13 @@ import { EXIT } from './exit-codes.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 import { flagOption, stringOption } from './option-types.ts';
 
-/** Examples go in the epilogue, one command per line: yargs would wrap a command to fit beside its explanation. */
+/** These go in the epilogue because `.example()` would wrap each command to fit next to its description. */
 const EXAMPLES = `Examples:
-  Repeat the inputs and faults of a run:
+  Reproduce a run's inputs and faults:
     $0 --config config.yaml --seed 7
-  Change one setting:
+  Override a setting:
     $0 --config config.yaml --set agreement.rule=mean
-  List what \`faults\` can name (as JSON with --json):
+  List the names that you can use under \`faults\` (add --json for JSON):
     $0 --list adversaries`;
 
 export const main = defineCommand('run', async (argv, script) => {
@@ -36,18 +36,18 @@ export const main = defineCommand('run', async (argv, script) => {
     withShardOptions(withOutputOptions(withExperimentOptions(createParser(argv, script)))),
   )
     .options({
-      ui: flagOption('Follow the run in a browser, and disturb it from there'),
+      ui: flagOption('Watch the run live in a browser and inject faults'),
       launch: stringOption(
-        "Command that starts a program on another machine: 'ssh {host}' (docs/several-machines.md)",
+        "Start remote nodes with this command, such as 'ssh {host}' (see docs/several-machines.md)",
       ),
       'print-scripts': stringOption(
-        'Run nothing; write one launch script per process into this folder',
+        'Write a launch script for each process to this folder, and exit',
       ),
     })
-    .usage(
-      '$0 --config config.yaml\n\nRuns an experiment and checks whether the outcome is what ' +
-        'theory guarantees.',
-    )
+    .group(['config', 'set', 'seed', 'engine', 'open', 'ui', 'details', 'out'], 'Common options:')
+    .group(['quiet', 'json', 'list', 'jobs', 'shard', 'merge', 'launch'], 'Other options:')
+    .group(['print-scripts', 'help', 'version'], 'Other options:')
+    .usage('$0 --config config.yaml\n\nRun an experiment and check the results.')
     .epilogue(EXAMPLES)
     .parseAsync();
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -61,7 +61,7 @@ export const main = defineCommand('run', async (argv, script) => {
   const prefix = startsNodes ? launchPrefixOf(config, args.launch) : undefined;
   warnIfUnencrypted(config);
   if (config.sweep !== undefined) {
-    if (scripts !== undefined) throw new UsageError('a sweep has no launch scripts of its own');
+    if (scripts !== undefined) throw new UsageError("--print-scripts doesn't support sweeps.");
     const { runSweepCommand } = await import('./sweep/sweep.ts');
     return runSweepCommand({ ...args, config, file: args.config, sets: args.set ?? [], prefix });
   }
@@ -81,7 +81,7 @@ export const main = defineCommand('run', async (argv, script) => {
     return EXIT.pass;
   }
   if (args.ui && config.engine === 'sim') {
-    throw new UsageError('--ui follows runs over TCP: add --engine tcp');
+    throw new UsageError('--ui only works for TCP runs. Add --engine tcp.');
   }
   assertPlannable(config);
   const folder = RunFolder.create(args.out, config.name, { source: args.config });
@@ -89,7 +89,7 @@ export const main = defineCommand('run', async (argv, script) => {
   return runAndReport({ ...args, config, folder, engine });
 });
 
-/** Scripts may be copied to other machines, so they get the security that the experiment would have there. */
+/** Scripts can be copied to other machines, so use the security settings of a multi-machine run. */
 function portableSecurity(
   { security }: ExperimentConfig,
   args: ExperimentArguments,
@@ -98,7 +98,7 @@ function portableSecurity(
   return loadExperiment({ ...args, set: [...(args.set ?? []), 'master.listen=0.0.0.0'] }).security;
 }
 
-/** @throws {UsageError} if `--launch` does not fit the experiment. */
+/** @throws {UsageError} if `--launch` is incompatible with the experiment. */
 function launchPrefixOf(
   config: ExperimentConfig,
   launch: string | undefined,

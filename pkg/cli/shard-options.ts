@@ -12,49 +12,44 @@ export interface ShardArguments {
 
 export function withShardOptions<T>(argv: Argv<T>) {
   return argv.options({
-    shard: stringOption('Do one part of a sweep or search: --shard 3/8 does the third of eight'),
+    shard: stringOption('Run one shard of a sweep or search (3/8 is the third of eight)'),
     merge: {
-      ...stringOption('Make the complete result from the folders of all parts: --merge part-*'),
+      ...stringOption('Merge the results from all shard folders, as in --merge part-*'),
       array: true,
     },
-    jobs: numberOption('How many processor cores a sweep or search may use (default: all)'),
+    jobs: numberOption('Use this many CPU cores for a sweep or search (default: all)'),
   });
 }
 
-/**
- * The shard that the options select.
- * @param runs The number of runs in the complete sweep or search.
- * @throws {UsageError} if an option, or their combination, is invalid.
- */
+/** Validates the options and returns the selected shard. `runs` is the total number of runs across all shards. */
 export function shardFrom(
   { shard: text, merge, jobs, open }: ShardArguments & { readonly open: boolean },
   { seed, runs }: { readonly seed: number | undefined; readonly runs: number },
 ): Shard {
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
-    throw new UsageError('--jobs needs a whole number from 1, for example 4');
+    throw new UsageError('--jobs must be a positive integer, for example --jobs 4.');
   }
   if (seed === undefined && (text !== undefined || merge !== undefined)) {
     throw new UsageError(
-      'all parts need the same seed; add for example --seed 1 to each command, and to --merge',
+      'All shards must use the same seed. Add one, such as --seed 1, to every --shard and --merge command.',
     );
   }
   if (text === undefined) return UNSHARDED;
   const refuse = (message: string): UsageError => new UsageError(`--shard ${text}: ${message}`);
   const shard = parseShard(text);
-  if (shard === undefined) throw refuse('say which part of how many, from 1/8 to 8/8');
-  if (merge !== undefined)
-    throw refuse('--merge combines finished parts; use either --shard or --merge');
-  if (open) throw refuse('a part has no report.html; use --open with --merge');
-  if (shard.of > runs) throw refuse(`there are more parts than runs; use at most ${runs}`);
+  if (shard === undefined) throw refuse('Use the form INDEX/COUNT, such as 1/8 through 8/8.');
+  if (merge !== undefined) throw refuse("You can't use --shard and --merge in the same command.");
+  if (open) throw refuse('A shard has no report to open. Use --open with --merge instead.');
+  if (shard.of > runs) throw refuse(`There are more shards than runs. Use at most ${runs}.`);
   return shard;
 }
 
-/** @throws {UsageError} when one of the options is given for a single run. */
+/** @throws {UsageError} if any of these options is used for a single run. */
 export function rejectShardOptions({ shard, merge, jobs }: ShardArguments, file: string): void {
   const [name] =
     Object.entries({ shard, merge, jobs }).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
   throw new UsageError(
-    `--${name} only works for sweeps and searches, and ${file} has no sweep section`,
+    `--${name} only applies to sweeps and searches, but ${file} has no sweep section.`,
   );
 }

@@ -1,4 +1,4 @@
-/** The loader of the commands. It runs the bundle of `main.ts`. */
+/** Loads the command bundle, which is built from `main.ts`. */
 import { fileURLToPath } from 'node:url';
 import { requireCached } from '../runtime/cached-script.ts';
 import type * as commands from './main.ts';

@@ -1,4 +1,4 @@
-/** What programs of the course expect of `distribution.local`, beyond what every node has. */
+/** The extensions to `distribution.local` that CS1380 programs expect. */
 import { LabError } from '../../core/errors.ts';
 import { isRecord } from '../../core/json.ts';
 import type { Distribution } from '../../runtime/distribution.ts';
@@ -30,14 +30,14 @@ async function findGroupService(
   service: unknown,
 ): Promise<unknown> {
   const [group, name] = [asString(gid, 'gid'), asString(service, 'service')];
-  // This runs after the calls that were made before, and fails if there is no such group.
+  // This call is queued behind earlier calls, and throws if the group doesn't exist.
   await distribution.local.groups.get(group);
   const services = asRecord(Reflect.get(distribution, group), group);
   if (Object.hasOwn(services, name)) return services[name];
-  throw new LabError('ERR_NO_SERVICE', `the group "${group}" has no service "${name}"`);
+  throw new LabError('ERR_NO_SERVICE', `Group "${group}" has no service named "${name}".`);
 }
 
-/** Gives the service objects of an earlier node the methods of a new one, which then uses these objects. */
+/** Copies a new node's methods onto the previous node's service objects, and makes the new node use those objects. */
 export function takeOverServices(fresh: LocalServices, earlier: LocalServices): void {
   for (const [name, methods] of Object.entries(fresh)) {
     const service: object = Object.assign(Reflect.get(earlier, name), methods);

@@ -1,6 +1,6 @@
 /**
- * The node of a program of the course. Its tests start and close one node many times, while a node of the runtime
- * lives once. So each start after a stop makes a new one, which takes the place of the old.
+ * The node behind a CS1380 program. The course's tests start and stop the same node many times, but a runtime node can
+ * only be started once. So each restart creates a new runtime node to replace the old one.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { LabError, errorCode, invariant } from '../../core/errors.ts';
@@ -12,24 +12,23 @@ import { asRecord } from '../../wire/schema.ts';
 import { isCallable } from '../../wire/values/callable.ts';
 import { extendRoutes, takeOverServices } from './local-services.ts';
 
-/** The address of a program that gives none. */
 const DEFAULT_ADDRESS = { ip: '127.0.0.1', port: 8080 };
 
-/** One node of the runtime. */
+/** A single runtime node, from creation to shutdown. */
 interface Incarnation {
-  /** As the program gave it: without the secret of the folder. */
+  /** The configuration that the program passed, without the secret that's read from the working directory. */
   readonly config: NodeInfo;
   readonly distribution: Distribution;
   server?: Server;
   isClosed?: true;
-  /** Whether the service objects that the program holds lead to this node. */
+  /** Whether the service objects that the program holds are bound to this node. */
   hasServices?: true;
 }
 
 export class RestartableNode {
   #incarnation: Incarnation;
   #starting: Promise<Server> | undefined;
-  /** The services of the first node. Programs keep them in variables, so later nodes take them over. */
+  /** The first node's services. Programs keep references to them, so later nodes reuse the same objects. */
   #local: LocalServices | undefined;
 
   /** @throws {LabError} `ERR_BAD_SHAPE`, `ERR_SECRET`. */
@@ -41,24 +40,24 @@ export class RestartableNode {
     return this.#incarnation.distribution;
   }
 
-  /** The configuration, with the port that the node took. */
+  /** The configuration, with the port that the node is actually bound to. */
   get config(): NodeInfo {
     return { ...this.#incarnation.config, port: this.current.node.config.port };
   }
 
-  /** Undefined until the node listens. */
+  /** Undefined until the node is listening. */
   get server(): Server | undefined {
     return this.#incarnation.server;
   }
 
-  /** @throws {LabError} `ERR_NOT_STARTED` before the start, if the system chooses the port. */
+  /** @throws {LabError} `ERR_NOT_STARTED` if the OS assigns the port and the node hasn't started yet. */
   get local(): LocalServices {
     return this.#connectServices();
   }
 
   /**
-   * Replaces the node by one with this configuration.
-   * @throws {LabError} `ERR_BAD_SHAPE`; `ERR_STARTED` if the node runs with another one.
+   * Replaces the node with a new one that uses this configuration.
+   * @throws {LabError} `ERR_BAD_SHAPE`, or `ERR_STARTED` if the node is already running with a different configuration.
    */
   configure(given: unknown): void {
     const config = withAddress(given, 'config');
@@ -68,18 +67,18 @@ export class RestartableNode {
     else if (!isDeepStrictEqual(config, known)) {
       throw new LabError(
         'ERR_STARTED',
-        `the node already runs at ${addressText(this.config)}; pass the configuration where the file is ` +
-          'first required, or call distribution.node.server.close() before',
+        `The node is already running at ${addressText(this.config)}. Pass the configuration when you first ` +
+          'require the file, or call distribution.node.server.close() before reconfiguring the node.',
       );
     }
   }
 
-  /** After `server.close()`, makes the node that the next start will use. */
+  /** If `server.close()` has been called, creates the node for the next start. */
   renewIfClosed(): void {
     if (this.#incarnation.isClosed === true) this.#replace(this.config);
   }
 
-  /** Resolves once the node listens, whether it did so before, was starting, or had stopped. */
+  /** Resolves once the node is listening. Safe to call whether the node is running, starting, or stopped. */
   listen(): Promise<Server> {
     this.#starting ??= this.#start().finally(() => {
       this.#starting = undefined;
@@ -92,13 +91,13 @@ export class RestartableNode {
     try {
       await this.current.node.start();
     } catch (error) {
-      // Only this error shows that `status.stop` has begun to stop the node.
+      // This error is the only sign that `status.stop` has started shutting down the node.
       if (errorCode(error) === 'ERR_STOPPED') {
         this.#replace(this.config);
         await this.current.node.start();
       } else if (errorCode(error) !== 'ERR_STARTED') throw error;
     }
-    invariant(this.server !== undefined, 'a node that has started has a server');
+    invariant(this.server !== undefined, 'A started node must have a server');
     return this.server;
   }
 

@@ -1,11 +1,11 @@
 /**
- * Globals that the build puts into the bundle of the course, and only there. Jest runs it in a context of `node:vm`,
- * which lacks some globals of Node, or has ones that make objects of another context.
+ * Globals that the build injects into the CS1380 bundle only. Jest runs that bundle in a `node:vm` context, where some
+ * Node.js globals are missing and others create objects that belong to a different context.
  */
 import { packCopy } from '../../wire/values/pack.ts';
 import { unpack } from '../../wire/values/unpack.ts';
 
-/** Jest 27 has none. That of later versions returns objects which do not count as plain here. */
+/** Jest 27 lacks `structuredClone`, and in later versions it returns objects that fail our plain-object check. */
 export function structuredClone(value: unknown): unknown {
   return unpack(packCopy(value));
 }

@@ -1,4 +1,4 @@
-/** `distribution.util` for programs of the course. It stays the same object when the node is started again. */
+/** `distribution.util` for CS1380 programs. The same object keeps working after the node restarts. */
 import { LabError } from '../../core/errors.ts';
 import type { Util } from '../../runtime/node-api.ts';
 import { isCallable, type Callable } from '../../wire/values/callable.ts';
@@ -15,7 +15,7 @@ export function createCourseUtil(node: RestartableNode): CourseUtil {
     deserialize: (text) => node.current.util.deserialize(text),
     wire: {
       createRPC: (fn) => {
-        // A test makes its functions before it starts the node that the test before it has closed.
+        // A test creates its RPC functions before it restarts the node that the previous test closed.
         node.renewIfClosed();
         return node.current.util.wire.createRPC(fn);
       },
@@ -24,12 +24,12 @@ export function createCourseUtil(node: RestartableNode): CourseUtil {
   };
 }
 
-/** Turns a function that returns or throws into one that answers through a callback, its last argument. */
+/** Converts a function that returns or throws into one that reports its result to a trailing callback. */
 function toAsync(fn: Callable): Callable {
   return (...args) => {
     const callback = args.at(-1);
     if (!isCallable(callback)) {
-      throw new LabError('ERR_BAD_SHAPE', 'toAsync: expected a callback as the last argument');
+      throw new LabError('ERR_BAD_SHAPE', 'toAsync requires a callback as the last argument.');
     }
     let value: unknown;
     try {

@@ -1,4 +1,4 @@
-/** The file of a counterexample: one event in each line, and comments that begin with `#`. */
+/** Reads and writes counterexample files, which have one event per line. Lines that start with `#` are comments. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTextFile } from '../../config/text-file.ts';
@@ -8,7 +8,7 @@ import { UsageError } from '../command.ts';
 
 const comment = (note: string): readonly string[] => note.split('\n').map((line) => `#   ${line}`);
 
-/** @returns the path of the file. */
+/** Writes `counterexample.txt` and returns its path. */
 export function writeCounterexample(folder: RunFolder, { text, steps }: ExploredViolation): string {
   const lines = [
     ...comment(text),
@@ -22,10 +22,7 @@ export function writeCounterexample(folder: RunFolder, { text, steps }: Explored
   return path;
 }
 
-/**
- * @throws {ConfigError} if the file cannot be read.
- * @throws {UsageError} if it has no events.
- */
+/** Throws a `ConfigError` if the file can't be read, or a `UsageError` if it has no events. */
 export function readCounterexample(path: string): readonly string[] {
   const events = readTextFile(path)
     .split(/\r\n|\r|\n/)
@@ -33,6 +30,6 @@ export function readCounterexample(path: string): readonly string[] {
     .filter((line) => line !== '' && !line.startsWith('#'));
   if (events.length > 0) return events;
   throw new UsageError(
-    `--replay ${path}: has no steps; give the counterexample.txt that explore has written`,
+    `The --replay file ${path} has no steps. Use a counterexample.txt written by explore.`,
   );
 }

@@ -1,4 +1,4 @@
-/** The report of a counterexample: the same sequence diagram and table of states as for a failed run. */
+/** The report page for a counterexample. It uses the same sequence diagram and state table as a failed run. */
 import { isSameJson, type Json } from '../../core/json.ts';
 import { compareNodeIds, nodeId } from '../../core/ids.ts';
 import { messageLabel, shortenedLines } from '../../experiment/view/sequence-parts.ts';
@@ -54,25 +54,27 @@ export function counterexampleFigures({ text, steps }: ExploredViolation): reado
   const states = nodes.flatMap((id): (readonly [string, Json])[] => {
     const own = steps.filter(({ node }) => node === id);
     const state = own.findLast((step) => step.state !== undefined)?.state;
-    return state === undefined ? [] : [[own.at(-1)?.isFault === true ? `${id} (dead)` : id, state]];
+    return state === undefined
+      ? []
+      : [[own.at(-1)?.isFault === true ? `${id} (crashed)` : id, state]];
   });
   return [
     {
       kind: 'sequence',
       title: 'What led to the failure',
       caption:
-        'A shortest run that fails, from top to bottom. Nodes and messages may take any time.',
+        'The shortest failing run, from top to bottom. Nodes and messages can be arbitrarily slow.',
       nodes,
       steps: [
         ...rows,
         { role: 'violation', when: '', nodes: [], event: text, changes: [], effects: [] },
       ],
     },
-    ...statesFigures('The states after these steps', states, JSON.stringify),
+    ...statesFigures('Node states after these steps', states, JSON.stringify),
   ];
 }
 
-/** For each step, the one that sent its message. Of equal messages, the oldest that is left arrives first. */
+/** For each step, finds the step that sent the message it received. Identical messages are matched oldest first. */
 function sendersOf(steps: readonly ExploredStep[]): readonly (number | undefined)[] {
   const sends = steps.flatMap(({ node, sent = [] }, step) =>
     sent.map((send) => ({ ...send, node, step, hasArrived: false })),

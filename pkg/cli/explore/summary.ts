@@ -1,4 +1,4 @@
-/** What `explore` prints when it has ended: the verdict, a counterexample, and what was covered. */
+/** The summary that `explore` prints at the end: the verdict, any counterexample, and what was covered. */
 import { count, formatInteger, joinWords } from '../../core/wording.ts';
 import type { Coverage } from '../../experiment/coverage.ts';
 import type { ExploreReport } from '../../lab/explore/explore.ts';
@@ -18,11 +18,11 @@ interface Circumstances {
 }
 
 const STOPS: Readonly<Record<ExploreLimit, string>> = {
-  states: 'The search reached its limit of states; raise --states, or make the experiment smaller.',
-  time: 'The search ran out of time; raise --seconds, or make the experiment smaller.',
+  states: 'The checker reached its state limit. Raise --states or make the experiment smaller.',
+  time: 'The checker reached its time limit. Raise --seconds or make the experiment smaller.',
   memory:
-    'The search ran out of memory; make the experiment smaller, or raise --memory and the heap of Node.',
-  interrupt: 'The search was interrupted.',
+    'The checker ran out of memory. Make the experiment smaller, or raise both --memory and the Node.js heap limit.',
+  interrupt: 'The checker was interrupted.',
 };
 
 export function exploreSummary(
@@ -30,11 +30,11 @@ export function exploreSummary(
   { name, seed, seconds, columns }: Circumstances,
 ): readonly string[] {
   const { verdict, violation, stoppedBy, growth, leftOut, states, endings, covered } = report;
-  const size = `${count(states, 'state')}, ${formatInteger(endings)} of them at the end of a run; ${seconds.toFixed(1)} s`;
+  const size = `${count(states, 'state')} (${formatInteger(endings)} terminal) in ${seconds.toFixed(1)} s`;
   const rows = [
     ...coverageRows(covered, seed),
-    ['searched', size],
-    ...leftOut.map((sentence) => ['left out', sentence]),
+    ['Explored', size],
+    ...leftOut.map((sentence) => ['Caveat', sentence]),
   ];
   return [
     fitText(verdictText(verdict, verdictSentence(report, name)), columns),
@@ -52,10 +52,10 @@ function verdictSentence(
 ): string {
   if (violation !== undefined) return violation.text;
   if (!complete)
-    return `No run of up to ${count(depth, 'step')} fails. Longer runs were not all tried.`;
+    return `No violations found up to depth ${depth}. The checker stopped before it finished.`;
   return leftOut.length === 0
-    ? `No run of ${name} fails within these bounds.`
-    : 'No run fails, but the search has left something out.';
+    ? `No violations found in ${name} within these bounds.`
+    : "No violations found, but the checker didn't cover everything.";
 }
 
 function counterexampleLines(
@@ -66,36 +66,33 @@ function counterexampleLines(
   const figures = counterexampleFigures(violation);
   const steps = figures.flatMap((figure) => (figure.kind === 'sequence' ? figure.steps : []));
   return [
-    printable(`A shortest run in which ${name} fails. Nodes and messages may take any time.`),
+    printable(`Shortest failing run of ${name} (nodes and messages can be arbitrarily slow):`),
     ...stepLines(printableData(steps.slice(0, -1))),
     ...statesLines(figures, columns),
   ];
 }
 
-/** Pairs of a label and a text. */
+/** Returns the `[label, value]` rows that describe what the checker covered. */
 function coverageRows(covered: Coverage, seed: number): readonly (readonly [string, string])[] {
   const { nodes, requests, ordered, loss, copies, crashes, restarts, duplicates, drawn, checks } =
     covered;
   const size = [count(nodes, 'node'), ...(requests === 0 ? [] : [count(requests, 'request')])];
-  const seeded = drawn.length === 0 ? '' : `; seed ${seed} drew ${joinWords(drawn)}`;
+  const seeded = drawn.length === 0 ? '' : ` (${joinWords(drawn)} generated from seed ${seed})`;
   const links = [
     ordered ? 'in order on each link' : 'in any order',
-    loss ? 'any may be lost' : 'none lost',
+    loss ? 'any can be lost' : 'none lost',
     duplicates === 0 ? 'none duplicated' : `up to ${duplicates} duplicated`,
     ...(copies === undefined
       ? []
-      : [`up to ${count(copies, 'copy', 'copies')} of a repeated one in transit`]),
+      : [`up to ${count(copies, 'copy', 'copies')} of a resent message in flight`]),
   ];
-  const deaths = [
-    ...(crashes === 0 ? [] : [count(crashes, 'crash', 'crashes')]),
-    ...(restarts === 0 ? [] : [count(restarts, 'restart')]),
-  ];
-  const order = 'at any time, but each node gets its own in the order of their atMs';
+  const order = 'at any time, but in atMs order at each node';
   return [
-    ['size', `${joinWords(size)}${seeded}`],
-    ...(requests > 1 ? [['requests', order] as const] : []),
-    ['messages', links.join(', ')],
-    ['deaths', deaths.length === 0 ? 'none' : `up to ${joinWords(deaths)}, at any moment`],
-    ['checked', checks.join(', ')],
+    ['Size', `${joinWords(size)}${seeded}`],
+    ...(requests > 1 ? [['Requests', order] as const] : []),
+    ['Messages', links.join(', ')],
+    ['Crashes', crashes === 0 ? 'none' : `up to ${crashes}, at any point`],
+    ...(restarts === 0 ? [] : [['Restarts', `up to ${restarts}, at any point`] as const]),
+    ['Checks', checks.join(', ')],
   ];
 }

@@ -1,9 +1,9 @@
-/** What a sweep figure must disclose about its runs, and when its title may rank the curves. */
+/** The caveats that a sweep figure must show, and the rule for when its title can rank the curves. */
 import type { CellReport } from '../../lab/sweep/report.ts';
 import type { PlotLayout } from './swept-fields.ts';
 import { failedChecksIn } from './table.ts';
 
-/** A few runs often give the same integer by chance. From this many runs on, we trust that they don't vary. */
+/** A few runs often give the same integer by chance. With at least this many, we trust that the value is constant. */
 const IDENTICAL_RUNS_MIN = 10;
 
 /** A mean and its 95% confidence interval. */
@@ -12,7 +12,7 @@ export interface Estimate {
   readonly interval: readonly [number, number] | null;
 }
 
-/** Such as `validity failed in 3 of 10`. Empty if no run failed, ended unknown, or was truncated. */
+/** Returns notes such as `validity failed in 3 of 10`. Empty if no run failed, was inconclusive, or was truncated. */
 export function flawsOf(cells: readonly CellReport[]): readonly string[] {
   const sum = (of: (cell: CellReport) => number): number =>
     cells.reduce((total, cell) => total + of(cell), 0);
@@ -35,7 +35,7 @@ function coverageOf({ figures }: CellReport): number {
   return figures['coverage']?.mean ?? 1;
 }
 
-/** Such as `reached 2% to 9% of nodes`. Empty if every rumor reached all nodes. */
+/** Returns a note such as `reached 2% to 9% of nodes`. Empty if every rumor reached every node. */
 export function coverageNoteOf(cells: readonly CellReport[]): readonly string[] {
   const shares = cells.map(coverageOf);
   if (shares.every((share) => share === 1)) return [];
@@ -46,12 +46,12 @@ export function coverageNoteOf(cells: readonly CellReport[]): readonly string[] 
   return [`reached ${[...new Set(ends)].join(' to ')} of nodes`];
 }
 
-/** The notes go into the curve's name because an exported figure has no caption, and may have no title. */
+/** The notes go in the curve's name because an exported figure has no caption and may have no title. */
 export function withNotes(name: string, notes: readonly string[]): string {
   return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
 }
 
-/** The curve whose error bars lie below all others at every point of every panel, if the comparison is fair. */
+/** Finds the curve whose error bars are below all others at every point in every panel, if the comparison is fair. */
 export function lowestCurve(
   { panels, omission }: PlotLayout,
   estimateOf: (cell: CellReport) => Estimate,

@@ -1,7 +1,4 @@
-/**
- * Fits a power law to a curve, such as the time of gossip on a line or on a grid in two or three dimensions. The
- * exponent is the slope in a log-log plot.
- */
+/** Fits a power law to a curve, such as gossip time on a line or a grid. The exponent is the log-log slope. */
 
 type Points = readonly (readonly [x: number, y: number])[];
 
@@ -11,20 +8,19 @@ const POINTS_MIN = 3;
 /** The largest root-mean-square deviation from the power law, relative to the values. */
 const RESIDUAL_MAX = 0.2;
 
-/** Over the sizes of a sweep, log x resembles a power law with an exponent below this. */
+/** Over the range of a typical sweep, log x looks like a power law with an exponent below this. */
 const EXPONENT_MIN = 0.25;
 
 /** Fits to noisy linear growth stay below this exponent. */
 const LINEAR_MAX = 1.1;
 
-/** If y / x grows by less than this share over a sweep, y counts as linear. */
+/** If y / x grows by less than this fraction over a sweep, we treat y as linear. */
 const GROWTH_MIN = 0.1;
 
 /**
- * A fit is good if the points lie close to the power law, and closer than to a + b log x, which is how the time of
- * gossip grows on a complete graph. Above `LINEAR_MAX` the same must hold for y / x, as the messages of such gossip
- * grow like x log x.
- * @returns undefined if the fit is not good.
+ * Returns the exponent, or undefined if the fit is poor. The power law must fit the points closely, and better than
+ * a + b log x, which is how gossip time grows on a complete graph. Above `LINEAR_MAX`, the same must hold for y / x,
+ * because the message count on a complete graph grows like x log x.
  */
 export function exponentOf(points: Points): number | undefined {
   if (points.length < POINTS_MIN || points.some(([x, y]) => x <= 0 || y <= 0)) return undefined;
@@ -41,7 +37,7 @@ export function exponentOf(points: Points): number | undefined {
   return power.slope > LINEAR_MAX && exponentOf(perX) === undefined ? undefined : power.slope;
 }
 
-/** Whether y / x grows like log x, by much more than its noise, and no straight line explains the points as well. */
+/** Whether y / x grows like log x, well beyond its noise, and that fits the points better than a straight line. */
 function isLinearithmic(points: Points): boolean {
   const logarithm = fitLine(points.map(([x, y]) => [Math.log(x), y / x, y / x]));
   const ratios = points.toSorted(([a], [b]) => a - b).map(([x, y]) => y / x);
@@ -50,10 +46,7 @@ function isLinearithmic(points: Points): boolean {
   return growth > Math.max(GROWTH_MIN, 10 * logarithm.misfit) && logarithm.misfit < line.misfit;
 }
 
-/**
- * Weighted least squares.
- * @param points Each residual is divided by the `error` of its point.
- */
+/** Fits a line by weighted least squares, dividing each residual by its point's `error`. */
 function fitLine(points: readonly (readonly [x: number, y: number, error: number])[]): {
   readonly slope: number;
   /** The root mean square of the residuals. */

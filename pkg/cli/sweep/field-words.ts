@@ -1,15 +1,17 @@
-/** What figures call the fields of an experiment and their values. */
+/** The labels that figures use for experiment settings and their values. */
 import { isMapping } from '../../experiment/schema/problem.ts';
 import { wholeSettingText } from './table.ts';
 
 export interface FieldWords {
-  /** On an axis: `number of nodes n`. */
+  /** The axis label, such as `number of nodes n`. */
   readonly name: string;
-  /** In a legend, and above a panel: `n`. */
+  /** The short form for legends and panel titles, such as `n`. */
   readonly symbol: string;
   readonly unit?: string;
-  /** Its values need no name before them: `w-msr`. */
+  /** Whether the values make sense without the setting's name, as `w-msr` does. */
   readonly speaksForItself?: true;
+  /** An older label that options such as `--only` still accept. */
+  readonly alias?: string;
 }
 
 const NODES: FieldWords = { name: 'number of nodes n', symbol: 'n' };
@@ -19,7 +21,7 @@ const plain = (name: string): FieldWords => ({ name, symbol: name });
 const inMs = (name: string): FieldWords => ({ ...plain(name), unit: 'ms' });
 const choice = (name: string): FieldWords => ({ ...plain(name), speaksForItself: true });
 
-/** By the end of the path. */
+/** Keyed by the suffix of the setting's path. */
 const WORDS: Readonly<Record<string, FieldWords>> = {
   'nodes.count': NODES,
   'agreement.f': FAULTS,
@@ -32,9 +34,9 @@ const WORDS: Readonly<Record<string, FieldWords>> = {
   'inputs.uniform.min': plain('smallest input'),
   'network.loss': plain('probability of loss'),
   'network.duplicate': plain('probability of a duplicate'),
-  'churn.stayMs': inMs('mean stay of a node'),
-  'liars.nodes': plain('liars'),
-  'liars.value': plain('value of the liars'),
+  'churn.stayMs': { ...inMs('mean session length'), alias: 'mean stay of a node' },
+  'liars.nodes': { ...plain('Byzantine nodes'), alias: 'liars' },
+  'liars.value': { ...plain('Byzantine value'), alias: 'value of the liars' },
   'liars.strategy': plain('attack'),
   'messages.count': plain('rumors'),
   fanOut: plain('fan-out'),
@@ -51,7 +53,7 @@ const WORDS: Readonly<Record<string, FieldWords>> = {
   'topology.file': choice('graph'),
 };
 
-/** These say nothing without the name of their section. */
+/** Setting names that are meaningless without their section name. */
 const VAGUE = /^(?:.|min|max|mean|count|probability|nodes|file|kind|size|value|rate|(?:for|at)Ms)$/;
 
 export function fieldWords(path: string): FieldWords {
@@ -62,7 +64,7 @@ export function fieldWords(path: string): FieldWords {
   return wordsOfName(parts.slice(isVague ? -2 : -1).join(' '));
 }
 
-/** `suspicionMs` is the suspicion in ms, `maxRounds` the max rounds. */
+/** Derives a label from a name: `suspicionMs` becomes "suspicion" in ms, and `maxRounds` becomes "max rounds". */
 export function wordsOfName(text: string): FieldWords {
   const name = text
     .replaceAll(/Ms\b/g, '')
@@ -70,11 +72,11 @@ export function wordsOfName(text: string): FieldWords {
   return /Ms\b/.test(text) ? inMs(name) : plain(name);
 }
 
-/** Only known extensions count, so that a value such as `v1.x` stays whole. */
+/** Matches only known extensions, so that a value such as `v1.x` is left intact. */
 const FILE_STEM =
   /([^/\\]+)\.(?:[cm]?[jt]sx?|py|[ct]sv|txt|dat|json|edges|edgelist|adjlist|mtx|gml|graphml|gexf|dot|gv|net|col|gz)$/i;
 
-/** `mine` for `{file: ./mine.mjs}`, and `ring, k = 2` for `{kind: ring, k: 2}`. */
+/** Returns `mine` for `{file: ./mine.mjs}`, and `ring, k = 2` for `{kind: ring, k: 2}`. */
 export function valueWords(value: unknown): string {
   if (typeof value === 'string') return FILE_STEM.exec(value)?.[1] ?? value;
   if (!isMapping(value)) return wholeSettingText(value);

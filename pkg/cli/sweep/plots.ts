@@ -1,4 +1,4 @@
-/** The plots of a sweep: how each metric depends on the swept fields. */
+/** Sweep plots, which show how each metric depends on the swept settings. */
 import { capitalize, count } from '../../core/wording.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { CellReport, SweepReport } from '../../lab/sweep/report.ts';
@@ -25,60 +25,60 @@ import {
 
 const TICKS_MAX = 8;
 
-/** An axis is logarithmic if its largest number is at least this many times the smallest. */
+/** An axis is logarithmic if its largest value is at least this many times its smallest. */
 const X_LOGARITHMIC_FROM = 16;
 const Y_LOGARITHMIC_FROM = 10;
 
-/** The number of characters that fit along the x axis. */
+/** The number of characters that fit along the x-axis. */
 const AXIS_CHARS_MAX = 90;
 
-/** The prefix of the power law in the name of a curve. */
+/** Marks the fitted power law in a curve's name. */
 const POWER_PREFIX = '∝ ';
 
-/** The quantities that lie between 0 and 1. */
+/** Metrics that range from 0 to 1. */
 const SHARES: ReadonlySet<string> = new Set(['passed', 'coverage', 'truncated']);
 
 type ScaleName = 'linear' | 'log';
 
-/** What the user wants to see. Everything that is absent is chosen from the data. */
+/** The user's plot options. Any that are omitted are chosen from the data. */
 export interface PlotChoice {
-  /** A swept field. */
+  /** The swept setting on the x-axis. */
   readonly x?: string | undefined;
-  /** A quantity. */
+  /** The metric on the y-axis. */
   readonly y?: string | undefined;
   readonly xScale?: ScaleName | undefined;
   readonly yScale?: ScaleName | undefined;
-  /** The swept field with a curve for each value. */
+  /** The swept setting that gets one curve per value. */
   readonly curves?: string | undefined;
-  /** Such as `f=1`: only these combinations are drawn. */
+  /** Filters such as `f=1`. Only matching combinations are plotted. */
   readonly only?: readonly string[] | undefined;
-  /** Such as `mine=our rule`: other words for fields and values. */
+  /** Custom labels for settings and values, such as `mine=our rule`. */
   readonly label?: readonly string[] | undefined;
 }
 
-/** A plotted metric of a combination, with its 95 % interval. */
+/** A metric to plot for each combination, with its 95% confidence interval. */
 interface Measure extends Pick<Axis, 'name' | 'unit'> {
-  /** Its name in `sweep.json`. */
+  /** The metric's name in `sweep.json`. */
   readonly key: string;
-  /** The title of its column in the terminal. */
+  /** The metric's column heading in the terminal. */
   readonly head: string;
   readonly of: (cell: CellReport) => Estimate;
 }
 
 interface SweptAxis {
   readonly field: PlottedField;
-  /** The labels of values that are not numbers. */
+  /** The tick labels, if the values aren't numbers. */
   readonly names?: readonly string[];
   readonly positionOf: (cell: CellReport) => number;
 }
 
-/** The name of the plot by round, in place of a quantity. */
+/** The `--y` value that selects the per-round plot instead of a metric. */
 const SPREAD = 'spread';
 
 /**
- * One plot for each metric that differs between combinations, and one of the spread by round. One swept field is the x
- * axis, a second selects the curve, and any others select the panel.
- * @throws {UsageError} if the sweep does not have what is chosen.
+ * Returns a plot for each metric that differs between combinations, plus a plot of the spread by round. One swept
+ * setting goes on the x-axis, a second selects the curve, and any others select the panel.
+ * @throws {UsageError} if `choice` refers to something that isn't in the sweep.
  */
 export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonly LinesFigure[] {
   const cells = selectCells(whole.cells, choice.only ?? []);
@@ -89,13 +89,16 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
     const name = choice[option];
     const field = name === undefined ? undefined : findField(fields, `--${option}`, name);
     if (field === undefined || varied.includes(field)) return field;
-    throw new UsageError(`--${option} ${name}: it has only one value here`);
+    throw new UsageError(`--${option} ${name} has only one value in the selected combinations.`);
   });
-  if (x !== undefined && x === curve) throw new UsageError('--x and --curves name the same field');
+  if (x !== undefined && x === curve)
+    throw new UsageError('--x and --curves must be different settings.');
   const wantsSpread = choice.y === SPREAD && !cells.some(({ figures }) => SPREAD in figures);
   if (wantsSpread && x !== undefined)
-    throw new UsageError(`--x ${choice.x}: the spread is drawn by round; use --curves or --only`);
-  // Without an x axis to take a field with many values, each of its values gets a panel.
+    throw new UsageError(
+      `--x ${choice.x} can't be used with --y spread, which is plotted by round. Use --curves or --only.`,
+    );
+  // The x-axis isn't available here, so a setting with too many values for curves gets one panel per value.
   const short = varied.filter((field) => labelsIn(cells, field).length <= PLOTTED_CURVES_MAX);
   const spreadCurve = curve ?? chooseCurveField(cells, short);
   const hasSpread = wantsSpread || choice.y === undefined;
@@ -104,7 +107,7 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
     : [];
   if (wantsSpread && spread.length === 0)
     throw new UsageError(
-      `--y ${SPREAD} needs runs of agreement, rumors, or averaging. If an earlier version ran this sweep, run it again with another --out`,
+      `--y ${SPREAD} requires agreement, rumor, or averaging runs. If this sweep is from an older version, rerun it with a different --out.`,
     );
   const means = wantsSpread ? [] : meanPlots(report, { varied, x, curve }, choice);
   const fixed = fields
@@ -114,7 +117,7 @@ export function sweepPlots(whole: SweepReport, choice: PlotChoice = {}): readonl
   return [...means, ...spread].map((plot) => ({ ...plot, title: plot.title + suffix }));
 }
 
-/** @throws {UsageError} if the sweep has no field or value of a name. */
+/** Parses the `--label` options. Throws a `UsageError` if one doesn't match any swept setting or value. */
 function textsOf(
   labels: readonly string[],
   cells: readonly CellReport[],
@@ -126,12 +129,12 @@ function textsOf(
       continue;
     const known = fields.map((field) => `\n  ${field.path}: ${labelsIn(cells, field).join('; ')}`);
     throw new UsageError(
-      `--label ${name}: name a swept field or one of its values:${known.join('')}`,
+      `--label ${name} doesn't match a swept setting or value. Choose from:${known.join('')}`,
     );
   }
   for (const [i, field] of sweptFields(cells, texts).entries())
     if (labelsIn(cells, field).length < labelsIn(cells, fields[i] ?? field).length)
-      throw new UsageError(`--label: two values of ${field.path} would have the same words`);
+      throw new UsageError(`--label would give two values of ${field.path} the same label.`);
   return texts;
 }
 
@@ -151,7 +154,9 @@ function meanPlots(
   const candidates = varied.filter((other) => other !== curve);
   const field = x ?? chooseXField(cells, candidates);
   if (field === undefined && choice.y !== undefined)
-    throw new UsageError(`--y ${choice.y}: no swept field is left for the x axis`);
+    throw new UsageError(
+      `Can't plot --y ${choice.y} because no swept setting is left for the x-axis.`,
+    );
   if (field === undefined) return [];
   const axis = axisOf(field, cells);
   const others = varied.filter((other) => other !== field);
@@ -166,7 +171,7 @@ function meanPlots(
     const values = drawn.flatMap((cell) => of(cell).value ?? []);
     if (new Set(values).size < 2 && choice.y === undefined) return [];
     if (choice.yScale === 'log' && values.some((value) => value < 0))
-      throw new UsageError(`--y-scale log: ${key} has negative values`);
+      throw new UsageError(`Can't use --y-scale log because ${key} has negative values.`);
     const isWide = xAxis.logarithmic && !SHARES.has(key) && spansFactor(Y_LOGARITHMIC_FROM, values);
     const isLogarithmic = choice.yScale === undefined ? isWide === true : choice.yScale === 'log';
     const panels = layout.panels.map((panel) => ({
@@ -180,17 +185,17 @@ function meanPlots(
     const claim = lowest === undefined ? '' : `: lowest with ${lowest} at every point`;
     const sentences = [
       `Each point is the mean of ${repeat} runs, and each bar is its 95% confidence interval.`,
-      key !== 'passed' && 'There is no bar where all runs gave the same number.',
-      values.length < drawn.length && 'There is no point where some run has no value.',
+      key !== 'passed' && 'Bars are omitted where all runs gave the same value.',
+      values.length < drawn.length && 'Points are omitted where any run has no value.',
       ...layout.remarks,
       ...varied.map(({ remark }) => remark),
       all.some((series) => series.name.includes(POWER_PREFIX)) &&
-        `Where a name ends with ${POWER_PREFIX}${base}^k, the means follow this power of ${field.symbol}.`,
+        `A label that ends in ${POWER_PREFIX}${base}^k shows the power of ${field.symbol} that fits the curve.`,
     ];
     const scale = isLogarithmic ? ({ logarithmic: true } as const) : ({ fromZero: true } as const);
     return {
       kind: 'lines',
-      title: `${capitalize(name)}${claim || `, by ${field.symbol}`}${layout.omission ?? ''}`,
+      title: `${capitalize(name)}${claim || ` by ${field.symbol}`}${layout.omission ?? ''}`,
       caption: sentences.filter(Boolean).join(' '),
       x: xAxis,
       y: { name, ...(unit !== undefined && { unit }), ...scale },
@@ -217,7 +222,7 @@ function measuresOf({ config }: SweepReport): readonly Measure[] {
   ];
 }
 
-/** Names that `--y` takes beside those in tables and figures. */
+/** Extra names that `--y` accepts, in addition to the ones in tables and figures. */
 const OTHER_NAMES: Readonly<Record<string, string>> = { 'sent in all': 'sent' };
 
 function meanOf(key: string, head = key, name = wordsOfName(key).name): Measure {
@@ -237,7 +242,7 @@ function meanOf(key: string, head = key, name = wordsOfName(key).name): Measure 
   };
 }
 
-/** Any quantity of the sweep, also one that has no plot on its page. */
+/** Looks up any of the sweep's metrics, including ones that the report doesn't plot. */
 function namedMeasure(report: SweepReport, wanted: string): Measure {
   const { cells } = report;
   const keys = new Set(cells.flatMap(({ figures }) => Object.keys(figures)));
@@ -250,10 +255,12 @@ function namedMeasure(report: SweepReport, wanted: string): Measure {
   if (found !== undefined) return found;
   const spread = cells.some(({ spreadByRound }) => spreadByRound) ? [SPREAD] : [];
   const names = [...new Set(known.map(({ key }) => key)), ...spread].join(', ');
-  throw new UsageError(`--y ${wanted}: this sweep has no means of that name; it has ${names}`);
+  throw new UsageError(
+    `--y ${wanted} isn't a metric that this sweep can plot. Choose one of ${names}.`,
+  );
 }
 
-/** The numeric field with the most values. Without one, a field whose values are not better off as curves. */
+/** Prefers the numeric setting with the most values, then any setting that isn't better shown as curves. */
 function chooseXField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
@@ -272,7 +279,7 @@ function axisOf(field: PlottedField, cells: readonly CellReport[]): SweptAxis {
   return { field, names, positionOf: (cell) => names.indexOf(field.labelOf(cell)) };
 }
 
-/** The share of a category's width over which the points of its curves are spread. */
+/** The fraction of a category's width used to offset the curves' points so that they don't overlap. */
 const DODGE_SHARE = 0.6;
 
 function seriesOf(
@@ -306,21 +313,21 @@ function xAxisOf(axis: SweptAxis, cells: readonly CellReport[], scale?: ScaleNam
   const { path: field, name, unit } = axis.field;
   const title = { name, ...(unit !== undefined && { unit }) };
   if (scale === 'log' && names !== undefined)
-    throw new UsageError(`--x-scale log: the values of ${field} are not numbers`);
+    throw new UsageError(`Can't use --x-scale log because the values of ${field} aren't numbers.`);
   if (names?.some((text) => text.length * names.length > AXIS_CHARS_MAX) === true)
     return {
-      name: `place of the value in the sweep of ${field}`,
+      name: `${field} (position in sweep)`,
       names: names.map((_, i) => `${i + 1}.`),
     };
   if (names !== undefined) return { ...title, names };
   const positions = [...new Set(cells.map(positionOf))].toSorted((a, b) => a - b);
   const every = Math.ceil(positions.length / TICKS_MAX);
   const ticks = positions.filter((_, i) => i % every === 0);
-  // 0 has a place of its own on a logarithmic axis.
+  // Zero gets a special position on a logarithmic axis.
   const others = positions.filter((position) => position !== 0);
   if (scale === 'log' && others.some((position) => position < 0))
-    throw new UsageError(`--x-scale log: ${field} has negative values`);
-  // Numbers such as 1 to 20 are at equal distances on a linear axis, and crowded on a logarithmic one.
+    throw new UsageError(`Can't use --x-scale log because ${field} has negative values.`);
+  // Values such as 1 to 20 are evenly spaced on a linear axis, but would bunch up on a logarithmic one.
   const suitsLogarithm =
     spansFactor(X_LOGARITHMIC_FROM, others) &&
     largestGap(others.map((position) => Math.log(position))) <= largestGap(others);
@@ -335,16 +342,13 @@ function spansFactor(factor: number, values: readonly number[]): boolean {
   return least > 0 && Math.max(...values) >= factor * least;
 }
 
-/**
- * The largest gap between neighbours, as a share of the whole range.
- * @param positions In ascending order.
- */
+/** Returns the largest gap between adjacent `positions`, which must be sorted, as a fraction of their range. */
 function largestGap(positions: readonly number[]): number {
   const gaps = positions.slice(1).map((position, i) => position - (positions[i] ?? position));
   return Math.max(...gaps) / ((positions.at(-1) ?? 0) - (positions[0] ?? 0));
 }
 
-/** Appends the fitted power law to a curve's name, if there is one and the curve's runs are sound. */
+/** Appends the fitted power law to a curve's name, unless the fit is poor or any of the curve's points are flagged. */
 function withExponent(series: Series, base: string): Series {
   const known = series.points.flatMap(([x, y]) => (y === null ? [] : [[x, y] as const]));
   const exponent = exponentOf(known);

@@ -9,12 +9,12 @@ import type { PlottedCurve, PlotLayout } from './swept-fields.ts';
 
 const PANELS_MAX = 12;
 
-/** The x axis is logarithmic if the longest gossip curve is this many times as long as the shortest. */
+/** The x-axis is logarithmic if the longest gossip curve is at least this many times as long as the shortest. */
 const X_LOGARITHMIC_FROM = 16;
 
-/** What the y axis shows, and the setting that is drawn as a reference line. */
+/** For each quantity, its y-axis label and the setting to draw as a reference line. */
 const QUANTITIES = {
-  spread: { name: 'spread of the honest values', level: ['agreement', 'epsilon'] },
+  spread: { name: 'spread of honest values', level: ['agreement', 'epsilon'] },
   coverage: { name: 'share of nodes reached', level: [] },
   error: { name: 'largest relative error', level: ['averaging', 'tolerance'] },
 } as const;
@@ -62,7 +62,7 @@ function spreadPlot(
     title: `${capitalize(name)} by ${step}${layout.omission ?? ''}`,
     caption: [
       `Each curve is the median of ${count(repeat, 'run')}, and its band spans the 5% to 95% quantiles.`,
-      `A curve ends when ${y === 'coverage' ? 'all' : 'most'} of its runs have ended. Until then, a finished run counts with its last value.`,
+      `A curve ends when ${y === 'coverage' ? 'all' : 'most'} of its runs have finished. Until then, each finished run contributes its last value.`,
       ...(y === 'error' ? ['The error is relative to the range of the inputs.'] : []),
       ...layout.remarks,
       ...(hidden > 0 ? [`To see the other ${count(hidden, 'panel')}, use report --only.`] : []),

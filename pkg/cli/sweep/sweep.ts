@@ -1,7 +1,4 @@
-/**
- * `run` of a file with a sweep: progress, the table, the files, resuming after an interruption, and the
- * commands to replay or resume.
- */
+/** Runs a sweep for `run`: shows progress, writes the results, and resumes after an interruption. */
 import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { RunFolder } from '../../lab/run-folder.ts';
@@ -45,15 +42,15 @@ import { CodeVersion } from '../../lab/code/code-version.ts';
 import { variantOf } from '../../lab/search/job.ts';
 import { count } from '../../core/wording.ts';
 
-/** The command-line arguments that printed commands must repeat. */
+/** The command-line arguments that must be carried over into printed commands. */
 interface SweepSource {
   readonly file: string;
   readonly sets: readonly string[];
-  /** `--seed` and `--engine`, when they were given. */
+  /** The values of `--seed` and `--engine`, if set. */
   readonly seed: number | undefined;
   readonly engine: string | undefined;
   readonly jobs: number | undefined;
-  /** How programs are started on other hosts. */
+  /** The `--launch` command, which starts programs on other hosts. */
   readonly launch?: string | undefined;
 }
 
@@ -63,14 +60,14 @@ interface SweepCommand extends SweepSource, ShardArguments {
   readonly json: boolean;
   readonly quiet: boolean;
   readonly open: boolean;
-  /** How programs are started on the hosts that the experiment names. */
+  /** The parsed `--launch` command for the experiment's hosts. */
   readonly prefix?: LaunchPrefix | undefined;
 }
 
 /**
- * @returns 1 if a run failed, 2 if one is unknown or missing, and 0 otherwise.
- * @throws {LabError} `ERR_RUN_FOLDER` if another process is using the folder; `ERR_PARTS` if the shards to merge do not
- *   form a complete sweep.
+ * @returns 1 if a run failed, 2 if a run is inconclusive or missing, and 0 otherwise.
+ * @throws {LabError} `ERR_RUN_FOLDER` if another process is using the folder, or `ERR_PARTS` if the shards to merge
+ *   don't form a complete sweep.
  */
 export async function runSweepCommand(command: SweepCommand): Promise<number> {
   const { config, merge } = command;
@@ -96,7 +93,7 @@ interface SweepTask {
   readonly code: CodeVersion;
   readonly repeat: number;
   readonly shard: Shard;
-  /** The runs of shards that ran elsewhere. */
+  /** The runs merged from shards that ran elsewhere. */
   readonly merged: readonly SweepRun[];
 }
 
@@ -111,7 +108,7 @@ async function sweepInFolder(
   const runsFile = RunsFile.open(path, { config, code: code.digests }, drawSeed, { shard, merged });
   const { seed, damaged } = runsFile;
   const plan = { cells: expanded.cells, repeat, seed, shard };
-  // The runsFile may hold extra repetitions from an earlier session with a higher `repeat`.
+  // The file can contain extra repetitions from an earlier session with a higher `repeat`.
   const earlier = runsFile.earlier.filter((run) => run.repeat < repeat);
   const runs: SweepRun[] = [...earlier];
   const line = createStatusLine(out, quiet);
@@ -133,7 +130,7 @@ async function sweepInFolder(
         runsFile.add(run);
         runs.push(run);
         const seconds = (performance.now() - start) / 1000;
-        // The time left is estimated at the speed of this session, without the runs of earlier ones.
+        // Estimate the remaining time from this session's runs only.
         const left = (seconds / (runs.length - earlier.length)) * (total - runs.length);
         line.show(`${runs.length} of ${total} runs, about ${durationText(left)} left`);
       },
@@ -168,16 +165,16 @@ async function sweepInFolder(
     );
   }
   if (json) process.stdout.write(`${JSON.stringify(sweepJson(report))}\n`);
-  // A shard gets no page: it would look like a complete result, and there may be hundreds of shards.
+  // Shards don't get a report, because it would look like a complete result and there can be hundreds of them.
   if (shard.of > 1) return EXIT[report.verdict];
   await publishReport(() => sweepPage(report, missing), { ...command, folder: folder.path, out });
   return EXIT[report.verdict];
 }
 
-/** Each run loads the code anew, so later runs would be of another protocol than earlier ones. */
+/** Each run reloads the user code, so after an edit, later runs would test a different protocol. */
 function assertUnedited({ edited }: CodeVersion): void {
   if (edited === undefined) return;
-  const message = `${edited} changed during the sweep; put it back and continue, or take another --out`;
+  const message = `${edited} changed during the sweep. Undo the change and resume, or start over with a different --out.`;
   throw new LabError('ERR_CODE_CHANGED', message);
 }
 
@@ -194,14 +191,16 @@ function heading(
   damaged: number,
 ): string {
   const { cells, repeat, seed, shard } = plan;
-  const resumed = known === 0 ? '' : `; ${known} runs are done already`;
-  const lines = damaged === 1 ? '1 line' : `${damaged} lines`;
+  const resumed = known === 0 ? '' : `, resuming after ${count(known, 'run')}`;
   const again =
-    damaged === 0 ? '' : `runs.jsonl: ${lines} could not be read; what is missing is run again\n`;
-  const seeds = `seeds ${seed} to ${seed + repeat - 1} in each`;
-  const what = `${count(cells.length, 'combination')}, ${count(repeat, 'run')} of each`;
-  const part = shard.of === 1 ? '' : `; part ${shardText(shard)} has ${countRuns(plan)} runs`;
-  return `${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}`;
+    damaged === 0
+      ? ''
+      : `Skipped ${count(damaged, 'unreadable line')} in runs.jsonl, rerunning any missing runs\n`;
+  const seeds = `seeds ${seed} to ${seed + repeat - 1}`;
+  const what = `${count(cells.length, 'combination')}, ${count(repeat, 'run')} each`;
+  const part =
+    shard.of === 1 ? '' : `, ${count(countRuns(plan), 'run')} in shard ${shardText(shard)}`;
+  return `Running ${name}: ${what} (${engine}, ${seeds})${part}${resumed}\n${again}`;
 }
 
 function durationText(seconds: number): string {
@@ -211,7 +210,7 @@ function durationText(seconds: number): string {
   return minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
-/** Builds the command that repeats a single run of one combination. */
+/** Builds the command that reproduces a single run of one combination. */
 function replayText({ file, sets, engine, launch }: SweepSource): ReplayText {
   const own = sets.filter((set) => !/^\s*sweep\b/.test(set));
   return ({ values, config }, seed) => {
@@ -227,7 +226,7 @@ function replayText({ file, sets, engine, launch }: SweepSource): ReplayText {
   };
 }
 
-/** The command that runs what is missing. */
+/** Builds the command that resumes the sweep. */
 function resumeCommand(
   { file, sets, seed, engine, jobs, launch }: SweepSource,
   folder: string,
@@ -244,7 +243,7 @@ function resumeCommand(
   );
 }
 
-/** Formats a value for `--set`: JSON is valid YAML, and a plain word needs no quotes. */
+/** Formats a value for `--set`. JSON is valid YAML, and a plain word doesn't need quotes. */
 function setText({ name, value }: SweptValue): string {
   const isWord = typeof value === 'string' && /^(?!(true|false|null)$)[a-z][a-z-]*$/.test(value);
   return `${name}=${isWord ? value : JSON.stringify(value)}`;

@@ -1,4 +1,4 @@
-/** The fields that a sweep varies, as a figure uses them: for its x axis, its curves and its panels. */
+/** Maps a sweep's settings to a figure's x-axis, curves, and panels. */
 import { groupBy } from '../../core/maps.ts';
 import { valueAt, isMapping } from '../../experiment/schema/problem.ts';
 import type { CellReport } from '../../lab/sweep/report.ts';
@@ -8,21 +8,19 @@ import { settingLabel, shortFieldName, wholeSettingText } from './table.ts';
 
 export interface PlottedField extends FieldWords {
   readonly path: string;
-  /** A short text for the value in a combination, which no other value has. */
+  /** Returns a short, unique label for this setting's value in a combination. */
   readonly labelOf: (cell: CellReport) => string;
-  /** Explains the labels in a caption. */
+  /** A caption sentence that explains the labels. */
   readonly remark?: string;
   /** Absent unless all values are numbers. */
   readonly numberOf?: (cell: CellReport) => number;
 }
 
-/** More curves than these cannot be told apart. */
+/** The maximum number of curves that a reader can tell apart. */
 export const PLOTTED_CURVES_MAX = 6;
 const LABEL_CHARACTERS_MAX = 32;
 
-/**
- * @param texts The user's own words for fields and values.
- */
+/** @param texts Custom labels for settings and values, from `--label`. */
 export function sweptFields(
   cells: readonly CellReport[],
   texts: ReadonlyMap<string, string>,
@@ -42,9 +40,9 @@ export function sweptFields(
   });
 }
 
-/** What users may call a field. */
-export function namesOf({ path, symbol, name }: PlottedField): readonly string[] {
-  return [path, shortFieldName(path), symbol, name];
+/** Returns the names that users can use to refer to a setting. */
+export function namesOf({ path, symbol, name, alias = name }: PlottedField): readonly string[] {
+  return [path, shortFieldName(path), symbol, name, alias];
 }
 
 function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
@@ -65,7 +63,7 @@ function fieldOf(path: string, cells: readonly CellReport[]): PlottedField {
   };
 }
 
-/** A swept section without the settings that are the same in all of its values. */
+/** Removes the keys of a swept section that are the same in all of its values. */
 function withoutShared(value: unknown, all: readonly unknown[]): unknown {
   if (!isMapping(value)) return value;
   const differs = (key: string): boolean =>
@@ -73,7 +71,7 @@ function withoutShared(value: unknown, all: readonly unknown[]): unknown {
   return Object.fromEntries(Object.entries(value).filter(([key]) => differs(key)));
 }
 
-/** The inputs vary with the number of nodes, which stands for both. Letters tell apart values with the same number. */
+/** Labels a swept `nodes` section by its node count. Sections with the same count get a letter suffix. */
 function nodesField(cells: readonly CellReport[]): PlottedField {
   const counts = new Map(cells.map((cell) => [nodesKeyOf(cell), nodeCountOf(cell)]));
   const distinct = new Set(counts.values());
@@ -84,9 +82,9 @@ function nodesField(cells: readonly CellReport[]): PlottedField {
     return { ...field, numberOf: nodeCountOf, labelOf: (cell) => `${nodeCountOf(cell)}` };
   return {
     ...field,
-    name: 'number of nodes, and variant of their inputs',
+    name: 'number of nodes and input variant',
     symbol: 'nodes',
-    remark: 'Letters tell apart values with the same number of nodes, in the order of the sweep.',
+    remark: 'Letters distinguish values with the same number of nodes, in sweep order.',
     labelOf(cell) {
       const alike = [...counts.keys()].filter((key) => counts.get(key) === nodeCountOf(cell));
       return `${nodeCountOf(cell)}${String.fromCodePoint(97 + alike.indexOf(nodesKeyOf(cell)))}`;
@@ -94,7 +92,7 @@ function nodesField(cells: readonly CellReport[]): PlottedField {
   };
 }
 
-/** The labels of its values, in the order of the sweep. */
+/** Returns the labels of a setting's values, in sweep order. */
 export function labelsIn(
   cells: readonly CellReport[],
   { labelOf }: PlottedField,
@@ -102,14 +100,14 @@ export function labelsIn(
   return [...new Set(cells.map(labelOf))];
 }
 
-/** `n = 5`, `maximum delay = 20 ms`, `attack: extreme`, or just `w-msr`. */
+/** Formats a setting as `n = 5`, `maximum delay = 20 ms`, `attack: extreme`, or just `w-msr`. */
 export function settingWords(field: PlottedField, label: string): string {
   const { symbol, unit, speaksForItself } = field;
   if (!/^-?\d/.test(label)) return speaksForItself === true ? label : `${symbol}: ${label}`;
   return `${symbol} = ${label}${unit === undefined ? '' : ` ${unit}`}`;
 }
 
-/** @throws {UsageError} unless exactly one field has that name. */
+/** @throws {UsageError} unless exactly one swept setting has that name. */
 export function findField(
   fields: readonly PlottedField[],
   option: string,
@@ -119,25 +117,21 @@ export function findField(
   const [first] = found;
   if (first !== undefined && found.length === 1) return first;
   const paths = (first === undefined ? fields : found).map(({ path }) => path).join(', ');
-  const problem = first === undefined ? 'this sweep varies only' : 'write one of';
-  throw new UsageError(
-    `${option} ${name}: ${paths === '' ? 'this sweep varies nothing' : `${problem} ${paths}`}`,
-  );
+  const problem = first === undefined ? "isn't a swept setting" : 'is ambiguous';
+  const fix = paths === '' ? "This sweep doesn't vary any settings." : `Choose one of ${paths}.`;
+  throw new UsageError(`${option} ${name} ${problem}. ${fix}`);
 }
 
-/** Splits the value of an option, such as `f=1`. @throws {UsageError} */
+/** Splits an option value such as `f=1` into a name and a value. Throws a `UsageError` if it's malformed. */
 export function splitAssignment(option: string, text: string): readonly [string, string] {
   const [, name, value] =
     /^(.+? = .+?|[^=]+?)=(.*)$/s.exec(text) ?? /^(.+?) = (.*)$/s.exec(text) ?? [];
   if (name === undefined || value === undefined)
-    throw new UsageError(`${option} ${text}: write it as ${option} NAME=VALUE`);
+    throw new UsageError(`${option} must have the form NAME=VALUE, but got ${text}.`);
   return [name.trim(), value.trim()];
 }
 
-/**
- * The combinations with the values that `--only` names; with any of them, if it names several for one field.
- * @throws {UsageError}
- */
+/** Returns the combinations that match `--only`. If a setting is listed with several values, any one can match. */
 export function selectCells(
   cells: readonly CellReport[],
   only: readonly string[],
@@ -152,29 +146,29 @@ export function selectCells(
     );
     if (matching.length === 0)
       throw new UsageError(
-        `--only ${text}: ${name} is one of ${labelsIn(cells, field).join('; ')}`,
+        `--only ${text} doesn't match any combination. The values of ${name} are ${labelsIn(cells, field).join('; ')}.`,
       );
     wanted.set(field, new Set([...(wanted.get(field) ?? []), ...matching]));
   }
   const selected = cells.filter((cell) => [...wanted.values()].every((some) => some.has(cell)));
   if (selected.length > 0) return selected;
-  throw new UsageError(`--only ${only.join(' --only ')}: the sweep has left out that combination`);
+  throw new UsageError(`No combination in this sweep matches --only ${only.join(' --only ')}.`);
 }
 
-/** The combinations of a figure by panel and curve. */
+/** A figure's combinations, grouped by panel and curve. */
 export interface PlotLayout {
   readonly panels: readonly {
     readonly name: string;
     readonly curves: readonly PlottedCurve[];
   }[];
-  /** For the end of a title, if not all curves are drawn. An exported figure has no caption. */
+  /** A title suffix, set if some curves are omitted. It goes in the title because exported figures have no caption. */
   readonly omission: string | undefined;
   /** Sentences for the caption. */
   readonly remarks: readonly string[];
 }
 
 export interface PlottedCurve {
-  /** Absent if no field selects the curve. */
+  /** Undefined if no setting selects the curve. */
   readonly name: string | undefined;
   readonly variant: number;
   readonly cells: readonly CellReport[];
@@ -182,7 +176,7 @@ export interface PlottedCurve {
   readonly allCells: readonly CellReport[];
 }
 
-/** The field for the curves: rules and the like, because people compare them, or else the one with the fewest values. */
+/** Picks the setting for the curves. Prefers ones that people compare, such as rules, then the fewest values. */
 export function chooseCurveField(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
@@ -195,7 +189,7 @@ export function chooseCurveField(
   return fields.toSorted((a, b) => rank(a) - rank(b))[0];
 }
 
-/** One of the fields selects the curve, and the others select the panel. */
+/** Groups combinations into curves by `curve`, and into panels by the remaining settings. */
 export function layOut(
   cells: readonly CellReport[],
   fields: readonly PlottedField[],
@@ -218,7 +212,7 @@ export function layOut(
     omission: isCut ? ` (${PLOTTED_CURVES_MAX} of ${curves.length} curves)` : undefined,
     remarks: isCut
       ? [
-          `See sweep.csv for all ${curves.length} values of ${curve.path}; only the first ${PLOTTED_CURVES_MAX} are drawn.`,
+          `Only the first ${PLOTTED_CURVES_MAX} values of ${curve.path} are plotted. See sweep.csv for all ${curves.length}.`,
         ]
       : [],
   };

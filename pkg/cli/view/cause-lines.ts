@@ -1,4 +1,4 @@
-/** The last steps before a failure, and the states after them, for the terminal. */
+/** Formats the last steps before a failure, and the resulting node states, for the terminal. */
 import type { Figure, Page, SequenceStep } from '../../report/page.ts';
 import { STATE_CELL_CHARS } from '../../experiment/view/state-table.ts';
 import { truncate } from '../../experiment/view/text.ts';
@@ -15,7 +15,7 @@ export async function causeOf(page: Promise<Page>, columns: number | undefined):
   );
   const [last] = diagrams;
   if (last === undefined) return '';
-  // A page shows the last steps first.
+  // The page lists the last steps first, so reverse the diagrams.
   const steps = printableData(diagrams.toReversed().flatMap((figure) => figure.steps));
   return ['', `${last.title}:`, ...stepLines(steps), ...statesLines(figures, columns), ''].join(
     '\n',
@@ -32,7 +32,7 @@ export function stepLines(steps: readonly SequenceStep[]): readonly string[] {
   ]);
 }
 
-/** The table of states that follows a sequence diagram, if there is one. */
+/** Formats the state table that follows a sequence diagram, if there is one. */
 export function statesLines(
   figures: readonly Figure[],
   columns: number | undefined,

@@ -1,4 +1,4 @@
-/** What a node that was started by hand says about itself. */
+/** The progress lines that a manually started node prints. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Fact } from '../../core/process.ts';
@@ -8,26 +8,28 @@ import { printable } from './printable.ts';
 
 const VALUE_CHARACTERS_MAX = 48;
 
-/** @returns undefined for facts that only checks need. */
+/** Returns undefined for events that are only relevant to checks. */
 export function nodeLine(id: NodeId, fact: Fact): string | undefined {
   const value = valueText(fact['value']);
   const round = valueText(fact['round']);
   switch (fact.kind) {
     case 'round':
-      return round === '0' ? `${id} starts with ${value}` : `${id} has ${value} in round ${round}`;
+      return round === '0'
+        ? `${id} started with value ${value}`
+        : `${id} has value ${value} in round ${round}`;
     case 'decide':
     case 'decided':
       return `${id} decided ${value}`;
     case 'averaged':
-      return `${id} ends with the estimate ${value}`;
+      return `${id} finished with estimate ${value}`;
     case 'exhausted':
       return `${id} gave up after ${round} rounds`;
     case 'publish':
-      return `${id} began rumor ${valueText(fact['id'])}`;
+      return `${id} started rumor ${valueText(fact['id'])}`;
     case 'deliver':
-      return `${id} heard rumor ${valueText(fact['id'])} from ${valueText(fact['from'])}`;
+      return `${id} received rumor ${valueText(fact['id'])} from ${valueText(fact['from'])}`;
     case 'crash':
-      return `${id} crashes now, as planned, after sending ${count(Number(fact['afterSends']), 'message')}`;
+      return `${id} is crashing as planned after sending ${count(Number(fact['afterSends']), 'message')}`;
     default:
       return undefined;
   }

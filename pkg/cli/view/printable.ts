@@ -1,9 +1,9 @@
-/** Text of users' code, files and names must not control the terminal. */
+/** Escapes control characters so that text from user code, files, and names can't control the terminal. */
 
-/** Control characters except for tabs and line feeds, and those that reverse the direction of writing. */
+/** Matches control characters other than tab and newline, and bidirectional text controls. */
 const CONTROLS = /[^\P{Cc}\t\n]|[\u202A-\u202E\u2066-\u2069]/gu;
 
-/** Shows control characters as text: `\u001b`. */
+/** Replaces control characters with escape sequences such as `\u001b`. */
 export function printable(text: string): string {
   return text.replaceAll(
     CONTROLS,
@@ -11,7 +11,7 @@ export function printable(text: string): string {
   );
 }
 
-/** Plain data with all its strings made printable. Parts that need no change are not copied. */
+/** Applies `printable` to every string in plain data. Parts that don't change aren't copied. */
 export function printableData<T>(data: T): T;
 export function printableData(data: unknown): unknown {
   if (typeof data === 'string') return printable(data);

@@ -1,4 +1,4 @@
-/** Shows the progress of a run: redrawn in place on a terminal, and line by line in files and pipes. */
+/** Shows a run's progress. It's redrawn in place on a terminal, and printed line by line to files and pipes. */
 import { createLogUpdate } from 'log-update';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { RunEvent } from '../../experiment/run-event.ts';
@@ -9,7 +9,7 @@ import { runHeading } from '../../experiment/view/text.ts';
 
 interface ProgressView {
   observe(event: RunEvent): void;
-  /** Leaves the last output on the screen. May be called more than once. */
+  /** Leaves the last output on the screen. Safe to call more than once. */
   end(): void;
 }
 
@@ -34,7 +34,7 @@ export function createProgressView(options: ProgressViewOptions): ProgressView {
   };
 }
 
-/** What was read from the files that an experiment names, line by line. */
+/** Formats the notes about data loaded from the experiment's files, one per line. */
 export function notesText({ fromFiles }: Pick<ExperimentConfig, 'fromFiles'>): string {
   return (fromFiles?.notes ?? []).map((note) => `${printable(note)}\n`).join('');
 }

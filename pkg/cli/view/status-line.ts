@@ -1,4 +1,4 @@
-/** A progress line: redrawn in place on a terminal, and printed at intervals to files and pipes. */
+/** A progress line that's redrawn in place on a terminal, and printed periodically to files and pipes. */
 import { createLogUpdate } from 'log-update';
 import { canRedraw } from './terminal.ts';
 
@@ -10,7 +10,7 @@ export interface StatusLine {
   clear(): void;
 }
 
-/** The minimum time between two updates. It is long for files, where each update adds a line. */
+/** The minimum time between updates. It's longer for files because each update adds a line. */
 const REDRAW_MS = { terminal: 100, file: 5000 };
 
 export function createStatusLine(out: NodeJS.WriteStream, quiet: boolean): StatusLine {

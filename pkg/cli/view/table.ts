@@ -1,4 +1,4 @@
-/** Text tables for terminals and files alike: without colours, and without lines between rows. */
+/** Plain-text tables for terminals and files, with no colors and no lines between rows. */
 import Table from 'cli-table3';
 import { hangingIndent } from '../../experiment/view/text.ts';
 
@@ -8,13 +8,13 @@ export function plainTable(head: readonly string[]): Table.Table {
 
 type Row = readonly string[];
 
-/** A column takes this much besides its text: a border and two spaces. */
+/** The width that a column needs in addition to its text: one border and two spaces. */
 const COLUMN_FRAME = 3;
 
 /**
- * A table that fits a terminal. If it is too wide, it is continued below, as R does; if not even one column fits
- * beside the keys, each row becomes a block of lines.
- * @param keys How many leading columns identify a row.
+ * Formats a table to fit the terminal. Columns that don't fit continue in another table below, as in R. If not even one
+ * column fits next to the key columns, each row is printed as a block of lines instead.
+ * @param keys The number of leading columns that identify a row.
  */
 export function fittedTable(
   head: Row,

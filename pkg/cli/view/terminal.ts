@@ -1,14 +1,11 @@
-/**
- * What a terminal can do: its width, redrawing and colours. A terminal that reports 0 columns does not know its
- * width.
- */
+/** Detects terminal capabilities: width, redrawing, and color. A reported width of 0 means that it's unknown. */
 import { isatty } from 'node:tty';
 import { hangingIndent } from '../../experiment/view/text.ts';
 import colours from 'picocolors';
 
 type Screen = Pick<NodeJS.WriteStream, 'isTTY' | 'columns'> & { readonly fd: number };
 
-/** The columns of a terminal; undefined for files and pipes, and if the width is unknown. */
+/** Returns the terminal width, or undefined if it's unknown or the output is a file or pipe. */
 export function terminalWidth(out: Screen): number | undefined {
   return isatty(out.fd) ? knownWidth(out.columns) : undefined;
 }
@@ -17,7 +14,7 @@ export function knownWidth(columns: number | undefined): number | undefined {
   return columns === undefined || columns <= 0 ? undefined : columns;
 }
 
-/** Whether output can be redrawn in place, which needs control sequences and a known width. */
+/** Whether output can be redrawn in place, which requires control sequences and a known width. */
 export function canRedraw(
   { isTTY, columns }: Pick<Screen, 'isTTY' | 'columns'>,
   term = process.env['TERM'],
@@ -31,17 +28,17 @@ function isDumb(term = process.env['TERM']): boolean {
 }
 
 /**
- * Only terminals get colours: files and pipes are read by programs, whatever `CI` or `FORCE_COLOR`
- * say. `isTTY` is undefined there, which picocolors takes for "decide from the environment".
+ * Only terminals get color, regardless of `CI` or `FORCE_COLOR`, because files and pipes are read by programs. We can't
+ * pass `isTTY` to picocolors: it's undefined for files and pipes, which picocolors treats as "check the environment".
  */
 export const hasColour = (out: { readonly fd: number }): boolean =>
   isatty(out.fd) && !isDumb() && colours.isColorSupported;
 
-/** Breaks the lines of a text between words, and keeps their indentation. Without a width, nothing changes. */
+/** Wraps text at word boundaries and preserves indentation. Does nothing if `columns` is undefined. */
 export function fitText(text: string, columns: number | undefined): string {
   if (columns === undefined) return text;
   return text.replaceAll(/^( *)(\S.*)$/gm, (line, indent: string, words: string) =>
-    // The last column stays free: some terminals wrap as soon as it is written.
+    // Leave the last column empty, because some terminals wrap as soon as it's filled.
     line.length < columns ? line : hangingIndent(indent, words, columns - 1).join('\n'),
   );
 }

@@ -1,4 +1,4 @@
-/** The closing lines that all commands share: the verdict with a sentence, then labelled paths and commands. */
+/** The closing lines that all commands print: a one-sentence verdict, followed by labeled paths and commands. */
 import type colours from 'picocolors';
 import type { Verdict } from '../../checkers/check.ts';
 import { printable } from './printable.ts';
@@ -11,14 +11,14 @@ export const VERDICT_MARKS: Readonly<Record<Verdict, string>> = {
   unknown: '?',
 };
 
-/** `PASS  All 1,000 runs passed.` */
+/** Formats a line such as `PASS  All 1,000 runs passed.` */
 export function verdictText(verdict: Verdict, sentence: string): string {
   return `${verdict.toUpperCase()}  ${printable(sentence)}`;
 }
 
-/** `  run again    node cmd/run.js ...`. The line is never wrapped, so that it can be copied. */
+/** Formats a line such as `  Reproduce:  node cmd/run.js ...`. It's never wrapped, so it's easy to copy. */
 export function labelledLine(label: string, value: string, dim = (text: string) => text): string {
-  return `  ${dim(label.padEnd('all numbers  '.length))}${printable(value)}`;
+  return `  ${dim(`${label}:`.padEnd('Reproduce:  '.length))}${printable(value)}`;
 }
 
 export function verdictColour(paint: TerminalColours, verdict: Verdict): (text: string) => string {
