@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 // @ts-check
-// The entry of the course (docs/cs1380.md): a program requires this file, or starts it with the address or the
-// configuration of a node: --ip, --port, --config TEXT.
+// The entry point for the CS1380 course (docs/cs1380.md). Programs either require this file or run it with a node's
+// address or configuration: --ip, --port, or --config TEXT.
 const { basename, join } = require('node:path');
 
-// The program is this file, or the student's file of one line. Other programs have options of their own.
+// True if the main script is this file or a student's one-line wrapper. Other programs have their own options.
 const isProgram = /^distribution\.c?js$/.test(basename(require.main?.filename ?? ''));
 const isJest = !isProgram && process.env['JEST_WORKER_ID'] !== undefined;
 const describesNode = isProgram
@@ -15,6 +15,6 @@ if (describesNode && !('nodeConfig' in globalThis)) {
   void import('./launch.js').then(({ launch }) => launch('node'));
 } else {
   require('./stamp.cjs').ensureBuilt(join(__filename, '../../dist/lib/course.cjs'));
-  // A node that no test has started would keep jest from ending.
+  // Don't start automatically under Jest, because a node that no test started would keep Jest from exiting.
   module.exports = require('../dist/lib/course.cjs').bootGlobal(!isJest);
 }

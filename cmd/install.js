@@ -29,7 +29,7 @@ const NPM_CI = [
   '--no-audit',
   '--no-fund',
   '--loglevel=error',
-  // By default, npm takes more than a minute to find that there is no network.
+  // By default, npm takes more than a minute to detect that the network is down.
   '--fetch-retries=1',
   '--fetch-retry-mintimeout=1000',
 ];
@@ -37,8 +37,8 @@ const NPM_CI = [
 const INSTALL_MS_MAX = 600_000;
 
 /**
- * Installs all dependencies unless these sections of `package.json` are installed. They appear in one step, so that a
- * command that's killed doesn't leave half of them. The caller must hold the lock.
+ * Installs all dependencies, unless the given sections of `package.json` are already installed. The install is atomic,
+ * so killing the command doesn't leave a partial one behind. The caller must hold the lock.
  * @param {readonly ('dependencies' | 'devDependencies')[]} sections
  */
 export function installOnce(sections) {
@@ -48,8 +48,8 @@ export function installOnce(sections) {
     installThroughDraft();
   } catch (error) {
     giveUp(
-      `The dependencies could not be installed:\n${Object(error).message}\n` +
-        `This needs npm and network access. Run npm ci in ${TOP}, then repeat your command.`,
+      `Couldn't install the dependencies:\n${Object(error).message}\n` +
+        `This step needs npm and network access. Run npm ci in ${TOP}, then try again.`,
       UNKNOWN,
     );
   }
@@ -79,12 +79,12 @@ function runNpm(folder) {
     shell: process.platform === 'win32',
   });
   if (error !== undefined) throw error;
-  if (status !== 0) throw new Error(stderr.trim() || 'npm was stopped');
+  if (status !== 0) throw new Error(stderr.trim() || 'npm was interrupted.');
 }
 
 /**
- * Compares the installed versions with the lock file. It keeps no record of its own, so it also recognizes an install
- * that the user ran.
+ * Compares the installed versions with the lock file. This function keeps no state of its own, so it also recognizes a
+ * manual install.
  * @param {readonly ('dependencies' | 'devDependencies')[]} sections
  */
 export function isInstalled(sections) {

@@ -21,7 +21,7 @@ const DIGEST_CACHE = join(TOP, 'dist/lib/sources.cache');
 /** The files outside `pkg/` that affect the build. */
 const SETTINGS = ['cmd/build.js', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
-/** Some file systems round times to 2 s, so a file that's newer than this can change again and keep its times. */
+/** Some file systems round timestamps to 2 s, so a file newer than this can change without getting a new timestamp. */
 const TIME_RESOLUTION_MS = 2000;
 
 /** The exit code of a command that didn't run because the build failed. */
@@ -30,7 +30,7 @@ const BUILD_FAILED = 2;
 /**
  * @typedef {object} Sources
  * @property {readonly string[]} paths Relative to the clone.
- * @property {string} metadata The path, size, and times of each file.
+ * @property {string} metadata The path, size, and timestamps of each file.
  * @property {boolean} isSettled Whether any further edit is certain to change `metadata`.
  */
 
@@ -113,7 +113,7 @@ function startStamp() {
 }
 
 /**
- * Updates the build of a clone if it's missing or stale, and exits if that fails. Writes nothing to stdout.
+ * Rebuilds a clone if its build is missing or stale, and exits if that fails. Writes nothing to stdout.
  * @param {string} file The built file that the caller needs.
  */
 function ensureBuilt(file) {

@@ -13,7 +13,7 @@ try {
     if (existsSync(process.argv[2] ?? '') && isUpToDate()) return;
     const finishStamp = startStamp();
     installOnce(['dependencies']);
-    console.error('Building, because dist/ is missing or out of date (npm run build)...');
+    console.error('Building because dist/ is missing or out of date (npm run build)...');
     // The build imports esbuild, so it can't be loaded before the install.
     const { buildProgram } = await import('./build.js');
     await buildProgram();
@@ -22,5 +22,5 @@ try {
 } catch (error) {
   // esbuild has already printed its own errors.
   if ('errors' in Object(error)) process.exit(UNKNOWN);
-  giveUp(`dist/ is missing or out of date, and can't be rebuilt: ${String(error)}`, UNKNOWN);
+  giveUp(`dist/ is missing or out of date and can't be rebuilt: ${String(error)}`, UNKNOWN);
 }

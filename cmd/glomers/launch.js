@@ -2,14 +2,15 @@
 import { load } from '../launch.js';
 
 /**
- * Runs one of our nodes. Nothing is written to stdout but what the node says.
+ * Runs one of the built-in Gossip Glomers nodes. Only the node's own messages are written to stdout.
  * @param {string} name
  */
 export async function launchNode(name) {
   const { main } = await load('glomers.js');
-  // Nodes of a challenge do the same things at the same time, so all would optimize the same code at the same
-  // time: with 25 of them on two processors nobody is served for a quarter of a second, again and again. What
-  // it would save at some hundred messages a second is less than it costs.
+  // Disable the optimizing compiler. All nodes in a challenge run the same code, so they would all optimize it at the
+  // same time. With 25 nodes on two cores, that repeatedly stalls every node for a quarter of a second. At a few
+  // hundred
+  // messages per second, optimization costs more than it saves.
   process.getBuiltinModule('node:v8').setFlagsFromString('--no-opt');
   main(name, process.argv.slice(2));
 }
