@@ -1,4 +1,4 @@
-/** Plans the adversaries of an agreement run, and the high and the low side that they try to keep apart. */
+/** Plans the adversaries of an agreement run, including the high and low sides that they try to keep apart. */
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { ZERO, add, compare, type Rational } from '../../core/rational.ts';
 import { exactValue } from '../../algorithms/agreement/spread.ts';
@@ -11,7 +11,7 @@ import { cutBy, DECIDABLE_NODES_MAX } from '../../algorithms/topology/conditions
 import { nodeIds } from '../../experiment/schema/nodes.ts';
 import { agreementGraphOf } from './graph.ts';
 
-/** Which nodes deceive which, and how. Nothing is random: the configuration and the inputs determine the plan. */
+/** Decides which nodes are deceived and how. The plan depends only on the configuration and the inputs. */
 export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): AdversaryPlan {
   const { liars } = config.faults;
   const wanted = schedulerConfigOf(config);
@@ -30,7 +30,7 @@ export function adversaryPlan(config: AgreementConfig, plan: AgreementPlan): Adv
   };
 }
 
-/** Undefined if no adversary of the run needs sides. */
+/** Returns undefined if none of the run's adversaries needs sides. */
 function sidesFor(
   config: AgreementConfig,
   plan: AgreementPlan,
@@ -45,8 +45,8 @@ function sidesFor(
 }
 
 /**
- * The two groups that the liars can keep apart on the graph; the low side has the lowest input. Undefined if there are
- * no such groups, or if the graph is too large to search.
+ * Finds two groups that the Byzantine nodes can keep apart on the graph. The low side contains the lowest input.
+ * Returns undefined if there are no such groups or the graph is too large to search.
  */
 function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides | undefined {
   const ids = nodeIds(config);
@@ -63,14 +63,14 @@ function cutSides(config: AgreementConfig, plan: AgreementPlan): Sides | undefin
 
 type NodeInputs = Pick<AgreementPlan, 'ids' | 'inputs' | 'arithmetic'>;
 
-/** The nodes by input, lowest first; nodes with equal inputs by id. */
+/** Sorts the nodes by input, lowest first, breaking ties by ID. */
 export function rankedByInput(plan: NodeInputs): readonly NodeId[] {
   return sortedInputs(plan).map(({ id }) => id);
 }
 
 /**
- * Splits the nodes `ids` by input.
- * @param highSide How many are on the high side. Default: those at or above the midpoint of the range.
+ * Splits the nodes into a low side and a high side by input.
+ * @param highSide The size of the high side. By default, it has the nodes at or above the midpoint of the input range.
  */
 export function sidesOf(plan: NodeInputs, highSide?: number): Sides {
   const sorted = sortedInputs(plan);

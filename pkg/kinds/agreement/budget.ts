@@ -1,4 +1,4 @@
-/** The fault budget of agreement. A node that was restarted stays one of the f faulty nodes. */
+/** The fault budget of an agreement run. A node that restarts still counts as one of the f faulty nodes. */
 import { byzantineNodesOf } from '../../algorithms/agreement/bounds/resilience.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { FaultBudget } from '../../checkers/fault-budget.ts';

@@ -1,4 +1,4 @@
-/** Explains why the nodes of a run did not agree. Nothing is guessed: without evidence in the trace there is no reason. */
+/** Explains why the nodes in a run didn't agree. An explanation is given only if the trace supports it. */
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import { settingOfPlan } from '../../algorithms/agreement/plan.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -15,17 +15,17 @@ import { ROUNDS_LIMIT } from './schema.ts';
 
 interface Disagreement {
   readonly sentence: string;
-  /** The round in which lying nodes told the others different values. */
+  /** The round in which Byzantine nodes sent different values to different nodes. */
   readonly round?: number;
-  /** All honest nodes received the same honest values, so only lies can have made them differ. */
+  /** All honest nodes received the same honest values, so only Byzantine messages can explain the difference. */
   readonly isOnlyLies?: boolean;
 }
 
-/** Undefined when all agreed, or when the trace does not show why not. */
+/** Returns undefined if the nodes agreed, or if the trace doesn't show why they didn't. */
 export function explainDisagreement(history: AgreementHistory): Disagreement | undefined {
   const waiting = history.survivors.filter(({ decisions }) => decisions.length === 0);
   if (waiting.length === 0 && !decidedApart(history)) return undefined;
-  // The values were close, and only the master's word was missing.
+  // The values had converged, and the nodes were only waiting for the master to tell them to decide.
   if (whyOracleWaited(history) !== undefined) return undefined;
   return standstill(history, waiting) ?? tooFewRounds(history) ?? splitByLies(history);
 }
@@ -34,7 +34,7 @@ function decidedApart({ sortedDecisions, epsilon }: AgreementHistory): boolean {
   return compare(spread(sortedDecisions.map(({ exact }) => exact)), epsilon) > 0;
 }
 
-/** In an asynchronous model a node waits for n - f values, however long that takes. */
+/** In an asynchronous model, a node waits indefinitely for n - f values. */
 function standstill(
   history: AgreementHistory,
   waiting: readonly NodeHistory[],
@@ -47,12 +47,12 @@ function standstill(
   if (waiting.length === 0 || senders >= needed) return undefined;
   return {
     sentence:
-      `Each node waits for ${needed} values, its own included, but only ${count(senders, 'node')} still ` +
-      `${senders === 1 ? 'sends' : 'send'} any. So the nodes wait forever.`,
+      `Each node needs ${needed} values, including its own, but only ${count(senders, 'node')} ` +
+      `${senders === 1 ? 'is' : 'are'} still sending, so the nodes wait forever.`,
   };
 }
 
-/** The nodes still sending at the end: living honest nodes, and liars that were heard at all. */
+/** Returns the nodes that were still sending at the end: live honest nodes, and Byzantine nodes that weren't silent. */
 function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeHistory[] {
   const heard = new Set(
     honest.flatMap(({ rounds }) => rounds.at(-1)?.heard.map(([id]) => id) ?? []),
@@ -62,14 +62,14 @@ function activeSenders({ nodes, honest }: AgreementHistory): readonly NodeHistor
   );
 }
 
-/** The spread of the nodes that have to agree, in the last two rounds that all of them reached. */
+/** Returns the spread of the nodes that must agree, for the last two rounds that all of them reached. */
 function lastSpreads(history: AgreementHistory): readonly [before: number, last: number] {
   const complete = agreeingSpreads(history).filter(({ isComplete }) => isComplete);
   const [before, last] = complete.slice(-2).map((round) => toNumber(round.spread));
   return before === undefined || last === undefined ? [0, 0] : [before, last];
 }
 
-/** The values were still converging at the end, so more rounds may be enough. */
+/** Detects runs that were still converging at the end, and so might agree if given more rounds. */
 function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors, epsilon } = history;
   const [before, last] = lastSpreads(history);
@@ -82,7 +82,7 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
     rho === undefined
       ? `the last round left ${percent(last / before)} of their spread`
       : `each round leaves about ${percent(rho)} of their spread`;
-  // News needs up to n rounds to cross a graph, and the spread doesn't shrink evenly, so we allow twice the estimate.
+  // A value can take n rounds to cross a graph, and the spread shrinks unevenly, so we double the estimate.
   const more =
     2 * (plan.ids.length + Math.max(0, Math.log(toNumber(epsilon) / last) / Math.log(rate)));
   const rounds = Math.ceil((plan.maxRounds + more) / 10) * 10;
@@ -95,13 +95,13 @@ function tooFewRounds(history: AgreementHistory): Disagreement | undefined {
   return { sentence: `The values were still converging: ${pace}. ${advice}` };
 }
 
-/** A longer run gets close to the default of `master.runMs`. */
+/** Runs longer than this risk hitting the default `master.runMs`. */
 const LONG_RUN_MS = 100_000;
 
-/** A round that leaves more than this share does not bring values together. */
+/** A round that leaves more than this fraction of the spread counts as stalled. */
 const STALLED = 0.98;
 
-/** The liars sent two groups of nodes different values, and the groups now hold different values. */
+/** Detects two groups that received different values from Byzantine nodes and ended up with different values. */
 function splitByLies(history: AgreementHistory): Disagreement | undefined {
   const { plan, survivors } = history;
   if (plan.liars.length === 0) return undefined;
@@ -126,21 +126,20 @@ function splitByLies(history: AgreementHistory): Disagreement | undefined {
   );
   const end = `${formatShort(low.held, 2)} and ${formatShort(high.held, 2)}`;
   const [before, last] = lastSpreads(history);
-  const verb =
-    last > before / STALLED ? 'drive the two groups apart, to' : 'keep the two groups apart, at';
+  const verb = last > before / STALLED ? 'drove' : 'kept';
   const isOnlyLies = heardTheSame(history, round);
   return {
     round,
     isOnlyLies,
     sentence:
-      `In the last round, ${names(plan.liars)} sent ${first}, but ${second}. ` +
+      `In the last round, ${names(plan.liars)} sent ${first} but ${second}. ` +
       (isOnlyLies
-        ? `All other messages were the same, so only these lies ${verb} ${end}.`
-        : `The two groups stayed apart, at ${end}.`),
+        ? `All other messages were identical, so these values alone ${verb} the two groups apart (${end}).`
+        : `The two groups stayed apart (${end}).`),
   };
 }
 
-/** Whether all honest nodes used the same values of honest nodes: then only lies can have made them differ. */
+/** Whether all survivors used the same honest values, in which case only Byzantine messages can have split them. */
 function heardTheSame({ plan, survivors }: AgreementHistory, round: number): boolean {
   // These rules may treat a node's own value differently from the others.
   if (ALGORITHMS[plan.model].onGraph === true || plan.rule === 'own') return false;

@@ -1,4 +1,4 @@
-/** The graph of an experiment, from its field `agreement.topology` or from its matrix of weights. */
+/** Builds an experiment's graph from `agreement.topology` or from its weight matrix. */
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { buildTopology, topologyProblem } from '../../algorithms/topology/build.ts';
 import { DECIDABLE_NODES_MAX, iabcCut, type Cut } from '../../algorithms/topology/conditions.ts';
@@ -13,7 +13,7 @@ import type { Experiment } from '../../experiment/experiment.ts';
 import type { Rational } from '../../core/rational.ts';
 import { exactMatrix } from './weight-matrix.ts';
 
-/** The topology that an experiment asks for; the nodes are numbered in the order of the file. */
+/** Returns the experiment's topology, with the nodes numbered in the order that the file lists them. */
 export function topologyOf(experiment: WithTopology): TopologySpec {
   const { agreement, nodes } = experiment;
   const [rows, n] = [matrixOf(experiment), nodeCount(experiment)];
@@ -34,7 +34,7 @@ export function matrixOf({
   return exactMatrix(weights.matrix);
 }
 
-/** The receivers of each node. */
+/** Maps each node to the nodes that it sends to. */
 export function speaksToOf(
   experiment: WithTopology,
   graph: Graph,
@@ -45,14 +45,14 @@ export function speaksToOf(
   );
 }
 
-/** Undefined if the topology cannot be built on this number of nodes. */
+/** Returns undefined if the topology can't be built with this number of nodes. */
 export function agreementGraphOf(experiment: WithTopology): Graph | undefined {
   const spec = topologyOf(experiment);
   const n = nodeCount(experiment);
   return topologyProblem(spec, n) === undefined ? buildTopology(spec, n) : undefined;
 }
 
-/** Two groups that f Byzantine nodes can keep apart; for some larger graphs this takes too long to decide. */
+/** Finds two groups that f Byzantine nodes can keep apart. Returns `undecided` if that would take too long. */
 export function findCut(graph: Graph, f: number): Cut | 'none' | 'undecided' {
   const known = cutAtAnySize(graph, f);
   if (known === 'none') return known;
@@ -67,7 +67,7 @@ export function graphFieldsOf(
   const { f, fPer, weights = 'equal' } = experiment.agreement;
   const graph = agreementGraphOf(experiment);
   if (graph === undefined) return {};
-  // The proven rate is that of equal weights, and of f liars in all.
+  // The proven rate assumes equal weights and at most f Byzantine nodes in total.
   const hasRate = weights === 'equal' && fPer !== 'neighbourhood' && findCut(graph, f) === 'none';
   return {
     speaksTo: speaksToOf(experiment, graph),
@@ -76,7 +76,7 @@ export function graphFieldsOf(
   };
 }
 
-/** All that the graph itself depends on. */
+/** The settings that determine the graph. */
 export interface WithTopology {
   readonly agreement: Pick<AgreementExperiment['agreement'], 'topology' | 'weights'>;
   readonly nodes: Experiment['nodes'];

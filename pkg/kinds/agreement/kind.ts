@@ -1,4 +1,4 @@
-/** Agreement on a number, as one of the kinds of experiments. */
+/** Defines the `agreement` experiment kind, in which nodes agree on a number. */
 import type { Kind } from '../../experiment/kind.ts';
 import { adversaryPlan } from './adversaries.ts';
 import { AGREEMENT_CHECKS } from './checks/registry.ts';
@@ -20,10 +20,10 @@ import { agreementView } from './view/view.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import type { AgreementMessage } from '../../algorithms/agreement/protocol.ts';
 
-/** The name of the file that replaces the user's file in a run folder. */
+/** The file name under which a custom rule is saved in the run folder. */
 const RULE_FILE = 'rule.js';
 
-/** The same experiment with another path to its rule, if that is the user's own. */
+/** Rewrites the path to the experiment's custom rule, if it has one. */
 function withRuleIn(config: AgreementConfig, place: (file: string) => string): AgreementConfig {
   const { rule } = config.agreement;
   if (typeof rule === 'string') return config;

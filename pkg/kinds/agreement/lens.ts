@@ -1,4 +1,4 @@
-/** The lenses through which liars read and rewrite messages of agreement, one for each family of messages. */
+/** Lenses that let Byzantine nodes read and rewrite agreement messages. Each message family has its own lens. */
 import {
   type Arithmetic,
   float,
@@ -15,7 +15,7 @@ import type { Claim, Lens, LensFeature, Numbers } from '../../faults/lens.ts';
 
 type AgreementLens<V> = Lens<AgreementMessage, V>;
 
-/** The lens for the messages of a model. @param delphi Where the checkpoints of async-delphi are. */
+/** Returns the lens for a model's messages. @param delphi The checkpoint layout for `async-delphi`. */
 export function agreementLens<V>(
   model: Model,
   arithmetic: Arithmetic<V>,
@@ -24,7 +24,7 @@ export function agreementLens<V>(
   return LENSES[model](arithmetic, delphi);
 }
 
-/** Apart from `models/`, because node processes need the lenses, but no checks or rules. */
+/** This is separate from `models/` because node processes need the lenses but not the checks or validation rules. */
 const LENSES: Readonly<
   Record<Model, <V>(arithmetic: Arithmetic<V>, delphi: DelphiSpec) => AgreementLens<V>>
 > = {
@@ -38,17 +38,17 @@ const LENSES: Readonly<
   'sync-graph': valueLens,
   'async-witness': witnessLens,
   'sync-gradecast': gradecastLens,
-  // Both kinds of echo count as claiming a value, including echoes that repeat those of others.
+  // Both kinds of echo count as claiming a value, even if they only repeat another node's echo.
   'async-binary': common,
   'async-delphi': (arithmetic, delphi) => delphiLens(arithmetic, new DelphiGrid(delphi)),
 };
 
-/** Whether the messages of a model have this feature. */
+/** Whether a model's messages support this feature. */
 export function hasLensFeature(model: Model, feature: LensFeature): boolean {
   return agreementLens(model, float)[feature] !== undefined;
 }
 
-/** For plain values, and the frozen values of nodes that have halted. */
+/** Handles plain values and the frozen values of halted nodes. */
 function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
@@ -56,7 +56,7 @@ function valueLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   };
 }
 
-/** In a broadcast, only `init` carries the node's own value; echoes repeat the values of others. */
+/** In a broadcast, only `init` carries the node's own value. Echoes repeat other nodes' values. */
 function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   return {
     ...common(arithmetic),
@@ -69,7 +69,7 @@ function witnessLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   };
 }
 
-/** A node's own value is what it casts; the rest of a gradecast quotes others. */
+/** In gradecast, only the first message carries the node's own value. Later messages quote other nodes. */
 function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
   const { parse, toJson } = arithmetic;
   return {
@@ -90,8 +90,8 @@ function gradecastLens<V>(arithmetic: Arithmetic<V>): AgreementLens<V> {
 }
 
 /**
- * A message about all checkpoints (ECHO at the start of a round, and most ECHO2) claims the value that they
- * yield together. To lie with a value, a node sends what it would send if it had started with that value.
+ * A message that covers all checkpoints (the first ECHO of a round, and most ECHO2 messages) claims the value that its
+ * weights produce. To forge a value, a node sends what it would have sent if that value had been its input.
  */
 function delphiLens<V>(arithmetic: Arithmetic<V>, grid: DelphiGrid): AgreementLens<V> {
   return {
@@ -149,7 +149,7 @@ function numbersOf<V>(arithmetic: Arithmetic<V>): Numbers<V> {
     toNumber: (value) => toNumber(toExact(value)),
     of(value) {
       const parsed = parse(value);
-      if (parsed === undefined) throw new RangeError(`not a finite number: ${value}`);
+      if (parsed === undefined) throw new RangeError(`Expected a finite number, but got ${value}`);
       return parsed;
     },
   };

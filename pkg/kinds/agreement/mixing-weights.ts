@@ -1,4 +1,4 @@
-/** The mixing weights that `agreement.weights` asks for, and why they may not do. */
+/** Computes and validates the mixing weights specified by `agreement.weights`. */
 import { periodOf } from '../../algorithms/agreement/bounds/mixing-theory.ts';
 import { mixingMatrix } from '../../algorithms/agreement/mixing.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
@@ -25,7 +25,7 @@ type Weighted = Pick<AgreementExperiment, 'agreement' | 'nodes'>;
 
 const FIELD = 'agreement.weights';
 
-/** The field `weights` of the plan; undefined for equal weights. */
+/** Returns the plan's `weights` field, or undefined for equal weights. */
 export function plannedWeights(experiment: Weighted): AgreementPlan['weights'] {
   const { weights = 'equal' } = experiment.agreement;
   const graph = agreementGraphOf(experiment);
@@ -49,8 +49,8 @@ export function plannedWeights(experiment: Weighted): AgreementPlan['weights'] {
 export const weightRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
     doc:
-      '`agreement.weights` needs f = 0 and a built-in rule. No weight is negative, not even that of a node itself. ' +
-      '`metropolis` and `step` need edges that go both ways. A matrix must converge.',
+      "`agreement.weights` requires f = 0 and a built-in rule. No weight can be negative, including a node's own. " +
+      '`metropolis` and `step` require bidirectional edges, and a matrix must converge.',
     reads: ['nodes', 'agreement.f', 'agreement.rule', 'agreement.topology', FIELD],
     check(experiment, refuse) {
       const problem = weightsProblem(experiment);
@@ -59,13 +59,14 @@ export const weightRules: readonly ConfigRule<AgreementExperiment>[] = [
   },
 ];
 
-/** Why the weights cannot be used; undefined if they can. */
+/** Explains why the weights can't be used. Returns undefined if they're valid. */
 export function weightsProblem(experiment: Weighted): string | undefined {
   const { weights = 'equal', f, rule } = experiment.agreement;
   if (weights === 'equal') return undefined;
-  if (f > 0) return `weights tolerate no faulty node, but f = ${f}; set f: 0, or leave them out`;
+  if (f > 0)
+    return `Mixing weights require f = 0, but f is ${f}. Set f to 0 or remove the weights.`;
   if (typeof rule !== 'string')
-    return 'a rule of your own chooses its weights itself; leave them out';
+    return 'A custom rule chooses its own weights. Remove this setting.';
   const isMatrix = typeof weights === 'object' && 'matrix' in weights;
   const graph = agreementGraphOf(experiment);
   const problem = isMatrix ? matrixProblem(experiment) : graph && formulaProblem(experiment, graph);
@@ -78,8 +79,8 @@ export function weightsProblem(experiment: Weighted): string | undefined {
   };
   const period = periodOf(mixingMatrix(plan));
   if (period === 1) return undefined;
-  const remedy = isMatrix ? 'give a node some weight of its own' : 'use a smaller step';
-  return `the values would not converge, but go round every ${period} rounds (rho = 1); ${remedy}`;
+  const remedy = isMatrix ? 'Give at least one node a positive self-weight' : 'Use a smaller step';
+  return `The values would cycle every ${period} rounds instead of converging (rho = 1). ${remedy}.`;
 }
 
 function formulaProblem(experiment: Weighted, graph: Graph): string | undefined {
@@ -88,34 +89,34 @@ function formulaProblem(experiment: Weighted, graph: Graph): string | undefined 
   for (const [from, receivers] of graph.entries()) {
     const to = receivers.find((other) => graph[other]?.includes(from) !== true);
     if (to !== undefined)
-      return `the edge from ${ids[from]} to ${ids[to]} goes only one way; use equal, or a matrix`;
+      return `These weights require bidirectional edges, but the edge from ${ids[from]} to ${ids[to]} is one-way. Use equal weights or a matrix.`;
   }
   if (typeof weights !== 'object' || !('step' in weights)) return undefined;
   const degree = Math.max(...graph.map(({ length }) => length));
   const step = weightOf(weights.step);
   if (compare(mul(step, fraction(BigInt(degree))), ONE) <= 0) return undefined;
   const node = ids[graph.findIndex(({ length }) => length === degree)];
-  return `${node} has ${count(degree, 'neighbour')}, so a step of ${formatExact(step)} makes its own weight negative; use at most 1/${degree}`;
+  return `${node} has ${count(degree, 'neighbor')}, so a step of ${formatExact(step)} makes its own weight negative. Use a step of at most 1/${degree}.`;
 }
 
 function matrixProblem(experiment: Weighted): string | undefined {
   const [ids, rows = []] = [nodeIds(experiment), matrixOf(experiment)];
   const { length: n } = ids;
   if (rows.length !== n || rows.some(({ length }) => length !== n))
-    return `${count(n, 'node')} need a matrix of ${n} rows with ${n} numbers each`;
+    return `The matrix must be ${n} by ${n} because the experiment has ${count(n, 'node')}.`;
   const { topology } = experiment.agreement;
   const named = agreementGraphOf({ ...experiment, agreement: { topology } });
   for (const [i, row] of rows.entries()) {
     const negative = row.findIndex((entry) => entry.n < 0n);
     if (negative >= 0)
-      return `${ids[i]} gives ${ids[negative]} the weight ${formatExact(row[negative] ?? ZERO)}, but negative weights aren't supported, because values could leave the range of the inputs`;
+      return `${ids[i]} gives ${ids[negative]} a weight of ${formatExact(row[negative] ?? ZERO)}. Negative weights aren't supported because values could leave the range of the inputs.`;
     if (row.every((entry) => entry.n === 0n))
-      return `the row of ${ids[i]} has only zeros; give it a weight of its own`;
+      return `The row for ${ids[i]} contains only zeros. Give the node a positive self-weight.`;
     const unheard = row.findIndex(
       (entry, j) => j !== i && entry.n > 0n && named?.[j]?.includes(i) === false,
     );
     if (unheard >= 0)
-      return `${ids[i]} gives weight to ${ids[unheard]}, but does not hear it in agreement.topology; leave that out, as the matrix is the graph`;
+      return `${ids[i]} gives weight to ${ids[unheard]}, but agreement.topology has no edge from ${ids[unheard]} to ${ids[i]}. Remove agreement.topology, because the matrix already defines the graph.`;
   }
   return undefined;
 }

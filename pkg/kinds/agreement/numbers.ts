@@ -1,4 +1,4 @@
-/** What rules and models ask about the inputs and the epsilon of an experiment. */
+/** Helpers that give validation rules and models access to an experiment's inputs and epsilon. */
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import { targetSpread } from '../../algorithms/agreement/bounds/contraction.ts';
 import { checkResilience } from '../../algorithms/agreement/bounds/resilience.ts';
@@ -7,17 +7,17 @@ import { epsilonOf, spreadOf } from '../../algorithms/agreement/spread.ts';
 import type { Path } from '../../experiment/schema/problem.ts';
 import { type AgreementExperiment, inputBounds, inputsOf, settingOf } from './schema.ts';
 
-/** The spread of the inputs, or the largest that they can have if they are drawn. */
+/** Returns the spread of the inputs. For random inputs, this is the largest possible spread. */
 export function inputSpread(experiment: AgreementExperiment): Rational {
   return spreadOf(experiment.agreement.arithmetic, inputBounds(experiment));
 }
 
-/** The spread for which rounds are counted. */
+/** Returns the target spread that round counts are computed for. */
 export function goalSpread({ agreement }: AgreementExperiment): Rational {
   return targetSpread(agreement.arithmetic, epsilonOf(agreement));
 }
 
-/** Whether another rule refuses the experiment for a reason that makes counting its rounds pointless. */
+/** Whether another rule already rejects the experiment, which makes counting its rounds pointless. */
 export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
   const { stop, outsideModel } = experiment.agreement;
   const setting = settingOf(experiment);
@@ -28,7 +28,7 @@ export function isRefusedAnyway(experiment: AgreementExperiment): boolean {
   );
 }
 
-/** The inputs and the epsilon that are texts, although the arithmetic has no fractions. */
+/** Returns the paths of any inputs or epsilon given as strings, which only rational arithmetic allows. */
 export function misplacedTexts(experiment: AgreementExperiment): readonly Path[] {
   const { arithmetic, epsilon } = experiment.agreement;
   if (arithmetic === 'rational') return [];
@@ -37,7 +37,7 @@ export function misplacedTexts(experiment: AgreementExperiment): readonly Path[]
     .map(([, path]) => path);
 }
 
-/** Each input with its path; none if the inputs are drawn. */
+/** Returns each input with its path, or an empty list if the inputs are random. */
 export function listedInputs(
   experiment: AgreementExperiment,
 ): readonly (readonly [ValueJson, Path])[] {

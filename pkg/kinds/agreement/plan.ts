@@ -1,4 +1,4 @@
-/** Plans a run of agreement: draws its inputs and crashes from the seed, and fixes the number of rounds. */
+/** Plans an agreement run by generating its inputs and crashes from the seed and choosing the number of rounds. */
 import type { ValueJson } from '../../algorithms/agreement/arithmetic.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
 import { toText } from '../../core/rational.ts';
@@ -19,8 +19,8 @@ import { rankedByInput } from './adversaries.ts';
 import { UserRule } from './user-rule.ts';
 
 /**
- * The plan of a valid configuration.
- * @throws {LabError} `ERR_PROTOCOL` when its rule is the user's own, and cannot be used.
+ * Builds the plan for a valid configuration.
+ * @throws {LabError} `ERR_PROTOCOL` if the configuration has a custom rule that can't be used.
  */
 export function agreementPlan(config: AgreementConfig, context: PlanContext): AgreementPlan {
   const { rule } = config.agreement;
@@ -31,7 +31,7 @@ export function agreementPlan(config: AgreementConfig, context: PlanContext): Ag
     code: bundle(rule.file, 'agreement.rule.file'),
     ...(claimed === undefined ? {} : { claimed: toText(claimed) }),
   } as const;
-  // Loads the rule under the name of its file, which later errors then quote.
+  // Load the rule with its file name first, so that later errors can mention the file.
   UserRule.of(own.code, rule.file);
   const plan = planOf(config, own, context);
   tryRule(plan);
@@ -56,7 +56,7 @@ function planOf(
     listed === undefined && crash.ladder !== undefined
       ? planCrashLadder({ ids, ranked: rankedByInput(honest), rungs: crash.ladder })
       : listedOrDrawnCrashes(config.faults, { ids, faulty, f: agreement.f, random });
-  // Count the nodes that actually fail: several schedule entries may have drawn the same nodes.
+  // Count the nodes that actually fail, because several schedule entries may have picked the same node.
   const reason = outsideModel({
     ...config,
     faults: {
@@ -65,7 +65,7 @@ function planOf(
       schedule: withChosenNodes(config.faults.schedule, schedule),
     },
   });
-  // Traces list the fields of a plan in this order.
+  // The order matters, because traces list the plan's fields in this order.
   const { delta, ...graphFields } =
     MODEL_SUPPORT[agreement.model].planFields?.(config, honest) ?? {};
   return {
@@ -92,9 +92,9 @@ function planOf(
   };
 }
 
-/** R for `stop: rounds`, from the inputs that were drawn. */
+/** Computes the round count R for `stop: rounds` from the actual inputs. */
 function plannedRounds(config: AgreementConfig, inputs: readonly ValueJson[]): number {
   const rounds = fixedRounds(config, spreadOf(config.agreement.arithmetic, inputs));
-  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
+  invariant(rounds !== undefined, 'A valid configuration must fit within maxRounds');
   return rounds;
 }

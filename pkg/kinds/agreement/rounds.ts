@@ -1,19 +1,16 @@
-/**
- * How many rounds theory proves to be enough for an experiment. The rules of the file, the plan and the search all
- * ask here, so they cannot disagree.
- */
+/** Computes proven round counts. Validation, planning, and simulation testing all use this, so they can't disagree. */
 import { fraction, max, type Rational } from '../../core/rational.ts';
 import { ROUNDS_LIMIT, type AgreementExperiment } from './schema.ts';
 import { inputSpread } from './numbers.ts';
 import { MODEL_SUPPORT } from './models/registry.ts';
 
-/** A generous bound on the spread that liars can feign. With `stop: local`, nodes count rounds for what they receive. */
+/** A generous bound on the spread that Byzantine nodes can fake, which inflates round estimates with `stop: local`. */
 const FEIGNED_SPREAD = fraction(10n ** 10n);
 
 /**
- * The rounds that bring values with this spread within epsilon.
- * @param limit Bounds the search. Delphi has a formula, whose result may be higher.
- * @returns undefined if no number within the limit is proven to be enough.
+ * Returns the number of rounds that's proven to bring `spread` within epsilon.
+ * @param limit The highest round count to try. Delphi uses a formula, so its result can exceed this.
+ * @returns undefined if no round count within the limit is proven to be enough.
  */
 export function provenRounds(
   experiment: AgreementExperiment,
@@ -23,10 +20,7 @@ export function provenRounds(
   return MODEL_SUPPORT[experiment.agreement.model].provenRounds(experiment, spread, limit);
 }
 
-/**
- * R for `stop: rounds`.
- * @returns undefined if more rounds are needed than allowed.
- */
+/** Returns the round count R for `stop: rounds`, or undefined if it would exceed `maxRounds`. */
 export function fixedRounds(experiment: AgreementExperiment, spread: Rational): number | undefined {
   const { model, maxRounds } = experiment.agreement;
   const own = MODEL_SUPPORT[model].fixedRounds;
@@ -34,8 +28,8 @@ export function fixedRounds(experiment: AgreementExperiment, spread: Rational): 
 }
 
 /**
- * The rounds after which every node has decided, whatever the faults.
- * @returns undefined if nothing is guaranteed: outside the model, or without a proven factor.
+ * Returns the number of rounds after which every node is guaranteed to have decided, regardless of faults.
+ * @returns undefined if the experiment is outside the fault model or has no proven contraction factor.
  */
 export function guaranteedRounds(experiment: AgreementExperiment): number | undefined {
   const isLocal = experiment.agreement.stop === 'local';
@@ -43,6 +37,6 @@ export function guaranteedRounds(experiment: AgreementExperiment): number | unde
   const seen =
     isLocal && experiment.faults.liars !== undefined ? max(spread, FEIGNED_SPREAD) : spread;
   const rounds = provenRounds(experiment, seen, ROUNDS_LIMIT);
-  // With `stop: local`, the first round only estimates.
+  // With `stop: local`, the first round is used only to estimate the round count.
   return rounds !== undefined && isLocal ? rounds + 1 : rounds;
 }

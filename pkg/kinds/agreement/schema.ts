@@ -1,4 +1,4 @@
-/** The schema of an agreement experiment. Its `agreement` section gives the problem, the model and the rule. */
+/** The schema for agreement experiments. The `agreement` section specifies the problem, the model, and the rule. */
 import * as z from 'zod';
 import {
   commonFields,
@@ -26,7 +26,7 @@ import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import { setDefault, valueAt } from '../../experiment/schema/problem.ts';
 import { matrixSchemas } from '../../experiment/schema/sections/table-reference.ts';
 
-/** The highest `agreement.maxRounds`. */
+/** The maximum value of `agreement.maxRounds`. */
 export const ROUNDS_LIMIT = 100_000;
 
 const mixCount = z
@@ -38,10 +38,10 @@ const mixCount = z
 const factor = z
   .union([z.number().min(0).lt(1), z.string().overwrite(normalizeNumberText).refine(isFactor)])
   .meta({
-    title: 'a number from 0 to below 1, or a text such as 1/2',
+    title: 'a number that is at least 0 and less than 1, or a fraction such as 1/2',
     description:
-      'The contraction factor that the rule claims: no round leaves more of the spread. `contraction` looks for ' +
-      'a round that does. Without it there is only `stop: master`.',
+      'The contraction factor that the rule claims, which is the largest fraction of the spread that a round can leave. ' +
+      'The `contraction` check searches for a counterexample. Without a factor, you must use `stop: master`.',
   });
 
 const ownRule = z.strictObject({
@@ -50,37 +50,37 @@ const ownRule = z.strictObject({
     .min(1)
     .meta({
       description:
-        'A rule of your own: a JavaScript or TypeScript file with `export default (values, {n, f, own, heard, neighbours}) ' +
-        '=> number`, relative to the experiment file. See [protocols.md](protocols.md#averaging-rules).',
+        'The path to a custom rule, relative to the experiment file. This is a JavaScript or TypeScript file with ' +
+        '`export default (values, {n, f, own, heard, neighbours}) => number`. See [protocols.md](protocols.md#averaging-rules).',
     }),
   factor: factor.optional(),
 });
 
-/** The averaging rule: the name of a built-in one, or a file. */
+/** The averaging rule, given as either a built-in name or a file. */
 const rule = z.union([z.enum(RULES), ownRule]).default('select');
 
 const weightsSchema = z
   .union([
     z.enum(['equal', 'metropolis']),
     z.strictObject({
-      step: positiveValueSchema.meta({ description: 'The weight of every neighbour.' }),
+      step: positiveValueSchema.meta({ description: 'The weight given to each neighbor.' }),
     }),
     z.strictObject({
       matrix: z.array(z.array(valueSchema).max(NODES_MAX)).max(NODES_MAX).meta({
         title: 'a list of rows of numbers',
         description:
-          'Row i has the weights that node i gives, and is divided by its sum. It is also the graph.',
+          'Row i lists the weights that node i uses, and is normalized to sum to 1. The matrix also defines the graph.',
       }),
     }),
     ...matrixSchemas,
   ])
   .optional()
   .meta({
-    title: 'equal, metropolis, {step: 0.1} or {file: w.csv}',
+    title: 'equal, metropolis, {step: 0.1}, or {file: w.csv}',
     description:
-      '`sync-graph` with f = 0: the [mixing weights](theory.md#mixing-weights) that a node gives to its neighbours; the ' +
-      'rest is its own. `equal`, the default: 1/(1 + d) with d neighbours. `metropolis`: 1/(1 + the larger degree of the ' +
-      'two nodes). `{file}`: a table that is read as `matrix`.',
+      'For `sync-graph` with f = 0, the [mixing weights](theory.md#mixing-weights) that a node gives its neighbors. The ' +
+      "remaining weight goes to the node's own value. `equal` (the default) uses 1/(1 + d) for a node with d neighbors. " +
+      '`metropolis` uses 1/(1 + d), where d is the larger degree of the two nodes. `{file}` reads `matrix` from a file.',
   });
 
 function isFactor(text: string): boolean {
@@ -95,21 +95,19 @@ const agreementSchema = z
       .default('async-crash')
       .meta({
         description:
-          'What may go wrong, and whether rounds have a time limit ([more](theory.md#models)). It decides how many ' +
-          'values a node waits for, and how many extreme ones it drops. sync-crash tolerates ' +
-          'any f < n, async-crash needs n > 2f, sync-byzantine n > 3f, async-byzantine n > ' +
-          '5f. sync-graph is for incomplete graphs (`topology`) that tolerate f liars, with ' +
-          'timed rounds.',
+          'The fault and timing [model](theory.md#models). It determines how many values a node waits for and how ' +
+          'many extreme values it discards. `sync-crash` tolerates any f < n, `async-crash` requires n > 2f, ' +
+          '`sync-byzantine` requires n > 3f, and `async-byzantine` requires n > 5f. `sync-graph` runs synchronous ' +
+          'rounds on an incomplete graph (`topology`), which must tolerate f Byzantine nodes.',
       }),
     rule: rule.meta({
       title: `one of ${RULES.join(', ')}, or {file: ./mine.mjs}`,
       description:
-        'How a node averages the values that are left after it has dropped extreme ones. ' +
-        '`select`: the mean of every k-th value in ascending order; it is faster the larger ' +
-        'n is compared to f. `midpoint`: the middle between the lowest and the highest; it ' +
-        'halves the spread. `mean`: the mean of all. `median`: only there to show that it ' +
-        'may never converge. `w-msr` and `iabc` are for sync-graph: the mean of the own ' +
-        'value and of those that are left of the neighbours. `{file}`: a rule of your own.',
+        'How a node averages the values that remain after it discards the extremes. `select` takes the mean of ' +
+        'every kth value in sorted order, and converges faster as n grows relative to f. `midpoint` averages the ' +
+        'lowest and highest values, which halves the spread. `mean` averages all the values. `median` may never ' +
+        "converge, and is included only to demonstrate that. `w-msr` and `iabc`, for `sync-graph`, average the node's " +
+        "own value with its neighbors' remaining values. `{file}` loads a custom rule.",
     }),
     topology: topologySchema,
     weights: weightsSchema,
@@ -119,65 +117,66 @@ const agreementSchema = z
       .max(NODES_MAX - 1)
       .meta({
         description:
-          'At most this many nodes may fail, crashed and lying ones together. A larger f ' +
-          'tolerates more faults, needs more nodes and takes more rounds.',
+          'The maximum number of faulty nodes, counting both crashed and Byzantine nodes. A larger f ' +
+          'tolerates more faults, but requires more nodes and more rounds.',
       }),
     fPer: z
       .enum(['graph', 'neighbourhood'])
       .optional()
       .meta({
         description:
-          '`sync-graph`: what `f` limits. `graph`, the default: all faulty nodes together (f-total). `neighbourhood`: the ' +
-          'liars that each honest node hears (f-local); then no node may crash.',
+          'For `sync-graph`, how `f` is counted. `graph` (the default) limits the total number of faulty nodes (f-total). ' +
+          "`neighbourhood` limits each honest node's Byzantine neighbors (f-local), and doesn't allow crashes.",
       }),
     mixed: z
       .strictObject({
         asymmetric: mixCount.meta({
-          description: 'At most this many nodes tell every other node a different lie.',
+          description:
+            'The maximum number of nodes that send different false values to different nodes.',
         }),
         symmetric: mixCount.meta({
-          description: 'At most this many nodes tell all other nodes the same lie.',
+          description: 'The maximum number of nodes that send the same false value to all nodes.',
         }),
         benign: mixCount.meta({
-          description: 'At most this many nodes are silent, which all others notice.',
+          description: 'The maximum number of silent nodes, which all other nodes can detect.',
         }),
       })
       .optional()
       .meta({
         description:
-          '`sync-mixed`: `agreement.f` by kind of fault; fewer nodes are needed than if all were of the ' +
-          'worst kind. Default: all asymmetric.',
+          'For `sync-mixed`, how `agreement.f` is divided among fault types. Milder faults require fewer nodes. ' +
+          'By default, all faults are asymmetric.',
       }),
     delphi: z
       .strictObject({
         rho0: positiveValueSchema.meta({
           description:
-            'Distance between the finest checkpoints. Decisions may leave the range of the ' +
-            'inputs by this much.',
+            'The spacing of the finest checkpoints. Decisions can fall outside the range of the ' +
+            'inputs by up to this amount.',
         }),
         delta: positiveValueSchema.meta({
           description:
-            'The inputs are at most this far apart. The number of rounds grows with its ' +
-            'logarithm.',
+            'An upper bound on the spread of the inputs. The number of rounds grows logarithmically with it.',
         }),
       })
       .optional()
-      .meta({ description: '`async-delphi`: where its checkpoints are, and how far they reach.' }),
+      .meta({ description: 'For `async-delphi`, the spacing and range of the checkpoints.' }),
     epsilon: positiveValueSchema.default(0.001).meta({
-      description: 'Decisions may lie at most this far apart. A smaller value takes more rounds.',
+      description:
+        'The maximum difference between any two decisions. A smaller value takes more rounds.',
     }),
     stop: z
       .enum(STOPS)
       .default('master')
       .meta({
         description:
-          'Who ends the run. `master`: the master sees all values and stops everyone ' +
-          '(convenient, but not a distributed protocol). `rounds`: a number of rounds that is ' +
-          'computed in advance from the spread of the inputs and the proven factor. `local`: ' +
-          'each node estimates the rounds itself and halts; in async-crash this needs n > 3f.',
+          'When the nodes stop. With `master`, the master watches all values and tells the nodes when to decide, ' +
+          "which is convenient but isn't a distributed protocol. With `rounds`, the round count is computed in " +
+          'advance from the input spread and the proven factor. With `local`, each node estimates the round count ' +
+          'and halts on its own, which requires n > 3f in `async-crash`.',
       }),
     maxRounds: z.int().min(1).max(ROUNDS_LIMIT).default(200).meta({
-      description: 'A node that has not decided after this many rounds gives up.',
+      description: "A node gives up if it hasn't decided after this many rounds.",
       unit: 'rounds',
     }),
     arithmetic: z
@@ -185,14 +184,14 @@ const agreementSchema = z
       .default('float')
       .meta({
         description:
-          '`float`: double precision, fast. `rational`: exact fractions, to check theory; the numbers ' +
-          'get longer with every round.',
+          '`float` uses double precision and is fast. `rational` uses exact fractions, which is useful for checking ' +
+          'proven bounds, but the numbers get longer with every round.',
       }),
     outsideModel: outsideModelSchema,
   })
-  .meta({ description: 'The agreement problem and how it is solved.' });
+  .meta({ description: 'The agreement problem and the algorithm that solves it.' });
 
-export const AGREEMENT_DOC = 'nodes agree on a number, approximately';
+export const AGREEMENT_DOC = 'nodes reach approximate agreement on a number';
 
 export const agreementExperimentSchema = z.strictObject({
   ...commonFields('agreement', AGREEMENT_DOC),
@@ -208,7 +207,7 @@ export const agreementExperimentSchema = z.strictObject({
 export type AgreementExperiment = DeepReadonly<z.output<typeof agreementExperimentSchema>>;
 export type AgreementConfig = AgreementExperiment & { readonly name: string };
 
-/** A model without the rule `select` defaults to its first rule. */
+/** A model that doesn't support `select` defaults to its first rule. */
 export function addDefaultRule(data: unknown): void {
   const model = valueAt(data, ['agreement', 'model']);
   const algorithm = Object.values(ALGORITHMS).find((one) => one.model === model);
@@ -216,25 +215,25 @@ export function addDefaultRule(data: unknown): void {
   setDefault(data, 'agreement', 'rule', algorithm.rules[0]);
 }
 
-/** The fields that are exact fractions with `arithmetic: rational`. */
+/** Lists the settings that are read as exact fractions with `arithmetic: rational`. */
 export function exactFields(data: unknown): readonly string[] {
   if (!/^rational$/i.test(String(valueAt(data, ['agreement', 'arithmetic'])))) return [];
   const own = ['epsilon', 'delphi.rho0', 'delphi.delta'].map((name) => `agreement.${name}`);
   return ['nodes.inputs', 'nodes.input', ...own];
 }
 
-/** The inputs as the file gives them. */
+/** Returns the inputs as written in the experiment file. */
 export function inputsOf({ nodes }: Pick<AgreementExperiment, 'nodes'>): Inputs {
   return 'count' in nodes ? nodes.inputs : nodes.map(({ input }) => input);
 }
 
-/** Values between which all inputs lie: the inputs themselves, or the bounds from which they are drawn. */
+/** Returns values that span all inputs: either the inputs themselves, or the bounds of their random distribution. */
 export function inputBounds(experiment: Pick<AgreementExperiment, 'nodes'>): readonly ValueJson[] {
   const inputs = inputsOf(experiment);
   return 'uniform' in inputs ? [inputs.uniform.min, inputs.uniform.max] : inputs;
 }
 
-/** The model, rule, n and f of an experiment. */
+/** Extracts an experiment's model, rule, n, and f. */
 export function settingOf(
   experiment: Pick<AgreementExperiment, 'agreement' | 'nodes'>,
 ): AgreementSetting {
@@ -250,7 +249,7 @@ export function settingOf(
   };
 }
 
-/** The scheduler that the file names, or else the one that the liars' strategy implies. */
+/** Returns the configured scheduler, or else the one implied by the Byzantine strategy. */
 export function schedulerConfigOf({
   faults,
 }: Pick<AgreementExperiment, 'faults'>): AgreementExperiment['faults']['scheduler'] {

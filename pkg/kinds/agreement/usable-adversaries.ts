@@ -1,4 +1,6 @@
-/** Which strategies of liars and schedulers fit which model. It depends on what the model's messages can express. */
+/**
+ * Determines which Byzantine strategies and schedulers work with each model, based on what its messages can express.
+ */
 import { ALGORITHMS } from '../../algorithms/agreement/models/registry.ts';
 import type { Model } from '../../algorithms/agreement/plan.ts';
 import { isSynchronous } from '../../algorithms/agreement/protocol.ts';
@@ -8,46 +10,46 @@ import { LIARS, SCHEDULERS } from '../../faults/adversaries/registry.ts';
 import type { LensFeature } from '../../faults/lens.ts';
 import { hasLensFeature } from './lens.ts';
 
-/** The reason that is given when a model lacks the feature that a strategy needs. */
+/** The explanation given when a model lacks a feature that a strategy needs. */
 const MISSING_FEATURE: Readonly<Record<LensFeature, string>> = {
-  halted: 'no node announces its decision',
-  inNameOf: 'messages name no origin, and the transport proves who speaks',
-  isInitOrEcho: 'nothing is broadcast reliably',
-  report: 'no node reports what it has delivered',
-  quote: 'no node quotes others, as in a gradecast',
+  halted: "nodes don't announce their decisions",
+  inNameOf: "messages don't name an origin and the transport authenticates the sender",
+  isInitOrEcho: "it doesn't use reliable broadcast",
+  report: "nodes don't report what they've delivered",
+  quote: "nodes don't quote each other's values, as they do in gradecast",
 };
 
-/** Why a strategy of liars does not fit a model; undefined if it does. */
+/** Explains why a Byzantine strategy doesn't work with a model. Returns undefined if it does. */
 export function whyLiarUnusable(name: LiarName, model: Model): string | undefined {
   const { needs, sides, scheduler, truthful, partial }: LiarStrategy = LIARS[name];
   if (truthful !== true && ALGORITHMS[model].tolerates === 'omissions') {
-    return `in ${model} no node lies, messages are only left out; use omit, own-side, silent or silent-after`;
+    return `In ${model}, nodes can omit messages but can't forge them. Use omit, own-side, silent, or silent-after.`;
   }
   if (partial === true && ALGORITHMS[model].mixesFaults === true) {
-    return `${model} has no kind of fault that sends to only some nodes; use silent`;
+    return `${model} has no fault type that sends to only some nodes. Use silent.`;
   }
   if (sides === 'cut' && ALGORITHMS[model].onGraph !== true) {
-    return `there is no graph in ${model} that could be cut`;
+    return `${model} has no graph to cut.`;
   }
   if (scheduler !== undefined && isSynchronous({ model })) {
-    return `messages of ${model} arrive on time under any scheduler; use split-brain`;
+    return `This strategy needs a scheduler, but messages in ${model} always arrive on time. Use split-brain.`;
   }
   return needs === undefined || hasLensFeature(model, needs)
     ? undefined
-    : `in ${model} ${MISSING_FEATURE[needs]}`;
+    : `This strategy doesn't work with ${model} because ${MISSING_FEATURE[needs]}.`;
 }
 
-/** Why a scheduler does not fit a model; undefined if it does. */
+/** Explains why a scheduler doesn't work with a model. Returns undefined if it does. */
 export function whySchedulerUnusable(name: SchedulerName, model: Model): string | undefined {
   if (isSynchronous({ model })) {
-    return `messages of ${model} arrive on time; use an asynchronous model`;
+    return `Messages in ${model} always arrive on time. To use a scheduler, choose an asynchronous model.`;
   }
   const { needs }: Scheduler = SCHEDULERS[name];
   if (needs === undefined || hasLensFeature(model, needs)) return undefined;
-  return `in ${model} ${MISSING_FEATURE[needs]}; use slow-side`;
+  return `This scheduler doesn't work with ${model} because ${MISSING_FEATURE[needs]}. Use slow-side.`;
 }
 
-/** The strategies that fit a model, and need no value of the user. */
+/** Lists the strategies that work with a model and don't need a user-supplied value. */
 export function usableLiars(model: Model): readonly LiarName[] {
   return LIAR_NAMES.filter(
     (name) => name !== 'constant' && whyLiarUnusable(name, model) === undefined,

@@ -1,4 +1,4 @@
-/** A node that averages with a user's rule. If the rule fails, the node stops and records the error in the trace. */
+/** A node that averages with a custom rule. If the rule fails, the node stops and records the error in the trace. */
 import { type AgreementMessage, agreementProcess } from '../../algorithms/agreement/protocol.ts';
 import type { Memory } from '../../algorithms/stable-storage.ts';
 import type { AgreementPlan } from '../../algorithms/agreement/plan.ts';
@@ -15,7 +15,7 @@ export class RuleProcess implements Process<AgreementMessage> {
   readonly #process: Process<AgreementMessage>;
   #isBroken = false;
 
-  /** @param isReal In real time, each call of the rule has a time limit. */
+  /** @param isReal Whether the node runs in real time, in which case each call to the rule has a time limit. */
   constructor(self: NodeId, plan: AgreementPlan, memory: Memory | undefined, isReal: boolean) {
     this.#self = self;
     this.#rule = UserRule.of(plan.code ?? '').instantiate();

@@ -1,4 +1,4 @@
-/** Loads and calls a user's averaging rule, and turns its failures into errors that name the line and the arguments. */
+/** Loads and calls a custom averaging rule. Failures become errors that include the source line and the arguments. */
 import type { OwnRule, RuleContext } from '../../algorithms/agreement/own-rule.ts';
 import { LabError, invariant } from '../../core/errors.ts';
 import { findLoopLine, runWithTimeLimit } from '../../user-code/loop-guard.ts';
@@ -6,17 +6,17 @@ import { userCodeTimeouts, TimeLimitError } from '../../user-code/timeouts.ts';
 import { Realm, type ThrownError } from '../../user-code/realm.ts';
 import { dropOldest, getOrInsert } from '../../core/maps.ts';
 
-/** The rule did not give a number. The message says where, and for which values. */
+/** The rule failed to return a number. The message includes the location and the arguments. */
 export class RuleError extends LabError {
   constructor(message: string) {
     super('ERR_PROTOCOL', message);
   }
 }
 
-/** As many as there are cached realms. Only a sweep alternates between rules. */
+/** Matches the size of the realm cache. Only sweeps switch between rules. */
 const CACHED_MAX = 8;
 
-/** Most values that are listed in a message. */
+/** The maximum number of values to list in an error message. */
 const LISTED_MAX = 12;
 
 export class UserRule {
@@ -37,8 +37,8 @@ export class UserRule {
 
   /**
    * Loads and validates a rule. Call `instantiate` on the result before applying it.
-   * @param file Names the rule in errors that have no line number.
-   * @throws {RuleError} when the code has no rule.
+   * @param file Identifies the rule in errors that have no line number.
+   * @throws {RuleError} if the code doesn't export a rule.
    */
   static of(code: string, file = 'the rule'): UserRule {
     const rule = getOrInsert(UserRule.#cache, code, () => new UserRule(code, file));
@@ -47,8 +47,9 @@ export class UserRule {
   }
 
   /**
-   * A copy with its own top-level variables. A rule may remember things, so each node in each run needs its own.
-   * @param exported The default export of a new evaluation of the module.
+   * Returns a copy with its own top-level variables. A rule can keep state, so each node in each run needs its own
+   * copy.
+   * @param exported The default export from a fresh evaluation of the module.
    */
   instantiate(
     exported: unknown = this.withConsole(
@@ -56,26 +57,28 @@ export class UserRule {
       () => this.#realm.load(),
     ),
   ): UserRule {
-    invariant(isRule(exported), 'a module exports the same every time');
+    invariant(isRule(exported), 'The module must export a rule every time it is loaded');
     return new UserRule(this.#code, this.#file, exported);
   }
 
-  /** The rule. @throws {RuleError} when it gives no number. */
+  /** Calls the rule. @throws {RuleError} if it doesn't return a finite number. */
   readonly apply: OwnRule = (values, context) => {
     this.#lastArguments = [values, context];
     const rule = this.#rule;
     let result: unknown;
     try {
-      // A copy, because the rule may modify its list.
+      // Pass a copy, because the rule might modify the array.
       result = rule([...values], context);
     } catch (error) {
       throw this.#failure(this.#realm.describe(error));
     }
     if (typeof result === 'number' && Number.isFinite(result)) return result;
-    throw this.#failure({ text: `returned ${describeResult(result)}, which is no finite number` });
+    throw this.#failure({
+      text: `The rule must return a finite number, but returned ${describeResult(result)}`,
+    });
   };
 
-  /** Like `apply`, with a time limit, which costs about 50 us a call. */
+  /** Like `apply`, but with a time limit, which adds about 50 microseconds per call. */
   readonly applyWithTimeLimit: OwnRule = (values, context) => {
     try {
       return runWithTimeLimit(() => this.apply(values, context));
@@ -84,22 +87,22 @@ export class UserRule {
     }
   };
 
-  /** Runs a task in which the rule may write to its console. */
+  /** Runs a task, sending the rule's console output to `log`. */
   withConsole<T>(log: (text: string) => void, task: () => T): T {
     return this.#realm.run({ now: 0, random: noRandom, log }, task);
   }
 
-  /** The error of the last call, which did not return. */
+  /** Builds the error for the last call, which timed out. */
   timeoutError(): RuleError {
     const [values, context] = this.#lastArguments ?? [];
-    // The profiler knows nothing of code that was optimized before it began, so it gets a fresh copy.
+    // The profiler can't see into code that was optimized before it started, so we give it a fresh copy.
     const realm = Realm.fresh(this.#code);
     const rule = loadRule(realm, this.#file);
     const where =
       values === undefined || context === undefined
         ? undefined
         : realm.lineOf((file) => findLoopLine(() => rule([...values], context), file));
-    const text = `did not return within ${userCodeTimeouts.stepMs} ms (a loop without end?)`;
+    const text = `The rule didn't return within ${userCodeTimeouts.stepMs} ms and may be in an infinite loop`;
     return this.#failure({ text, where });
   }
 
@@ -108,10 +111,10 @@ export class UserRule {
     const more = values.length > LISTED_MAX ? `, ... (${values.length} values)` : '';
     const list = `[${values.slice(0, LISTED_MAX).join(', ')}${more}]`;
     const sizes = `{ n: ${context?.n}, f: ${context?.f}, own: ${context?.own} }`;
-    return new RuleError(`${where ?? this.place}: ${text}, given ${list} and ${sizes}`);
+    return new RuleError(`${where ?? this.place}: ${text} (called with ${list} and ${sizes})`);
   }
 
-  /** The line of the user's file in which the rule begins. */
+  /** The location in the user's file where the rule starts. */
   get place(): string {
     const start = this.#code.indexOf(String(this.#rule));
     const line = this.#code.slice(0, start).split('\n').length;
@@ -130,7 +133,7 @@ function loadRule(realm: Realm, file: string): OwnRule {
   if (isRule(found)) return found;
   const names = typeof found === 'object' && found !== null ? Object.keys(found) : [typeof found];
   throw new RuleError(
-    `${file}: expected export default (values, { n, f }) => ..., found ${names.join(', ') || 'nothing'}`,
+    `${file}: Expected export default (values, { n, f }) => ..., but found ${names.join(', ') || 'nothing'}`,
   );
 }
 
@@ -140,7 +143,7 @@ function isRule(found: unknown): found is OwnRule {
 
 function noRandom(): never {
   throw new Error(
-    "a rule can't use random numbers, because the integrity check must be able to repeat its results",
+    "A rule can't use random numbers, because the integrity check must be able to reproduce its results",
   );
 }
 

@@ -7,7 +7,7 @@ import { memoizeWeakly } from '../../core/memoize.ts';
 type WrittenMatrix = readonly (readonly ValueJson[])[];
 type ExactMatrix = readonly (readonly Rational[])[];
 
-/** A weight means what's written: 0.1 is one tenth, not the nearest double. */
+/** Reads a weight exactly as written, so 0.1 is one tenth rather than the nearest double. */
 export function weightOf(written: ValueJson): Rational {
   return fromText(String(written)) ?? ZERO;
 }
@@ -31,8 +31,8 @@ export const exactMatrix = memoizeWeakly((matrix: WrittenMatrix): ExactMatrix =>
 const ROUNDED_DECIMALS_MIN = 2;
 
 /**
- * A warning if the rows don't sum to 1, beyond what the written digits explain.
- * @param matrix It hasn't been validated yet.
+ * Returns a warning if the rows don't sum to 1 and rounding can't explain the difference.
+ * @param matrix The raw matrix, which hasn't been validated yet.
  */
 export function rescalingWarning(matrix: unknown, name: string): string | undefined {
   if (!isArray(matrix) || !matrix.every(isArray)) return undefined;

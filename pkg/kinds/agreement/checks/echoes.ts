@@ -1,4 +1,4 @@
-/** What a node of binary agreement has counted, against what the others have sent. */
+/** Compares the votes that a node counted in binary agreement with the votes that the other nodes sent. */
 import { quorumOf } from '../../../algorithms/agreement/rules.ts';
 import { quote } from '../../../core/wording.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -7,10 +7,9 @@ import type { Audit } from './heard.ts';
 import type { NodeHistory, RoundFact } from './history.ts';
 
 /**
- * Checks the echoes with which `node` left the round before `fact` in binary agreement against what the others
- * reported. A round ends with one value that has ECHO2 from n - f nodes, or two that each have ECHO from n - f;
- * a node is listed once per value. An honest node has sent ECHO for the value it held and for those in its
- * `echo` facts, and ECHO2 for the value in its one `echo2` fact of the round.
+ * Checks the echoes that `node` used to finish the round before `fact`. A round ends when one value has ECHO2 from
+ * n - f nodes, or two values each have ECHO from n - f nodes. A sender is listed once per value. An honest node sends
+ * ECHO for its own value and for the values in its `echo` events, and ECHO2 for the value in its single `echo2` event.
  * Source: `algorithms/agreement/rounds/binary.ts`.
  */
 export function judgeEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): void {
@@ -18,7 +17,7 @@ export function judgeEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): v
   const round = fact.round - 1;
   const where = `In round ${round}, ${node.id}`;
   const seconds = node.echoes.filter((echo) => echo.kind === 'echo2' && echo.round === round);
-  if (seconds.length > 1) violations.push(`${where} sent two ECHO2`);
+  if (seconds.length > 1) violations.push(`${where} sent ECHO2 more than once`);
   const values: { readonly value: Json; readonly ids: NodeId[] }[] = [];
   for (const [from, value] of fact.heard) {
     const known = values.find((other) => same(other.value, value));
@@ -37,13 +36,13 @@ export function judgeEchoes(audit: Audit, node: NodeHistory, fact: RoundFact): v
     }
     if (distinct.size < least) {
       violations.push(
-        `${where} went on with ${distinct.size} votes for ${quote(value)}. It needs ${least}`,
+        `${where} advanced with ${distinct.size} of the ${least} required votes for ${quote(value)}`,
       );
     }
     for (const id of distinct) {
       const sender = history.nodes.get(id);
       if (sender === undefined)
-        violations.push(`${where} counted a vote of ${id}, which is not part of the experiment`);
+        violations.push(`${where} counted a vote from ${id}, which isn't part of the experiment`);
       else judgeSender(audit, where, sender, { kind, round, value });
     }
   }
@@ -63,9 +62,9 @@ function judgeSender(
     (echo) => echo.kind === kind && echo.round === round && same(echo.value, value),
   );
   if (echoed) return;
-  const text = `${where} counted an ${kind.toUpperCase()} ${quote(value)} that ${sender.id} never sent`;
+  const text = `${where} counted an ${kind.toUpperCase()} for ${quote(value)} that ${sender.id} never sent`;
   if (sender.diedAbruptly || history.incompleteReason !== undefined) {
-    doubts.push(`${text}. Some records of ${sender.id} are missing, so this may be in order`);
+    doubts.push(`${text}. Some of ${sender.id}'s records are missing, so this may not be a bug`);
   } else {
     violations.push(text);
   }

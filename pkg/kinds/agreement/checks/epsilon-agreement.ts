@@ -1,6 +1,6 @@
 /**
- * Epsilon-agreement: no two decisions of honest nodes lie further apart than epsilon. A node that crashed after
- * having decided counts: a client may have acted on its decision. Compared exactly.
+ * Epsilon-agreement: no two honest decisions differ by more than epsilon, using exact comparison. A node that crashed
+ * after deciding still counts, because a client may have acted on its decision.
  */
 import { formatRoundedUp } from '../../../core/rounding.ts';
 import { compare, toNumber, ZERO } from '../../../core/rational.ts';
@@ -15,28 +15,28 @@ export function checkEpsilonAgreement(history: AgreementHistory): Outcome {
   const [first, last] = [decisions[0], decisions.at(-1)];
   const apart = spread(decisions.map(({ exact }) => exact));
   const waiting = history.survivors.filter((node) => node.decisions.length === 0);
-  // Outside its model a run may have a single honest node, which always agrees with itself.
+  // Outside the fault model, a run can have a single honest node, which trivially agrees with itself.
   const [only, ...others] = history.honest;
   const isAlone =
     only !== undefined && others.length === 0 && history.plan.outsideModel !== undefined;
-  const open = waiting.length === 0 ? '' : ` ${count(waiting.length, 'node')} did not decide.`;
+  const open = waiting.length === 0 ? '' : ` ${count(waiting.length, 'node')} didn't decide.`;
   return conclude({
     violations: [
       compare(apart, epsilon) > 0 &&
         `${first?.node.id} decided ${quote(first?.value)} and ${last?.node.id} decided ${quote(last?.value)}. ` +
-          `They differ by ${formatExact(apart)}, and only ${formatExact(epsilon)} is allowed.`,
+          `The decisions differ by ${formatExact(apart)} (tolerance: ${formatExact(epsilon)}).`,
     ],
     doubts: [
       waiting.length > 0 &&
-        history.doubt(`The decision of ${names(waiting.map(({ id }) => id))} is not known`),
+        history.doubt(`No decision was recorded for ${names(waiting.map(({ id }) => id))}`),
       decisions.length === 0 && 'No node decided, so there are no decisions to compare.',
-      isAlone && `Only ${only.id} is honest, so there are no two decisions to compare.`,
+      isAlone && `Only ${only.id} is honest, so there are no other decisions to compare with.`,
     ],
     excuse: excuseOf(history),
     confirmed:
       (compare(apart, ZERO) === 0
         ? equalDecisionsText(decisions.length)
         : `The ${count(decisions.length, 'decision')} differ by at most ${formatRoundedUp(toNumber(apart))}`) +
-      `; ${formatExact(epsilon)} is allowed.${open}`,
+      ` (tolerance: ${formatExact(epsilon)}).${open}`,
   });
 }

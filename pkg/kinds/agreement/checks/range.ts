@@ -1,4 +1,4 @@
-/** Closed ranges of exact numbers: the hulls that values must not leave. */
+/** Closed ranges of exact numbers, used to check that values stay within bounds. */
 import { lowestAndHighest } from '../../../algorithms/agreement/spread.ts';
 import { ZERO, add, compare, sub, type Rational } from '../../../core/rational.ts';
 
@@ -7,12 +7,12 @@ export interface ExactRange {
   readonly high: Rational;
 }
 
-/** The smallest range that holds all values; undefined for none. */
+/** Returns the smallest range that contains all the values, or undefined if there are no values. */
 export function exactRangeOf(values: readonly Rational[]): ExactRange | undefined {
   return lowestAndHighest(values, compare);
 }
 
-/** The range, extended by `margin` on both sides. */
+/** Extends a range by `margin` on both sides. */
 export function widenRange({ low, high }: ExactRange, margin = ZERO): ExactRange {
   return { low: sub(low, margin), high: add(high, margin) };
 }

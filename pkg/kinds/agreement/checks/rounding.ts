@@ -1,12 +1,12 @@
-/** How much the checks allow for the rounding of doubles. */
+/** The floating-point rounding error that the checks allow for. */
 import { ZERO, add, fraction, max, mul, type Rational } from '../../../core/rational.ts';
 import type { RoundRow } from './rounds-table.ts';
 
 /**
- * How far rounding can widen a spread in one round. With u = 2^-53, a mean of m <= n doubles of size
- * at most M is off by at most (m - 1) u M for the sums, each of at most m M and divided by m, and u M
- * for the division: m u M in all, to first order. Two nodes: 2 n u M = n 2^-52 M. Doubled for the
- * higher orders, with n of the smallest doubles for results that underflow.
+ * Bounds how much rounding can widen the spread in one round. Let u = 2^-53. To first order, the mean of m <= n doubles
+ * of magnitude at most M has an error of at most m u M: (m - 1) u M from the additions (each partial sum is at most
+ * m M, and is later divided by m), plus u M from the division. Two nodes can thus differ by 2 n u M = n 2^-52 M. We
+ * double that to cover higher-order terms, and add n times the smallest double to cover underflow.
  */
 export function roundingOf({ values, exact }: RoundRow): Rational {
   let size = ZERO;

@@ -1,8 +1,7 @@
 /**
- * The weights of checkpoints with which a node of Delphi begins a round, judged against those of the
- * others: each is what some honest node had in the round before, or half-way between what two had, and the
- * value is the output that they give. And, for `contraction`: before round r no two honest nodes differ by
- * more than 2^-r.
+ * Checks the checkpoint weights that a Delphi node has at the start of each round. Each weight must equal an honest
+ * node's weight from the previous round or the midpoint of two such weights, and the node's value must follow from its
+ * weights. For `contraction`, honest nodes' weights must also differ by at most 2^-r at the start of round r.
  *
  * Source: `algorithms/agreement/rounds/delphi-grid.ts`, `algorithms/agreement/rounds/binary.ts`.
  */
@@ -18,7 +17,7 @@ import type { AgreementHistory, NodeHistory, RoundFact } from './history.ts';
 import { quote, formatExact } from '../../../core/wording.ts';
 import type { Audit } from './heard.ts';
 
-/** Judges the weights of `node` at the start of `fact.round`. */
+/** Checks the weights of `node` at the start of `fact.round`. */
 export function judgeWeights(
   { history, same, violations, doubts }: Audit,
   node: NodeHistory,
@@ -29,7 +28,7 @@ export function judgeWeights(
   const grid = new DelphiGrid(plan.delphi ?? { rho0: 1, delta: 1 });
   const weights = node.weights.get(round);
   if (weights === undefined) {
-    violations.push(`${node.id} went on to round ${round} without sending its weights`);
+    violations.push(`${node.id} started round ${round} without reporting its weights`);
     return;
   }
   const output = grid.output(weights);
@@ -38,8 +37,8 @@ export function judgeWeights(
       arithmetic.toJson(nearestValue(arithmetic, output)),
     );
     if (!same(fact.value, want)) {
-      const text = `In round ${round}, ${node.id} continued with ${quote(fact.value)}`;
-      violations.push(`${text}. Its weights give ${quote(want)}`);
+      const text = `In round ${round}, ${node.id} had ${quote(fact.value)}`;
+      violations.push(`${text}, but its weights give ${quote(want)}`);
     }
   }
   if (history.faulty > plan.f) return;
@@ -50,13 +49,13 @@ export function judgeWeights(
     const held = known.map((other) => other.get(checkpoint) ?? ZERO);
     if (followsFrom(weight, held)) continue;
     const text =
-      `In round ${round}, ${node.id} gave checkpoint ${checkpoint} the weight ${toText(weight)}, which does not ` +
-      `follow from the weights of round ${round - 1}`;
+      `In round ${round}, ${node.id} gave checkpoint ${checkpoint} a weight of ${toText(weight)}, which doesn't ` +
+      `follow from the weights in round ${round - 1}`;
     (lost ? doubts : violations).push(text);
   }
 }
 
-/** Rounds before which the weights of some checkpoint are further apart than agreement on them leaves. */
+/** Reports rounds that started with a checkpoint's weights farther apart than the proven bound. */
 export function weightSpreadViolations({ plan, honest }: AgreementHistory): readonly string[] {
   const last = Math.max(0, ...honest.map(({ lastRound }) => lastRound));
   return Array.from({ length: last }, (_, index) => index + 1).flatMap((round) => {
@@ -66,13 +65,13 @@ export function weightSpreadViolations({ plan, honest }: AgreementHistory): read
     return [...checkpoints].flatMap((checkpoint) => {
       const apart = spread(all.map((weights) => weights.get(checkpoint) ?? ZERO));
       if (compare(apart, bound) <= 0) return [];
-      const text = `In round ${round}, the weights of checkpoint ${checkpoint} were ${formatExact(apart)} apart`;
-      return [`${text}. Theory guarantees at most ${formatExact(bound)} for ${plan.model}.`];
+      const text = `In round ${round}, the weights for checkpoint ${checkpoint} differed by ${formatExact(apart)}`;
+      return [`${text}, but the proven bound for ${plan.model} is ${formatExact(bound)}.`];
     });
   });
 }
 
-/** What an honest node began a round with; undefined when that is not known. */
+/** Returns an honest node's weights at the start of a round, or undefined if they aren't known. */
 function weightsIn(
   { plan, exact }: AgreementHistory,
   grid: DelphiGrid,
@@ -84,7 +83,7 @@ function weightsIn(
   return input === undefined ? undefined : grid.weightsOf(input);
 }
 
-/** A weight equals one of them or the midpoint of two, as at most two weights exist at a time. */
+/** At most two distinct weights exist at a time, so a new weight must equal one of them or their midpoint. */
 function followsFrom(weight: Rational, held: readonly Rational[]): boolean {
   const distinct = [...new Map(held.map((value) => [toText(value), value])).values()];
   return distinct.some((a) => distinct.some((b) => compare(weight, rational.midpoint(a, b)) === 0));

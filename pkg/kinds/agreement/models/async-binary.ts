@@ -1,4 +1,4 @@
-/** `async-binary`: inputs are 0 or 1, and a round ends by votes. */
+/** In `async-binary`, inputs are 0 or 1, and a round ends when a node has enough votes. */
 import { judgeEchoes } from '../checks/echoes.ts';
 import { listedInputs } from '../numbers.ts';
 import { inputsOf } from '../schema.ts';
@@ -10,12 +10,12 @@ export const asyncBinarySupport: ModelSupport = {
   judgeGathered: judgeEchoes,
   rules: [
     {
-      doc: 'The inputs of `async-binary` are 0 or 1.',
+      doc: '`async-binary` requires every input to be 0 or 1.',
       reads: ['nodes'],
       check(experiment, refuse) {
-        const demand = `${experiment.agreement.model} agrees on 0 or 1`;
+        const demand = `${experiment.agreement.model} requires every input to be 0 or 1.`;
         if ('uniform' in inputsOf(experiment))
-          refuse('nodes.inputs', `${demand}; give a list of them`);
+          refuse('nodes.inputs', `${demand} List the inputs explicitly.`);
         for (const [input, path] of listedInputs(experiment)) {
           if (Number(input) !== 0 && Number(input) !== 1) refuse(path, demand);
         }

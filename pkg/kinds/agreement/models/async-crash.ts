@@ -1,4 +1,4 @@
-/** `async-crash`: results also say how many rounds any algorithm needs. */
+/** For `async-crash`, results also include a lower bound on the number of rounds that any algorithm needs. */
 import { lowerBoundRounds } from '../../../algorithms/agreement/bounds/lower-bound.ts';
 import { PLAIN, type ModelSupport } from './model.ts';
 
@@ -7,6 +7,6 @@ export const asyncCrashSupport: ModelSupport = {
   contraction: {
     ...PLAIN.contraction,
     lowerBoundText: (setting, spread, epsilon) =>
-      `in the worst case, every algorithm needs at least ${lowerBoundRounds(setting, spread, epsilon)} (Abraham and Stern 2026)`,
+      `The worst-case lower bound on rounds for any algorithm is ${lowerBoundRounds(setting, spread, epsilon)} (Abraham and Stern 2026).`,
   },
 };

@@ -1,4 +1,4 @@
-/** `async-delphi`: what halves in a round are the weights of checkpoints, not the spread of the values. */
+/** In `async-delphi`, each round halves the spread of the checkpoint weights rather than the spread of the values. */
 import { pick } from '../../../core/random.ts';
 import { rational } from '../../../algorithms/agreement/arithmetic.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
@@ -24,7 +24,7 @@ export const asyncDelphiSupport: ModelSupport = {
     replacesFactor: true,
     proofText: ({ outsideModel }) =>
       outsideModel === undefined
-        ? 'theory: each round halves the difference of the weights, not that of the values'
+        ? 'Each round is proven to halve the spread of the weights, but not the spread of the values.'
         : undefined,
   },
   provenRounds: roundsOf,
@@ -34,7 +34,7 @@ export const asyncDelphiSupport: ModelSupport = {
     if (rounds === undefined || rounds <= maxRounds) return;
     refuse(
       'agreement.stop',
-      `${rounds} rounds are needed, more than agreement.maxRounds = ${maxRounds}`,
+      `This run needs ${rounds} rounds, but agreement.maxRounds is ${maxRounds}. Raise that limit.`,
     );
   },
   field: 'delphi',
@@ -42,14 +42,14 @@ export const asyncDelphiSupport: ModelSupport = {
   sampleField: () => ({ rho0: 0.01, delta: 1 }),
   rules: [
     {
-      doc: 'Only `async-delphi` has `agreement.delphi`, with `rho0` at most `delta`.',
+      doc: '`agreement.delphi` applies only to `async-delphi`, and its `rho0` must not exceed `delta`.',
       reads: ['nodes', 'agreement.delphi'],
       check: checkCheckpoints,
     },
   ],
 };
 
-/** A formula, whose result may exceed any limit. */
+/** Computes the round count from a formula, so the result can exceed any limit. */
 function roundsOf(experiment: AgreementExperiment): number | undefined {
   const { delphi } = experiment.agreement;
   return delphi && new DelphiGrid(delphi).rounds(nodeCount(experiment), goalSpread(experiment));
@@ -58,18 +58,18 @@ function roundsOf(experiment: AgreementExperiment): number | undefined {
 function checkCheckpoints(experiment: AgreementExperiment, refuse: Refuse): void {
   const { model, delphi } = experiment.agreement;
   if (delphi === undefined) {
-    const needed = '{rho0, delta}: the distance of its checkpoints, and that of inputs';
-    return refuse('agreement.delphi', `${model} needs ${needed}`);
+    const needed = 'rho0 (the checkpoint spacing) and delta (the maximum input spread)';
+    return refuse('agreement.delphi', `${model} requires ${needed}.`);
   }
-  // Checkpoints are decimal fractions in either arithmetic: inputs of 0.1 and 0.4 fit a delta of 0.3.
+  // Checkpoints are exact decimals with either arithmetic, so inputs of 0.1 and 0.4 fit within a delta of 0.3.
   const delta = exactValue('rational', delphi.delta);
   const spread = spreadOf('rational', inputBounds(experiment));
   if (compare(exactValue('rational', delphi.rho0), delta) > 0) {
-    refuse('agreement.delphi.rho0', `it may not be above delta = ${delphi.delta}`);
+    refuse('agreement.delphi.rho0', `must be at most delta (${delphi.delta})`);
   } else if (compare(spread, delta) > 0) {
     refuse(
       'agreement.delphi.delta',
-      `inputs may be ${rational.toJson(spread)} apart; use at least that`,
+      `must be at least the largest possible input spread (${rational.toJson(spread)})`,
     );
   }
 }

@@ -1,7 +1,6 @@
 /**
- * What experiments need to know about a model of agreement, besides the description of its algorithm: how its runs
- * are checked, which files are valid, and what a search draws for it. Checks and rules ask here, and never compare
- * the names of models.
+ * The model-specific parts of an agreement experiment: how runs are checked, which experiment files are valid, and what
+ * simulation testing generates. Checks and validation rules use this interface instead of comparing model names.
  */
 import {
   provenFactor,
@@ -23,59 +22,59 @@ import type { RoundRow } from '../checks/rounds-table.ts';
 import { goalSpread } from '../numbers.ts';
 import { settingOf, type AgreementExperiment } from '../schema.ts';
 
-/** The fields of the section `agreement` that only one model has. */
+/** The `agreement` settings that apply to only one model. */
 export const OWN_FIELDS = ['mixed', 'topology', 'delphi'] as const;
 export type OwnField = (typeof OWN_FIELDS)[number];
 
 export interface ModelSupport {
-  /** Checks what a value was computed from. */
+  /** Checks the messages that a node used to compute a value. */
   readonly judgeGathered: (audit: Audit, node: NodeHistory, fact: RoundFact) => void;
   readonly contraction: Contraction;
-  /** The rounds that bring this spread within epsilon; undefined if none up to `limit` are proven to be enough. */
+  /** The number of rounds proven to bring `spread` within epsilon. Undefined if none up to `limit` is enough. */
   readonly provenRounds: (
     experiment: AgreementExperiment,
     spread: Rational,
     limit: number,
   ) => number | undefined;
-  /** The rounds of `stop: rounds`, if they are not `provenRounds`. */
+  /** The round count for `stop: rounds`, if it differs from `provenRounds`. */
   readonly fixedRounds?: (experiment: AgreementExperiment, spread: Rational) => number | undefined;
-  /** Replaces the common rule that nodes which stop by themselves need a proven number of rounds. */
+  /** Overrides the default validation, which requires a proven round count when nodes stop on their own. */
   readonly checkRounds?: (experiment: AgreementExperiment, refuse: Refuse) => void;
-  /** Whether a rule of the model replaces its usual condition on n and f. */
+  /** Whether one of the model's `rules` replaces its usual condition on n and f. */
   readonly waivesResilience?: (experiment: AgreementExperiment) => boolean;
   readonly field?: OwnField;
-  /** Apply only to experiments of this model. */
+  /** Validation rules that apply only to experiments that use this model. */
   readonly rules: readonly ConfigRule<AgreementExperiment>[];
-  /** What the nodes get besides the common plan. */
+  /** Model-specific fields to add to the plan. */
   readonly planFields?: (
     experiment: AgreementExperiment,
     inputs: HonestInputs,
   ) => Partial<AgreementPlan>;
-  /** A value of `field`, for `--swarm`. */
+  /** Generates a random value for `field`, for use with `--swarm`. */
   readonly drawField?: (f: number, random: Random) => unknown;
-  /** A value of `field` that works for n nodes, for the playground. */
+  /** Returns a value for `field` that works with n nodes, for use in the playground. */
   readonly sampleField?: (n: number) => unknown;
-  /** Needs `arithmetic: rational`. */
+  /** The model requires `arithmetic: rational`. */
   readonly isExact?: true;
-  /** Inputs are 0 or 1. */
+  /** The model requires every input to be 0 or 1. */
   readonly isBinary?: true;
 }
 
-/** What is proven about the spread, for runs with at most f faulty nodes. */
+/** The proven bounds on the spread, for runs with at most f faulty nodes. */
 export interface Contraction {
-  /** The factor for the step from this round to the next; undefined if there is none. */
+  /** The contraction factor from this round to the next, or undefined if none is proven. */
   readonly roundFactor: (history: AgreementHistory, row: RoundRow) => Rational | undefined;
-  /** The share of the inputs' spread that may be left after so many rounds. */
+  /** The largest fraction of the input spread that can remain after the given number of rounds. */
   readonly ratio: (plan: AgreementPlan, rounds: number) => Rational | undefined;
-  /** Violations of what is proven besides `roundFactor`. */
+  /** Reports violations of proven bounds other than `roundFactor`. */
   readonly violations?: (history: AgreementHistory, rows: readonly RoundRow[]) => readonly string[];
-  /** Set if `violations` is a full check, so that a run counts as checked without any factor. */
+  /** Set if `violations` is a complete check, so that the run counts as checked even without a factor. */
   readonly replacesFactor?: true;
-  /** The theorem in words, if it is not about a factor. */
+  /** A sentence that states the proven bound, if the bound isn't a contraction factor. */
   readonly proofText?: (plan: AgreementPlan) => string | undefined;
-  /** A sentence on the rate of convergence, if theory knows it. */
+  /** A sentence about the convergence rate, if the rate is known. */
   readonly rateText?: (history: AgreementHistory) => string | undefined;
-  /** How many rounds any algorithm needs, in words. */
+  /** A sentence that states how many rounds any algorithm needs. */
   readonly lowerBoundText?: (
     setting: AgreementSetting,
     spread: Rational,
@@ -83,7 +82,7 @@ export interface Contraction {
   ) => string;
 }
 
-/** A node averages one value of each sender, and every round shrinks the spread by a factor. */
+/** The default: a node averages one value from each sender, and each round shrinks the spread by a fixed factor. */
 export const PLAIN: ModelSupport = {
   judgeGathered: judgeHeard,
   contraction: {

@@ -1,4 +1,4 @@
-/** The support of each model of agreement. Models that need nothing of their own have no file. */
+/** Maps each agreement model to its `ModelSupport`. Models that use the defaults don't have a file of their own. */
 import type { Model } from '../../../algorithms/agreement/plan.ts';
 import { asyncBinarySupport } from './async-binary.ts';
 import { asyncCrashSupport } from './async-crash.ts';

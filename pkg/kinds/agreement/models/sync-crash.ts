@@ -1,6 +1,6 @@
 /**
- * `sync-crash`: the factor of a round depends on the crashes of that round. A node crashes in the last round that it
- * reported, as its facts appear in the trace before the sends that follow them.
+ * In `sync-crash`, a round's contraction factor depends on how many nodes crash in that round. We attribute a crash to
+ * the last round that the node reported, because a node's events reach the trace before the sends that follow them.
  */
 import { crashRoundFactor } from '../../../algorithms/agreement/models/factors.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';

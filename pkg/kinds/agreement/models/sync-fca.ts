@@ -1,6 +1,6 @@
 /**
- * `sync-fca`: what is proven is a bound on the spread of each round, from that of the inputs on. A round that began
- * far below its bound may widen the spread.
+ * In `sync-fca`, each round's spread is bounded relative to the input spread, not the previous round. A round that
+ * starts well below its bound can therefore widen the spread.
  */
 import { worstCaseSpread } from '../../../algorithms/agreement/bounds/contraction.ts';
 import { honestSpread } from '../../../algorithms/agreement/bounds/validity-margin.ts';
@@ -23,13 +23,13 @@ export const syncFcaSupport: ModelSupport = {
   planFields: (_, inputs) => ({ delta: toText(honestSpread(inputs)) }),
   rules: [
     {
-      doc: '`sync-fca` needs `agreement.arithmetic: rational`, as it compares distances exactly.',
+      doc: '`sync-fca` requires `agreement.arithmetic: rational` because it compares distances exactly.',
       reads: ['agreement.arithmetic'],
       check({ agreement: { model, arithmetic } }, refuse) {
         if (arithmetic === 'rational') return;
         refuse(
           'agreement.arithmetic',
-          `${model} drops honest values that rounding moved away; use rational`,
+          `${model} requires rational arithmetic because rounding errors would make it discard honest values.`,
         );
       },
     },
@@ -44,8 +44,8 @@ function aboveInitialBound({ plan, exact }: AgreementHistory, rows: readonly Rou
     const bound = ratio === undefined ? undefined : mul(ratio, inputs);
     if (bound === undefined || compare(apart, bound) <= 0) return [];
     return [
-      `In round ${round}, the spread was ${formatExact(apart)}. Theory guarantees at most ${formatExact(bound)}, ` +
-        `which is ${formatExact(ratio ?? ZERO)} of that of the inputs.`,
+      `In round ${round}, the spread was ${formatExact(apart)}, but the proven bound is ${formatExact(bound)} ` +
+        `(${formatExact(ratio ?? ZERO)} of the input spread).`,
     ];
   });
 }

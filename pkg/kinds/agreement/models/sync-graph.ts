@@ -1,6 +1,6 @@
 /**
- * `sync-graph`: a round need not shrink the spread, but may not widen it, whether the graph tolerates the faults or
- * not. If it does, a block of rounds narrows it (`graph-rate.ts`).
+ * In `sync-graph`, a single round doesn't have to shrink the spread, but it must never widen it, even on a graph that
+ * doesn't tolerate the faults. If the graph does tolerate them, each block of rounds shrinks it (see `graph-rate.ts`).
  */
 import { pick } from '../../../core/random.ts';
 import {
@@ -28,7 +28,7 @@ import { plannedWeights, weightRules, weightsProblem } from '../mixing-weights.t
 export const syncGraphSupport: ModelSupport = {
   ...PLAIN,
   contraction: {
-    // The built-in rules keep values among those of the honest nodes, whatever the graph.
+    // On any graph, the built-in rules keep values within the range of the honest values.
     roundFactor: ({ plan }) => (plan.rule === 'own' ? settingOfPlan(plan).claimed : ONE),
     ratio(plan, rounds) {
       if (plan.rule === 'own') return undefined;
@@ -39,11 +39,12 @@ export const syncGraphSupport: ModelSupport = {
     rateText: mixingRateText,
     proofText(plan) {
       if (plan.rule === 'own')
-        return 'on a graph, the lab does not search for the worst round of your rule';
+        return "On a graph, Murmuration doesn't search for your rule's worst-case round.";
       const pace = provenGraphRate(plan);
       const narrows =
-        pace && `, and shrinks to ${formatExact(pace.factor)} in ${count(pace.rounds, 'round')}`;
-      return `theory for this graph: the spread never grows${narrows ?? ''}`;
+        pace &&
+        `, and to shrink by a factor of ${formatExact(pace.factor)} within ${count(pace.rounds, 'round')}`;
+      return `On this graph, the spread is proven never to grow${narrows ?? ''}.`;
     },
   },
   provenRounds,
@@ -55,15 +56,15 @@ export const syncGraphSupport: ModelSupport = {
     const weights = plannedWeights(experiment);
     return { ...graphFieldsOf(experiment), ...(weights && { weights }) };
   },
-  // An experiment whose graph does not tolerate f liars is not valid, and is drawn again.
+  // If the graph doesn't tolerate f Byzantine nodes, the experiment is invalid and a new one is generated.
   drawField: (f, random) => pick(['complete', 'wheel', { kind: 'core', size: 2 * f + 1 }], random),
   sampleField: (n) => ({ kind: 'core', size: Math.min(n, 4) }),
   rules: [
     ...weightRules,
     {
       doc:
-        'In sync-graph the graph [tolerates](theory.md#incomplete-graphs) `agreement.f` liars, and the lab can ' +
-        'decide that. If it does not (`outsideModel: label`), `stop: rounds` takes `agreement.maxRounds`.',
+        'In `sync-graph`, Murmuration must be able to verify that the graph [tolerates](theory.md#incomplete-graphs) ' +
+        "`agreement.f` Byzantine nodes. If the graph doesn't (`outsideModel: label`), `stop: rounds` runs for `agreement.maxRounds` rounds.",
       reads: [
         'nodes',
         'agreement.rule',
@@ -95,12 +96,12 @@ function provenRounds(
   limit: number,
 ): number | undefined {
   const pace = graphRateOf(experiment);
-  // Exact powers of a factor near 1 are too long for a search beyond the limit of the run.
+  // Exact powers of a factor near 1 get very long, so we don't search beyond the run's round limit.
   const most = Math.min(limit, experiment.agreement.maxRounds);
   return pace && roundsAtRate(pace, spread, goalSpread(experiment), most);
 }
 
-/** On a graph of which nothing is proven, the nodes still have to stop some time. */
+/** Falls back to `maxRounds` on a graph with no proven rate, because the nodes still have to stop eventually. */
 function fixedRounds(experiment: AgreementExperiment, spread: Rational): number | undefined {
   const { maxRounds } = experiment.agreement;
   return graphRateOf(experiment) === undefined
@@ -121,9 +122,9 @@ function checkRounds(experiment: AgreementExperiment, refuse: Refuse): void {
   refuse(
     'agreement.stop',
     graphRateOf(experiment) === undefined
-      ? 'the lab knows no number of rounds that is enough with these settings; use stop: master'
-      : `agreement.maxRounds = ${maxRounds} rounds are not proven to be enough; raise it, or epsilon, ` +
-          'or use stop: master, which mostly ends much earlier',
+      ? 'No round count is proven to be enough with these settings. Use stop: master.'
+      : `${maxRounds} rounds (agreement.maxRounds) aren't proven to be enough. Raise that limit, raise epsilon, ` +
+          'or use stop: master, which usually finishes much sooner.',
   );
 }
 
@@ -132,7 +133,7 @@ function graphRateOf(experiment: AgreementExperiment): GraphRate | undefined {
   return provenGraphRate({ ids: nodeIds(experiment), rule, f, ...graphFieldsOf(experiment) });
 }
 
-/** Blocks of rounds that narrowed the spread by less than is proven. */
+/** Reports blocks of rounds that shrank the spread more slowly than the proven rate. */
 function slowBlocks({ plan }: AgreementHistory, rows: readonly RoundRow[]): string[] {
   const pace = provenGraphRate(plan);
   if (pace === undefined) return [];
@@ -145,7 +146,7 @@ function slowBlocks({ plan }: AgreementHistory, rows: readonly RoundRow[]): stri
     if (compare(after.spread, add(mul(factor, row.spread), rounding)) <= 0) return [];
     return [
       `From round ${row.round} to ${after.round}, the spread went from ${formatExact(row.spread)} to ` +
-        `${formatExact(after.spread)}. Theory guarantees that at most ${formatExact(factor)} of it is left.`,
+        `${formatExact(after.spread)}, but the proven contraction factor for these rounds is ${formatExact(factor)}.`,
     ];
   });
 }

@@ -1,4 +1,4 @@
-/** `sync-mixed`: `agreement.mixed` divides f among kinds of faults, and no node crashes. */
+/** In `sync-mixed`, `agreement.mixed` divides f among several fault types, and nodes never crash. */
 import { faultMixOf } from '../../../algorithms/agreement/models/synchronous.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
 import { liarIds } from '../../../experiment/schema/nodes.ts';
@@ -21,17 +21,17 @@ export const syncMixedSupport: ModelSupport = {
         if (mixed === undefined) return;
         const sum = mixed.asymmetric + mixed.symmetric + mixed.benign;
         if (sum !== f)
-          refuse('agreement.mixed', `the kinds add up to ${sum}, but agreement.f is ${f}`);
+          refuse('agreement.mixed', `The counts must add up to f (${f}), but their sum is ${sum}.`);
       },
     },
     {
       doc:
-        'In `sync-mixed` no node crashes, and `agreement.mixed` allows as many liars of their kind: asymmetric, unless ' +
-        'the strategy sends all nodes the same lie (symmetric) or nothing (benign).',
+        "In `sync-mixed`, nodes can't crash, and `agreement.mixed` must allow enough Byzantine nodes of the strategy's type. " +
+        'A strategy is symmetric if it sends the same value to all nodes, benign if it sends nothing, and asymmetric otherwise.',
       reads: ['nodes', 'agreement.mixed', 'faults.liars', 'faults.plan', 'faults.schedule'],
       check(experiment, refuse) {
         const { plan, crash, liars } = experiment.faults;
-        const noCrashes = 'sync-mixed has no crash faults; use faults.liars.strategy: silent';
+        const noCrashes = "sync-mixed doesn't support crashes. Use faults.liars.strategy: silent.";
         // A plan, even an empty one, overrides `faults.crash`.
         if (plan !== undefined) {
           if (plan.length > 0) refuse.withoutValue('faults.plan', noCrashes);
@@ -42,7 +42,7 @@ export const syncMixedSupport: ModelSupport = {
         if (liars === undefined) return;
         const { asymmetric, symmetric, benign } = faultMixOf(settingOf(experiment));
         const kind = LIARS[liars.strategy].symmetry ?? 'asymmetric';
-        // A weaker kind of fault may use the budget of a stronger kind, as it does no more harm.
+        // A weaker fault type can use the budget of a stronger one, because it can't do more harm.
         const most = {
           asymmetric,
           symmetric: asymmetric + symmetric,
@@ -52,7 +52,7 @@ export const syncMixedSupport: ModelSupport = {
         if (count <= most) return;
         refuse.withoutValue(
           'faults.liars',
-          `${liars.strategy} is ${kind}: at most ${most}, not ${count}`,
+          `${liars.strategy} faults are ${kind}, and agreement.mixed allows at most ${most} of those, but got ${count}.`,
         );
       },
     },

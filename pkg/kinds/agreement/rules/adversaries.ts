@@ -1,4 +1,4 @@
-/** Rules on the strategies of liars and schedulers, and on the crash ladder. */
+/** Validation rules for Byzantine strategies, schedulers, and the crash ladder. */
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
 import { schedulerOf } from '../../../faults/adversaries/plan.ts';
 import { LIARS } from '../../../faults/adversaries/registry.ts';
@@ -8,7 +8,7 @@ import type { ConfigRule } from '../../../experiment/schema/rules/rule.ts';
 import { type AgreementExperiment, schedulerConfigOf } from '../schema.ts';
 import { whyLiarUnusable, whySchedulerUnusable } from '../usable-adversaries.ts';
 
-/** The strategies of liars and schedulers that treat the high and the low side differently. */
+/** The Byzantine and scheduler strategies that treat the high and low sides differently. */
 const SIDED: readonly string[] = [
   'split-brain',
   'withhold-and-split',
@@ -22,9 +22,9 @@ const SIDED: readonly string[] = [
 export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
     doc:
-      '`faults.liars.strategy` is one that the model allows: `forged-sender`, `broadcast-split` and ' +
-      '`witness-lies` need reliable broadcast, `graph-cut` a graph that it can cut, and ' +
-      '`withhold-and-split` an asynchronous model.',
+      'The model must support `faults.liars.strategy`. `forged-sender`, `broadcast-split`, and ' +
+      '`witness-lies` require reliable broadcast, `graph-cut` requires a graph to cut, and ' +
+      '`withhold-and-split` requires an asynchronous model.',
     reads: ['agreement.model', 'faults.liars'],
     check({ agreement: { model }, faults: { liars } }, refuse) {
       const reason = liars && whyLiarUnusable(liars.strategy, model);
@@ -37,14 +37,14 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       if (liars?.lastRound === undefined || liars.strategy === 'silent-after') return;
       refuse(
         'faults.liars.lastRound',
-        `${liars.strategy} does not use lastRound; use silent-after, or leave it out`,
+        `${liars.strategy} doesn't use lastRound. Remove it or use the silent-after strategy.`,
       );
     },
   },
   {
     doc:
-      '`faults.scheduler` needs an asynchronous model, and `core-split` one with reports of what was delivered. ' +
-      '`withhold-and-split` brings its own scheduler, `withhold`; `own-side` allows none.',
+      '`faults.scheduler` requires an asynchronous model, and `core-split` requires one in which nodes report their deliveries. ' +
+      "`withhold-and-split` always uses the `withhold` scheduler, and `own-side` can't be combined with a scheduler.",
     reads: ['agreement.model', 'faults.liars', 'faults.scheduler'],
     check({ agreement: { model }, faults: { liars, scheduler } }, refuse) {
       if (scheduler === undefined) return;
@@ -55,28 +55,29 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       else if (liars !== undefined && LIARS[liars.strategy].sides === 'everyone') {
         refuse(
           field,
-          `${liars.strategy} splits all nodes into sides, but a scheduler splits only the honest ones; leave one of them out`,
+          `${liars.strategy} splits all nodes into sides, but a scheduler splits only the honest ones. Remove either the strategy or the scheduler.`,
         );
       } else if (implied !== undefined && scheduler.strategy !== implied) {
-        refuse(field, `${liars?.strategy} needs the scheduler ${implied}`);
+        refuse(field, `${liars?.strategy} requires the ${implied} scheduler.`);
       }
     },
   },
   {
-    // `faults.scheduler.node` names a node with `slow-node`, and only then.
+    // `faults.scheduler.node` is required for `slow-node`, and isn't allowed for other schedulers.
     reads: ['nodes', 'faults.scheduler'],
     check(experiment, refuse) {
       const { strategy, node } = experiment.faults.scheduler ?? {};
       const field = 'faults.scheduler.node';
       if (strategy !== 'slow-node') {
-        if (node !== undefined) refuse(field, `${strategy} applies to all nodes; leave it out`);
-      } else if (node === undefined) refuse(field, 'slow-node needs the name of a node');
+        if (node !== undefined)
+          refuse(field, `${strategy} applies to all nodes. Remove this setting.`);
+      } else if (node === undefined) refuse(field, 'slow-node requires a node ID.');
       else if (!hasNode(experiment, node)) refuse(field, noSuchNode(experiment));
     },
   },
   {
     doc:
-      '`faults.highSide` leaves an honest node for the lower group, and is for these strategies: ' +
+      '`faults.highSide` must leave at least one honest node on the low side, and applies only to these strategies: ' +
       `${SIDED.map((name) => `\`${name}\``).join(', ')}.`,
     reads: ['nodes', 'faults.liars', 'faults.scheduler', 'faults.highSide'],
     check(experiment, refuse) {
@@ -85,18 +86,18 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       const strategies = [liars?.strategy, schedulerConfigOf(experiment)?.strategy];
       const honest = honestIds(experiment).length;
       if (!strategies.some((name) => SIDED.includes(name ?? ''))) {
-        refuse('faults.highSide', 'no strategy of this experiment uses highSide; remove it');
+        refuse('faults.highSide', 'No strategy in this experiment uses this setting. Remove it.');
       } else if (highSide >= honest) {
         refuse(
           'faults.highSide',
-          `of ${honest} honest nodes, at least one must be on the low side`,
+          `must be less than the number of honest nodes (${honest}). The low side needs at least one node.`,
         );
       }
     },
   },
   {
     doc:
-      '`faults.crash.ladder` needs the model `sync-crash`, fewer crashes than nodes, and no ' +
+      "`faults.crash.ladder` requires the `sync-crash` model and fewer crashes than nodes. It can't be combined with " +
       '`faults.crash.probability`.',
     reads: ['nodes', 'agreement.model', 'faults.crash'],
     check(experiment, refuse) {
@@ -106,14 +107,17 @@ export const adversaryRules: readonly ConfigRule<AgreementExperiment>[] = [
       const crashes = ladder.reduce((sum, count) => sum + count, 0);
       const n = nodeCount(experiment);
       if (ALGORITHMS[model].factorByCrashes !== true) {
-        refuse('faults.crash.ladder', `a crash ladder needs the model sync-crash, not ${model}`);
-      } else if (crashes >= n) {
-        refuse('faults.crash.ladder', `${crashes} crashes leave none of the ${n} nodes`);
-      } else if (probability > 0) {
         refuse(
-          'faults.crash.probability',
-          'use either crash.probability or crash.ladder, not both',
+          'faults.crash.ladder',
+          `A crash ladder requires the sync-crash model, not ${model}.`,
         );
+      } else if (crashes >= n) {
+        refuse(
+          'faults.crash.ladder',
+          `${crashes} crashes would leave none of the ${n} nodes running.`,
+        );
+      } else if (probability > 0) {
+        refuse('faults.crash.probability', 'Use crash.probability or crash.ladder, not both.');
       }
     },
   },

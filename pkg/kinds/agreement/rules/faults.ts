@@ -1,4 +1,4 @@
-/** Rules on which nodes crash and lie, and how many. */
+/** Validation rules for which nodes can crash or be Byzantine, and how many. */
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
 import { liarIds } from '../../../experiment/schema/nodes.ts';
 import { checkFaultyNodes, overBudgetText } from '../../../experiment/schema/rules/faults.ts';
@@ -16,12 +16,12 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
       const tolerant = Object.values(ALGORITHMS).filter(({ tolerates }) => tolerates !== 'crashes');
       refuse.withoutValue(
         'faults.liars',
-        `${model} does not tolerate lying nodes; use one of ${tolerant.map((it) => it.model).join(', ')}`,
+        `${model} doesn't tolerate Byzantine nodes. Use one of these models: ${tolerant.map((it) => it.model).join(', ')}.`,
       );
     },
   },
   {
-    doc: 'With `agreement.fPer: neighbourhood` no node crashes, as the graph is checked only for its liars.',
+    doc: "With `agreement.fPer: neighbourhood`, nodes can't crash, because the graph is checked only against its Byzantine nodes.",
     reads: ['nodes', 'agreement.fPer', 'faults.plan', 'faults.crash', 'faults.schedule'],
     check(experiment, refuse) {
       const { plan = [], crash } = experiment.faults;
@@ -29,12 +29,12 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
       if (!hasCrashes || experiment.agreement.fPer !== 'neighbourhood') return;
       refuse(
         'agreement.fPer',
-        'the graph is checked only for the liars, so no node may crash; use liars with the strategy silent-after',
+        "Nodes can't crash with this setting, because the graph is checked only against its Byzantine nodes. Use faults.liars with the silent-after strategy instead.",
       );
     },
   },
   {
-    // At most `agreement.f` nodes are faulty. With `faults.allowOverBudget` the result is labelled instead.
+    // At most `agreement.f` nodes can be faulty. With `faults.allowOverBudget`, the result is labeled instead.
     reads: [
       'nodes',
       'agreement.f',
@@ -56,17 +56,17 @@ export const faultRules: readonly ConfigRule<AgreementExperiment>[] = [
         crowdedNeighbourhood(experiment) === undefined;
       const local =
         isLocalPossible && fieldToBlame(experiment) === 'faults.liars'
-          ? 'set agreement.fPer: neighbourhood, '
+          ? ', set agreement.fPer: neighbourhood,'
           : '';
       refuse.withoutValue(
         fieldToBlame(experiment),
-        `${excess}; name fewer, ${local}or set faults.allowOverBudget: true`,
+        `${excess}. Use fewer faulty nodes${local} or set faults.allowOverBudget: true.`,
       );
     },
   },
 ];
 
-/** Says in words that crashes and liars exceed f; undefined if they do not. */
+/** Describes how the crashed and Byzantine nodes exceed f. Returns undefined if they don't. */
 export function overBudget(experiment: AgreementExperiment): string | undefined {
   const { f, fPer } = experiment.agreement;
   if (fPer === 'neighbourhood') return crowdedNeighbourhood(experiment);
@@ -77,7 +77,7 @@ export function overBudget(experiment: AgreementExperiment): string | undefined 
   return crashes + liars <= f ? undefined : overBudgetText(crashes, liars, `agreement.f = ${f}`);
 }
 
-/** The field of `faults` that the user is most likely to change. */
+/** Returns the `faults` setting that the user most likely needs to change. */
 function fieldToBlame(experiment: AgreementExperiment): FieldName {
   if (scheduledCrashes(experiment) > 0) return 'faults.schedule';
   const { plan, crash } = experiment.faults;

@@ -1,4 +1,4 @@
-/** Rules on inputs, epsilon and the number of rounds. */
+/** Validation rules for the inputs, epsilon, and the number of rounds. */
 import { provenFactor } from '../../../algorithms/agreement/bounds/contraction.ts';
 import { checkResilience } from '../../../algorithms/agreement/bounds/resilience.ts';
 import { nodeCount } from '../../../experiment/schema/nodes.ts';
@@ -12,21 +12,21 @@ import { type AgreementExperiment, inputBounds, settingOf } from '../schema.ts';
 export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
   {
     doc:
-      'Only with `agreement.arithmetic: rational`, inputs and epsilon may be texts such as `"1/3"`. There a number ' +
-      'stands for its decimal text: 0.1 is 1/10.',
+      'Inputs and epsilon can be strings such as `"1/3"` only with `agreement.arithmetic: rational`. In that mode, ' +
+      'numbers are read as exact decimals, so 0.1 is 1/10.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
     check(experiment, refuse) {
       for (const path of misplacedTexts(experiment)) {
-        refuse(path, 'expected a number; texts need agreement.arithmetic: rational');
+        refuse(path, 'must be a number. To use a string, set agreement.arithmetic=rational.');
       }
     },
   },
   {
     doc:
-      'With `float`, epsilon is at least n times the gap between the largest input and the next double. Below ' +
-      'that, nodes can stay apart forever.',
+      'With `float`, epsilon must be at least n times the gap between the largest input and the next double. ' +
+      'Otherwise, the nodes might never converge.',
     reads: ['nodes', 'agreement.arithmetic', 'agreement.epsilon'],
-    // The mean of two neighbouring doubles is one of the two, and rounding adds up to one such step per node.
+    // The mean of two adjacent doubles rounds to one of them, and each node can add up to one such step of error.
     check(experiment, refuse) {
       const { arithmetic, epsilon } = experiment.agreement;
       if (arithmetic === 'rational' || typeof epsilon !== 'number') return;
@@ -36,21 +36,21 @@ export const numberRules: readonly ConfigRule<AgreementExperiment>[] = [
       if (!(epsilon < n * gap)) return;
       refuse(
         'agreement.epsilon',
-        `the largest input, ${largest}, lies ${gap} from the next double, and means of ${n} such values may ` +
-          `never get nearer than ${n * gap}; use a larger epsilon, or agreement.arithmetic: rational`,
+        `Doubles near the largest input (${largest}) are ${gap} apart, so the means of ${n} such values may ` +
+          `never get closer than ${n * gap}. Use a larger epsilon or set agreement.arithmetic=rational.`,
       );
     },
   },
   {
     doc:
-      '`agreement.stop: rounds` and `local` need a rule with a proven factor, unless the inputs lie within epsilon ' +
-      'already (`rounds`). They take at most `agreement.maxRounds`; `local` takes one more, for the estimate.',
+      '`agreement.stop: rounds` and `local` require a rule with a proven factor, except that `rounds` also works if the inputs ' +
+      'are already within epsilon. The round count must fit within `agreement.maxRounds`, including one extra round for the `local` estimate.',
     reads: ['nodes', 'agreement'],
     check: checkRounds,
   },
 ];
 
-/** Nodes that stop by themselves need a proven number of rounds. */
+/** Nodes that stop on their own need a round count that's proven to be enough. */
 function checkRounds(experiment: AgreementExperiment, refuse: Refuse): void {
   const { stop, maxRounds, model, delphi } = experiment.agreement;
   if (stop === 'master') return;
@@ -62,28 +62,28 @@ function checkRounds(experiment: AgreementExperiment, refuse: Refuse): void {
   const limit = stop === 'local' ? maxRounds - 1 : maxRounds;
   const rounds = provenRounds(experiment, inputSpread(experiment), limit);
   const fail = (message: string): void => refuse('agreement.stop', message);
-  // Outside the model nothing is proven anyway, and every node goes on to maxRounds.
+  // Nothing is proven outside the fault model, so every node simply runs until `maxRounds`.
   if (stop === 'local' && !tolerated) return;
   const isOwn = setting.rule === 'own';
   const unproven =
     (ALGORITHMS[model].factorByCrashes !== true || isOwn) && provenFactor(setting) === undefined;
-  // A node that estimates the rounds by itself needs the factor, however close the inputs are.
+  // A node that estimates its own round count needs the factor, no matter how close the inputs are.
   if (rounds !== undefined && !(stop === 'local' && unproven)) return;
   if (isOwn && setting.claimed === undefined) {
     fail(
-      'agreement.rule claims no factor, so the number of rounds cannot be known; use stop: master, or add the ' +
-        'claim: rule: {file: ..., factor: 1/2}',
+      "The round count can't be computed because agreement.rule doesn't claim a contraction factor. Use stop: master, " +
+        'or add a factor, as in rule: {file: ..., factor: 1/2}.',
     );
   } else if (unproven) {
     fail(
-      `with n = ${setting.n} and f = ${setting.f}, theory does not say how many rounds ${setting.rule} needs in ` +
-        `${model}; set stop: master`,
+      `There is no proven round count for ${setting.rule} in ${model} with n = ${setting.n} and ` +
+        `f = ${setting.f}. Use stop: master.`,
     );
   } else
-    fail(`more rounds are needed than agreement.maxRounds = ${maxRounds}; raise it, or epsilon`);
+    fail(`This run needs more than ${maxRounds} rounds. Raise agreement.maxRounds or epsilon.`);
 }
 
-/** The distance from a double, at least 0, to the next larger one. */
+/** Returns the distance from a nonnegative double to the next larger one. */
 function gapAbove(value: number): number {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);

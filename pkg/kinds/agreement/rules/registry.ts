@@ -1,7 +1,4 @@
-/**
- * The rules between the fields of an agreement experiment, in the order of the documentation, and the label of
- * an experiment outside its model.
- */
+/** The validation rules that span several agreement settings, in the order that the documentation lists them. */
 import { networkRules } from '../../../experiment/schema/rules/network.ts';
 import { inputRules, nodeRules } from '../../../experiment/schema/rules/nodes.ts';
 import {
@@ -36,7 +33,7 @@ export const AGREEMENT_RULES: readonly ConfigRule<AgreementExperiment>[] = [
   ...numberRules,
 ];
 
-/** The conditions that it breaks on request; undefined when it is inside its model. */
+/** Describes the fault model conditions that an experiment deliberately breaks. Undefined if there are none. */
 export function outsideModel(experiment: AgreementExperiment): string | undefined {
   const broken = conditionsBroken(AGREEMENT_RULES, experiment);
   const excess = overBudget(experiment);

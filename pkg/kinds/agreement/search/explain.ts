@@ -1,6 +1,6 @@
 /**
- * Explains a violation in a few sentences, from the findings and the trace alone: which decision or message
- * broke what, and how the values that two nodes heard differed.
+ * Explains a violation in a few sentences, using only the findings and the trace. The explanation says which decision
+ * or message broke the property, and how the values that two nodes received differed.
  */
 import { compare, sub } from '../../../core/rational.ts';
 import { spread } from '../../../algorithms/agreement/spread.ts';
@@ -11,7 +11,7 @@ import { names, quote, formatExact } from '../../../core/wording.ts';
 import { compareNodeIds } from '../../../core/ids.ts';
 import { rangeContains } from '../checks/range.ts';
 
-/** Explains a failed check; without an explanation of its own, by the detail of the finding. */
+/** Explains a failed check, falling back to the finding's detail if the check has no specific explanation. */
 export function explainFinding(history: AgreementHistory, finding: Finding): string {
   return EXPLAINERS.get(finding.name)?.(history, finding) ?? finding.detail;
 }
@@ -25,22 +25,22 @@ const EXPLAINERS: ReadonlyMap<string, Explainer> = new Map<string, Explainer>([
   ['validity', explainStray],
 ]);
 
-/** "n2 decided 1 in round 1 although n1 decided 0 in round 1: ..." */
+/** For example, "n2 decided 1 in round 1, but n1 decided 0 in round 1. ..." */
 function explainDecisions(history: AgreementHistory): string | undefined {
   const decided = history.sortedDecisions;
   const [low, high] = [decided[0], decided.at(-1)];
   if (low === undefined || high === undefined) return undefined;
   const [first, second] = low.round <= high.round ? [low, high] : [high, low];
   return (
-    `${second.node.id} decided ${quote(second.value)} in round ${second.round} ` +
-    `although ${first.node.id} decided ${quote(first.value)} in round ${first.round}: ` +
-    `${formatExact(sub(high.exact, low.exact))} apart with epsilon ${quote(history.plan.epsilon)}; ` +
+    `${second.node.id} decided ${quote(second.value)} in round ${second.round}, ` +
+    `but ${first.node.id} decided ${quote(first.value)} in round ${first.round}. ` +
+    `The decisions differ by ${formatExact(sub(high.exact, low.exact))}, and epsilon is ${quote(history.plan.epsilon)}. ` +
     `${lastAgreement(history, low.node, high.node, first.round)}. ` +
     compareHeard(history, low.node, high.node, first.round)
   );
 }
 
-/** When the values of two nodes were last within epsilon of each other. */
+/** Describes the last round in which two nodes were within epsilon of each other. */
 function lastAgreement(
   history: AgreementHistory,
   a: NodeHistory,
@@ -52,13 +52,13 @@ function lastAgreement(
     const [left, right] = [history.exact(a.heldIn(round)), history.exact(b.heldIn(round))];
     if (left === undefined || right === undefined) continue;
     if (compare(spread([left, right]), epsilon) <= 0) {
-      return `the last time that their values lay within epsilon was round ${round}`;
+      return `Their values were last within epsilon in round ${round}`;
     }
   }
-  return 'their values never lay within epsilon of each other';
+  return 'Their values were never within epsilon of each other';
 }
 
-/** "n1 gave up after round 5 with 0, n2 with 1: ..." */
+/** For example, "n1 and n2 reached the round limit (5) without deciding. ..." */
 function explainExhaustion(history: AgreementHistory): string | undefined {
   const rows = roundsTable(history);
   const last = rows.findLast(({ exact }) => exact.size >= 2);
@@ -70,16 +70,16 @@ function explainExhaustion(history: AgreementHistory): string | undefined {
   const [a, b] = furthestApart(history, last);
   if (a === undefined || b === undefined || a === b) return undefined;
   return [
-    `${names(gaveUp.map(({ id }) => id))} gave up in round ${gaveUp[0]?.lastRound}, the last ` +
-      `allowed, without having decided: in round ${last.round} ${a.id} held ` +
-      `${quote(a.heldIn(last.round))} and ${b.id} ${quote(b.heldIn(last.round))}, ` +
-      `${formatExact(last.spread)} apart with epsilon ${quote(history.plan.epsilon)}; their inputs lay ` +
-      `${formatExact(before.spread)} apart. `,
+    `${names(gaveUp.map(({ id }) => id))} reached the round limit (${gaveUp[0]?.lastRound}) ` +
+      `without deciding. In round ${last.round}, ${a.id} had ` +
+      `${quote(a.heldIn(last.round))} and ${b.id} had ${quote(b.heldIn(last.round))}. ` +
+      `The spread started at ${formatExact(before.spread)} and was still ${formatExact(last.spread)}, ` +
+      `and epsilon is ${quote(history.plan.epsilon)}. `,
     compareHeard(history, a, b, last.round),
   ].join('');
 }
 
-/** The finding, and what the two nodes furthest apart had heard. */
+/** Adds the values received by the two nodes that were farthest apart to the finding's detail. */
 function explainWidening(history: AgreementHistory, finding: Finding): string | undefined {
   const { detail, round: after } = finding;
   if (after === undefined) return undefined;
@@ -87,12 +87,12 @@ function explainWidening(history: AgreementHistory, finding: Finding): string | 
   const [a, b] = furthestApart(history, row);
   if (a === undefined || b === undefined) return undefined;
   return (
-    `${detail} In round ${after}, ${a.id} had ${quote(a.heldIn(after))} and ${b.id} ` +
+    `${detail} In round ${after}, ${a.id} had ${quote(a.heldIn(after))} and ${b.id} had ` +
     `${quote(b.heldIn(after))}. ${compareHeard(history, a, b, after)}`
   );
 }
 
-/** The first value outside the range of the inputs, and what it was made of. */
+/** Finds the first value outside the range of the inputs, and lists the values that it was computed from. */
 function explainStray(history: AgreementHistory, finding: Finding): string | undefined {
   const { inputRange } = history;
   if (inputRange === undefined) return undefined;
@@ -105,16 +105,16 @@ function explainStray(history: AgreementHistory, finding: Finding): string | und
       if (!isStray(value)) continue;
       const heard = history.nodes.get(id)?.rounds[row.round]?.heard ?? [];
       const strays = heard.filter(([, json]) => isStray(json));
-      const list = heard.map(([from, json]) => `${quote(json)} of ${from}`).join(', ');
+      const list = heard.map(([from, json]) => `${quote(json)} from ${from}`).join(', ');
       const whose =
-        strays.length === 0 ? '' : `. The value of ${strays[0]?.[0]} is outside the range`;
-      return `${finding.detail} It was computed from ${list}${whose}.`;
+        strays.length === 0 ? '' : `. The value from ${strays[0]?.[0]} is outside the range`;
+      return `${finding.detail} The node computed it using ${list}${whose}.`;
     }
   }
   return undefined;
 }
 
-/** The nodes with the lowest and the highest value of a round. */
+/** Returns the nodes with the lowest and highest values in a round. */
 function furthestApart(
   { nodes }: AgreementHistory,
   row: RoundRow | undefined,
@@ -123,7 +123,7 @@ function furthestApart(
   return [sorted[0], sorted.at(-1)].map((end) => end && nodes.get(end[0]));
 }
 
-/** Compares what two nodes heard in a round, naming senders that told them different values or reached only one. */
+/** Compares the values that two nodes received in a round, and names any Byzantine senders that equivocated. */
 function compareHeard(
   history: AgreementHistory,
   a: NodeHistory,
@@ -131,9 +131,9 @@ function compareHeard(
   round: number,
 ): string {
   const [left, right] = [heardFor(a, round), heardFor(b, round)];
-  if (left === undefined || right === undefined) return 'They held their inputs.';
+  if (left === undefined || right === undefined) return 'They still had their inputs.';
   return (
-    `For round ${round} ${a.id} used ${listOf(left)}, and ${b.id} used ${listOf(right)}` +
+    `For round ${round}, ${a.id} used ${listOf(left)}. ${b.id} used ${listOf(right)}` +
     `${describeDifference(history, left, right)}.`
   );
 }
@@ -145,7 +145,7 @@ function heardFor(node: NodeHistory, round: number): Heard | undefined {
   return heard === undefined || heard.length === 0 ? undefined : heard;
 }
 
-/** A sender listed twice is the node itself, whose value replaces missing ones. */
+/** If a sender is listed more than once, it's the node itself, substituting its own value for missing ones. */
 function listOf(heard: Heard): string {
   const times = new Map<string, number>();
   for (const [from] of heard) times.set(from, (times.get(from) ?? 0) + 1);
@@ -153,7 +153,7 @@ function listOf(heard: Heard): string {
     .toSorted(([x], [y]) => compareNodeIds(x, y))
     .map(([from, value]) => {
       const more = (times.get(from) ?? 1) - 1;
-      return `${quote(value)} of ${from}${more === 0 ? '' : ` (and in place of ${more} not heard)`}`;
+      return `${quote(value)} from ${from}${more === 0 ? '' : ` (also substituted for ${more} missing)`}`;
     })
     .join(', ');
 }
@@ -165,7 +165,7 @@ function describeDifference({ nodes }: AgreementHistory, left: Heard, right: Hea
     return claim !== undefined && quote(claim) !== quote(value);
   });
   const liars = twoFaced.map(([from]) => from).filter((id) => nodes.get(id)?.byzantine === true);
-  if (liars.length > 0) return `; ${names([...new Set(liars)])} told them different things`;
+  if (liars.length > 0) return `. ${names([...new Set(liars)])} sent them different values`;
   const shared = left.filter(([from]) => other.has(from));
-  return shared.length === 0 ? '; they heard nobody in common' : '';
+  return shared.length === 0 ? '. They had no senders in common' : '';
 }

@@ -1,4 +1,4 @@
-/** Shrinks a failing agreement experiment towards a textbook example: few nodes, few faults, plain inputs and lies. */
+/** Shrinks a failing agreement experiment to a textbook example with few nodes, few faults, and simple inputs. */
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
 import type { ValueJson } from '../../../algorithms/agreement/arithmetic.ts';
 import { compare, toNumber } from '../../../core/rational.ts';
@@ -24,24 +24,21 @@ const REDUCTIONS = [
 ];
 
 export function agreementShrinking(failing: AgreementConfig): Shrinking<'agreement'> {
-  // If the experiment has too few rounds, so may its smallest form.
+  // If the original experiment has too few rounds, the shrunk one is allowed to as well.
   if (hasTooFewRounds(failing)) return { reductions: [...REDUCTIONS, fewestRounds] };
   return { reductions: REDUCTIONS, admits: (config) => !hasTooFewRounds(config) };
 }
 
-/** With too few rounds even a correct algorithm fails, which is usually a different failure. */
+/** With too few rounds, even a correct algorithm fails, and that's usually not the failure we're shrinking. */
 function hasTooFewRounds(config: AgreementExperiment): boolean {
   const promised = guaranteedRounds(config);
   return promised !== undefined && promised >= config.agreement.maxRounds;
 }
 
-/** Experiments up to this many nodes are tried from the smallest up. Larger ones shrink by leaving nodes out. */
+/** We try every size up to this many nodes, smallest first. Larger experiments shrink by removing nodes. */
 const SCOPE_MAX = 6;
 
-/**
- * Enumerates the numbers of nodes, faulty nodes and crashes, smallest first. Honest nodes with extreme inputs
- * are chosen first.
- */
+/** Enumerates node, fault, and crash counts, smallest first. Honest nodes with extreme inputs are kept first. */
 function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void> {
   const liars = liarIds(config);
   const crashing = (config.faults.plan ?? []).map(({ node }) => node);
@@ -60,7 +57,7 @@ function* smallScopes(config: AgreementConfig): Generator<AgreementConfig, void>
   }
 }
 
-/** The ids, alternating between the lowest and the highest remaining input. */
+/** Orders the node IDs by alternating between the lowest and highest remaining inputs. */
 function byExtremes(config: AgreementConfig): readonly NodeId[] {
   const inputs = inputsOf(config);
   const rising = nodeIds(config)
@@ -75,7 +72,7 @@ function byExtremes(config: AgreementConfig): readonly NodeId[] {
   return [...new Set(turns)];
 }
 
-/** Replaces the lower half of the range by 0 and the upper half by 1; then simplifies one input at a time. */
+/** Maps the lower half of the input range to 0 and the upper half to 1, then simplifies one input at a time. */
 function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, void> {
   const given = inputsOf(config);
   const inputs = 'uniform' in given ? [] : given;
@@ -91,7 +88,7 @@ function* simplerInputs(config: AgreementConfig): Generator<AgreementConfig, voi
   }
 }
 
-/** Lowers the round limit. On a graph it is unknown how many rounds a correct run needs. */
+/** Lowers the round limit. Graphs are skipped because we don't know how many rounds a correct run needs. */
 function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   if (ALGORITHMS[agreement.model].onGraph === true) return;
@@ -101,7 +98,7 @@ function* fewerRounds(config: AgreementConfig): Generator<AgreementConfig, void>
   }
 }
 
-/** So few rounds that most experiments fail. */
+/** Tries round limits so low that most experiments fail. */
 function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   for (const maxRounds of [1, 2]) {
@@ -110,7 +107,7 @@ function* fewestRounds(config: AgreementConfig): Generator<AgreementConfig, void
   }
 }
 
-/** A larger epsilon makes a violation plainer. */
+/** A larger epsilon makes the violation more obvious. */
 function* largerEpsilon(config: AgreementConfig): Generator<AgreementConfig, void> {
   const { agreement } = config;
   const current = epsilonOf(agreement);
@@ -128,7 +125,7 @@ function* defaultLimits(config: AgreementConfig): Generator<AgreementConfig, voi
   yield { ...config, network: { ...network, resendMs: 200 } };
 }
 
-/** From the plainest up; `silent` is what a crash looks like. All others are less plain than these. */
+/** Strategies from simplest to most complex. `silent` looks like a crash, and unlisted strategies come last. */
 const PLAINEST_FIRST: readonly LiarName[] = ['silent', 'random', 'extreme', 'split-brain'];
 
 function* plainerLies(config: AgreementConfig): Generator<AgreementConfig, void> {

@@ -1,9 +1,9 @@
 /**
- * Draws an experiment from a seed: model, sizes, rule, stop, inputs, network, faults and their schedule. Always within
- * the model, and only where theory promises an end within `maxRounds`, so that any failure is a real
- * one. From the experiment at hand it keeps the name, epsilon and the limits.
+ * Generates a random experiment from a seed, including its model, size, rule, stopping condition, inputs, network, and
+ * faults. The experiment always stays within the fault model and is proven to finish within `maxRounds`, so any failure
+ * is a real bug. Only the name, epsilon, and limits come from the base experiment.
  *
- * Source of the idea: Groce, Zhang, Eide, Chen, Regehr 2012, "Swarm testing"; TigerBeetle's VOPR.
+ * Inspired by Groce, Zhang, Eide, Chen, and Regehr 2012 ("Swarm testing") and by TigerBeetle's VOPR.
  */
 import { MODEL_SUPPORT } from '../models/registry.ts';
 import { ALGORITHMS } from '../../../algorithms/agreement/models/registry.ts';
@@ -18,13 +18,13 @@ import { ACTION_KINDS } from '../../../faults/schedule.ts';
 import { whyLiarUnusable } from '../usable-adversaries.ts';
 import type { LiarName } from '../../../faults/adversaries/names.ts';
 
-/** Most nodes of a drawn experiment: beyond a dozen, runs get slower and not more interesting. */
+/** The maximum size of a generated experiment. Beyond a dozen nodes, runs get slower but no more interesting. */
 const NODES_MAX = 13;
 
 /** Enough virtual time for messages that are lost many times in a row. */
 const RUN_MS = 3_600_000;
 
-/** Limits the size of a run. With reliable broadcast it allows eight nodes. */
+/** Limits the size of a run. With reliable broadcast, this allows up to eight nodes. */
 const MESSAGES_PER_ROUND_MAX = 1100;
 
 /**
@@ -105,7 +105,7 @@ function isExact(model: Model, count: number, random: Random): boolean {
   return MODEL_SUPPORT[model].isExact === true || (count <= 5 && random.chance(0.2));
 }
 
-/** Whether theory guarantees that the run ends, and it is cheap enough to leave time for other seeds. */
+/** Whether the run is proven to finish, and is cheap enough to leave time for other seeds. */
 function isWorthTrying(experiment: AgreementExperiment): boolean {
   const setting = settingOf(experiment);
   if (ALGORITHMS[setting.model].messagesPerRound(setting) > MESSAGES_PER_ROUND_MAX) return false;
@@ -113,7 +113,7 @@ function isWorthTrying(experiment: AgreementExperiment): boolean {
   return promised !== undefined && promised < experiment.agreement.maxRounds;
 }
 
-/** Uniform inputs, two camps, one outlier, all equal, or close together far from zero. */
+/** Picks one of five patterns: uniform, two clusters, one outlier, all equal, or close together but far from zero. */
 function drawInputs(count: number, model: Model, random: Random): unknown {
   const low = random.integer(21) - 10;
   const ids = Array.from({ length: count }, (_, index) => index);
@@ -143,7 +143,7 @@ function drawNetwork({ network }: AgreementConfig, model: Model, random: Random)
     loss: !ALGORITHMS[model].retransmits ? 0 : pick([0, 0, 0.05, 0.3], random),
     duplicate: pick([0, 0, 0.1, 1], random),
     reorder: pick([0, 0, 0.1, 1], random),
-    // A message that is delayed and reordered takes at most 2 mean + 10 + 2 mean ms: see link-rules.
+    // A message that's both delayed and reordered takes at most 2 * mean + 10 + 2 * mean ms (see link-rules).
     roundMs: 1000,
     resendMs: pick([20, 200], random),
   };
@@ -152,7 +152,7 @@ function drawNetwork({ network }: AgreementConfig, model: Model, random: Random)
 interface ScheduleDraw {
   readonly model: Model;
   readonly count: number;
-  /** Faulty nodes that the budget still allows. */
+  /** The number of additional faulty nodes that the budget allows. */
   readonly budget: number;
   readonly random: Random;
 }
@@ -160,8 +160,8 @@ interface ScheduleDraw {
 const ENTRIES_MAX = 5;
 
 /**
- * Draws schedule entries in file form: a phase of faults in which only safety counts, after which everything
- * heals and the run must terminate. The caller rejects entries that the model does not tolerate.
+ * Generates schedule entries in experiment file format. Only safety matters while the faults are active. After they
+ * heal, the run must terminate. The caller rejects entries that the model doesn't tolerate.
  */
 export function drawSchedule(draw: ScheduleDraw): readonly object[] {
   const { random, budget } = draw;
@@ -182,7 +182,7 @@ export function drawSchedule(draw: ScheduleDraw): readonly object[] {
 
 type Kind = Exclude<(typeof ACTION_KINDS)[number], 'burn' | 'cut' | 'clock'>;
 
-/** Synchronous models need every message on time; some models need every message. */
+/** Lists the faults that the model tolerates. Synchronous models can't pause, and only some models can handle loss. */
 function kindsFor({ model, count }: ScheduleDraw, mayKill: boolean): readonly Kind[] {
   const { retransmits, timing } = ALGORITHMS[model];
   return ACTION_KINDS.filter((kind): kind is Kind => {

@@ -1,6 +1,6 @@
 /**
- * The figures of an agreement run: how the values converge, how fast, and by which messages. If lies prevented
- * agreement, one shows what each honest node received and computed in the last round.
+ * Figures for an agreement run, showing how the values converge, how quickly, and which messages were used. If
+ * Byzantine nodes prevented agreement, another figure shows what each honest node received and computed at the end.
  */
 import type { AgreementPlan } from '../../../algorithms/agreement/plan.ts';
 import { toNumber, ZERO, type Rational, compare } from '../../../core/rational.ts';
@@ -33,13 +33,13 @@ import { explainDisagreement } from '../disagreement.ts';
 import { provenSpreads } from '../checks/contraction.ts';
 import { getOrInsert } from '../../../core/maps.ts';
 
-/** A smaller share of the inputs' range cannot be seen. */
+/** A spread smaller than this fraction of the input range is too small to see. */
 const VISIBLE = 1 / 250;
 
-/** Digits shown for a value, unless epsilon needs more. */
+/** The number of digits to show for a value, unless epsilon requires more. */
 const DIGITS = 4;
 
-/** More lies are not shown one by one. */
+/** The maximum number of Byzantine values to mark. */
 const LIES_MAX = 400;
 
 export function agreementFigures(
@@ -108,12 +108,12 @@ function valuesFigure(
     caption:
       'Each line is a node. ' +
       (proven.length === 0
-        ? 'No value may leave the band, the range of the honest inputs.'
-        : 'No value may leave the outer band, the range of the honest inputs. Theory guarantees that the values fit into a band as wide as the inner one.') +
-      (lies.length === 0 ? '' : ' Diamonds are values that lying nodes sent.') +
+        ? 'Values must stay inside the band, which is the range of honest inputs.'
+        : 'Values must stay inside the outer band, which is the range of honest inputs. The width of the inner band is the proven bound on the spread.') +
+      (lies.length === 0 ? '' : ' Diamonds are values sent by Byzantine nodes.') +
       (rest === 0
         ? ''
-        : ` ${count(rest, 'later round')} ${rest === 1 ? 'is' : 'are'} not shown, as the values are too close to tell apart.`) +
+        : ` ${count(rest, 'later round')} ${rest === 1 ? "isn't" : "aren't"} shown because the values are too close to tell apart.`) +
       samplingNote(nodes.length, honest.length, 'nodes'),
     x: { name: 'round', counted: true },
     y: { name: 'value' },
@@ -130,7 +130,7 @@ function valuesFigure(
   };
 }
 
-/** The range of the honest inputs, widened by the validity margin of the algorithm. */
+/** Returns the range of honest inputs, widened by the algorithm's validity margin. */
 function allowedRange({ plan, inputRange }: AgreementHistory): ExactRange {
   return widenRange(inputRange ?? { low: ZERO, high: ZERO }, validityMargin(plan)?.ofInputs);
 }
@@ -143,7 +143,7 @@ function valuesTitle(
   for (const { round, exact } of rows) {
     const stray = [...exact].find(([, value]) => !rangeContains(allowed, value));
     if (stray === undefined) continue;
-    return `In round ${round}, the value of ${stray[0]} leaves the range of the honest inputs`;
+    return `In round ${round}, ${stray[0]}'s value leaves the range of honest inputs`;
   }
   const near = roundsToAgreement(history);
   if (near === null) {
@@ -156,16 +156,16 @@ function valuesTitle(
         .map(({ id }) => id);
       return idle.length === 0
         ? 'No honest node survived'
-        : `${namesOrCount(idle)} never began a round`;
+        : `${namesOrCount(idle)} never started a round`;
     }
     return `After ${count(round, 'round')}, the values are still ${formatShort(toNumber(last.spread), 2)} apart`;
   }
   const isAll = rows.slice(near).every(({ spread }) => compare(spread, history.epsilon) <= 0);
-  if (near === 0 && isAll) return 'The inputs are already close enough to agree';
-  return `After ${count(near, 'round')}, ${isAll ? 'all values' : 'the values of the surviving nodes'} are close enough`;
+  if (near === 0 && isAll) return 'The inputs are already within epsilon';
+  return `After ${count(near, 'round')}, ${isAll ? 'all values' : "the surviving nodes' values"} are within epsilon`;
 }
 
-/** A band around the actual values that is as wide as theory allows. */
+/** Builds a band around the actual values whose width is the proven bound on the spread. */
 function funnel(
   history: AgreementHistory,
   rows: readonly RoundRow[],
@@ -181,7 +181,7 @@ function funnel(
     const from = Math.max(low, Math.min(middle - width / 2, high - width));
     return [[round, from, from + width]];
   });
-  return points.length < 2 ? [] : [{ name: 'width by theory', role: 'bound', points }];
+  return points.length < 2 ? [] : [{ name: 'proven bound', role: 'bound', points }];
 }
 
 function seriesOf(node: NodeHistory, last: number): Series {
@@ -194,7 +194,7 @@ function seriesOf(node: NodeHistory, last: number): Series {
   };
 }
 
-/** Marks the crash or the decision of a node. */
+/** Marks the point where a node crashed or decided. */
 function endMarks(node: NodeHistory, last: number, apart: number): readonly Mark[] {
   const { id, dead, lastRound, decisions } = node;
   const [decision] = decisions;
@@ -208,7 +208,7 @@ function endMarks(node: NodeHistory, last: number, apart: number): readonly Mark
   return [{ x: lastRound, y: valueAt(node, lastRound), shape: 'cross', role: 'crashed', text }];
 }
 
-/** Marks what liars sent to honest nodes; outliers are drawn at the edge of the picture. */
+/** Marks the values that Byzantine nodes sent to honest nodes. Outliers are drawn at the edge of the figure. */
 function lieMarks(
   { honest, nodes }: AgreementHistory,
   last: number,
@@ -249,16 +249,16 @@ function spreadFigure(history: AgreementHistory, rows: readonly RoundRow[]): Lin
   return declineFigure({
     title: spreadTitle(rows, bounds),
     caption:
-      'The spread is the difference between the highest and the lowest value of a round, here on a logarithmic scale.' +
+      'The spread is the difference between the highest and lowest values in a round, shown here on a log scale.' +
       (differs
-        ? ' It includes nodes that crashed later; the survivors have a line of their own.'
+        ? ' It includes nodes that crashed later. A separate line shows the surviving nodes.'
         : '') +
-      (bounds.includes(undefined) ? ' Theory does not guarantee a limit for this run.' : ''),
+      (bounds.includes(undefined) ? ' There is no proven bound for this run.' : ''),
     step: 'round',
     y: { name: 'spread' },
     measured: rows.map(({ spread }) => toNumber(spread)),
     theory: bounds.map((bound) => (bound === undefined ? undefined : toNumber(bound))),
-    theoryName: 'theory: at most',
+    theoryName: 'proven bound',
     ...(differs && { part: { name: 'survivors', measured: surviving.map(toNumber) } }),
     level: { name: 'epsilon', y: toNumber(epsilon), role: 'goal' },
   });
@@ -267,29 +267,31 @@ function spreadFigure(history: AgreementHistory, rows: readonly RoundRow[]): Lin
 function spreadTitle(rows: readonly RoundRow[], bounds: readonly (Rational | undefined)[]): string {
   const beyond = rows.find(({ spread }, i) => compare(spread, bounds[i] ?? spread) > 0);
   if (beyond !== undefined) {
-    return `In round ${beyond.round}, the values are further apart than theory allows`;
+    return `In round ${beyond.round}, the spread exceeds the proven bound`;
   }
   const [from = 0, ...later] = rows.map(({ spread }) => toNumber(spread));
   const to = later.at(-1) ?? from;
   if (!bounds.includes(undefined) && (to < from || to === 0))
-    return 'The values come together at least as fast as theory guarantees';
-  // It may have been there long before the last round.
+    return 'The values converge at least as fast as the proven bound';
+  // The spread may have reached its final value long before the last round.
   const round =
     1 + [from, ...later].findLastIndex((apart) => formatShort(apart, 2) !== formatShort(to, 2));
   if (round < later.length && to > 0) {
     return `From round ${round} on, the values stay ${formatShort(to, 2)} apart`;
   }
-  return `In ${count(round, 'round')}, the spread of the values goes from ${formatShort(from, 2)} to ${formatShort(to, 2)}`;
+  return `Over ${count(round, 'round')}, the spread goes from ${formatShort(from, 2)} to ${formatShort(to, 2)}`;
 }
 
-/** More rows cannot be compared at a glance. */
+/** With more rows than this, the figure is too hard to read at a glance. */
 const NODES_MAX = 12;
 
-/** Equal values are stacked: the first is `FIRST` from the middle of the row, and each further one `STEP` higher. */
+/** Equal values are stacked, starting `FIRST` from the middle of the row and rising by `STEP` each time. */
 const FIRST = -0.3;
 const STEP = 0.15;
 
-/** Undefined when the trace does not prove that lies kept the nodes apart, or when there are too many nodes. */
+/**
+ * Returns undefined if the trace doesn't show that Byzantine nodes split the others, or if there are too many nodes.
+ */
 function heardFigure(history: AgreementHistory): LinesFigure | undefined {
   const { round, isOnlyLies } = explainDisagreement(history) ?? {};
   const { survivors, plan } = history;
@@ -323,13 +325,15 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
   const values = [...marks.map(({ x }) => x), ...nodes.map(({ held }) => held)];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   const room = (high - low || 1) / 4;
-  const liars = plan.liars.length === 1 ? 'tells' : 'tell';
+  const liars = plan.liars.length === 1 ? 'sends' : 'send';
   return {
     kind: 'lines',
-    title: `${namesOrCount(plan.liars)} ${liars} the two groups different values`,
+    title: `${namesOrCount(plan.liars)} ${liars} different values to the two groups`,
     caption:
-      'What each honest node received in the last round, and the value with which it went on.' +
-      (isOnlyLies === true ? ' The dots are the same in every row. Only the lies differ.' : ''),
+      'Each row shows the values that an honest node received in the last round, and the value that it computed.' +
+      (isOnlyLies === true
+        ? ' Every row has the same dots. Only the Byzantine values differ.'
+        : ''),
     x: { name: 'value' },
     y: {
       name: '',
@@ -338,7 +342,7 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
     },
     span: { x: [low - room, high + room], y: [-0.5, nodes.length - 0.5] },
     series: nodes.map(({ id, held }, row) => ({
-      name: `${id} went on with ${formatShort(held, 2)}`,
+      name: `${id} computed ${formatShort(held, 2)}`,
       role: 'goal',
       broad: true,
       points: [
@@ -348,9 +352,9 @@ function heardFigure(history: AgreementHistory): LinesFigure | undefined {
     })),
     marks,
     signs: [
-      { shape: 'dot', role: 'correct', text: 'value of an honest node' },
-      { shape: 'diamond', role: 'faulty', text: 'lie' },
-      { line: 'goal', text: 'value with which the node went on' },
+      { shape: 'dot', role: 'correct', text: 'honest value' },
+      { shape: 'diamond', role: 'faulty', text: 'Byzantine value' },
+      { line: 'goal', text: 'computed value' },
     ],
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The picture of a run on a terminal: one bar per round on a log scale, the latest faults, and one
- * line that says how far the run is. At most 20 lines, none wider than the terminal.
+ * The live terminal display for a run: one log-scale bar per round, the most recent faults, and a status line. It uses
+ * at most 20 lines, and no line is wider than the terminal.
  */
 import { count } from '../../../core/wording.ts';
 import colours from 'picocolors';
@@ -13,37 +13,37 @@ import { type AgreementProgress, type RoundProgress, headline } from './progress
 export interface DrawOptions {
   readonly config: AgreementConfig;
   readonly seed: number;
-  /** Width of the terminal; undefined or 0 when that is not known. */
+  /** The terminal width, or undefined or 0 if it isn't known. */
   readonly columns: number | undefined;
 }
 
-/** Most rounds shown at once: the first, and the latest. */
+/** The maximum number of rounds to show. We keep the first round and the most recent ones. */
 const ROWS_MAX = 11;
-/** Nothing is longer; what the rounds leave free shows the latest faults. */
+/** The maximum height of the display. Lines that the rounds don't use show the most recent faults. */
 const LINES_MAX = 20;
 const BAR_MAX = 44;
-const BAR_TITLE = 'log scale';
-/** A shorter bar tells nothing; such a terminal gets none. */
+const BAR_TITLE = 'Log scale';
+/** Shorter bars wouldn't be useful, so narrow terminals don't get bars at all. */
 const BAR_MIN = BAR_TITLE.length;
 const COLUMNS_UNKNOWN = 80;
 
-/** Widths of the columns before the bar: `  round     spread  `. */
+/** The widths of the Round and Spread columns, which come before the bar. */
 const ROUND_WIDTH = 7;
 const SPREAD_WIDTH = 9;
 const BAR_STARTS_AT = ROUND_WIDTH + 2 + SPREAD_WIDTH + 2;
 
 /** How the table of rounds fits into the terminal. */
 interface Layout {
-  /** Length of a full bar; 0 when there is no room for bars. */
+  /** The length of a full bar, or 0 if there's no room for bars. */
   readonly bar: number;
   readonly nodes: number;
-  /** Nothing is wider. */
+  /** The maximum line width. */
   readonly width: number;
 }
 
-/** The whole picture as lines; a pure function of what is known. */
+/** Renders the whole display. This is a pure function of the progress so far. */
 export function drawProgress(progress: AgreementProgress, options: DrawOptions): string {
-  // The last column stays free: some terminals go on to the next line once it is written.
+  // Leave the last column empty, because some terminals wrap as soon as it's written.
   const width = (options.columns || COLUMNS_UNKNOWN) - 1;
   const top = [
     ...heading(runHeading(options.config.name, headline(options.config, options.seed)), width).map(
@@ -60,7 +60,7 @@ export function drawProgress(progress: AgreementProgress, options: DrawOptions):
   ].join('\n');
 }
 
-/** What is run, on two lines at most. */
+/** Wraps the heading to at most two lines. */
 function heading(text: string, width: number): string[] {
   const [first = '', ...more] = wrap(text, width);
   return more.length === 0 ? [first] : [first, `  ${more.join(' ')}`];
@@ -76,7 +76,7 @@ function table(progress: AgreementProgress, config: AgreementConfig, width: numb
   const rows = rounds.map((round) => row(round, progress, scale(round.spread), layout));
   const shown = rows.length <= ROWS_MAX ? rows : [...rows.slice(0, 1), ...rows.slice(1 - ROWS_MAX)];
   if (shown.length < rows.length) shown.splice(1, 0, colours.dim('...'.padStart(ROUND_WIDTH)));
-  const header = colours.dim(cells('round', 'spread', BAR_TITLE, 'nodes', layout));
+  const header = colours.dim(cells('Round', 'Spread', BAR_TITLE, 'Nodes', layout));
   return [header, ...shown];
 }
 
@@ -104,21 +104,17 @@ function cells(round: string, spread: string, bars: string, nodes: string, layou
 }
 
 function bar(share: number, layout: Layout): string {
-  // A spread above epsilon always shows.
+  // A spread above epsilon always gets at least one block.
   return '█'.repeat(share === 0 ? 0 : Math.max(1, Math.round(share * layout.bar)));
 }
 
-/** In place of a bar, in as many words as fit. */
+/** Returns the longest label that fits, to show in place of a bar. */
 function withinEpsilon(stop: boolean, { bar: room }: Layout): string {
-  const words = [
-    ...(stop ? ['within epsilon: the nodes decide'] : []),
-    'within epsilon',
-    '≤ epsilon',
-  ];
+  const words = [...(stop ? ['within epsilon, nodes decide'] : []), 'within epsilon', '≤ epsilon'];
   return words.find(({ length }) => length <= room) ?? '';
 }
 
-/** The latest events that fit in `room` lines; earlier ones are only counted. */
+/** Returns the most recent events that fit in `room` lines. Earlier events are summarized as a count. */
 function latest(events: readonly string[], room: number): readonly string[] {
   if (events.length <= room) return events;
   const shown = events.slice(1 - room);
@@ -129,18 +125,15 @@ function status(progress: AgreementProgress): string {
   const { total, joined, connected, phase, cause, living, decided } = progress;
   switch (phase) {
     case 'starting':
-      return `starting: ${joined} of ${total} nodes have joined, ${connected} are connected to all others`;
+      return `Starting: ${joined} of ${total} nodes joined, ${connected} fully connected`;
     case 'running':
-      return `running: ${decided} of ${living} surviving honest nodes have decided`;
+      return `Running: ${decided} of ${living} surviving honest nodes decided`;
     case 'ending':
-      return `ended: ${cause}`;
+      return `Finished: ${cause}`;
   }
 }
 
-/**
- * Maps a spread to the length of its bar: 1 for the first spread, 0 for epsilon and below, evenly by
- * powers of ten in between.
- */
+/** Maps a spread to a bar length on a log scale, from 1 for the first spread down to 0 for epsilon or less. */
 export function logScale(first: number, epsilon: number): (spread: number) => number {
   const range = Math.log(first / epsilon);
   if (!(range > 0) || !Number.isFinite(range)) return (spread) => (spread > epsilon ? 1 : 0);

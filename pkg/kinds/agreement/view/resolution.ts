@@ -1,4 +1,4 @@
-/** The smallest difference that shown values must reveal: epsilon, or the spread of the inputs if that is less. */
+/** Computes the smallest difference that displayed values must show: epsilon, or the input spread if it's smaller. */
 import { toNumber } from '../../../core/rational.ts';
 import type { ArithmeticName } from '../../../algorithms/agreement/arithmetic.ts';
 import { exactReader, spread, epsilonOf } from '../../../algorithms/agreement/spread.ts';

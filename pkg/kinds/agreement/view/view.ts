@@ -1,7 +1,4 @@
-/**
- * Presents an agreement run: progress lines, the outcome in one sentence, and a summary of the nodes and their
- * graph.
- */
+/** Formats an agreement run's progress lines, its one-sentence outcome, and the summaries of its nodes and graph. */
 import type { KindView } from '../../../experiment/kind.ts';
 import { drawProgress } from './picture.ts';
 import { AgreementProgress, headline } from './progress.ts';
@@ -25,7 +22,7 @@ import type { NodeId } from '../../../core/ids.ts';
 import { NODES_SHOWN, shareOf, titledLines } from '../../outcome-text.ts';
 import { verdictOfCheck } from '../../../checkers/check.ts';
 
-/** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
+/** Summarizes the outcome in one sentence. It says "agreed" only if the `epsilon-agreement` check passed. */
 function agreementSentence(result: AgreementResult): string {
   const { nodes, rounds, checks, config } = result;
   const read = exactReader(
@@ -57,15 +54,15 @@ function agreementSentence(result: AgreementResult): string {
     (compare(range.low, inputs.low) < 0 || compare(range.high, inputs.high) > 0);
   const failed = checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
   const but = failed.length === 0 ? '' : `, but ${joinWords(failed)} failed`;
-  const where = `${strays ? ', which is outside the range of the honest inputs' : but}${failuresText(result)}`;
+  const where = `${strays ? ', which is outside the range of honest inputs' : but}${failuresText(result)}`;
   if (decisions.length === 1) return `${who} decided ${value}${where}`;
-  const within = apart === 0 ? '' : `, to within ${formatRoundedUp(apart)}`;
+  const within = apart === 0 ? '' : ` to within ${formatRoundedUp(apart)}`;
   if (verdictOfCheck(checks, 'epsilon-agreement') !== 'pass') {
-    // The check may be open only because some decisions are not known.
+    // The check might be inconclusive only because some decisions are missing.
     const epsilon = config.experiment === 'agreement' ? epsilonOf(config.agreement) : ZERO;
     return compare(spread(decisions), epsilon) <= 0
       ? `${who} decided ${value}${within}${where}`
-      : `No agreement: the decisions of ${count(decisions.length, 'node')} differ by ${formatShort(apart, 2)}${strays ? ', and some are outside the range of the honest inputs' : ''}${failuresText(result)}`;
+      : `No agreement: the ${decisions.length} decisions differ by ${formatShort(apart, 2)}${strays ? ', and some are outside the range of honest inputs' : ''}${failuresText(result)}`;
   }
   return `${who} agreed on ${value}${within}${where}`;
 }
@@ -78,10 +75,10 @@ function undecidedSentence(
 ): string {
   const survivors = nodes.filter(({ fate }) => fate === 'correct');
   const last = Math.min(...survivors.map(({ round }) => round ?? 0));
-  // One node that stands still must not hide how far the others have come.
+  // Don't let a stalled node hide the progress that the other nodes made.
   const behind = survivors.filter(({ round }) => (round ?? 0) === last).map(({ id }) => id);
   if (behind.length < survivors.length && survivors.some(({ round }) => (round ?? 0) > last + 1)) {
-    return `No node decided; ${namesOrCount(behind)} got no further than round ${last}`;
+    return `No node decided, and ${namesOrCount(behind)} never got past round ${last}`;
   }
   const row = rounds.find(({ round }) => round === last);
   const values = survivors.flatMap(({ id }) => read(row?.values[id]) ?? []);
@@ -96,11 +93,11 @@ function undecidedSentence(
   const after = `after ${count(last, 'round')}`;
   const apart = toNumber(spread(values));
   return apart === 0
-    ? `No node decided, though ${after} ${who} hold the same value`
+    ? `No node decided, even though ${who} had the same value ${after}`
     : `No agreement: ${after}, ${who} still differ by ${formatShort(apart, 2)}`;
 }
 
-/** `; 2 crashed and 1 lied` */
+/** For example, ` (2 crashed)`. */
 function failuresText({ nodes, faults }: AgreementResult): string {
   const isTruthful = (id: NodeId): boolean =>
     faults.some(({ node, lies }) => node === id && lies === 0);
@@ -110,33 +107,33 @@ function failuresText({ nodes, faults }: AgreementResult): string {
   const crashed = nodes.filter(({ fate, decision }) => fate === 'crashed' && decision === null);
   const parts = [
     ...(crashed.length === 0 ? [] : [`${crashed.length} crashed`]),
-    ...(lied === 0 ? [] : [`${lied} lied`]),
+    ...(lied === 0 ? [] : [`${lied} showed Byzantine behavior`]),
     ...(omitted === 0 ? [] : [`${omitted} omitted messages`]),
   ];
-  return parts.length === 0 ? '' : `; ${parts.join(' and ')}`;
+  return parts.length === 0 ? '' : ` (${joinWords(parts)})`;
 }
 
-/** The longest value that is shown in full. */
+/** The length of the longest value that's shown in full. */
 const VALUE_CHARS_MAX = 12;
 
-/** Digits shown for longer values, unless epsilon needs more. */
+/** The number of digits to show for longer values, unless epsilon requires more. */
 const DIGITS = 7;
 
 function graphLines({ graph }: AgreementResult, width: number): string[] {
   if (graph === undefined) return [];
   const { edges, leastHeard, diameter, robustness } = graph;
   const reach =
-    diameter === null ? 'Some nodes cannot reach all others.' : `Its diameter is ${diameter}.`;
+    diameter === null ? "Some nodes can't reach all the others." : `The diameter is ${diameter}.`;
   const robust = robustness === undefined ? '' : ` and is ${robustness}-robust`;
-  const text = `The graph has ${count(edges, 'directed edge')}${robust}. Each node hears at least ${count(leastHeard, 'other', 'others')}. ${reach}`;
-  return titledLines([['graph', text]], width);
+  const text = `The graph has ${count(edges, 'directed edge')}${robust}. Each node receives from at least ${count(leastHeard, 'neighbor')}. ${reach}`;
+  return titledLines([['Graph:', text]], width);
 }
 
 function nodeLines({ nodes, config }: AgreementResult, width: number): string[] {
   if (nodes.length > NODES_SHOWN) {
     const decided = nodes.filter(({ decision }) => decision !== null).length;
-    const text = `${decided} of ${nodes.length} nodes decided. result.json lists all of them.`;
-    return titledLines([['nodes', text]], width);
+    const text = `${decided} of ${nodes.length} nodes decided. See result.json for the full list.`;
+    return titledLines([['Nodes:', text]], width);
   }
   const apart = resultResolution(nodes, config);
   const shown = (json: Json): string => valueText(json, apart);
@@ -149,14 +146,15 @@ function nodeLines({ nodes, config }: AgreementResult, width: number): string[] 
 }
 
 function endOf({ fate, decision, round }: NodeResult, shown: (json: Json) => string): string {
-  if (fate === 'byzantine') return 'lied';
+  if (fate === 'byzantine') return 'Byzantine';
   const crashed = fate === 'crashed' ? ', then crashed' : '';
   if (decision !== null) return `decided ${shown(decision)} in round ${round}${crashed}`;
-  if (fate === 'crashed') return round === null ? 'crashed at once' : `crashed in round ${round}`;
-  return round === null ? 'did not begin a round' : `had not decided by round ${round}`;
+  if (fate === 'crashed')
+    return round === null ? 'crashed at startup' : `crashed in round ${round}`;
+  return round === null ? 'never started a round' : `hadn't decided by round ${round}`;
 }
 
-/** Exact values are shown in full while they are short, and else as decimals. */
+/** Shows short exact values in full, and longer ones as rounded decimals. */
 function valueText(json: Json, apart: number): string {
   const rounded = (one: number): string => formatSignificant(one, digitsFor(one, apart, DIGITS));
   if (typeof json === 'number') return rounded(json);
@@ -166,7 +164,7 @@ function valueText(json: Json, apart: number): string {
   return exact === undefined ? truncate(value, VALUE_CHARS_MAX) : rounded(toNumber(exact));
 }
 
-/** The lines of a run for a pipe or a file: one per step, none twice. */
+/** Produces plain-text progress for a pipe or a file. Each step gets one line, which is printed only once. */
 export class PlainLines {
   readonly #progress: AgreementProgress;
   readonly description: string;
@@ -192,18 +190,15 @@ export class PlainLines {
     return fresh;
   }
 
-  /** A round is reported once no other node will reach it. */
+  /** Reports each round once no more nodes can reach it. */
   #completeRounds(): string[] {
     const lines: string[] = [];
     for (;;) {
       const round = this.#progress.round(this.#nextRound);
       if (round?.complete !== true) return lines;
-      const values = `the values of ${count(round.reached, 'node')}`;
-      lines.push(
-        round.spread === 0
-          ? `round ${round.round}: ${values} are equal`
-          : `round ${round.round}: ${values} are ${formatSignificant(round.spread, 4)} apart`,
-      );
+      const nodes = count(round.reached, 'node');
+      const apart = round.spread === 0 ? 0 : formatSignificant(round.spread, 4);
+      lines.push(`Round ${round.round}: spread ${apart} across ${nodes}`);
       this.#nextRound += 1;
     }
   }
@@ -212,9 +207,7 @@ export class PlainLines {
 function stopLine({ record }: Extract<RunEvent, { kind: 'record' }>): string[] {
   const fact = record.kind === 'stop' ? AGREEMENT_FACTS.read(record) : undefined;
   if (fact?.kind !== 'stop') return [];
-  return [
-    `round ${fact.round}: the values of the living nodes are within epsilon, so the master tells all to decide`,
-  ];
+  return [`Converged in round ${fact.round}, telling nodes to decide`];
 }
 
 export const agreementView: KindView<'agreement'> = {
