@@ -1,6 +1,6 @@
 /**
- * Looks up the kind of an experiment in the registry. The kinds themselves must not import this file, because it loads
- * all of them. docs/architecture.md lists the steps to add a kind.
+ * Looks up an experiment's kind in the registry. The kinds themselves must not import this file, because it loads all
+ * of them. To add a kind, follow the steps in docs/architecture.md.
  */
 import type { Kind } from '../experiment/kind.ts';
 import type { Metric } from '../experiment/search/kind-search.ts';
@@ -9,30 +9,30 @@ import * as registry from './registry.ts';
 
 export const KINDS: { readonly [K in KindName]: Kind<K> } = registry;
 
-/** The kind of an experiment, of its plan or of its result. */
+/** Returns the kind for an experiment, a plan, or a result. */
 export function kindOf<K extends KindName>({ experiment }: { readonly experiment: K }): Kind<K> {
   return KINDS[experiment];
 }
 
-/** The kinds with their names, in the order of the manual. */
+/** The kinds and their names, in the order that the documentation lists them. */
 export const KIND_LIST = Object.entries(KINDS).toSorted(([, a], [, b]) => a.order - b.order);
 
 export const KIND_NAMES: readonly KindName[] = KIND_LIST.map(
   ([, { schema }]) => schema.shape.experiment.value,
 );
 
-/** Why no guarantee holds for a valid experiment; undefined if one holds, or if the kind guarantees nothing. */
+/** Explains why a valid experiment is outside its fault model. Undefined if it isn't, or if the kind has no model. */
 export function outsideModelOf<K extends KindName>(experiment: Experiment<K>): string | undefined {
   return kindOf<K>(experiment).outsideModel?.(experiment);
 }
 
-/** All metrics by which the runs of an experiment are compared, in the order of the output files. */
+/** Lists all the metrics used to compare an experiment's runs, in the order that they appear in output files. */
 export function metricsOf<K extends KindName>(experiment: Experiment<K>): readonly Metric[] {
   const own = ownMetricsOf(experiment).map((name): Metric => ({ name, mayLack: true }));
   return [...kindOf<K>(experiment).search.metrics, ...own, { name: 'runMs' }];
 }
 
-/** The names of the metrics that this experiment adds to those of its kind. */
+/** Lists the names of the metrics that this experiment adds to its kind's built-in metrics. */
 export function ownMetricsOf<K extends KindName>(experiment: Experiment<K>): readonly string[] {
   return kindOf<K>(experiment).search.ownMetrics?.(experiment) ?? [];
 }

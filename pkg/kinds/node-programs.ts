@@ -1,4 +1,4 @@
-/** Loads the node program of an experiment. A node loads only that of its own kind, and so starts faster. */
+/** Loads an experiment's node program. To start faster, a node loads only the program for its own kind. */
 import type { NodeProgram } from '../experiment/node-program.ts';
 import type { RunSetup } from '../experiment/plan.ts';
 import type { ExperimentPlan, KindName } from '../experiment/experiment.ts';

@@ -1,21 +1,25 @@
-/** The parts of a run's outcome that several kinds word or lay out alike. */
+/** Wording and layout that several experiment kinds share when they describe a run's outcome. */
 import { count } from '../core/wording.ts';
 import { hangingIndent } from '../experiment/view/text.ts';
 
-/** The most nodes that are listed individually. */
+/** The maximum number of nodes to list individually. */
 export const NODES_SHOWN = 16;
 
-/** What follows the line about a node. */
-export const FATE_LABELS = { correct: '', crashed: ' (crashed)', byzantine: ' (lied)' } as const;
+/** The suffix for a node's summary line. */
+export const FATE_LABELS = {
+  correct: '',
+  crashed: ' (crashed)',
+  byzantine: ' (Byzantine)',
+} as const;
 
 export type TitledText = readonly [title: string, text: string];
 
-/** Puts the titles in one column, and wraps the texts in another. */
+/** Lays out the rows in two columns, with labels on the left and wrapped text on the right. */
 export function titledLines(rows: readonly TitledText[], width: number): string[] {
   return rows.flatMap(([title, text]) => hangingIndent(`  ${title.padEnd(8)}  `, text, width));
 }
 
-/** `All 5 nodes`, `3 of 5 nodes` */
+/** Formats a node count as `All 5 nodes` or `3 of 5 nodes`. */
 export function shareOf(some: number, nodes: number): string {
   return `${some === nodes && nodes > 1 ? 'All' : `${some} of`} ${count(nodes, 'node')}`;
 }

@@ -1,4 +1,4 @@
-/** The registry of kinds, one line each. Re-exporting a kind also puts its types into the package's declarations. */
+/** The registry of experiment kinds. Re-exporting a kind also adds its types to the package's type declarations. */
 export { agreement } from './agreement/kind.ts';
 export { gossip } from './gossip/kind.ts';
 export { broadcast } from './broadcast/kind.ts';

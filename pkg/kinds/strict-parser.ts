@@ -1,7 +1,7 @@
-/** Turns a parser that returns undefined for a malformed message into `NodeProgram.parse`, which throws. */
+/** Adapts a parser that returns undefined for malformed messages to `NodeProgram.parse`, which must throw instead. */
 import { badShape } from '../wire/schema.ts';
 
-/** @param expected Describes the valid messages in the error. */
+/** @param expected A description of valid messages, used in the error. */
 export function strictParser<M>(
   kind: string,
   expected: string,
