@@ -67,9 +67,11 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
       const writer = writers.get(key, element);
       const saw = `${transaction.name} read ${nilOrJson(element)} in key ${nilOrJson(key)}`;
       if (writer === undefined) {
-        garbage.push(readCase(transaction, microOp, `${saw}, which nobody appended`, { element }));
+        garbage.push(
+          readCase(transaction, microOp, `${saw}, which no transaction appended`, { element }),
+        );
       } else if (writer.type === 'fail') {
-        const explanation = `${saw}, which ${writer.name} appended, and ${writer.name} failed`;
+        const explanation = `${saw}, which was appended by failed transaction ${writer.name}`;
         aborted.push(
           readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) }),
         );
@@ -88,8 +90,8 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     const writer = intermediate.get(microOp.key, element);
     if (writer === undefined || writer === transaction) return [];
     const explanation =
-      `${transaction.name} read key ${nilOrJson(microOp.key)} as ${writer.name} had it in the middle: ` +
-      `it ends with ${nilOrJson(element)}, and ${writer.name} appended more`;
+      `${transaction.name} read an intermediate version of key ${nilOrJson(microOp.key)} that ends with ${nilOrJson(element)}, ` +
+      `but ${writer.name} appended more elements after that one`;
     return [readCase(transaction, microOp, explanation, { element, writer: opToJson(writer.op) })];
   });
 }
@@ -112,7 +114,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         if (before !== undefined && !matchesExpected(list, before)) {
           const explanation =
             `${transaction.name} read key ${nilOrJson(microOp.key)} = ${nilOrJson(list)}, ` +
-            `but by its own steps before it should ${before.whole ? 'be' : 'end with'} ${nilOrJson(before.list)}`;
+            `but its own earlier steps require the list to ${before.whole ? 'be' : 'end with'} ${nilOrJson(before.list)}`;
           return [readCase(transaction, microOp, explanation, { expected: before.list })];
         }
         expected.set(key, { whole: true, list });
@@ -146,7 +148,7 @@ function futureReads(transactions: readonly Transaction[]): readonly AnomalyCase
         !isRead && jsonKeyOf(key) === jsonKeyOf(microOp.key) && seen.has(jsonKeyOf(value)),
     );
     if (append === undefined) return [];
-    const explanation = `${transaction.name} read its own append of ${nilOrJson(append.value)} to key ${nilOrJson(append.key)} before it made it`;
+    const explanation = `${transaction.name} read ${nilOrJson(append.value)} in key ${nilOrJson(append.key)} before the step in which it appended that element`;
     return [readCase(transaction, microOp, explanation, { element: append.value })];
   });
 }
@@ -159,7 +161,7 @@ function duplicateElements(transactions: readonly Transaction[]): readonly Anoma
       (element, i) => list.findIndex((e) => jsonKeyOf(e) === jsonKeyOf(element)) < i,
     );
     if (duplicate === undefined) return [];
-    const explanation = `${transaction.name} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, though it was appended once`;
+    const explanation = `${transaction.name} read ${nilOrJson(duplicate)} twice in key ${nilOrJson(microOp.key)}, but it was only appended once`;
     return [readCase(transaction, microOp, explanation, { duplicates: [duplicate] })];
   });
 }
@@ -169,7 +171,7 @@ function incompatibleOrders(versions: Iterable<ListVersions>): readonly AnomalyC
   return [...versions].flatMap(({ key, incompatible }) => {
     if (incompatible === undefined) return [];
     const [a, b] = incompatible;
-    const explanation = `key ${nilOrJson(key)} was read as ${nilOrJson(a)} and as ${nilOrJson(b)}: neither is the beginning of the other`;
+    const explanation = `key ${nilOrJson(key)} was read as both ${nilOrJson(a)} and ${nilOrJson(b)}, but neither is a prefix of the other`;
     return [{ details: { key, values: [a, b] }, explanation }];
   });
 }
@@ -189,8 +191,8 @@ function dirtyUpdates(
       if (writer.type === 'fail') failed ??= { writer, element };
       else if (failed !== undefined) {
         const explanation =
-          `${writer.name} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after the ` +
-          `${nilOrJson(failed.element)} of ${failed.writer.name}, which failed`;
+          `${writer.name} appended ${nilOrJson(element)} to key ${nilOrJson(key)} after ` +
+          `${nilOrJson(failed.element)}, which was appended by failed transaction ${failed.writer.name}`;
         const txns = [opToJson(failed.writer.op), opToJson(writer.op)];
         cases.push({ details: { key, values: [failed.element, element], txns }, explanation });
         failed = undefined;
@@ -244,9 +246,9 @@ function explainListEdge(
   to: string,
 ): string {
   if (relation === 'wr')
-    return `${to} saw the ${nilOrJson(value)} that ${from} appended to key ${nilOrJson(key)}`;
+    return `${to} observed ${from}'s append of ${nilOrJson(value)} to key ${nilOrJson(key)}`;
   if (relation === 'rw') {
-    return `${from} did not see the ${nilOrJson(next)} that ${to} appended to key ${nilOrJson(key)}`;
+    return `${from} didn't observe ${to}'s append of ${nilOrJson(next)} to key ${nilOrJson(key)}`;
   }
   return `${from} appended ${nilOrJson(value)} to key ${nilOrJson(key)} before ${to} appended ${nilOrJson(next)}`;
 }

@@ -56,7 +56,7 @@ export function checkRwRegister(
   if (first === undefined) return result;
   const reads = garbage.length === 1 ? 'A read' : `${garbage.length} reads`;
   const warning =
-    `${reads} returned what nobody wrote; the first: ${first.explanation}. ` +
+    `${reads} returned a value that was never written. For example, ${first.explanation}. ` +
     'A key that was never written should be read as null.';
   return { ...result, warning };
 }
@@ -77,9 +77,9 @@ function abortedAndGarbageReads(transactions: readonly Transaction[]): {
     const writer = writers.get(key, value);
     const saw = `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}`;
     if (writer === undefined) {
-      garbage.push(readCase(transaction, microOp, `${saw}, which nobody wrote`));
+      garbage.push(readCase(transaction, microOp, `${saw}, which no transaction wrote`));
     } else if (writer.type === 'fail') {
-      const explanation = `${saw}, which ${writer.name} wrote, and ${writer.name} failed`;
+      const explanation = `${saw}, which was written by failed transaction ${writer.name}`;
       aborted.push(readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) }));
     }
   }
@@ -95,7 +95,7 @@ function intermediateReads(transactions: readonly Transaction[]): readonly Anoma
     if (writer === undefined || writer === transaction) return [];
     const explanation =
       `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
-      `which ${writer.name} wrote and then wrote over`;
+      `which ${writer.name} wrote and then overwrote`;
     return [readCase(transaction, microOp, explanation, { writer: opToJson(writer.op) })];
   });
 }
@@ -112,7 +112,7 @@ function internalReads(transactions: readonly Transaction[]): readonly AnomalyCa
         if (isRead && before !== null && jsonKeyOf(before) !== jsonKeyOf(value)) {
           const explanation =
             `${transaction.name} read key ${nilOrJson(key)} = ${nilOrJson(value)}, ` +
-            `but by its own steps before it should be ${nilOrJson(before)}`;
+            `but its own earlier steps require the value to be ${nilOrJson(before)}`;
           return [readCase(transaction, microOp, explanation, { expected: before })];
         }
         expected.set(jsonKeyOf(key), value);
@@ -209,7 +209,7 @@ function cyclicVersions(versions: readonly RegisterVersions[]): readonly Anomaly
   return versions.flatMap(({ key, cyclic }) =>
     cyclic.map((values) => ({
       details: { key, scc: values },
-      explanation: `the values ${values.map(nilOrJson).join(', ')} of key ${nilOrJson(key)} would have to come before themselves, by who read what and then wrote`,
+      explanation: `the reads and writes of key ${nilOrJson(key)} imply a cyclic order among the values ${values.map(nilOrJson).join(', ')}`,
     })),
   );
 }

@@ -14,15 +14,15 @@ export const integerField: FieldType = {
   text: 'integer',
   validate: (value) => {
     if (isInteger(value)) return undefined;
-    const remedy = value instanceof Double ? '; write it without a fraction' : '';
-    return `is no integer: ${fieldText(value)}${remedy}`;
+    const remedy = value instanceof Double ? '. Encode it without a decimal point.' : '';
+    return `must be an integer, but got ${fieldText(value)}${remedy}`;
   },
 };
 
 export const textField: FieldType = {
   text: 'string',
   validate: (value) =>
-    typeof value === 'string' ? undefined : `isn't a string: ${fieldText(value)}`,
+    typeof value === 'string' ? undefined : `must be a string, but got ${fieldText(value)}`,
 };
 
 /** A list field. Null is accepted because some languages encode an empty list that way. */
@@ -31,7 +31,7 @@ export function listField(item: FieldType): FieldType {
     text: `[${item.text}, ...]`,
     validate: (value) => {
       if (value === null) return undefined;
-      if (!Array.isArray(value)) return `is no list: ${fieldText(value)}`;
+      if (!Array.isArray(value)) return `must be a list, but got ${fieldText(value)}`;
       // Read results can be long, so skip the per-item check when any value is allowed.
       return item === anyField ? undefined : firstProblem(value.entries(), item);
     },
@@ -44,7 +44,7 @@ export function tupleField(...items: readonly FieldType[]): FieldType {
     text: `[${items.map((item) => item.text).join(', ')}]`,
     validate: (value) => {
       if (!Array.isArray(value) || value.length !== items.length) {
-        return `is no list of ${items.length}: ${fieldText(value)}`;
+        return `must be a list of ${items.length} items, but got ${fieldText(value)}`;
       }
       const found = items.map((item, i) => firstProblem([[String(i), value[i]]], item));
       return found.find((problem) => problem !== undefined);
@@ -57,7 +57,7 @@ export function mapField(item: FieldType): FieldType {
   return {
     text: `{key: ${item.text}, ...}`,
     validate: (value) => {
-      if (!isJsonObject(value)) return `is no object: ${fieldText(value)}`;
+      if (!isJsonObject(value)) return `must be an object, but got ${fieldText(value)}`;
       return firstProblem(Object.entries(value), item);
     },
   };

@@ -19,22 +19,23 @@ export interface RpcDefinition {
 export function validateReply(rpc: RpcDefinition, body: AnyBody): string | undefined {
   const expected = `${rpc.type}_ok`;
   if (body.type !== expected) {
-    return `the reply to ${rpc.type} has the type ${fieldText(body.type)}; expected "${expected}"`;
+    return `the response to ${rpc.type} must have type "${expected}", but got ${fieldText(body.type)}`;
   }
   for (const [name, field] of Object.entries(rpc.reply)) {
     const value = body[name];
-    if (value === undefined) return `${expected} lacks ${name}: expected ${replySchemaText(rpc)}`;
+    if (value === undefined)
+      return `${expected} is missing "${name}". Expected ${replySchemaText(rpc)}`;
     const problem = field.validate(value);
-    if (problem !== undefined) return `${name} of ${expected} ${problem}`;
+    if (problem !== undefined) return `${expected}.${name} ${problem}`;
   }
   if (rpc.open === true) return undefined;
   const { msg_id: id } = body;
   if (id !== undefined && !isInteger(id)) {
-    return `msg_id of ${expected} is no integer: ${fieldText(id)}; leave it out, or give a number`;
+    return `${expected}.msg_id must be an integer or omitted, but got ${fieldText(id)}`;
   }
   const extra = Object.keys(body).find((name) => !HEADER_FIELDS.has(name) && !(name in rpc.reply));
   if (extra === undefined) return undefined;
-  return `${expected} has a field ${extra} that does not belong there: expected ${replySchemaText(rpc)}`;
+  return `${expected} has an unexpected field "${extra}". Expected ${replySchemaText(rpc)}`;
 }
 
 /** Formats the response schema as it appears in the documentation. */

@@ -85,7 +85,7 @@ function writeLines(
       bytes += writeSync(file, buffer);
       buffer = '';
       if (bytes > HISTORY_BYTES_MAX) {
-        buffer = `${noteOf(`${left} further operations are not written`)}\n`;
+        buffer = `${noteOf(`${left} more operations were omitted`)}\n`;
         break;
       }
     }

@@ -29,8 +29,8 @@ export function lostUpdates(transactions: readonly Transaction[]): readonly Anom
     .map(({ key, value, by }) => ({
       details: { key, value, txns: by.map(({ op }) => opToJson(op)) },
       explanation:
-        `${by.map(({ name }) => name).join(' and ')} all read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
-        `the key: only one of the updates can have built on the other`,
+        `${by.map(({ name }) => name).join(' and ')} each read key ${nilOrJson(key)} = ${nilOrJson(value)} and then wrote ` +
+        `to it, so none of them saw another's update`,
     }));
 }
 
@@ -67,14 +67,16 @@ export function unexpectedSteps(transactions: readonly Transaction[]): readonly 
     const details = { op: opToJson(op), asked: requested };
     if (at >= 0) {
       const answer =
-        answered[at] === undefined ? 'no answer' : `the answer ${nilOrJson(answered[at])}`;
+        answered[at] === undefined
+          ? 'is missing from the response'
+          : `came back as ${nilOrJson(answered[at])}`;
       const explanation =
-        `step ${at + 1} of ${transaction.name}, ${nilOrJson(requested[at] ?? null)}, has ${answer}: ` +
-        'answer with the same steps, and only the null of each read replaced';
+        `step ${at + 1} of ${transaction.name}, ${nilOrJson(requested[at] ?? null)}, ${answer}. ` +
+        'Respond with the same steps, replacing only the null in each read';
       return [{ details, explanation }];
     }
     if (answered.length === requested.length) return [];
-    const explanation = `${transaction.name} has ${requested.length} steps, and its answer ${answered.length}`;
+    const explanation = `${transaction.name} has ${requested.length} steps, but its response has ${answered.length}`;
     return [{ details, explanation }];
   });
 }

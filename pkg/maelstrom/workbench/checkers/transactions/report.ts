@@ -79,11 +79,11 @@ function cycleCase(
   const members = steps.map(({ from }) => itemAt(transactions, from));
   const sentences = steps.map((step, i) => {
     const [from, to] = [itemAt(transactions, step.from).name, itemAt(transactions, step.to).name];
-    const start = i > 0 && i === steps.length - 1 ? 'but then ' : '';
-    return `${start}${from} comes before ${to}, because ${explainEdge(step.reason, from, to, explain)}`;
+    const start = i > 0 && i === steps.length - 1 ? 'but ' : '';
+    return `${start}${from} must precede ${to} because ${explainEdge(step.reason, from, to, explain)}`;
   });
   return {
-    explanation: `${sentences.join('; ')}: no order of ${members.map(({ name }) => name).join(', ')} fits`,
+    explanation: `${sentences.join('; ')}. These transactions (${members.map(({ name }) => name).join(', ')}) form a cycle`,
     details: {
       type,
       cycle: members.map(({ op }) => opToJson(op)),
@@ -101,8 +101,8 @@ function explainEdge(
   to: string,
   explain: Findings['explain'],
 ): string {
-  if (reason.relation === 'process') return `one process ran ${from}, then ${to}`;
-  if (reason.relation === 'realtime') return `${from} had ended when ${to} began`;
+  if (reason.relation === 'process') return `the same process ran ${from} before ${to}`;
+  if (reason.relation === 'realtime') return `${from} completed before ${to} started`;
   return explain(reason, from, to);
 }
 
