@@ -1,12 +1,12 @@
 /**
- * Encodes a page as bytes that compress well: the length of its JSON, the JSON, then the columns of messages. Each
- * column is stored in byte planes (the lowest byte of every number first), so that similar bytes are adjacent. Times
- * are in hundredths of a millisecond: a send time is relative to the previous message, and a receive time to its send.
+ * Encodes a page in a binary format that compresses well: the JSON length, the JSON, and then the message columns.
+ * Each column is stored in byte planes (all the low bytes first), so that similar bytes are adjacent. Times are in
+ * hundredths of a millisecond. Send times are relative to the previous send, and receive times to the send time.
  */
 import type { MessageFate, Figure, MessageColumns, MessagesFigure, Page } from './page.ts';
 
 const FATES: readonly MessageFate[] = ['received', 'dropped', 'lost', 'open'];
-/** Finer differences in time are not visible in a figure. */
+/** Smaller time differences wouldn't be visible in a figure. */
 const TICKS_PER_MS = 100;
 const NUMBER_BYTES = 4;
 const NUMBER_MAX = 2 ** 32 - 1;

@@ -1,4 +1,4 @@
-/** The data of a figure as tables: a text alternative for screen readers, and a source of exact numbers. */
+/** Presents a figure's data as tables, for screen readers and for anyone who needs the exact numbers. */
 import { escape } from '../markup.ts';
 import type {
   LinesFigure,
@@ -17,7 +17,7 @@ export type DataTable = Pick<TableFigure, 'columns' | 'rows'> & { readonly name:
 /** With more series than this, the table has one row per point instead of one column per series. */
 const SERIES_COLUMNS_MAX = 40;
 
-/** More rows than this are slow to open, and too many to read. */
+/** Longer tables are truncated, because they're slow to open and hard to read. */
 const ROWS_MAX = 500;
 
 /** @param view For a message diagram, restricts the tables of events and messages to this time range. */
@@ -40,7 +40,7 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
         changes.join('; '),
         effects.join('; '),
       ]);
-      return [{ name: 'steps', columns: ['when', 'what happens', 'changes', 'effects'], rows }];
+      return [{ name: 'Steps', columns: ['When', 'Event', 'Changes', 'Effects'], rows }];
     }
     case 'trees':
       return [treeTable(figure)];
@@ -54,7 +54,7 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
           .map((other) => nodes[other]?.id)
           .join(', '),
       ]);
-      return [{ name: 'nodes', columns: ['node', 'at the end', 'neighbours'], rows }];
+      return [{ name: 'Nodes', columns: ['Node', 'Final state', 'Neighbors'], rows }];
     }
     case 'spans':
       return [spanTable(figure)];
@@ -63,7 +63,7 @@ export function dataTablesOf(figure: Figure, view?: MessageViewport): readonly D
   }
 }
 
-/** Renders a table as HTML. @param exact Whether numbers keep all their digits. */
+/** Renders a table as HTML. Numbers are rounded unless `exact` is true. */
 export function tableHtml({ name, columns, rows }: DataTable, exact = true): string {
   const classes = columns.map((_, i) =>
     rows.every((row) => typeof row[i] !== 'string') ? ' class="number"' : '',
@@ -83,18 +83,18 @@ export function tableHtml({ name, columns, rows }: DataTable, exact = true): str
         (row) => `<tr>${row.map((v, i) => `<td${classes[i] ?? ''}>${cell(v)}</td>`).join('')}</tr>`,
       ),
     '</tbody></table>',
-    more > 0 ? `<p>${more.toLocaleString('en')} more rows are left out here.</p>` : '',
+    more > 0 ? `<p>${more.toLocaleString('en')} more rows aren't shown.</p>` : '',
   ].join('');
 }
 
 function seriesTable({ title, x, y, series }: LinesFigure): DataTable {
   const xs = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
   const points = series.reduce((sum, one) => sum + one.points.length, 0);
-  // Curves with different x values would leave most of a common table empty.
+  // If the curves have different x values, a table with one column per curve would be mostly empty.
   if (series.length > SERIES_COLUMNS_MAX || xs.length * series.length > 3 * points) {
     return {
       name: title,
-      columns: ['curve', axisTitle(x), axisTitle(y)],
+      columns: ['Series', axisTitle(x), axisTitle(y)],
       rows: series.flatMap(({ name, points: own }) =>
         own.map(([at, value]) => [name, at, value] as const),
       ),
@@ -113,7 +113,7 @@ function seriesTable({ title, x, y, series }: LinesFigure): DataTable {
 function markTables({ marks: all = [], x, y }: LinesFigure): readonly DataTable[] {
   if (all.length === 0) return [];
   const rows = all.map((mark) => [mark.x, mark.y, mark.text]);
-  return [{ name: 'Marks', columns: [axisTitle(x), axisTitle(y), 'what'], rows }];
+  return [{ name: 'Markers', columns: [axisTitle(x), axisTitle(y), 'Description'], rows }];
 }
 
 function trafficTable({ nodes, messages: all }: MessagesFigure): DataTable {
@@ -129,8 +129,8 @@ function trafficTable({ nodes, messages: all }: MessagesFigure): DataTable {
     if (receiver !== undefined && arrived) receiver.received += 1;
   }
   return {
-    name: 'Messages of each node',
-    columns: ['node', 'sent', 'received', 'sent, but never arrived'],
+    name: 'Messages per node',
+    columns: ['Node', 'Sent', 'Received', 'Sent but not delivered'],
     rows: counts.map(({ sent, received, lost }, i) => [nodes[i]?.id ?? '', sent, received, lost]),
   };
 }
@@ -144,7 +144,7 @@ function eventTables(
     .map(({ atMs, node, text }) => [atMs, nodes[node]?.id ?? '', text]);
   return rows.length === 0
     ? []
-    : [{ name: 'What happened', columns: ['time (ms)', 'node', 'what'], rows }];
+    : [{ name: 'Events', columns: ['Time (ms)', 'Node', 'Event'], rows }];
 }
 
 function isInView(atMs: number, view: MessageViewport | undefined): boolean {
@@ -154,7 +154,7 @@ function isInView(atMs: number, view: MessageViewport | undefined): boolean {
 function messageTable({ nodes, messages: all }: MessagesFigure, view?: MessageViewport): DataTable {
   return {
     name: view === undefined ? 'Messages' : 'Messages in view',
-    columns: ['sent (ms)', 'from', 'to', 'message', 'received (ms)', 'fate'],
+    columns: ['Sent (ms)', 'From', 'To', 'Message', 'Received (ms)', 'Status'],
     rows: all.sentMs.flatMap((sent, i) =>
       isInView(sent, view)
         ? [
@@ -176,7 +176,7 @@ function treeTable({ title, nodes, trees: all }: TreesFigure): DataTable {
   const nameOf = (node: number): string => nodes[node] ?? '';
   return {
     name: title,
-    columns: ['rumor', 'node', 'heard it from', 'after (ms)'],
+    columns: ['Rumor', 'Node', 'Received from', 'Elapsed (ms)'],
     rows: all.flatMap(({ name, root, edges }) => [
       [name, nameOf(root), null, 0],
       ...edges.map(([node, from, afterMs]) => [name, nameOf(node), nameOf(from), afterMs]),
@@ -187,9 +187,15 @@ function treeTable({ title, nodes, trees: all }: TreesFigure): DataTable {
 function spanTable({ title, groups }: SpansFigure): DataTable {
   return {
     name: title,
-    columns: ['node', 'state', 'as seen by', 'from (ms)', 'until (ms)'],
+    columns: ['Node', 'State', 'Observer', 'Start (ms)', 'End (ms)'],
     rows: groups.flatMap((group) => [
-      ...group.bands.map(({ from, until, text }) => [group.name, text, 'in fact', from, until]),
+      ...group.bands.map(({ from, until, text }) => [
+        group.name,
+        text,
+        'ground truth',
+        from,
+        until,
+      ]),
       ...group.rows.flatMap((row) =>
         row.spans.map(({ state, fromMs, untilMs }) => {
           return [group.name, state, row.name, fromMs, untilMs];

@@ -1,4 +1,4 @@
-/** Direct labels: the names of curves beside their ends, so that readers need no legend. */
+/** Direct labels show each curve's name next to its end, so the chart doesn't need a legend. */
 import type { Series } from '../page.ts';
 import { labelSvg, type Rectangle } from './drawing.ts';
 import { dodgePx, roleStyleOf } from './styles.ts';
@@ -6,19 +6,19 @@ import { paint } from './palette.ts';
 import { domainLength, type Scale } from './scale.ts';
 import { numberText, textWidth } from './text.ts';
 
-/** Above this number of curves, labels would clutter the chart. */
+/** With more curves than this, labels would clutter the chart. */
 export const DIRECT_LABELS_MAX = 14;
 const GAP_PX = 16;
 /** How much wider bold text is than regular text. */
 const BOLD_WIDTH_FACTOR = 1.14;
-/** Labels that would take a larger share of the chart's width are replaced by a legend. */
+/** If the labels need more than this fraction of the chart's width, a legend is used instead. */
 const WIDTH_SHARE_MAX = 0.24;
 
 interface DirectLabel {
   readonly text: string;
   readonly ink: string;
   readonly at: number;
-  /** Where the curve ends, on the x axis. */
+  /** The x value where the curve ends. */
   readonly end: number;
   readonly offsetPx: number;
 }
@@ -36,8 +36,8 @@ interface DirectLabelOptions {
 }
 
 /**
- * Places the labels on the side where they have to be moved least to avoid overlap.
- * @returns undefined if there are no curves or too many, or if the labels do not fit.
+ * Places the labels on whichever side requires the least movement to avoid overlaps.
+ * @returns undefined if there are no curves, there are too many, or the labels don't fit.
  */
 export function placeDirectLabels(
   series: readonly Series[],
@@ -67,13 +67,13 @@ export function placeDirectLabels(
       labels: ends.map((end, i): DirectLabel => ({ ...end, at: placed[i] ?? 0 })),
     };
   });
-  // Plots that compare settings keep their y axis on the left.
+  // Plots that compare settings always have the y-axis on the left.
   const isComparison = series.some(({ role }) => role === 'compared');
   const startTogether = new Set(sides[1]?.labels.map(({ end }) => end)).size <= 1;
   const [best] = sides
     .filter(({ side }) => side === 'right' || (startTogether && !isComparison))
     .toSorted((a, b) => a.moved - b.moved);
-  // A label that had to move far would stand beside another curve.
+  // A label that moved too far would end up next to the wrong curve.
   if (isComparison && (best?.moved ?? 0) > GAP_PX) return undefined;
   return best === undefined || best.width > WIDTH_SHARE_MAX * width ? undefined : best;
 }
@@ -93,7 +93,7 @@ export function directLabelsSvg(
 }
 
 /**
- * Moves labels apart until they are at least `gap` from each other, within the given bounds if they fit.
+ * Moves labels until they're at least `gap` apart, keeping them within the given bounds if they fit.
  * @param wanted The preferred positions, in any order.
  * @returns the final positions, in the same order.
  */

@@ -1,4 +1,4 @@
-/** Renders any figure but a table as SVG. */
+/** Renders any figure except a table as SVG. */
 import type { Figure, TableFigure } from '../page.ts';
 import {
   svgElement,
@@ -15,10 +15,10 @@ import { sequenceDrawing } from './sequence.ts';
 import { spansDrawing } from './spans.ts';
 import { treesDrawing } from './trees.ts';
 
-/** Every kind of figure but tables, which are HTML. */
+/** Any figure except a table. Tables are rendered as HTML. */
 export type ChartFigure = Exclude<Figure, TableFigure>;
 
-/** What a reader can change in a page. */
+/** The chart state that the user can change interactively. */
 type ChartState = Pick<LinesOptions, 'chosen' | 'now'>;
 
 function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): Drawing {
@@ -38,23 +38,23 @@ function drawingOf(figure: ChartFigure, width: number, state: ChartState = {}): 
   }
 }
 
-/** An inline `<svg>` for a page that declares the colours (`paletteCss`). */
+/** Returns an inline `<svg>`. The page must declare the color variables (see `paletteCss`). */
 export function figureSvg(figure: ChartFigure, width: number, state?: ChartState): string {
   return svgElement(drawingOf(figure, width, state), figure.title);
 }
 
 export interface FileOptions extends FileStyle {
-  /** Of the whole file, in pixels. */
+  /** The total width of the image, in pixels. */
   readonly width?: number | undefined;
-  /** Of the whole file, in pixels. Only line charts can be stretched. */
+  /** The total height of the image, in pixels. Only applies to line charts. */
   readonly height?: number | undefined;
 }
 
 const DRAWING_WIDTH_PX = 900;
 
 /**
- * A standalone SVG file.
- * @throws {RangeError} if the figure does not fit into the height.
+ * Renders a figure as a standalone SVG file.
+ * @throws {RangeError} if the figure doesn't fit in the requested height.
  */
 export function figureFile(figure: ChartFigure, options: FileOptions = {}): string {
   const width =
@@ -68,5 +68,5 @@ export function figureFile(figure: ChartFigure, options: FileOptions = {}): stri
   const needed = stretched.height + frameHeight;
   if (needed <= options.height + 1) return svgFile(stretched, figure.title, options);
   const least = `${Math.ceil(needed * (options.mmPerPx ?? 1))}${options.mmPerPx === undefined ? 'px' : 'mm'}`;
-  throw new RangeError(`at this width, the figure needs a height of at least ${least}`);
+  throw new RangeError(`At this width, the figure needs a height of at least ${least}`);
 }

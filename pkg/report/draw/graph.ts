@@ -10,7 +10,7 @@ import { textWidth } from './text.ts';
 const SIDE_MAX_PX = 560;
 const MARGIN_PX = 24;
 const NAME_PX = 11;
-/** With more nodes, names are only in tooltips. */
+/** With more nodes than this, node names only appear in tooltips. */
 const NAMED_MAX = 40;
 
 export function graphFigureDrawing(figure: GraphFigure, width: number): Drawing {

@@ -1,4 +1,4 @@
-/** The legend of a figure: swatches with labels, wrapped into as many rows as the width requires. */
+/** Draws a figure's legend: labeled swatches, wrapped to fit the available width. */
 import type { Band, BandRole } from '../page.ts';
 import { labelSvg, type Drawing } from './drawing.ts';
 import { strokeAttributes, type LineStyle } from './styles.ts';
@@ -6,7 +6,7 @@ import { paint, type Colour } from './palette.ts';
 import { textWidth, wrapText } from './text.ts';
 
 export interface LegendEntry {
-  /** Draws a swatch of 24 by 12 pixels. The point is the middle of its left edge. */
+  /** Draws a 24 by 12 pixel swatch, given the midpoint of its left edge. */
   readonly swatch: (x: number, y: number) => string;
   readonly text: string;
 }
@@ -46,21 +46,21 @@ export function areaSwatch(colour: Colour, opacity: number): LegendEntry['swatch
     `<rect x="${x}" y="${y - 6}" width="${SWATCH_PX}" height="12" fill="${paint(colour)}" opacity="${opacity}"/>`;
 }
 
-/** The short label of each kind of band. */
+/** A short label for each kind of band. */
 export const BAND_LABELS: Readonly<Record<BandRole, string>> = {
-  partition: 'cut off',
+  partition: 'partitioned',
   pause: 'paused',
   burn: 'overloaded',
   dead: 'crashed',
-  loss: 'losing messages',
+  loss: 'message loss',
   delay: 'delayed',
-  duplicate: 'repeated messages',
-  reorder: 'out of order',
+  duplicate: 'duplicate messages',
+  reorder: 'reordered',
 };
 
 export const BAND_OPACITY = 0.55;
 
-/** One entry for each kind of band that occurs. */
+/** Returns one legend entry for each kind of band that's present. */
 export function bandLegendEntries(bands: readonly Pick<Band, 'role'>[]): readonly LegendEntry[] {
   return [...new Set(bands.map(({ role }) => role))].map((role) => ({
     swatch: areaSwatch(role, BAND_OPACITY),

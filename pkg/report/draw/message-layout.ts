@@ -1,7 +1,4 @@
-/**
- * The layout of a message diagram: which messages are in view, and where their lines run. Used for drawing and for hit
- * testing.
- */
+/** Lays out a message diagram for drawing and hit testing: which messages are visible, and where their lines go. */
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Rectangle } from './drawing.ts';
 import { memoizeWeakly } from '../../core/memoize.ts';
@@ -12,22 +9,22 @@ import { textWidth } from './text.ts';
 export interface MessageViewport {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Only messages from or to this node, given by its index in `nodes`. */
+  /** Only shows messages to or from this node (an index into `nodes`). */
   readonly node?: number | undefined;
-  /** Only messages of this kind. */
+  /** Only shows messages of this kind. */
   readonly kind?: string | undefined;
-  /** Only messages that never arrived. */
+  /** Only shows messages that were never delivered. */
   readonly onlyLost?: boolean | undefined;
-  /** Only messages sent up to this time, at which the time cursor is drawn. */
+  /** Only shows messages sent up to this time, and draws the time cursor there. */
   readonly nowMs?: number | undefined;
 }
 
 export interface MessageLine {
-  /** The index in `MessageColumns`. */
+  /** An index into `MessageColumns`. */
   readonly message: number;
   readonly from: readonly [x: number, y: number];
   readonly to: readonly [x: number, y: number];
-  /** Whether the end is in view, and so can get an arrowhead or, if the message was dropped, a cross. */
+  /** Whether the end of the line is visible. If so, it can get an arrowhead (or a cross, for a dropped message). */
   readonly isEndVisible: boolean;
 }
 
@@ -36,13 +33,13 @@ export interface MessageLayout {
   readonly x: Scale;
   readonly rowPx: number;
   readonly lines: readonly MessageLine[];
-  /** The number of messages in view. `lines` may hold only a sample of them. */
+  /** The number of messages in view. `lines` might contain only a sample of them. */
   readonly inView: number;
 }
 
 /**
- * More lines than this blur together and are slow to draw. The limit applies separately to messages that mattered or
- * were dropped, and to all others.
+ * Limits the number of lines, because too many blur together and are slow to draw. Significant and dropped messages
+ * share one limit, and all other messages share another.
  */
 const LINES_MAX = 2500;
 
@@ -51,7 +48,7 @@ const ROW_MAX_PX = 54;
 const ROW_MIN_PX = 2;
 const HEIGHT_MAX_PX = 1100;
 
-/** The line of a message that never arrived ends at this fraction of the distance. */
+/** The line for an undelivered message stops at this fraction of the way to the recipient. */
 const LOST_AT = 0.55;
 
 export function layOutMessages(
@@ -91,7 +88,7 @@ export function layOutMessages(
   return { box, x, rowPx: nodes.length === 0 ? 0 : rowPx, lines, inView: visible.length };
 }
 
-/** The plot rectangle and the row height, which do not depend on the viewport. */
+/** Returns the plot rectangle and the row height. Neither depends on the viewport. */
 export function diagramFrameOf(
   { nodes }: MessagesFigure,
   width: number,
@@ -105,7 +102,7 @@ export function diagramFrameOf(
   return { box: { left, right: width - 18, top: 0, bottom: rowPx * count }, rowPx };
 }
 
-/** The kind of a message is the first word of its text. */
+/** Returns a message's kind, which is the first word of its text. */
 export function kindOfMessageText(text: string): string {
   return text.split(' ', 1)[0] ?? text;
 }
@@ -113,7 +110,7 @@ export function kindOfMessageText(text: string): string {
 /** The kind of each entry of `texts`. */
 const kindsOf = memoizeWeakly(({ texts }: MessageColumns) => texts.map(kindOfMessageText));
 
-/** The mean latency, which sets the slope of messages that never arrived. */
+/** The mean latency, which determines the slope of the lines for undelivered messages. */
 const meanLatencyMs = memoizeWeakly(({ messages, endMs }: MessagesFigure): number => {
   let [sum, count] = [0, 0];
   for (const [i, received] of messages.receivedMs.entries()) {
@@ -135,7 +132,7 @@ function matchesFilter(
   return onlyLost !== true || messages.fate[i] !== 'received';
 }
 
-/** Keeps at most `LINES_MAX` messages, evenly spaced in the order of sending. */
+/** Samples at most `LINES_MAX` messages, evenly spaced in send order. */
 function downsample(messages: readonly number[]): readonly number[] {
   const step = Math.ceil(messages.length / LINES_MAX);
   return messages.filter((_, index) => index % step === 0);
@@ -145,10 +142,7 @@ function isStrong({ messages }: MessagesFigure, i: number): boolean {
   return messages.matters[i] === true || messages.fate[i] === 'dropped';
 }
 
-/**
- * Clips a line to the left and right edges of the box.
- * @returns an empty list if the line is outside.
- */
+/** Clips a line to the left and right edges of the box. Returns an empty list if it's entirely outside. */
 function clipLine(
   start: readonly [number, number],
   end: readonly [number, number],

@@ -1,6 +1,4 @@
-/**
- * The overview strip of a message diagram: a histogram of messages over the whole run, its faults, and the viewport.
- */
+/** Draws a message diagram's overview strip: a message histogram for the whole run, the faults, and the viewport. */
 import { px } from '../markup.ts';
 import type { MessageColumns, MessagesFigure } from '../page.ts';
 import type { Drawing } from './drawing.ts';
@@ -25,7 +23,7 @@ export function overviewDrawing(
   const counts = sendHistogram(messages, Math.ceil((right - left) / BAR_PX), endMs);
   const most = Math.max(1, ...counts);
   const bars = counts.flatMap((count, bar) => {
-    // The square root keeps single messages visible beside thousands.
+    // The square root keeps a bar with one message visible next to a bar with thousands.
     const height = Math.max(1.5, (HEIGHT_PX - 10) * Math.sqrt(count / most));
     return count === 0 ? [] : [`M${px(left + bar * BAR_PX)} ${HEIGHT_PX - 4}v${px(-height)}`];
   });

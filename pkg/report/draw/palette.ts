@@ -1,6 +1,6 @@
 /**
- * The colours of pages and figures, named by meaning. Colour is never the only cue: a shape, a dash pattern or a label
- * repeats it. Blue, orange and bluish green are distinct for all kinds of colour blindness.
+ * The colors for pages and figures, named by purpose. Color is always backed up by a shape, dash pattern, or label.
+ * The blue, orange, and bluish green are distinguishable with every type of color blindness.
  */
 const COLOURS = {
   paper: ['#fdfdfc', '#14171a'],
@@ -31,12 +31,12 @@ const COLOURS = {
 
 export type Colour = keyof typeof COLOURS;
 
-/** The CSS variable of a colour, declared by `paletteCss`: light or dark, by the reader's theme. */
+/** Returns the CSS variable for a color. `paletteCss` sets it to match the user's light or dark theme. */
 export function paint(colour: Colour): string {
   return `var(--${colour})`;
 }
 
-/** The CSS that declares the colours for a page. Printed pages always get the light theme. */
+/** Returns the CSS that declares the color variables. Printed pages always use the light theme. */
 export function paletteCss(): string {
   return (
     `:root{color-scheme:light dark;${declarations(0)}}` +
@@ -50,7 +50,7 @@ function declarations(shade: 0 | 1): string {
     .join(';');
 }
 
-/** Replaces the CSS variables with the light colours, for programs that do not support variables. */
+/** Replaces CSS variables with their light-theme colors, for programs that don't support variables. */
 export function inlineColours(svg: string): string {
   return svg.replaceAll(/var\(--(\w+)\)/g, (variable, name: string) =>
     isColour(name) ? COLOURS[name][0] : variable,

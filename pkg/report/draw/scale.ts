@@ -1,6 +1,6 @@
 /**
- * Linear and logarithmic scales, which map values to pixels. Round tick values come from d3-array. d3-scale is not
- * used: its support for colours, dates and locales would only enlarge pages and the installed package.
+ * Linear and logarithmic scales, which map values to pixels. Tick values come from d3-array. We don't use d3-scale,
+ * because its support for colors, dates, and locales would bloat the pages and the installed package.
  */
 import { range, ticks, tickStep } from 'd3-array';
 import type { Axis } from '../page.ts';
@@ -14,7 +14,7 @@ export interface Scale {
   readonly values: Ends;
   /** The range: the positions of both ends. */
   readonly pixels: Ends;
-  /** About `count` ticks at round values. */
+  /** Returns about `count` ticks at round values. */
   readonly ticks: (count: number) => readonly { readonly value: number; readonly text: string }[];
 }
 
@@ -38,12 +38,12 @@ export function linearScale(values: Ends, pixels: Ends): Scale {
   });
 }
 
-/** The length of the domain. Numbers on a linear scale need enough digits to resolve this difference. */
+/** Returns the length of the domain. Labels on a linear scale need enough digits to resolve this difference. */
 export function domainLength({ values: [from, until] }: Scale): number {
   return Math.abs(until - from);
 }
 
-/** Up to this many decades, there are always ticks at 2 and 5 times each power of ten; above, only if they fit. */
+/** Axes spanning up to this many decades always get ticks at 2 and 5. Longer axes only get them if they fit. */
 const DECADES_FEW = 2;
 
 /** Absorbs rounding errors at exact powers of ten. */
@@ -61,7 +61,7 @@ function logarithmicScale(values: Ends, pixels: Ends): Scale {
       if (decades < 1 - LOG_TOLERANCE) return linearScale(values, pixels).ticks(count);
       const step = Math.max(1, Math.ceil(decades / count - LOG_TOLERANCE));
       const factors = decades <= Math.max(DECADES_FEW, count / 3) + LOG_TOLERANCE ? [1, 2, 5] : [1];
-      // Start one step early: 2 or 5 times a power of ten may be in range although the power itself is not.
+      // Start one step early, because 2 or 5 times a power of ten can be in range even if the power itself isn't.
       const first = Math.ceil(from - LOG_TOLERANCE) - step;
       const shown = range(first, until + step, step)
         .flatMap((power) => factors.map((factor) => `${factor}e${power}`))
@@ -69,7 +69,7 @@ function logarithmicScale(values: Ends, pixels: Ends): Scale {
         .filter(({ value }) => Math.log10(value) >= from - LOG_TOLERANCE)
         .filter(({ value }) => Math.log10(value) <= until + LOG_TOLERANCE);
       const plain = shown.map(({ value }) => ({ value, text: numberText(value) }));
-      // If one tick needs an exponent, all ticks get one.
+      // If any tick needs an exponent, use exponents for all of them.
       return plain.some(({ text }) => text.includes('e')) ? shown : plain;
     },
   });

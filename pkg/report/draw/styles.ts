@@ -1,4 +1,4 @@
-/** The style of each role in all figures: a colour, plus a dash pattern or shape that carries the same meaning. */
+/** Defines each role's style for all figures: a color, plus a dash pattern or shape that means the same thing. */
 import { px } from '../markup.ts';
 import type { Mark, Role, Series } from '../page.ts';
 import { paint, type Colour } from './palette.ts';
@@ -21,13 +21,13 @@ const ROLE_STYLES: Readonly<Record<Role, LineStyle>> = {
   compared: { colour: 'correct', width: 2 },
 };
 
-/** Dash patterns that distinguish lines of the same role, by variant. */
+/** Dash patterns that distinguish lines with the same role, indexed by variant. */
 const DASHES = [undefined, '10 3 2 3', '2 4', '14 5', '6 3 2 3 2 3', '7 4'] as const;
 
-/** Compared series also differ in colour. */
+/** In a comparison, each series also gets its own color. */
 const COMPARED_COLOURS = ['correct', 'faulty', 'goal', 'chosen', 'suspect', 'ink'] as const;
 
-/** @param variant The index among several series of the same role. */
+/** @param variant The series index among those with the same role. */
 export function roleStyleOf(role: Role, variant = 0): LineStyle {
   const dash = DASHES[variant % DASHES.length];
   const style = dash === undefined ? ROLE_STYLES[role] : { ...ROLE_STYLES[role], dash };
@@ -39,7 +39,7 @@ export function hasErrorBars({ intervals = [] }: Series): boolean {
   return intervals.length > 0;
 }
 
-/** The horizontal offset of a series. Series with error bars are shifted to both sides in turn, so that their bars do not overlap. */
+/** Returns a series' horizontal offset. Series with error bars alternate left and right so the bars don't overlap. */
 export function dodgePx(series: Series): number {
   const { variant = 0 } = series;
   return hasErrorBars(series) ? 4 * Math.ceil(variant / 2) * (variant % 2 === 0 ? -1 : 1) + 0 : 0;
@@ -62,7 +62,7 @@ export function strokeAttributes({ colour, width, dash, opacity }: LineStyle): s
   );
 }
 
-/** The path data of a marker centred on a point. A cross has no interior, so it must be stroked. */
+/** Returns the SVG path data for a marker centered on a point. A cross has no interior, so it must be stroked. */
 export function shapePath(shape: Mark['shape'], x: number, y: number, size: number): string {
   const s = px(size);
   switch (shape) {

@@ -3,7 +3,7 @@ import { decimalsFor, digitsFor } from '../../core/digits.ts';
 
 /**
  * Formats a number with about four significant digits: `0.4432`, `1.4e-4`, `15,145`.
- * @param resolution More digits are used if numbers that differ by this much would look the same.
+ * @param resolution Adds digits if needed to distinguish numbers that differ by this much.
  */
 export function numberText(value: number, resolution = 0): string {
   const size = Math.abs(value);
@@ -16,7 +16,7 @@ export function numberText(value: number, resolution = 0): string {
   return value.toLocaleString('en', { maximumFractionDigits: decimalsFor(resolution) });
 }
 
-/** Longer runs are shown in seconds. */
+/** Times are shown in seconds for runs that last at least this long. */
 const SECONDS_FROM_MS = 3000;
 
 export interface TimeUnit {
@@ -24,7 +24,7 @@ export interface TimeUnit {
   readonly ms: number;
 }
 
-/** The unit in which a run of this length is shown. */
+/** Returns the display unit for a run of the given length. */
 export function timeUnit(lengthMs: number): TimeUnit {
   return lengthMs >= SECONDS_FROM_MS ? { name: 's', ms: 1000 } : { name: 'ms', ms: 1 };
 }
@@ -35,12 +35,12 @@ export function timeText(atMs: number, unit: TimeUnit): string {
 
 export const FONT_PX = 13;
 
-/** Estimates the width of a text in pixels; measuring it would need a browser. */
+/** Estimates the width of a string in pixels. Measuring it exactly would require a browser. */
 export function textWidth(text: string, fontPx = FONT_PX): number {
   return text.length * fontPx * 0.6;
 }
 
-/** Breaks a text into lines: at spaces, after commas, or else within a word. */
+/** Wraps text at spaces or after commas. Words are only split if they don't fit on a line. */
 export function wrapText(text: string, charsMax: number): readonly string[] {
   const most = Math.max(8, charsMax) - 1;
   return (

@@ -1,4 +1,4 @@
-/** The tree along which a rumor spread: a row for each node, from the first to hear it to the last. */
+/** Draws a rumor's propagation tree, with one row per node in the order the nodes received it. */
 import { px } from '../markup.ts';
 import type { TreesFigure } from '../page.ts';
 import { X_AXIS_PX, xAxisSvg } from './axes.ts';
@@ -42,14 +42,14 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
   });
   const below = box.bottom + X_AXIS_PX;
   const body = [
-    xAxisSvg(x, box, { name: 'since the rumor began', unit: 'ms' }, true),
+    xAxisSvg(x, box, { name: 'time since the rumor started', unit: 'ms' }, true),
     `<path d="${links.join('')}" fill="none" stroke="${paint('message')}" stroke-width="1.5"/>`,
     ...rows.map(({ node, from, afterMs }, row) => {
       const at = positions.get(node) ?? [0, 0];
       const text =
         row === 0
-          ? `${nameOf(node)} began it`
-          : `${nameOf(from)} told ${nameOf(node)} after ${timeText(afterMs, unit)}`;
+          ? `${nameOf(node)} started the rumor`
+          : `${nameOf(node)} received it from ${nameOf(from)} after ${timeText(afterMs, unit)}`;
       const shape = row === 0 ? 'diamond' : 'dot';
       const name = hasLabels ? labelSvg(nameOf(node), [at[0] + 9, at[1] + 4], { ink: INK }) : '';
       const size = Math.min(row === 0 ? 6 : 4.5, Math.max(1.5, rowPx / 3));
@@ -57,7 +57,7 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
     }),
     missed.length === 0
       ? ''
-      : labelSvg(`✕ never heard it: ${listText(missed, width < 560 ? 4 : 14)}`, [8, below + 12], {
+      : labelSvg(`✕ never reached: ${listText(missed, width < 560 ? 4 : 14)}`, [8, below + 12], {
           ink: paint('faulty'),
           bold: true,
         }),
@@ -65,7 +65,7 @@ export function treesDrawing({ nodes, trees, chosen }: TreesFigure, width: numbe
   return { width, height: below + (missed.length === 0 ? 0 : 20), body };
 }
 
-/** `n1, n2 and n3`; a list longer than `max` is truncated. */
+/** Formats a list such as `n1, n2, and n3`, truncating it if it has more than `max` names. */
 function listText(names: readonly string[], max: number): string {
   return names.length > max ? shortList(names, max, max) : joinWords(names);
 }
