@@ -1,8 +1,8 @@
-/** The collapsible data tables below a figure. They are rendered only while they are open. */
+/** The collapsible data tables below a figure. They're only rendered while they're open. */
 import { tableHtml, type DataTable } from '../report/draw/data-tables.ts';
 import { element, scrollRegion } from './dom.ts';
 
-/** Updates are debounced, so that the tables are not rebuilt during a pan or zoom. */
+/** Updates are debounced so that the tables aren't rebuilt during a pan or zoom. */
 const DEBOUNCE_MS = 200;
 
 export class DataTablesView {
@@ -14,8 +14,8 @@ export class DataTablesView {
   /** @param name The name of the figure, for screen readers. */
   constructor(name: string, tables: () => readonly DataTable[]) {
     this.#tables = tables;
-    this.#body = scrollRegion(`Numbers: ${name}`);
-    this.element = element('details', {}, element('summary', {}, 'Numbers'), this.#body);
+    this.#body = scrollRegion(`Data: ${name}`);
+    this.element = element('details', {}, element('summary', {}, 'Show data'), this.#body);
     this.element.addEventListener('toggle', () => this.#render());
   }
 

@@ -14,7 +14,7 @@ export function element<T extends keyof Tags>(
 }
 
 /**
- * A labelled `<select>`.
+ * Creates a labeled `<select>`.
  * @param onChange Called with the index of the selected option.
  */
 export function dropdown(
@@ -28,7 +28,7 @@ export function dropdown(
   return { element: element('label', {}, `${name} `, select), select };
 }
 
-/** @param name The accessible name and tooltip, for a button whose text does not explain it. */
+/** @param name The accessible name and tooltip, for a button whose text isn't self-explanatory. */
 export function button(text: string, onClick: () => void, name?: string): HTMLButtonElement {
   const created = element('button', {
     type: 'button',
@@ -39,12 +39,12 @@ export function button(text: string, onClick: () => void, name?: string): HTMLBu
   return created;
 }
 
-/** A container for wide content, which can be scrolled with the keyboard. */
+/** Creates a container for wide content that can be scrolled with the keyboard. */
 export function scrollRegion(name: string): HTMLElement {
   return element('div', { class: 'scroll', tabindex: '0', role: 'region', 'aria-label': name });
 }
 
-/** Lets the browser save a text as a file. */
+/** Downloads a string as a file. */
 export function download(name: string, text: string, type: string): void {
   const url = URL.createObjectURL(new Blob([text], { type }));
   element('a', { href: url, download: name }).click();

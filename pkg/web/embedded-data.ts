@@ -1,4 +1,4 @@
-/** Reads the data that are embedded in a page: packed, gzipped and encoded in base64. */
+/** Reads the data embedded in a page, which is packed, gzipped, and base64-encoded. */
 import { unpackPage } from '../report/pack.ts';
 import type { Page } from '../report/page.ts';
 

@@ -1,4 +1,4 @@
-/** Shows all figures of a page in a grid. */
+/** Displays a page's figures in a grid. */
 import type { Figure } from '../report/page.ts';
 import { element } from './dom.ts';
 import { figureView, type FigureView } from './figure-view.ts';
@@ -7,7 +7,7 @@ export class FiguresView {
   readonly element = element('div', { class: 'figures' });
   #views: readonly FigureView[] = [];
 
-  /** Shows new figures. If their kinds are unchanged, the reader's selections and open tables are kept. */
+  /** Shows new figures. If their kinds haven't changed, the user's selections and open tables are preserved. */
   show(figures: readonly Figure[]): void {
     const isSame =
       figures.length === this.#views.length &&
@@ -27,13 +27,13 @@ export class FiguresView {
     this.element.replaceChildren(...this.#views.map((view) => view.element));
   }
 
-  /** Moves the time cursor of all figures; undefined removes it. */
+  /** Moves the time cursor in every figure, or removes it if `atMs` is undefined. */
   setTime(atMs: number | undefined): void {
     for (const view of this.#views) view.setTime(atMs);
   }
 }
 
-/** Whether a figure takes a full row. Only adjacent line charts share one, in pairs. */
+/** Whether a figure takes up a full row. Only pairs of adjacent line charts share a row. */
 function isWide(figures: readonly Figure[], index: number): boolean {
   if (figures[index]?.kind !== 'lines') return true;
   let first = index;

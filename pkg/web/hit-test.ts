@@ -46,11 +46,11 @@ export function messageTooltip(
   const end = {
     received: `took ${numberText((received ?? sent) - sent)} ms`,
     dropped: 'dropped by a fault',
-    lost: 'never arrived: a node had died',
-    open: 'on its way when the run ended',
+    lost: 'lost because a node crashed',
+    open: 'still in flight when the run ended',
   }[messages.fate[message] ?? 'open'];
   return (
     `${idOf(messages.from[message])} → ${idOf(messages.to[message])}: ` +
-    `${messages.texts[messages.text[message] ?? 0] ?? ''}\nsent at ${timeText(sent, unit)}, ${end}`
+    `${messages.texts[messages.text[message] ?? 0] ?? ''}\nSent at ${timeText(sent, unit)}, ${end}`
   );
 }

@@ -1,4 +1,4 @@
-/** The page of a run in progress (`--ui`): the same figures as in its report, and buttons that inject faults. */
+/** The live view of a running experiment (`--ui`). It shows the report's figures, plus buttons to inject faults. */
 import type { Page } from '../report/page.ts';
 import { unpackPageData } from './embedded-data.ts';
 import { button, element } from './dom.ts';
@@ -7,15 +7,19 @@ import { installPalette, showPage } from './page-view.ts';
 import { enableTooltips } from './tooltips.ts';
 
 const FAULTS: readonly (readonly [fault: string, text: string, explanation: string])[] = [
-  ['crash', 'Crash', 'Crash the chosen nodes'],
-  ['restart', 'Crash until healed', 'Crash the chosen nodes; Heal starts them again'],
-  ['pause', 'Pause', 'Pause the chosen nodes until you press Heal'],
-  ['partition', 'Cut off', 'Cut the chosen nodes off from the others'],
+  ['crash', 'Crash', 'Crash the selected nodes'],
+  [
+    'restart',
+    'Crash until healed',
+    'Crash the selected nodes, and restart them when you click Heal',
+  ],
+  ['pause', 'Pause', 'Pause the selected nodes until you click Heal'],
+  ['partition', 'Partition', 'Partition the selected nodes from the others'],
 ];
 
-/** The page during the run. The reader's zoom and selections survive updates. */
+/** The page shown while the run is in progress. Updates preserve the user's zoom level and selections. */
 class RunningPage {
-  readonly #verdict = element('p', { class: 'verdict', role: 'status' }, 'Starting the nodes');
+  readonly #verdict = element('p', { class: 'verdict', role: 'status' }, 'Starting nodes…');
   readonly #title = element('h1', {});
   readonly #state = element('p', { class: 'about' });
   readonly #figures = element('div', { class: 'figures' });
@@ -31,10 +35,10 @@ class RunningPage {
     const boxes = ids.map((id) =>
       element('label', { class: 'node' }, element('input', { type: 'checkbox', value: id }), id),
     );
-    const legend = element('legend', {}, 'Choose nodes');
+    const legend = element('legend', {}, 'Select nodes');
     this.#nodes.append(legend, ...boxes);
-    const heal = this.#faultButton('heal', 'Heal', 'End all faults that you caused here');
-    this.#faults.append(element('legend', {}, 'What happens to them'), ...faults, heal);
+    const heal = this.#faultButton('heal', 'Heal', 'End all faults injected from this page');
+    this.#faults.append(element('legend', {}, 'Inject a fault'), ...faults, heal);
     root.replaceChildren(
       element('header', {}, this.#verdict, this.#title, this.#state),
       element('section', { 'aria-label': 'Faults' }, this.#nodes, this.#faults, this.#error),
@@ -73,7 +77,7 @@ class RunningPage {
     const body = JSON.stringify({ fault, nodes: chosen.map(({ value }) => value) });
     const response = await fetch('faults', { method: 'POST', body }).catch(() => undefined);
     this.#error.textContent =
-      response === undefined ? 'The lab does not answer.' : await response.text();
+      response === undefined ? "Murmuration isn't responding." : await response.text();
   }
 }
 
@@ -94,7 +98,11 @@ function followRun(root: HTMLElement): void {
   events.addEventListener('error', () => {
     events.close();
     root.append(
-      element('p', { class: 'fail', role: 'alert' }, 'The run is over, and the lab has stopped.'),
+      element(
+        'p',
+        { class: 'fail', role: 'alert' },
+        'The run has ended, and Murmuration is no longer running.',
+      ),
     );
   });
   enableTooltips(root);

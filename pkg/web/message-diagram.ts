@@ -1,4 +1,4 @@
-/** The interactive message diagram: an overview of the whole run, zoom, pan, filters and tooltips. */
+/** The interactive message diagram, with an overview of the whole run, zooming, panning, filters, and tooltips. */
 import { px } from '../report/markup.ts';
 import { svgElement } from '../report/draw/drawing.ts';
 import { messagesDrawing, initialViewport } from '../report/draw/messages.ts';
@@ -21,7 +21,7 @@ import { messageLineAt, messageTooltip, nodeRowAt } from './hit-test.ts';
 import { hideTooltip, showTooltip, tooltipOf } from './tooltips.ts';
 import { TimeWindow } from './time-window.ts';
 
-const HELP = 'Drag to move, + and − to zoom, point at a line to read the message.';
+const HELP = 'Drag to pan, press + or − to zoom, and hover over a line to see the message.';
 const ZOOM_FACTOR = 0.6;
 const PAN_SHARE = 0.2;
 
@@ -46,7 +46,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#window = new TimeWindow(figure.endMs, fromMs, untilMs);
     this.#diagram = new ResponsiveSvg((width) => this.#draw(width));
     this.#overview = new ResponsiveSvg((width) =>
-      svgElement(overviewDrawing(this.#figure, width, this.#viewport), 'The whole run'),
+      svgElement(overviewDrawing(this.#figure, width, this.#viewport), 'Run overview'),
     );
     this.#tables = new DataTablesView(figure.title, () =>
       dataTablesOf(this.#figure, this.#viewport),
@@ -57,7 +57,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
       { class: 'bar' },
       button('+', () => this.#zoom(ZOOM_FACTOR), 'Zoom in'),
       button('−', () => this.#zoom(1 / ZOOM_FACTOR), 'Zoom out'),
-      button('all', () => this.#showAll(), 'Show all of the run'),
+      button('Show all', () => this.#showAll(), 'Show all messages in the run'),
       this.#filters,
       this.#count,
     );
@@ -94,7 +94,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     const layout = layOutMessages(this.#figure, width, this.#viewport);
     this.#layout = layout;
     const all = this.#figure.messages.sentMs.length;
-    const sampleNote = layout.lines.length < layout.inView ? ', some of them drawn' : '';
+    const sampleNote = layout.lines.length < layout.inView ? ' (showing a sample)' : '';
     this.#count.hidden = all === 0;
     this.#count.textContent = `${layout.inView.toLocaleString('en')} of ${all.toLocaleString('en')} messages in view${sampleNote}`;
     const drawing = messagesDrawing(this.#figure, width, this.#viewport, layout);
@@ -128,19 +128,19 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#setFilter({ node });
   }
 
-  /** The filters by kind and by loss appear only if they would make a difference. */
+  /** The message type and lost message filters are only shown if they'd have an effect. */
   #renderFilters(): void {
     const { nodes, messages } = this.#figure;
     const kinds = [...new Set(messages.texts.map(kindOfMessageText))];
     const parts: HTMLElement[] = [];
-    const byNode = dropdown('node', ['all', ...nodes.map(({ id }) => id)], (index) =>
+    const byNode = dropdown('Node', ['All', ...nodes.map(({ id }) => id)], (index) =>
       this.#setFilter({ node: index === 0 ? undefined : index - 1 }),
     );
     byNode.select.value = String((this.#filter.node ?? -1) + 1);
     this.#nodeSelect = byNode.select;
     parts.push(byNode.element);
     if (kinds.length > 1) {
-      const byKind = dropdown('kind', ['all', ...kinds], (index) =>
+      const byKind = dropdown('Type', ['All', ...kinds], (index) =>
         this.#setFilter({ kind: index === 0 ? undefined : kinds[index - 1] }),
       );
       byKind.select.value = String(kinds.indexOf(this.#filter.kind ?? '') + 1);
@@ -150,7 +150,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
       const box = element('input', { type: 'checkbox' });
       box.checked = this.#filter.onlyLost === true;
       box.addEventListener('change', () => this.#setFilter({ onlyLost: box.checked }));
-      parts.push(element('label', {}, box, ' only lost messages'));
+      parts.push(element('label', {}, box, ' Lost messages only'));
     }
     this.#filters.replaceChildren(...parts);
   }
@@ -162,7 +162,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     diagram.setAttribute('role', 'application');
     diagram.setAttribute(
       'aria-label',
-      'Messages over time. Left and right move, plus and minus zoom, up and down choose a node, Home shows all.',
+      'Message timeline. Use the left and right arrows to pan, plus and minus to zoom, the up and down arrows to select a node, and Home to show the whole run.',
     );
     diagram.addEventListener('keydown', (event) => this.#onKeyDown(event));
     diagram.addEventListener('pointermove', (event) => this.#onPointerMove(event));
@@ -213,10 +213,7 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     return Math.min(1, Math.max(0, (x - left) / (right - left)));
   }
 
-  /**
-   * Toggles the node filter if the pointer is on a row label.
-   * @returns whether it was.
-   */
+  /** Toggles the node filter and returns true if the pointer is on a row label. */
   #selectRowAt(event: PointerEvent): boolean {
     const { left, top } = this.#diagram.element.getBoundingClientRect();
     if (event.clientX - left > this.#box.left - 4) return false;
@@ -251,9 +248,9 @@ export class MessageDiagram implements FigureBody<MessagesFigure> {
     this.#refresh();
   }
 
-  /** Shows the tooltip of what is on top: an event, else a message, else a fault band. */
+  /** Shows the tooltip for the topmost item. Events take priority, then messages, then fault bands. */
   #onPointerMove(event: PointerEvent): void {
-    // The page's own handler shows only titles, and would hide this tooltip.
+    // The page-level handler only knows about SVG titles, so it would hide this tooltip.
     event.stopPropagation();
     const svg = this.#diagram.element.querySelector('svg');
     if (svg === null || event.buttons > 0) return;
@@ -285,11 +282,11 @@ function highlightLine(svg: SVGSVGElement, line: MessageLayout['lines'][number] 
   );
 }
 
-/** Follows a pointer from where it is pressed until it is released. */
+/** Tracks a pointer from press to release. */
 function trackDrag(
   target: HTMLElement,
   handlers: {
-    /** @returns true if the press was handled as a click, and so starts no drag. */
+    /** @returns true if the press was handled as a click and shouldn't start a drag. */
     readonly onStart: (event: PointerEvent) => boolean;
     readonly onMove: (pixels: number, event: PointerEvent) => void;
   },

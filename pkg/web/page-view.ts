@@ -1,4 +1,4 @@
-/** A whole page: verdict, checks, figures, and how to repeat the run. */
+/** Displays a full page: the verdict, checks, figures, and the command to reproduce the run. */
 import { paletteCss } from '../report/draw/palette.ts';
 import type { Page } from '../report/page.ts';
 import { element } from './dom.ts';
@@ -10,7 +10,7 @@ export function showPage(root: HTMLElement, page: Page): void {
   document.title = `${page.summary} · ${page.name}`;
   const figures = new FiguresView();
   figures.show(page.figures);
-  // The steps that explain a failure need the first screen, so the other checks move below them.
+  // If a sequence diagram explains the failure, keep it near the top by moving checks that didn't fail below it.
   const isExplained = page.figures.some(({ kind }) => kind === 'sequence');
   const later = page.checks.filter(({ verdict }) => isExplained && verdict !== 'fail');
   root.replaceChildren(
@@ -23,11 +23,11 @@ export function showPage(root: HTMLElement, page: Page): void {
   enableTooltips(root);
 }
 
-/** Declares the colour variables that the styles and all figures use. */
+/** Declares the color variables used by the stylesheets and figures. */
 export function installPalette(): void {
   document.head.append(element('style', {}, paletteCss()));
 }
 
 function repeatView(command: string): HTMLElement {
-  return element('footer', {}, 'Repeat this run: ', element('code', {}, command));
+  return element('footer', {}, 'Reproduce this run: ', element('code', {}, command));
 }

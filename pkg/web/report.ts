@@ -1,4 +1,4 @@
-/** The script of `report.html`, the page of a finished run, sweep or search. */
+/** The script for `report.html`, which shows a finished run, sweep, or search. */
 import { embeddedData, unpackPageData } from './embedded-data.ts';
 import { installPalette, showPage } from './page-view.ts';
 
@@ -7,7 +7,7 @@ async function show(): Promise<void> {
   const root = document.querySelector<HTMLElement>('#page');
   if (root === null) return;
   const packed = embeddedData();
-  if (packed === undefined) root.textContent = 'This page carries no run.';
+  if (packed === undefined) root.textContent = "This report doesn't contain any data.";
   else showPage(root, await unpackPageData(packed));
 }
 

@@ -1,7 +1,7 @@
-/** An SVG drawing that fills the width of its container, and is redrawn when that width changes. */
+/** An SVG drawing that fills the width of its container and is redrawn when that width changes. */
 import { element } from './dom.ts';
 
-/** A width that suits the common paper sizes. */
+/** A width that fits common paper sizes. */
 const PRINT_WIDTH_PX = 720;
 
 export class ResponsiveSvg {
@@ -13,7 +13,7 @@ export class ResponsiveSvg {
   /** @param draw Returns SVG for a width in pixels. */
   constructor(draw: (width: number) => string) {
     this.#draw = draw;
-    // Also called as soon as the element is added to the page.
+    // The observer also fires when the element is first added to the page.
     new ResizeObserver(() => this.#onResize()).observe(this.element);
     addEventListener('beforeprint', () => this.#render(PRINT_WIDTH_PX));
     addEventListener('afterprint', () => this.#render(this.#width));
@@ -23,7 +23,7 @@ export class ResponsiveSvg {
     return this.#width;
   }
 
-  /** Schedules a redraw for the next animation frame. Several calls before then cause one redraw. */
+  /** Schedules a redraw for the next animation frame. Multiple calls in the same frame are coalesced. */
   redraw(): void {
     if (this.#isRedrawPending) return;
     this.#isRedrawPending = true;

@@ -1,15 +1,15 @@
-/** Runs an experiment in the browser, with the lab's own validation, simulator, checks and figures. */
+/** Runs an experiment in the browser, using the same validation, simulator, checks, and figures as the CLI. */
 import { parseExperiment } from '../config/parse.ts';
 import { parseYaml } from '../config/yaml-source.ts';
 import { play, type PlayedRun, type PlayOptions } from '../lab/play/play.ts';
 import type { ExperimentConfig } from '../experiment/experiment.ts';
 
-/** The seed of experiments that set none. */
+/** The default seed for experiments that don't set one. */
 export const PLAYGROUND_SEED = 1;
 
 /**
- * @param source The text of an experiment file, or an object with its fields.
- * @throws {ConfigError} with all issues of the experiment.
+ * @param source The contents of an experiment file, or an equivalent object.
+ * @throws {ConfigError} if the experiment is invalid. The error lists every issue.
  */
 export async function simulate(
   source: string | object,
@@ -20,8 +20,8 @@ export async function simulate(
 }
 
 /**
- * Validates an experiment for the browser: always simulated, and without access to files.
- * @throws {ConfigError} with all issues of the experiment.
+ * Validates an experiment for the browser, where it always runs in the simulator and can't read files.
+ * @throws {ConfigError} if the experiment is invalid. The error lists every issue.
  */
 export function playgroundConfigOf(source: string | object): ExperimentConfig {
   const data =
@@ -29,20 +29,22 @@ export function playgroundConfigOf(source: string | object): ExperimentConfig {
   return parseExperiment(data, {
     label: 'experiment',
     name: 'playground',
-    // Only one run of a sweep is shown.
+    // For a sweep, the playground only shows a single run.
     overrides: { engine: 'sim', ...(hasSweep(data) ? { sets: ['sweep=null'] } : {}) },
     tables: {
       column: () => ({
-        message: 'this page reads no files; write the numbers as a list: [0.1, 0.5]',
+        message: "The playground can't read files. List the numbers inline, such as [0.1, 0.5].",
       }),
       weights: () => ({
-        message: 'this page reads no files; write the weights as {matrix: [[1, 1], [1, 1]]}',
+        message:
+          "The playground can't read files. List the weights inline, such as {matrix: [[1, 1], [1, 1]]}.",
       }),
       delays: () => ({
-        message: 'this page reads no files; write the delays as lists: {eu: [1, 40], us: [40, 1]}',
+        message:
+          "The playground can't read files. List the delays inline, such as {eu: [1, 40], us: [40, 1]}.",
       }),
       graph: () => ({
-        message: 'this page reads no files; write the edges as a list: ["n1 <> n2", "n2 <> n3"]',
+        message: `The playground can't read files. List the edges inline, such as ["n1 <> n2", "n2 <> n3"].`,
       }),
     },
   });

@@ -1,6 +1,6 @@
 /** The visible time range of a run, with zoom and pan. */
 
-/** The shortest window, at full zoom. */
+/** The length of the window at maximum zoom. */
 const LENGTH_MIN_MS = 0.01;
 
 export class TimeWindow {
@@ -13,7 +13,7 @@ export class TimeWindow {
     this.move(fromMs, untilMs);
   }
 
-  /** Adapts to a new length of the run. A window that showed the whole run still does. */
+  /** Updates the length of the run. If the window showed the whole run before, it continues to. */
   setRunLength(endMs: number): void {
     const showsAll = this.fromMs === 0 && this.untilMs === this.#endMs;
     this.#endMs = Math.max(endMs, LENGTH_MIN_MS);
@@ -34,7 +34,7 @@ export class TimeWindow {
   /** @param at The point that stays fixed, as a fraction of the window. */
   zoom(factor: number, at = 0.5): void {
     const centre = this.fromMs + this.lengthMs * at;
-    // Clamp the length first, so that zooming past a limit does not shift the window.
+    // Clamp the length first, so that zooming past a limit doesn't shift the window.
     const length = Math.min(this.#endMs, Math.max(LENGTH_MIN_MS, this.lengthMs * factor));
     this.move(centre - length * at, centre + length * (1 - at));
   }

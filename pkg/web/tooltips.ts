@@ -1,4 +1,4 @@
-/** Tooltips that appear immediately: browsers show SVG titles only after a delay. */
+/** Custom tooltips that appear immediately. Browsers only show SVG titles after a delay. */
 import { element } from './dom.ts';
 
 const OFFSET_PX = 14;

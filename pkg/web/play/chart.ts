@@ -1,4 +1,4 @@
-/** The line chart beside the player: the values of the nodes over time. */
+/** The line chart next to the player, which shows each node's value over time. */
 import type { Curve, Stage } from '../../lab/play/stage.ts';
 import type { Figure, LinesFigure, Role, Series } from '../../report/page.ts';
 
@@ -10,7 +10,7 @@ export function stageChartOf(stage: Stage, figures: readonly Figure[]): LinesFig
   const messages = figures.find((figure) => figure.kind === 'messages');
   const own = figures.find((figure) => figure.kind === 'lines' && figure.x.unit === 'ms');
   const isEmpty = curves === undefined && seriesOf(nodes, endMs).length === 0;
-  // A user's protocol can have any state, so its own figure is used.
+  // A custom protocol can have arbitrary state, so use the figure it provides.
   if (isEmpty && own?.kind === 'lines') return own;
   return {
     kind: 'lines',
@@ -32,11 +32,11 @@ function seriesOf(nodes: Stage['nodes'], endMs: number): readonly Series[] {
   const plain: Role = nodes.length > DISTINCT_CURVES_MAX ? 'faint' : 'correct';
   return (
     nodes
-      // A liar's own value says nothing about the values that it sends.
+      // A Byzantine node's own value says nothing about the values it sends.
       .filter(({ lies, holds }) => !lies && holds.some(({ value }) => value !== null))
       .map(({ id, holds, dead }) => {
         const last = holds.at(-1);
-        // A curve ends when its node dies, unless a later value was recorded for the node.
+        // A curve ends when its node crashes, unless a later value was recorded for that node.
         const until = Math.max(Math.min(dead.at(-1)?.[0] ?? endMs, endMs), last?.atMs ?? 0);
         const points = holds.map(({ atMs, value }) => [atMs, value] as const);
         return {

@@ -1,4 +1,4 @@
-/** Renders the controls of an experiment (`controls.ts`) as dropdowns and counters. */
+/** Renders an experiment's controls (see `controls.ts`) as dropdowns and counters. */
 import type { ConfigIssue } from '../../core/errors.ts';
 import { button, element } from '../dom.ts';
 import type { Control } from './controls.ts';
@@ -20,14 +20,14 @@ export class ControlBar {
   /** Explains why a choice is invalid, and restores the current values. */
   showRejection(issues: readonly ConfigIssue[]): void {
     this.show(this.#controls);
-    const reasons = issues.map(({ path, message }) => `${path}: ${message}`);
-    this.#rejection.textContent = `The lab refuses this. ${reasons.join('; ')}`;
+    const reasons = issues.map(({ path, message }) => `${path}: ${message.replace(/\.?$/, '.')}`);
+    this.#rejection.textContent = `That change isn't allowed. ${reasons.join(' ')}`;
   }
 
   show(controls: readonly Control[]): void {
     this.#controls = controls;
     this.#rejection.textContent = '';
-    // Keeps the keyboard focus on the same control.
+    // Keep the keyboard focus on the same control.
     const focused = document.activeElement?.getAttribute('data-field');
     this.element.replaceChildren(
       ...controls.map((control) => this.#elementOf(control)),
@@ -52,7 +52,7 @@ export class ControlBar {
     return element('label', {}, element('span', {}, name), select);
   }
 
-  /** One more faulty node can make an algorithm fail, so such counts have their own buttons. */
+  /** Fault counts get add and remove buttons, because a single extra faulty node can make an algorithm fail. */
   #counter({ field, name, value, choices }: Control, noun: string): HTMLElement {
     const count = Number(value);
     const most = Number(choices.at(-1)?.value ?? 0);
@@ -62,13 +62,13 @@ export class ControlBar {
       created.disabled = count + by < 0 || count + by > most;
       return created;
     };
-    const more = change(1, `one more ${noun}`, 'more');
+    const more = change(1, `Add ${noun}`, 'more');
     more.classList.add('danger');
     return element(
       'div',
       { class: 'counter', role: 'group', 'aria-label': name },
       element('span', {}, `${name}: `, element('b', {}, value)),
-      change(-1, 'one fewer', 'fewer'),
+      change(-1, 'Remove one', 'fewer'),
       more,
     );
   }

@@ -1,15 +1,12 @@
-/**
- * The panel with the YAML of the experiment: an editor, buttons to open, save and share it, and the command to run it.
- */
+/** The experiment panel: a YAML editor, buttons to open, save, and share the file, and the command to run it. */
 import type { ConfigIssue } from '../../core/errors.ts';
 import type { PlayLaunch } from '../../lab/play/scene.ts';
 import { button, element, download } from '../dom.ts';
 import { encodeFragment } from './share-link.ts';
 
-/** The command of an installed package. */
+/** The command to use when Murmuration is installed as a package. */
 const DEFAULT_RUN_COMMAND = 'npx --no-install murmuration run --config';
 
-/** The name under which an experiment is saved. */
 const SAVED_FILE = 'experiment.yaml';
 
 export class ExperimentPanel {
@@ -28,9 +25,9 @@ export class ExperimentPanel {
     this.element = element(
       'section',
       { class: 'text' },
-      element('h2', {}, element('label', { for: 'yaml' }, 'The experiment file (YAML)')),
+      element('h2', {}, element('label', { for: 'yaml' }, 'Experiment file (YAML)')),
       this.#editor.element,
-      // A recorded run cannot be simulated again in the browser.
+      // A recorded run can't be rerun in the browser.
       ...(opened.recorded === undefined ? [this.#tools()] : []),
       this.#command,
     );
@@ -45,24 +42,26 @@ export class ExperimentPanel {
     this.#editor.text = text;
   }
 
-  /** Shows the errors in the text; an empty list clears them. */
+  /** Shows validation errors in the editor. Pass an empty list to clear them. */
   showIssues(issues: readonly ConfigIssue[]): void {
     this.#editor.showIssues(issues);
   }
 
-  /** Stores the experiment in the URL of the page. */
+  /** Stores the experiment in the page's URL. */
   async updateAddress(): Promise<void> {
     history.replaceState(null, '', `#${await encodeFragment(this.text)}`);
   }
 
-  /** Shows the command that runs the same experiment on the reader's machine. */
+  /** Shows the command that runs the same experiment on the user's machine. */
   showCommand(isForTcp: boolean): void {
     const { run = DEFAULT_RUN_COMMAND, file, text } = this.#opened;
     const isOpened = file !== undefined && text === this.text;
     const command = `${run} ${isOpened ? file : SAVED_FILE} --engine ${isForTcp ? 'tcp' : 'sim'}`;
-    const how = isForTcp ? 'Run it with real processes over TCP' : 'Run it on your machine';
+    const how = isForTcp
+      ? 'To run this with real processes over TCP'
+      : 'To run this on your machine';
     this.#command.replaceChildren(
-      element('p', {}, isOpened ? `${how}:` : `${how}: save it, then`),
+      element('p', {}, isOpened ? `${how}, use:` : `${how}, save the file and use:`),
       element('code', {}, command),
     );
   }
@@ -73,10 +72,10 @@ export class ExperimentPanel {
     return element(
       'div',
       { class: 'bar' },
-      button('open a file', () => file.click()),
+      button('Open file', () => file.click()),
       file,
-      button('save', () => download(SAVED_FILE, this.text, 'text/yaml')),
-      button('copy a link', () => void this.#copyLink()),
+      button('Save', () => download(SAVED_FILE, this.text, 'text/yaml')),
+      button('Copy link', () => void this.#copyLink()),
       this.#status,
     );
   }
@@ -91,14 +90,14 @@ export class ExperimentPanel {
     await this.updateAddress();
     try {
       await navigator.clipboard.writeText(location.href);
-      this.#status.textContent = 'copied';
+      this.#status.textContent = 'Link copied';
     } catch {
-      this.#status.textContent = 'the address of this page is the link';
+      this.#status.textContent = 'Copy the link from the address bar';
     }
   }
 }
 
-/** The pause after which the user is taken to have stopped typing. */
+/** How long to wait after the last keystroke before assuming that the user has stopped typing. */
 const DEBOUNCE_MS = 250;
 
 /** A text area with line numbers and a list of errors. */
@@ -151,7 +150,7 @@ class Editor {
     this.#area.readOnly = true;
   }
 
-  /** Lists the errors and marks their lines; an empty list clears them. */
+  /** Lists the errors and highlights their line numbers. Pass an empty list to clear them. */
   showIssues(issues: readonly ConfigIssue[]): void {
     this.#errorLines = new Set(issues.flatMap(({ line }) => line ?? []));
     this.#area.setAttribute('aria-invalid', `${issues.length > 0}`);
@@ -163,7 +162,7 @@ class Editor {
         return element(
           'li',
           {},
-          button(`line ${line}`, () => this.#goTo(line)),
+          button(`Line ${line}`, () => this.#goTo(line)),
           ` ${text}`,
         );
       }),

@@ -1,17 +1,17 @@
-/** Lists the messages in flight at one moment, and lets the reader choose which one arrives next. */
+/** Lists the messages in flight at a given time, and lets the user choose which one to deliver next. */
 import type { Flight } from '../../lab/play/flights.ts';
 import { button, element } from '../dom.ts';
 
-/** Longer lists are truncated; readers can filter by the receiving node. */
+/** Longer lists are truncated. Users can filter by recipient to see the rest. */
 const LISTED_MAX = 40;
 
 /** Receive times are rounded to microseconds. */
 const ROUNDING_MS = 0.001;
 
 interface FlightsEvents {
-  /** Called with the message that is to arrive next. */
+  /** Called with the message to deliver next. */
   readonly onChoose: (flight: Flight) => void;
-  /** Called to undo all of the reader's choices. */
+  /** Called to undo all of the user's choices. */
   readonly onReset: () => void;
 }
 
@@ -19,7 +19,7 @@ export class FlightsView {
   readonly element = element('div', { class: 'flights' });
   readonly #events: FlightsEvents;
   #flights: readonly Flight[] = [];
-  /** How many messages the reader has chosen so far. */
+  /** How many messages the user has chosen so far. */
   #chosenCount = 0;
 
   constructor(events: FlightsEvents) {
@@ -31,32 +31,32 @@ export class FlightsView {
     this.#chosenCount = chosenCount;
   }
 
-  /** @param to Only messages to this node. */
+  /** @param to If set, only messages to this node are listed. */
   show(atMs: number, to: string | undefined): void {
     const waiting = this.#deliverableAt(atMs).filter(
       (flight) => to === undefined || flight.to === to,
     );
     const more = waiting.length - LISTED_MAX;
     this.element.replaceChildren(
-      element('h4', {}, 'Choose the message that arrives next'),
+      element('h4', {}, 'Choose which message to deliver next'),
       ...(this.#chosenCount === 0
         ? []
         : [
             element(
               'p',
               {},
-              `You have chosen ${this.#chosenCount === 1 ? 'one message' : `${this.#chosenCount} messages`}. `,
-              button('let all arrive by themselves', () => this.#events.onReset()),
+              `You delivered ${this.#chosenCount === 1 ? '1 message' : `${this.#chosenCount} messages`} manually. `,
+              button('Reset delivery order', () => this.#events.onReset()),
             ),
           ]),
       waiting.length === 0
-        ? element('p', { class: 'soft' }, 'No message is on its way at this moment.')
+        ? element('p', { class: 'soft' }, 'No messages are in flight.')
         : element('ul', {}, ...waiting.slice(0, LISTED_MAX).map((one) => this.#lineOf(one, atMs))),
       ...(more > 0 ? [element('p', { class: 'soft' }, `and ${more} more`)] : []),
     );
   }
 
-  /** The first message in flight on each link, as links keep their order; sorted by arrival time. */
+  /** Returns the first in-flight message on each link (links are FIFO), sorted by arrival time. */
   #deliverableAt(atMs: number): readonly Flight[] {
     const links = new Map<string, Flight>();
     for (const flight of this.#flights) {

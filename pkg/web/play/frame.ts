@@ -1,4 +1,4 @@
-/** What the ring and graph drawings share to show one moment of a run: messages in flight, faults and circles. */
+/** Helpers shared by the ring and graph views for drawing one frame: in-flight messages, faults, and circles. */
 import { formatValueLabel } from '../../lab/play/value-label.ts';
 import type { StageNode } from '../../lab/play/stage.ts';
 import { labelSvg, withTooltip } from '../../report/draw/drawing.ts';
@@ -8,31 +8,31 @@ import { px } from '../../report/markup.ts';
 import type { MessagesFigure } from '../../report/page.ts';
 import { numberInMessageText } from '../../report/draw/message-layout.ts';
 
-/** The moment of a run that is drawn. */
+/** The point in the run to draw. */
 export interface PlayerFrame {
   readonly atMs: number;
-  /** A message stays on screen for at least this much run time, so that fast ones can be seen. */
+  /** Messages stay on screen for at least this much simulated time, so that fast messages are visible. */
   readonly minVisibleMs: number;
-  /** The run ends badly, so its decisions must not look right. */
+  /** Set if the run fails, so that its decisions aren't drawn in the success color. */
   readonly hasFailed?: boolean;
-  /** The node that takes the current step, which is highlighted. */
+  /** The node to highlight because it's taking the current step. */
   readonly node?: string | undefined;
 }
 
 export type ScreenPoint = readonly [x: number, y: number];
 
-/** More messages at a time would blur into a grey disc. Those that mattered have priority. */
+/** Any more messages would blur into a gray disk. Significant messages take priority. */
 const MESSAGES_MAX = 250;
 
-/** Messages are labelled with their values only up to this number of nodes. */
+/** Messages are only labeled with their values if there are at most this many nodes. */
 const MESSAGE_LABEL_NODES_MAX = 9;
 
-/** Until a broadcast's messages have gone this share of their way, their labels would overlap. */
+/** Labels appear once a message has traveled this fraction of the way. Any earlier, a broadcast's labels overlap. */
 const LABEL_FROM_SHARE = 0.25;
 
 /**
- * The messages in flight, each as a marker with a trail from its sender.
- * @param clearPx The radius of the nodes. Messages go from rim to rim, so that no node hides their values.
+ * Draws each in-flight message as a marker with a trail back to its sender.
+ * @param clearPx The node radius. Messages travel from edge to edge so that the nodes don't hide their values.
  */
 export function inFlightSvg(
   { nodes, messages }: MessagesFigure,
@@ -86,13 +86,13 @@ function towards([x, y]: ScreenPoint, goal: ScreenPoint, byPx: number): ScreenPo
   return [x + (goal[0] - x) * share, y + (goal[1] - y) * share];
 }
 
-/** Extracts and formats the value from a message text such as `value round 2, value 0.44`; '' if it has none. */
+/** Extracts and formats the value from a string such as `value round 2, value 0.44`. Returns '' if there is none. */
 function valueLabel(text = '', spread: number): string {
   const value = numberInMessageText(text, 'value');
   return value === undefined ? '' : formatValueLabel(value, spread);
 }
 
-/** Coloured discs behind the nodes that a fault affects at this moment, such as a pause or a partition. */
+/** Draws colored disks behind the nodes that are currently affected by a fault, such as a pause or a partition. */
 export function faultHalosSvg(
   { from, until, role, nodes, text }: MessagesFigure['bands'][number],
   positions: readonly ScreenPoint[],

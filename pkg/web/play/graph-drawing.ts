@@ -1,4 +1,4 @@
-/** Draws gossip on a graph at one moment: nodes coloured by what they know, edges, messages and a legend. */
+/** Draws one frame of gossip on a graph: nodes colored by state, edges, messages, and a legend. */
 import { formatValueLabel } from '../../lab/play/value-label.ts';
 import type { Stage, StageNode } from '../../lab/play/stage.ts';
 import { withTooltip, type Drawing } from '../../report/draw/drawing.ts';
@@ -17,24 +17,24 @@ import {
   type ScreenPoint,
 } from './frame.ts';
 
-/** More edges would blur into a grey disc, and be slow to draw. */
+/** Any more edges would blur into a gray disk and be slow to draw. */
 const EDGES_MAX = 2000;
 
 const RADIUS_MAX_PX = 14;
 const MARGIN_PX = RADIUS_MAX_PX + 12;
 
-/** The style of a node in some state, and the label of that state. */
+/** The style and label for a node state. */
 interface NodeStyle {
   readonly text: string;
   readonly fill: string;
   readonly mark?: 'outline' | 'cross';
 }
 
-const UNAWARE: NodeStyle = { text: 'has not heard', fill: paint('paper') };
-const HEARD: NodeStyle = { text: 'has heard', fill: paint('correct') };
-const STOPPED: NodeStyle = { ...HEARD, text: 'stopped telling', mark: 'outline' };
+const UNAWARE: NodeStyle = { text: 'not reached', fill: paint('paper') };
+const HEARD: NodeStyle = { text: 'reached', fill: paint('correct') };
+const STOPPED: NodeStyle = { ...HEARD, text: 'stopped spreading', mark: 'outline' };
 const DECIDED: NodeStyle = { text: 'decided', fill: paint('paper'), mark: 'outline' };
-const DEAD: NodeStyle = { text: 'dead', fill: paint('paper'), mark: 'cross' };
+const DEAD: NodeStyle = { text: 'crashed', fill: paint('paper'), mark: 'cross' };
 
 export function graphDrawing(
   stage: Stage,
@@ -85,15 +85,15 @@ function nodeStyleOf(
     return inputs === undefined ? UNAWARE : { ...UNAWARE, text: 'no estimate' };
   }
   const stops = stopsMs.filter((stopMs) => stopMs <= atMs).length;
-  // With rumors, the value of a node is the number of rumors that it has heard.
+  // In rumor spreading, a node's value is the number of rumors it has received.
   if (inputs === undefined) return stops >= held.value ? STOPPED : HEARD;
   const fill = divergingColour(held.value, inputs);
   return stops > 0
     ? { ...DECIDED, text: `decided ${held.text}`, fill }
-    : { text: `estimates ${held.text}`, fill };
+    : { text: `estimate ${held.text}`, fill };
 }
 
-/** Blue below the mean and orange above it. The square root keeps small errors visible. */
+/** Returns blue for values below the mean and orange for values above. The square root keeps small errors visible. */
 function divergingColour(
   value: number,
   { low, mean, high }: NonNullable<GraphStage['inputs']>,
@@ -137,7 +137,7 @@ function legendEntries({ inputs, edges }: GraphStage): readonly LegendEntry[] {
       swatch: (x, y) => nodeSvg(style, [x + 16, y], 6),
     })),
     { text: 'message', swatch: (x, y) => shapeSvg('dot', [x + 16, y], 3, 'message') },
-    { text: 'this step', swatch: (x, y) => circleSvg([x + 16, y], 6, 'none', 'chosen', 2) },
+    { text: 'current step', swatch: (x, y) => circleSvg([x + 16, y], 6, 'none', 'chosen', 2) },
     ...(edges.length > EDGES_MAX ? [{ text: 'too many edges to draw', swatch: () => '' }] : []),
   ];
 }

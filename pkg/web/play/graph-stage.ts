@@ -1,17 +1,17 @@
-/** The data that the graph drawing needs in addition to the stage: the layout, and when each node stopped. */
+/** The data that the graph view needs in addition to `Stage`: the layout and when each node stopped. */
 import type { PlayedRun } from '../../lab/play/play.ts';
 import { layoutOf, type Layout } from '../../algorithms/topology/layout.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { planRun } from '../../lab/planner.ts';
 
 export interface GraphStage extends Layout {
-  /** For each node: when it decided, or when it stopped spreading each rumor. */
+  /** For each node, the time it decided or the times it stopped spreading each rumor. */
   readonly stopsMs: readonly (readonly number[])[];
-  /** For averaging: the minimum, mean and maximum of the initial values. */
+  /** The minimum, mean, and maximum of the initial values. Only set for averaging. */
   readonly inputs?: { readonly low: number; readonly mean: number; readonly high: number };
 }
 
-/** @returns undefined if the run has no topology, or one that is too large to draw. */
+/** @returns undefined if the run has no topology or the topology is too large to draw. */
 export function graphStageOf(
   config: ExperimentConfig,
   seed: number,
@@ -20,7 +20,7 @@ export function graphStageOf(
   if (config.experiment !== 'gossip') return undefined;
   // Random graphs are generated as part of the plan.
   const { ids, rumors, averaging } = planRun<'gossip'>(config, seed).setup.plan;
-  // In a run with both, the stage shows the estimates, so use the graph of the averaging.
+  // If a run has both rumors and averaging, the player shows the estimates, so use the averaging topology.
   const topology = (averaging ?? rumors)?.topology;
   if (topology === undefined || ids.length === 0) return undefined;
   const layout = layoutOf(topology, ids.length);

@@ -1,13 +1,13 @@
-/** The playback controls: play, pause, seek and step through a run. */
+/** The playback controls: play, pause, seek, and step. */
 import { button, element } from '../dom.ts';
 
-/** The real time in which a whole run is played. */
+/** How long it takes to play back a whole run, in wall-clock time. */
 const PLAY_MS = 20_000;
 
 const SLIDER_STEPS = 1000;
 
 interface PlayerEvents {
-  /** Called when playback or the reader changes the time. */
+  /** Called when the time changes, either during playback or because the user seeks. */
   readonly onTimeChange: () => void;
   readonly onStep: (by: 1 | -1) => void;
 }
@@ -21,13 +21,13 @@ export class Player {
     min: '0',
     max: `${SLIDER_STEPS}`,
     value: '0',
-    'aria-label': 'time',
+    'aria-label': 'Time',
   });
   readonly #time = element('output', { class: 'time' });
   #endMs = 1;
   #atMs = 0;
   #isTimeChosen = false;
-  /** The real time of the last animation frame; undefined while paused. */
+  /** The wall-clock time of the last animation frame. Undefined while paused. */
   #lastFrameAt: number | undefined;
 
   constructor(events: PlayerEvents) {
@@ -41,8 +41,8 @@ export class Player {
       'div',
       { class: 'player', role: 'group', 'aria-label': 'Player' },
       this.#playButton,
-      button('◀ step', () => this.#step(-1), 'one step back'),
-      button('step ▶', () => this.#step(1), 'one step on'),
+      button('◀ Step', () => this.#step(-1), 'Step back'),
+      button('Step ▶', () => this.#step(1), 'Step forward'),
       this.#slider,
       this.#time,
     );
@@ -52,12 +52,12 @@ export class Player {
     return this.#atMs;
   }
 
-  /** The minimum run time for which a brief event stays on screen. */
+  /** The minimum amount of simulated time that a brief event stays on screen. */
   get minVisibleMs(): number {
     return this.#endMs / 60;
   }
 
-  /** Whether the reader has chosen the time, or played the run. */
+  /** Whether the user has selected a time or started playback. */
   get isTimeChosen(): boolean {
     return this.#isTimeChosen;
   }
@@ -66,13 +66,13 @@ export class Player {
     return this.#lastFrameAt !== undefined;
   }
 
-  /** Loads another run, and keeps the reader's chosen time if possible. */
+  /** Loads a new run, preserving the user's selected time if possible. */
   load(endMs: number, beginMs: number): void {
     this.#endMs = Math.max(endMs, 1e-3);
     this.#show(this.#isTimeChosen ? Math.min(this.#atMs, this.#endMs) : beginMs);
   }
 
-  /** Shows a time that the reader has chosen elsewhere. */
+  /** Jumps to a time that the user selected outside the player. */
   jump(atMs: number): void {
     this.stop();
     this.#isTimeChosen = true;

@@ -1,4 +1,4 @@
-/** Draws a run at one moment: the nodes in a circle with their values, and the messages between them. */
+/** Draws one frame of a run: the nodes in a circle with their values, and the messages between them. */
 import type { Stage, StageNode } from '../../lab/play/stage.ts';
 import { labelSvg, type Drawing } from '../../report/draw/drawing.ts';
 import { paint, type Colour } from '../../report/draw/palette.ts';
@@ -13,7 +13,7 @@ import {
   type ScreenPoint,
 } from './frame.ts';
 
-/** With more nodes, the circles are too small to show their values. */
+/** With more nodes than this, the circles are too small to show their values. */
 const LABELLED_MAX = 20;
 
 export function ringDrawing(
@@ -27,7 +27,7 @@ export function ringDrawing(
   const nodeRadius = count > 40 ? 4 : count > LABELLED_MAX ? 9 : count > 11 ? 17 : 24;
   const hasNames = count <= 40;
   const halfName = hasNames ? Math.max(...nodes.map(({ id }) => textWidth(id)), 0) / 2 : 0;
-  // From the edge of a circle to the middle of its name.
+  // The distance from the edge of a circle to the center of its label.
   const nameOffset = Math.max(11, Math.min(halfName, size / 10) + 5);
   const radius = size / 2 - nodeRadius - nameOffset - Math.max(halfName, 8);
   const positions = nodes.map((_, i): ScreenPoint => {
@@ -66,9 +66,9 @@ function nodeSvg(
   const held = node.holds.findLast((one) => one.atMs <= atMs);
   const colour: Colour = dead ? 'crashed' : node.lies ? 'faulty' : 'correct';
   const decided = !dead && !node.lies && node.decidedMs !== undefined && node.decidedMs <= atMs;
-  // A node without a value yet is drawn hollow.
+  // A node that doesn't have a value yet is drawn hollow.
   const isFull = dead || node.lies || held !== undefined;
-  const text = dead ? '✕' : node.lies ? 'lies' : (held?.text ?? '');
+  const text = dead ? '✕' : node.lies ? 'Byz' : (held?.text ?? '');
   return [
     ...(chosen === node.id ? [circleSvg(at, radius + 7, 'none', 'chosen', 3)] : []),
     ...(decided ? [circleSvg(at, radius + 2, 'none', hasFailed === true ? 'ink' : 'goal', 4)] : []),

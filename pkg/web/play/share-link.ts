@@ -1,7 +1,7 @@
-/** Shareable links: the YAML of an experiment, compressed into the URL fragment, which browsers send to no server. */
+/** Shareable links. The experiment's YAML is compressed into the URL fragment, which is never sent to a server. */
 const PREFIX = 'experiment=';
 
-/** Limits the decompressed text, as a short link could otherwise expand until it fills the memory. */
+/** Limits the decompressed size, because a short link could otherwise expand enough to exhaust memory. */
 const BYTES_MAX = 2 ** 20;
 
 /** @returns the fragment without its `#`. */
@@ -12,7 +12,7 @@ export async function encodeFragment(text: string): Promise<string> {
   return `${PREFIX}${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`;
 }
 
-/** @returns the YAML text; undefined if the fragment holds none, or is corrupt or too large. */
+/** @returns the YAML, or undefined if the fragment has no experiment, is corrupt, or is too large. */
 export async function decodeFragment(fragment: string): Promise<string | undefined> {
   const packed = fragment.replace(/^#/, '');
   if (!packed.startsWith(PREFIX)) return undefined;

@@ -25,14 +25,14 @@ export type WorkerRequest =
       readonly fromStep: number;
       readonly hurried: NonNullable<PlayOptions['hurried']>;
     }
-  /** Applies the value of a control to the text. */
+  /** Updates the YAML with a control's new value. */
   | {
       readonly kind: 'choose';
       readonly text: string;
       readonly field: string;
       readonly value: string;
     }
-  /** Increments the seed in the text. */
+  /** Increments the seed in the YAML. */
   | { readonly kind: 'reseed'; readonly text: string };
 
 export type WorkerReply =
@@ -42,10 +42,10 @@ export type WorkerReply =
       readonly controls: readonly Control[];
       readonly graph: GraphStage | undefined;
     }
-  /** The text is not a valid experiment. */
+  /** The YAML isn't a valid experiment. */
   | { readonly kind: 'refused'; readonly issues: readonly ConfigIssue[] }
-  /** The choice would make the experiment invalid, so the text stays unchanged. */
+  /** The choice would make the experiment invalid, so the YAML is left unchanged. */
   | { readonly kind: 'declined'; readonly issues: readonly ConfigIssue[] }
   | { readonly kind: 'edited'; readonly text: string }
-  /** An unexpected error, which is a bug. */
+  /** An unexpected error, which indicates a bug. */
   | { readonly kind: 'broken'; readonly message: string };

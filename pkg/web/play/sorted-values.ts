@@ -1,4 +1,4 @@
-/** What a node does with the values of the first round: it sorts them, drops both ends, and averages the rest. */
+/** Shows how a node processes the first round's values: it sorts them, drops the extremes, and averages the rest. */
 import type { PlayScene } from '../../lab/play/scene.ts';
 import { formatValueLabel } from '../../lab/play/value-label.ts';
 import { numberInMessageText } from '../../report/draw/message-layout.ts';
@@ -10,7 +10,7 @@ export interface SortedValues {
     readonly isLie: boolean;
     readonly isDropped: boolean;
   }[];
-  /** The value with which the node began the second round. */
+  /** The node's value at the start of the second round. */
   readonly next: string;
 }
 
@@ -32,7 +32,7 @@ export function sortedValues(
   });
   const all = [{ value: input?.value ?? 0, isLie: false }, ...received];
   const highest = Math.max(...all.map(({ value }) => value));
-  // Among equal values, the lies stand at the outside.
+  // Break ties by placing forged values closest to the ends.
   const side = ({ value, isLie }: (typeof all)[number]): number =>
     isLie ? (value === highest ? 1 : -1) : 0;
   const values = all

@@ -1,13 +1,13 @@
 /**
- * Describes one step: the event, the node's response, and the changes to its state. Data are shown as a tree with one
- * line per field: in full for the message, and as a diff for the state.
+ * Shows the details of one step: the event, the node's actions, and its state changes. Data is shown as a tree with
+ * one line per field. The message is shown in full, and the state is shown as a diff.
  */
 import { digitsFor } from '../../core/digits.ts';
 import type { DebugStep } from '../../lab/play/steps.ts';
 import { element } from '../dom.ts';
 import { formatInline } from '../../lab/play/inline-format.ts';
 
-/** `before` and `after` are the states of the node around the step. */
+/** `before` and `after` are the node's state before and after the step. */
 export function stepDetail(
   { atMs, node, event, said, did }: DebugStep,
   { before, after }: { readonly before: unknown; readonly after: unknown },
@@ -16,13 +16,13 @@ export function stepDetail(
   const changes = diffTree(before, after);
   return [
     element('h3', {}, `${node}: ${event}`),
-    element('p', { class: 'soft' }, `after ${atMs.toFixed(2)} ms`),
+    element('p', { class: 'soft' }, `At ${atMs.toFixed(2)} ms`),
     ...(message === undefined ? [] : [message]),
-    element('h4', {}, 'What the node did'),
+    element('h4', {}, 'Actions'),
     did.length === 0
-      ? element('p', { class: 'soft' }, 'nothing')
+      ? element('p', { class: 'soft' }, 'None')
       : element('ul', {}, ...did.map((line) => element('li', {}, line))),
-    ...(changes === undefined ? [] : [element('h4', {}, 'What changed in its state'), changes]),
+    ...(changes === undefined ? [] : [element('h4', {}, 'State changes'), changes]),
   ];
 }
 
@@ -31,7 +31,7 @@ export function stepNumberText(value: number): string {
   return `${Number(value.toPrecision(digitsFor(value, 1e-5, 7)))}`;
 }
 
-/** Parses JSON. A truncated text does not parse, and is returned as `{ text }`. */
+/** Parses JSON. Truncated JSON can't be parsed, so it's returned as `{ text }`. */
 export function parseStepData(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -40,14 +40,14 @@ export function parseStepData(text: string): unknown {
   }
 }
 
-/** The kind of a message is already in the title. */
+/** Removes the message's `kind`, which is already shown in the title. */
 function withoutKind(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || !('kind' in value)) return value;
   const { kind: _kind, ...fields } = value;
   return fields;
 }
 
-/** Deeper data are written on one line, and longer lists are truncated. */
+/** Data nested deeper than `DEPTH_MAX` is shown on one line, and lists longer than `LINES_MAX` are truncated. */
 const DEPTH_MAX = 5;
 const LINES_MAX = 30;
 
@@ -57,10 +57,7 @@ function treeOf(value: unknown, depth = 1): HTMLElement | undefined {
   return listOf([...fieldsOf(value)].map(([name, inner]) => lineOf(name, inner, depth)));
 }
 
-/**
- * A tree of the fields that differ.
- * @returns undefined if none does.
- */
+/** Returns a tree of the fields that changed, or undefined if nothing changed. */
 function diffTree(before: unknown, after: unknown, depth = 1): HTMLElement | undefined {
   const [old, now] = [fieldsOf(before), fieldsOf(after)];
   const names = [...new Set([...old.keys(), ...now.keys()])];
@@ -84,7 +81,7 @@ function changedLine(name: string, now: string, before?: string): HTMLElement {
     {},
     `${name}: `,
     ...(before === undefined ? [] : [`${before} → `]),
-    element('mark', {}, now === '' ? 'nothing' : now),
+    element('mark', {}, now === '' ? '(empty)' : now),
   );
 }
 

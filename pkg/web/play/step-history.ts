@@ -1,10 +1,10 @@
-/** Indexes the steps of a run, to look up the state of any node after any step. Indices refer to `Steps.kept`. */
+/** Indexes a run's steps so we can look up any node's state after any step. Indices refer to `Steps.kept`. */
 import type { DebugStep, Steps } from '../../lab/play/steps.ts';
 import { parseStepData } from './step-detail.ts';
 import { isRecord } from '../../core/json.ts';
 import { getOrInsert } from '../../core/maps.ts';
 
-/** The state of a node, flattened: the text of each field, by name. */
+/** A node's flattened state, as a map from field name to formatted value. */
 export type StateFields = ReadonlyMap<string, string>;
 
 export class StepHistory {
@@ -23,7 +23,7 @@ export class StepHistory {
     return this.steps.kept[index];
   }
 
-  /** The index of the last step at or before a time; -1 if there is none. */
+  /** Returns the index of the last step at or before the given time, or -1 if there is none. */
   indexAt(atMs: number): number {
     const { kept } = this.steps;
     let [low, high] = [0, kept.length];
@@ -35,7 +35,7 @@ export class StepHistory {
     return low - 1;
   }
 
-  /** The index of the next or previous step of a node, or of any node if `node` is undefined. */
+  /** Returns the index of a node's next or previous step. If `node` is undefined, any node's step matches. */
   nextIndex(index: number, by: 1 | -1, node: string | undefined): number | undefined {
     const { kept } = this.steps;
     for (let next = index + by; next >= 0 && next < kept.length; next += by) {
@@ -44,13 +44,13 @@ export class StepHistory {
     return undefined;
   }
 
-  /** The flattened state of a node after a step. */
+  /** Returns a node's flattened state after a step. */
   fieldsAfter(node: string, index: number): StateFields {
     const text = this.#textAfter(node, index);
     return text === undefined ? new Map() : flattenState(text);
   }
 
-  /** The state of a node after a step, nested as it was reported. */
+  /** Returns a node's state after a step, in its original nested form. */
   stateAfter(node: string, index: number): unknown {
     const text = this.#textAfter(node, index);
     return text === undefined ? undefined : parseStepData(text);
@@ -62,7 +62,7 @@ export class StepHistory {
   }
 }
 
-/** Flattens two levels of a state into dotted names: `averaging.value`. */
+/** Flattens the top two levels of a state into dotted names, such as `averaging.value`. */
 function flattenState(text: string): StateFields {
   const fields = new Map<string, string>();
   const add = (value: unknown, name: string, depth: number): void => {

@@ -1,20 +1,20 @@
-/** The script of the guided story: experiments, each with one change, an introduction and an outcome. */
+/** The script for the guided tour. Each scene changes one thing, and has an introduction and an outcome. */
 import type { Stage } from '../../lab/play/stage.ts';
 
 interface StoryScene {
-  /** What is new, in a few words. */
+  /** A short description of what changed since the previous scene. */
   readonly change: string;
   readonly sentence: string;
-  /** Shown when the run is over. `VALUE` and `OTHER` stand for the final values of the watched nodes. */
+  /** Shown when the run ends. `VALUE` and `OTHER` are placeholders for the final values of the watched nodes. */
   readonly outcome: string;
   readonly isGood: boolean;
-  /** How many of the lowest values a node drops, and as many of the highest. */
+  /** How many values a node drops from each end of the sorted list. */
   readonly dropped: number;
-  /** The experiment file. */
+  /** The contents of the experiment file. */
   readonly text: string;
 }
 
-/** The nodes whose sorted values are shown: the honest ones with the lowest and the highest input. */
+/** The nodes whose sorted values are shown. These are the honest nodes with the lowest and highest inputs. */
 export const WATCHED = ['n1', 'n4'] as const;
 
 const SEVEN = [0.1, 0.2, 0.8, 0.9, 0.5, 0.3, 0.7];
@@ -26,48 +26,47 @@ const TWO_LIES = 'liars: { nodes: 2, strategy: split-brain }';
 export const STORY: readonly StoryScene[] = [
   {
     change: '7 honest nodes',
-    sentence:
-      'Seven nodes send each other their numbers, and each takes the average. Watch what n1 gets.',
+    sentence: 'Seven nodes exchange values, and each takes the average. Watch what n1 receives.',
     outcome: 'All seven agree on VALUE.',
     isGood: true,
     faults: 'plan: []',
   },
   {
     change: 'New: 2 nodes crash',
-    sentence: 'Two nodes crash while they send, so some of the others miss their numbers.',
+    sentence: 'Two nodes crash mid-broadcast, so some of the others miss their values.',
     outcome: 'It takes longer, but the other five agree on VALUE.',
     isGood: true,
     faults: 'plan: [{ node: n6, afterSends: 3 }, { node: n7, afterSends: 9 }]',
   },
   {
-    change: 'New: they lie',
-    sentence: 'Now these two nodes lie instead: each claims that its number is a billion.',
-    outcome: 'The others believe them, and agree on VALUE.',
+    change: 'New: 2 Byzantine nodes',
+    sentence: 'Now those two nodes are Byzantine instead. Each claims its value is one billion.',
+    outcome: 'The others believe them and agree on VALUE.',
     isGood: false,
     byzantine: 0,
     faults: SAME_LIE,
   },
   {
     change: 'New: drop the extremes',
-    sentence: 'Each node now drops the two lowest and the two highest numbers.',
-    outcome: 'The lies no longer count: the others agree on VALUE.',
+    sentence: 'Each node now drops the two lowest and two highest values.',
+    outcome: 'The forged values are dropped, and the honest nodes agree on VALUE.',
     isGood: true,
     byzantine: 2,
     faults: SAME_LIE,
   },
   {
     change: 'New: only 6 nodes, n = 3f',
-    sentence: 'Take one honest node away. Are six enough for two liars?',
-    outcome: 'So it seems: all hear the same lie, keep the same numbers, and agree on VALUE.',
+    sentence: 'Remove one honest node. Can six nodes tolerate two Byzantine faults?',
+    outcome: 'It seems so. The honest nodes all keep the same values and agree on VALUE.',
     isGood: true,
     inputs: SIX,
     byzantine: 2,
     faults: SAME_LIE,
   },
   {
-    change: 'New: the liars equivocate',
-    sentence: 'The liars now tell n1 a low number and n4 a high one.',
-    outcome: 'n1 and n4 keep no number in common. They stay at VALUE and OTHER for ever.',
+    change: 'New: equivocation',
+    sentence: 'The Byzantine nodes now send a low value to n1 and a high value to n4.',
+    outcome: "The values that n1 and n4 keep don't overlap. They stay at VALUE and OTHER forever.",
     isGood: false,
     inputs: SIX,
     byzantine: 2,
@@ -75,8 +74,9 @@ export const STORY: readonly StoryScene[] = [
   },
   {
     change: 'New: 7 nodes again, n > 3f',
-    sentence: 'The same liars, and one more honest node.',
-    outcome: 'Now the numbers that n1 and n4 keep always overlap, so all agree on VALUE.',
+    sentence: 'Keep the same Byzantine nodes, but add one honest node.',
+    outcome:
+      'Now the values that n1 and n4 keep always overlap, so the honest nodes agree on VALUE.',
     isGood: true,
     byzantine: 2,
     faults: TWO_LIES,

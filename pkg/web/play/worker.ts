@@ -10,17 +10,17 @@ import { graphStageOf } from './graph-stage.ts';
 import type { WorkerReply, WorkerRequest } from './simulator.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 
-// zod would compile validators from strings, which the page's content security policy forbids.
+// By default, zod compiles validators from strings, which the page's content security policy forbids.
 z.config({ jitless: true });
 
-/** A run that takes longer in real time is stopped, and the reader is referred to the command line. */
+/** The wall-clock time limit for a run. After that, we stop the run and suggest using the command line. */
 const RUN_MS_MAX = 30_000;
 
 /** Aborts the current request. */
 let current = new AbortController();
 
 globalThis.addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
-  current.abort('something else is to be shown');
+  current.abort('a newer request replaced it');
   current = new AbortController();
   void handleRequest(data, current);
 });
@@ -50,7 +50,7 @@ async function replyTo(
     if (error instanceof ConfigError) {
       return { kind: request.kind === 'play' ? 'refused' : 'declined', issues: error.issues };
     }
-    // For example, the experiment names user code, which cannot run in a browser.
+    // This happens if, for example, the experiment refers to user code, which can't run in a browser.
     if (error instanceof LabError) {
       return { kind: 'refused', issues: [{ path: '', message: error.message }] };
     }
@@ -65,7 +65,10 @@ async function playReply(
 ): Promise<WorkerReply | undefined> {
   const { signal } = control;
   const timer = setTimeout(
-    () => control.abort(`stopped after ${RUN_MS_MAX / 1000} s: run it with the command below`),
+    () =>
+      control.abort(
+        `the playground timed out after ${RUN_MS_MAX / 1000} s (use the command below instead)`,
+      ),
     RUN_MS_MAX,
   );
   const seed = config.seed ?? PLAYGROUND_SEED;

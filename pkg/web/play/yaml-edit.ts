@@ -1,6 +1,6 @@
 /**
- * Changes single values of a YAML text and leaves the rest as it was typed. The `yaml` package only supplies
- * positions, as writing with it would reformat the whole text.
+ * Changes individual values in a YAML document while preserving the user's formatting. We use the `yaml` package to
+ * find positions, but avoid writing with it because that reformats the whole document.
  */
 import {
   isCollection,
@@ -17,7 +17,7 @@ export type YamlPath = readonly string[];
 
 /**
  * Edits the text in place if possible, and otherwise reformats the document.
- * @param value undefined removes the entry.
+ * @param value The new value, or undefined to remove the entry.
  * @returns the new text.
  */
 export function setYamlValue(text: string, path: YamlPath, value: unknown): string {
@@ -38,7 +38,7 @@ function isEquivalent(text: string, wanted: Document): boolean {
   );
 }
 
-/** @returns undefined if the change needs more than replacing one piece of the text. */
+/** @returns undefined if the change can't be made by replacing a single substring. */
 function splice(
   text: string,
   document: Document,
@@ -69,19 +69,19 @@ function splice(
   return undefined;
 }
 
-/** Replaces a value in block style by one in flow style, on the line of its key. */
+/** Replaces a block-style value with a flow-style value on the same line as its key. */
 function replaceBlockValue(text: string, node: Node, piece: string): string | undefined {
   const [from, until] = node.range ?? [];
   if (from === undefined || until === undefined) return undefined;
   const colon = text.slice(0, from).trimEnd().length;
   const lineEnd = text[until - 1] === '\n' ? '\n' : '';
-  // A comment between the key and the value cannot be kept here, so leave that case to the fallback.
+  // We can't preserve a comment between the key and the value here, so leave that case to the fallback.
   return text[colon - 1] === ':'
     ? `${text.slice(0, colon)} ${piece}${lineEnd}${text.slice(until)}`
     : undefined;
 }
 
-/** Formats an entry with the rest of its path nested inside: `liars: { nodes: 2 }`. */
+/** Formats an entry with the rest of its path nested inside, as in `liars: { nodes: 2 }`. */
 function entryText([key = '', ...below]: YamlPath, value: unknown): string {
   const inner = below.reduceRight((held: unknown, name) => ({ [name]: held }), value);
   return `${key}: ${flowText(inner)}`;
@@ -92,7 +92,7 @@ function flowText(value: unknown): string {
   return stringify(value, { ...options, flowCollectionPadding: !Array.isArray(value) }).trimEnd();
 }
 
-/** Where the last entry of a mapping ends. */
+/** Returns the offset where a mapping's last entry ends. */
 function endOf({ items }: YAMLMap): number | undefined {
   const last = items.at(-1);
   for (const node of [last?.value, last?.key]) {
@@ -107,7 +107,7 @@ function columnOf(text: string, { items }: YAMLMap): number {
   return start - (text.lastIndexOf('\n', start - 1) + 1);
 }
 
-/** Removes an entry that has lines of its own. */
+/** Removes an entry from a block-style mapping by deleting its lines. */
 function removeEntry(text: string, document: Document, path: YamlPath): string | undefined {
   const parent = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
   if (!isMap(parent) || parent.flow === true) return undefined;
