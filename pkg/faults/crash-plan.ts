@@ -1,19 +1,19 @@
 /**
- * Which nodes crash, and after which of their sends. This is fixed before the run. So the budget holds
- * without any coordination, and a replay crashes the same nodes at the same sends.
+ * Plans which nodes crash, and after how many sends. Because the plan is fixed before the run, the crash budget holds
+ * without any coordination, and a replay crashes the same nodes at the same points.
  */
 import type { CrashPoint } from '../core/crash-point.ts';
 import { compareNodeIds, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 
 /**
- * Draws the crashes of a run. For every candidate it draws the number of sends until a crash, if each send is followed
- * by a crash with the given probability (geometric distribution). The candidates with the `budget` smallest numbers
- * crash, with ties broken by id; the others never do. A node sends to one peer at a time, so a crash can happen in the
- * middle of a multicast.
+ * Generates a random crash plan. For each candidate, it samples the number of sends before a crash from a geometric
+ * distribution, as if every send crashed the node with the given probability. Only the `budget` candidates with the
+ * smallest samples crash, with ties broken by ID. Nodes send to one peer at a time, so a crash can interrupt a
+ * multicast.
  *
- * @param candidates The nodes that may crash, without the liars.
- * @param budget The most nodes that may crash.
+ * @param candidates The nodes that can crash, excluding Byzantine nodes.
+ * @param budget The maximum number of crashes.
  */
 export function drawCrashPlan(options: {
   readonly candidates: readonly NodeId[];

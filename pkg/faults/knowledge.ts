@@ -1,21 +1,21 @@
-/** What a liar knows of the values of the correct nodes. */
+/** Tracks what a Byzantine node knows about the honest nodes' values. */
 import type { NodeId } from '../core/ids.ts';
 import type { Claim, Numbers } from './lens.ts';
 
 export class Knowledge<V> {
   readonly #correct: ReadonlySet<NodeId>;
   readonly #numbers: Numbers<V>;
-  /** The latest claim of each correct node. */
+  /** The latest value reported by each honest node. */
   readonly #latest = new Map<NodeId, Claim<V>>();
-  /** The last step in which each correct node has sent anything. */
+  /** The last step in which each honest node sent a message. */
   readonly #steps = new Map<NodeId, number>();
-  /** Nodes that sent nothing in a completed step. The liar does not wait for them until they send again. */
+  /** Nodes that sent nothing in a completed step. We don't wait for them until they send again. */
   readonly #missing = new Set<NodeId>();
 
-  /** On a graph: the inputs of the correct nodes that the liar doesn't hear. It never learns their later values. */
+  /** On a graph, the inputs of honest nodes that don't send to this node. It never learns their later values. */
   readonly unheard: ReadonlyMap<NodeId, V>;
 
-  /** @param correct The nodes that follow the protocol, and that the liar hears. Liars know each other. */
+  /** @param correct The honest nodes that send to this node. Byzantine nodes know which nodes are Byzantine. */
   constructor(
     correct: readonly NodeId[],
     numbers: Numbers<V>,
@@ -28,8 +28,8 @@ export class Knowledge<V> {
   }
 
   /**
-   * Notes a message that the liar has received.
-   * @param step The step of the protocol to which the message belongs.
+   * Records an incoming message.
+   * @param step The protocol step that the message belongs to.
    */
   observe(from: NodeId, step: number, claim: Claim<V> | undefined): void {
     if (!this.#correct.has(from)) return;
@@ -41,7 +41,7 @@ export class Knowledge<V> {
     if (known === undefined || known.round <= claim.round) this.#latest.set(from, claim);
   }
 
-  /** The smallest and the largest of the latest values; undefined until a value has been received. */
+  /** The minimum and maximum of the latest values. Undefined until a value has been received. */
   get range(): { readonly min: V; readonly max: V } | undefined {
     const { compare } = this.#numbers;
     let range: { readonly min: V; readonly max: V } | undefined;
@@ -54,7 +54,7 @@ export class Knowledge<V> {
     return range;
   }
 
-  /** The latest values, smallest first. */
+  /** The latest values, in ascending order. */
   get sortedValues(): readonly V[] {
     const { compare } = this.#numbers;
     return [...this.#latest.values()].map(({ value }) => value).toSorted(compare);
@@ -64,7 +64,7 @@ export class Knowledge<V> {
     return this.#latest.get(id)?.value ?? this.unheard.get(id);
   }
 
-  /** Whether all correct nodes that are not missing have sent a message of this step or a later one. */
+  /** Reports whether every honest node that isn't missing has sent a message for this step or a later one. */
   isComplete(step: number): boolean {
     for (const id of this.#correct) {
       if (!this.#missing.has(id) && this.#isBehind(id, step)) return false;
@@ -72,7 +72,7 @@ export class Knowledge<V> {
     return true;
   }
 
-  /** Ends a step: nodes that sent nothing in it are missing, like crashed ones, and have no value. */
+  /** Ends a step. Nodes that sent nothing in it are treated as crashed: they're marked missing and lose their value. */
   markMissing(step: number): void {
     for (const id of this.#correct) {
       if (!this.#isBehind(id, step)) continue;

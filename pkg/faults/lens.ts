@@ -1,84 +1,72 @@
 /**
- * How a liar reads and changes the messages of a protocol without knowing the protocol. Only reading and
- * writing a value is required. A protocol leaves out what its messages do not support, and adversaries that
- * need it are refused.
+ * A lens lets a Byzantine strategy read and modify messages without knowing the protocol. Only the methods that read
+ * and write a value are required. A protocol omits the methods that its messages can't support, and adversaries that
+ * need those methods are rejected.
  */
 import type { NodeId } from '../core/ids.ts';
 
-/** The arithmetic that a liar needs. */
+/** The arithmetic operations that Byzantine strategies need. */
 export interface Numbers<V> {
   readonly compare: (a: V, b: V) => number;
   /** Requires a <= b. */
   readonly midpoint: (a: V, b: V) => V;
-  /** The value shifted by the distance from `from` to `to`; undefined beyond the largest number. */
+  /** Returns `value + (to - from)`, or undefined on overflow. */
   readonly shift: (value: V, from: V, to: V) => V | undefined;
-  /** The value nearest to a double. */
+  /** Converts a double to the nearest value. */
   readonly of: (value: number) => V;
-  /** The double nearest to a value. */
+  /** Converts a value to the nearest double. */
   readonly toNumber: (value: V) => number;
 }
 
-/** The value that a message claims for its sender. */
+/** The value that a message says its sender has. */
 export interface Claim<V> {
   /**
-   * The step of the protocol to which the claim belongs. A node that sends a message of a step has completed all
-   * earlier ones. If a round has several phases, each is a step.
+   * The protocol step that the claim belongs to. A node that sends a message for a step has completed all earlier
+   * steps. If a round has several phases, each phase is a step.
    */
   readonly round: number;
   readonly value: V;
 }
 
-/**
- * The values of others that a message reports: in the second phase of a gradecast the values heard, in the
- * third the values voted for.
- */
+/** Other nodes' values, as relayed in gradecast: the values received (phase 2) or voted for (phase 3). */
 interface Quotes<V> {
   readonly phase: 'heard' | 'vote';
   readonly values: readonly (readonly [NodeId, V])[];
 }
 
 /**
- * @typeParam M The protocol's messages.
- * @typeParam V Its values.
+ * @typeParam M The protocol's message type.
+ * @typeParam V The protocol's value type.
  */
 export interface Lens<M, V> {
   readonly numbers: Numbers<V>;
-  /** The round, or step, to which any message belongs. */
+  /** Returns the round (or step) that a message belongs to. */
   roundOf(body: M): number;
-  /** The sender's claim about its own value; undefined when the message contains no valid one. */
+  /** Returns the value that the sender claims to have, or undefined if the message has no valid value. */
   read(body: M): Claim<V> | undefined;
-  /** The same message with another value. */
+  /** Returns a copy of the message with a different value. */
   write(body: M, value: V): M;
-  /** The same message for another round. */
+  /** Returns a copy of the message with a different round. */
   atRound(body: M, round: number): M;
-  /** The same message with arbitrary, possibly invalid content in place of its value; undefined removes the field. */
+  /** Returns a copy with the value replaced by arbitrary, possibly invalid content. Undefined removes the field. */
   raw(body: M, content: unknown): M;
-  /** The message that announces a decision for this value, to be sent instead of `body`. */
+  /** Returns a message that announces a decision on `value`, to send in place of `body`. */
   halted?(body: M, value: V): M;
-  /**
-   * The same message in the name of another node. If messages name no origin, the transport identifies the
-   * sender.
-   */
+  /** Returns a copy with a forged origin. If messages have no origin field, the transport identifies the sender. */
   inNameOf?(body: M, origin: NodeId): M;
-  /**
-   * True for the first two phases of a reliable broadcast (INIT, ECHO), in which different values can be
-   * sent.
-   */
+  /** Reports whether this is an INIT or ECHO, the two reliable broadcast phases in which a node can equivocate. */
   isInitOrEcho?(body: M): boolean;
-  /** The origin of the broadcast, for a message of the last phase of a reliable broadcast (READY). */
+  /** Returns the broadcast's origin if this is a READY message (the last phase of reliable broadcast). */
   readyOriginOf?(body: M): NodeId | undefined;
-  /** The nodes whose values the sender reports to have; undefined for other messages. */
+  /** Returns the nodes whose values the sender says it has, or undefined if the message isn't a report. */
   reported?(body: M): readonly NodeId[] | undefined;
-  /** The same report with other nodes. */
+  /** Returns a copy of the report with a different list of nodes. */
   report?(body: M, nodes: readonly NodeId[]): M;
-  /**
-   * The values of others that a gradecast message reports, and its phase; undefined in the first phase and
-   * for other messages.
-   */
+  /** Returns the phase and relayed values of a gradecast message. Undefined for phase 1 and for other messages. */
   quoted?(body: M): Quotes<V> | undefined;
-  /** The same gradecast message with other quoted values. */
+  /** Returns a copy of the gradecast message with different relayed values. */
   quote?(body: M, values: readonly (readonly [NodeId, V])[]): M;
 }
 
-/** The optional parts of a lens that an adversary may require. */
+/** The optional lens methods that an adversary can require. */
 export type LensFeature = 'halted' | 'inNameOf' | 'isInitOrEcho' | 'report' | 'quote';

@@ -1,11 +1,11 @@
 /**
- * A Byzantine node: a decorator that changes the messages of an honest process, its "honest half". The protocol inside
- * does not notice, so every strategy works with every protocol whose messages a lens can read.
+ * A Byzantine node, implemented as a decorator that rewrites the messages of an honest process. The wrapped process is
+ * unaware of this, so every strategy works with any protocol that has a lens.
  *
- * In synchronous models the liar is rushing: it holds back its message of a round until it has received those of all
- * correct nodes (or its honest half moves on), since the strongest adversary sends last. In asynchronous models a node
- * that waits for all others would be too late to count. So the liar sends at once, with the latest values that it
- * knows, unless the scheduler makes sure that no node can end its round without it.
+ * In synchronous models, the node is a rushing adversary, because the strongest adversary sends last. It withholds its
+ * messages for a round until it has heard from every honest node, or until the wrapped process moves on. In
+ * asynchronous models, a node that waited for everyone would be too late to matter. It therefore sends immediately,
+ * based on the latest values it has seen, unless the scheduler ensures that no node can finish a round without it.
  */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { isSameJson, type JsonObject } from '../core/json.ts';
@@ -20,9 +20,9 @@ import { Knowledge } from './knowledge.ts';
 import type { Lens } from './lens.ts';
 
 /**
- * When a liar sends its messages of a round. With `at-once` it does not wait. Otherwise it waits for the messages of
- * all correct nodes: with `in-round` at most for half of the round's time, with `last` at most until its honest half is
- * two rounds ahead. It does not wait again for a node that stayed silent, until that node sends again.
+ * When a Byzantine node sends its messages for a round. With `at-once`, it doesn't wait. Otherwise, it waits to hear
+ * from every honest node, for up to half of the round (`in-round`) or until the wrapped process is two rounds ahead
+ * (`last`). If a node stays silent, it stops waiting for that node until the node sends again.
  */
 export type Rush = 'at-once' | 'in-round' | 'last';
 
@@ -32,38 +32,38 @@ interface LiarOptions<M, V> extends Pick<
 > {
   readonly strategy: LiarStrategy;
   readonly rush: Rush;
-  /** The range of the correct nodes' inputs. */
+  /** The range of the honest inputs. */
   readonly inputs?: { readonly min: V; readonly max: V } | undefined;
   /** See `Knowledge.unheard`. */
   readonly unheard?: ReadonlyMap<NodeId, V>;
   readonly sides?: Sides | undefined;
-  /** For `silent-after`. */
+  /** The last round in which `silent-after` sends. */
   readonly lastRound?: number | undefined;
-  /** What `constant` sends. Default: 0. */
+  /** The value that `constant` sends. Defaults to 0. */
   readonly value?: number | undefined;
 }
 
 type Send<M> = Extract<Effect<M>, { kind: 'send' }>;
 
 /**
- * The timer that ends the wait of a rushing liar, after half of the time that its honest half waits. Messages that have
- * not arrived by then are unlikely to arrive, and the liar's own messages are still in time.
+ * The timer that stops a rushing node from waiting. It fires halfway through the wrapped process's timeout. Messages
+ * that haven't arrived by then probably never will, and there's still time for the node's own messages to arrive.
  */
 const DEADLINE_TIMER = 'liar-latest';
 
-/** The last round in which `silent-after` sends, by default. */
+/** The default for the last round in which `silent-after` sends. */
 export const DEFAULT_LAST_ROUND = 1;
 
-/** Wraps an honest process so that it lies. */
+/** Wraps an honest process to make it Byzantine. */
 export class LyingProcess<M, V> implements Process<M> {
   readonly #honest: Process<M>;
   readonly #lens: Lens<M, V>;
   readonly #rush: Rush;
   readonly #knowledge: Knowledge<V>;
   readonly #behaviour: LiarBehaviour<M>;
-  /** Sends of the honest half, by round, that wait until the correct nodes have sent. */
+  /** Outgoing messages that are withheld until the honest nodes have sent theirs, by round. */
   readonly #held = new Map<number, Send<M>[]>();
-  /** The messages that it has changed, left out or added. */
+  /** The number of messages changed, omitted, or added. */
   #lies = 0;
 
   constructor(honest: Process<M>, options: LiarOptions<M, V>) {
@@ -122,8 +122,8 @@ export class LyingProcess<M, V> implements Process<M> {
   }
 
   /**
-   * Releases the held rounds, because the timer has fired or the honest half has begun a new round. In asynchronous
-   * models the latest round stays held, as its messages may still be in flight.
+   * Releases the withheld rounds when the timer fires or the wrapped process starts a new round. In asynchronous
+   * models, we keep withholding the latest round, because its messages might still be in flight.
    */
   #stopWaiting(effects: Effect<M>[]): void {
     const over = [...this.#held.keys()];

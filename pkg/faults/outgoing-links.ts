@@ -1,4 +1,4 @@
-/** The faults of all links that leave one node. A run of a thousand nodes has a million links, so most share their rules. */
+/** Applies faults to a node's outgoing links. A thousand nodes have a million links, so most links share rules. */
 import { invariant } from '../core/errors.ts';
 import { placesOf, type Millis, type NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -17,7 +17,7 @@ export interface OutgoingLinks {
   apply(to: NodeId, copies: Copies, now: Millis, body: unknown): Copies;
 }
 
-/** Keeps a list of rules for each link, from its first message on. */
+/** Keeps a separate list of rules for each link, created when the link carries its first message. */
 export class RuleLists implements OutgoingLinks {
   readonly #rulesTo: (to: NodeId) => readonly LinkRule[];
   #known: Map<NodeId, readonly LinkRule[]> | undefined;
@@ -34,7 +34,7 @@ export class RuleLists implements OutgoingLinks {
   }
 }
 
-/** What `linkRules` gives for each link from a node to `ids`; undefined if no link has a rule. */
+/** Applies the equivalent of `linkRules` to each link from a node to `ids`. Undefined if no link has any rules. */
 export function networkLinks(
   faults: NetworkFaults,
   random: Random,
@@ -58,9 +58,9 @@ export function networkLinks(
 
 interface EqualLinksParts {
   readonly rules: readonly LinkRule[];
-  /** By rule: the label of its stream. */
+  /** The label of each rule's random stream. */
   readonly labels: readonly string[];
-  /** All rules draw from it, after it was set to their stream. So a rule must have no other state. */
+  /** The shared generator. It's loaded with each rule's stream before use, so rules can't keep any other state. */
   readonly cursor: Random;
   readonly random: Random;
   readonly from: NodeId;
@@ -69,10 +69,10 @@ interface EqualLinksParts {
 
 const STREAM_WORDS = 4;
 
-/** Links that differ only in their random numbers share their rules. A link then takes 16 bytes for each rule. */
+/** Shares rules among links that differ only in their random streams, so each link needs just 16 bytes per rule. */
 class EqualLinks implements OutgoingLinks {
   readonly #parts: EqualLinksParts;
-  /** By link and rule. No stream is all 0, so that marks a link without a message so far. */
+  /** Stream states, by link and rule. A valid state is never all zeros, so zeros mark a link that hasn't been used. */
   readonly #streams: Int32Array;
 
   constructor(parts: EqualLinksParts) {
@@ -84,7 +84,7 @@ class EqualLinks implements OutgoingLinks {
     const { rules, cursor, places } = this.#parts;
     const streams = this.#streams;
     const place = places.get(to);
-    if (place === undefined) invariant(false, `the receiver ${to} does not exist`);
+    if (place === undefined) invariant(false, `Receiver ${to} doesn't exist`);
     let at = STREAM_WORDS * rules.length * place;
     if (!(streams[at] || streams[at + 1] || streams[at + 2] || streams[at + 3])) this.#open(to, at);
     let copies = given;

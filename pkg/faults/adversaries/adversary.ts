@@ -1,7 +1,7 @@
 /**
- * The interfaces of adversaries. There are three kinds: liars send other messages than the protocol would,
- * schedulers decide which messages of correct nodes are slow, and crash ladders decide when nodes crash and
- * which receivers they miss. All are deterministic for a given seed.
+ * Adversary interfaces. There are three kinds of adversary. Byzantine strategies change the messages that a node sends,
+ * schedulers choose which messages from honest nodes to delay, and crash ladders choose when nodes crash and which
+ * receivers miss their last messages. All three are deterministic for a given seed.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -10,34 +10,32 @@ import type { Lens, LensFeature } from '../lens.ts';
 import type { SchedulerName } from './names.ts';
 
 /**
- * The two sides that an adversary tries to keep apart, each ordered by input, lowest first. Liars are on neither side,
- * unless their strategy requires sides of all nodes. Other nodes may be on neither side as well.
+ * The two groups of nodes that an adversary tries to keep apart, each sorted by ascending input. A node doesn't have to
+ * be on either side, and Byzantine nodes are included only if their strategy needs every node to have a side.
  */
 export interface Sides {
   readonly low: readonly NodeId[];
   readonly high: readonly NodeId[];
 }
 
-/** What a liar knows, and the tools that it has. */
+/** The information and helpers available to a Byzantine node. */
 export interface AdversaryContext<M, V> {
   readonly self: NodeId;
   readonly lens: Lens<M, V>;
   readonly knowledge: Knowledge<V>;
-  /** The nodes that follow the protocol. */
+  /** The honest nodes. */
   readonly correct: readonly NodeId[];
-  /** The lying nodes, including this one. */
+  /** The Byzantine nodes, including this one. */
   readonly liars: readonly NodeId[];
-  /** The range of the correct nodes' inputs, which the adversary knows without having received them. */
+  /** The range of the honest inputs. The adversary knows it up front, before receiving any messages. */
   readonly inputs: { readonly min: V; readonly max: V } | undefined;
-  /**
-   * Sides that are fixed for the run. Absent: strategies that need sides derive them from the latest values.
-   */
+  /** Fixed sides for the whole run. If undefined, strategies that need sides derive them from the latest values. */
   readonly sides: Sides | undefined;
   /** The last round in which `silent-after` sends. */
   readonly lastRound: number;
-  /** What `constant` sends. */
+  /** The value that `constant` sends. */
   readonly value: number;
-  /** The random stream of this liar. */
+  /** This node's random stream. */
   readonly random: Random;
 }
 
@@ -47,45 +45,42 @@ export interface AddressedMessage<M> {
 }
 
 /**
- * A strategy as one liar runs it. It may have state. Its state and its messages are bounded by the messages of its
- * honest half.
+ * One Byzantine node's instance of a strategy. It can be stateful, but its state and the number of messages it sends
+ * are bounded by the number of messages that the wrapped honest process sends.
  */
 export interface LiarBehaviour<M> {
-  /** What `to` receives when the honest half would send `body`: any number of messages. */
+  /** Returns zero or more messages to send to `to` in place of the honest process's `body`. */
   send(to: NodeId, body: M): readonly M[];
-  /** Additional messages that the liar sends when it receives this one. */
+  /** Returns extra messages to send in response to an incoming message. */
   receive?(from: NodeId, body: M): readonly AddressedMessage<M>[];
 }
 
 interface Documented {
-  /** What the adversary does, in one line. */
+  /** A one-line description of what the adversary does. */
   readonly doc: string;
 }
 
 export interface LiarStrategy extends Documented {
   readonly kind: 'liar';
-  /** The liar never sends wrong values: an omission fault. */
+  /** Set if the strategy never sends a wrong value, which makes it an omission fault. */
   readonly truthful?: true;
-  /** Whether all nodes receive the same value, or nothing. Absent: each may receive another value. */
+  /** Set if all nodes receive the same value (`symmetric`) or none (`benign`). Otherwise, values can differ. */
   readonly symmetry?: 'symmetric' | 'benign';
-  /** Some nodes may receive a value while others receive none. */
+  /** Set if some nodes can receive a value while others receive nothing. */
   readonly partial?: true;
-  /** The messages that the protocol must support. */
+  /** The message feature that the protocol must support. */
   readonly needs?: LensFeature;
-  /**
-   * The sides must be given: those of a cut through the graph, or of all nodes by input, including faulty
-   * ones.
-   */
+  /** Set if the strategy needs fixed sides, from either a graph cut or a split of all nodes (even faulty) by input. */
   readonly sides?: 'cut' | 'everyone';
-  /** The scheduler that belongs to this strategy. */
+  /** The scheduler to use with this strategy. */
   readonly scheduler?: SchedulerName;
   readonly create: <M, V>(context: AdversaryContext<M, V>) => LiarBehaviour<M>;
 }
 
-/** What a scheduler knows. Fixed for a run. */
+/** The information available to a scheduler. It doesn't change during a run. */
 export interface SchedulerContext {
   readonly sides: Sides;
-  /** The number of nodes that a correct node cannot wait for. */
+  /** The number of nodes that an honest node can't afford to wait for. */
   readonly f: number;
   /** The node that `slow-node` slows down. */
   readonly node: NodeId | undefined;
@@ -93,13 +88,13 @@ export interface SchedulerContext {
 
 export interface Scheduler extends Documented {
   readonly kind: 'scheduler';
-  /** Makes sure that liars receive the messages of all correct nodes before they have to send. */
+  /** Set if Byzantine nodes are guaranteed to hear from every honest node before they have to send. */
   readonly favoursLiars?: true;
-  /** The messages that the protocol must support. */
+  /** The message feature that the protocol must support. */
   readonly needs?: LensFeature;
-  /** Whether messages from one node to another are held back. */
+  /** Reports whether messages on this link are delayed. */
   isSlow(context: SchedulerContext, from: NodeId, to: NodeId): boolean;
-  /** The multiple of the usual hold time for which this slow message is held back. Default: 1. */
+  /** Returns this message's delay as a multiple of the usual hold time. Defaults to 1. */
   holdFactor?<M, V>(context: SchedulerContext, lens: Lens<M, V>, to: NodeId, body: M): number;
 }
 

@@ -1,10 +1,10 @@
-/** Liars that attack reliable broadcast, witnesses and gradecast. */
+/** Byzantine strategies that target reliable broadcast, witness reports, and gradecast. */
 import type { LiarStrategy, AdversaryContext, LiarBehaviour } from './adversary.ts';
 import { splittingValue, isHigh } from './value-lies.ts';
 
 /**
- * Tries to make a reliable broadcast deliver two values: it sends the two halves different INIT and ECHO messages, and
- * the READY that follows from them by the protocol.
+ * Tries to make a reliable broadcast deliver two different values. It sends conflicting INIT and ECHO messages to the
+ * two halves of the cluster, and sends READY as the protocol dictates.
  */
 export const broadcastSplit: LiarStrategy = {
   kind: 'liar',
@@ -20,10 +20,10 @@ export const broadcastSplit: LiarStrategy = {
   }),
 };
 
-/** Sends wrong reports of the broadcasts that it has delivered. */
+/** Misreports which broadcasts it has delivered. */
 export const witnessLies: LiarStrategy = {
   kind: 'liar',
-  doc: 'reports values that it has not accepted: of all nodes, or of random ones',
+  doc: "reports values that it hasn't accepted, either from all nodes or from a random subset",
   needs: 'report',
   create: ({ lens, correct, random }) => ({
     send(_to, body) {
@@ -37,13 +37,13 @@ export const witnessLies: LiarStrategy = {
 };
 
 /**
- * The only harm that a liar can do in a gradecast: half of the correct nodes see its value with grade 1, the others
- * with grade 0 and count it as 0. All liars do this together in round 0, and attain t / (n - 2t). Then every correct
- * node has detected them, and they have no further effect.
+ * The only damage that a Byzantine node can do in gradecast: half of the honest nodes see its value with grade 1, while
+ * the rest see grade 0 and count the value as 0. All Byzantine nodes do this together in round 0, which achieves a
+ * factor of t / (n - 2t). After that, every honest node has detected them, so they have no further effect.
  *
- * A liar casts its value to only n - 2t correct nodes. The liars also quote the value to one of these, the voter, which
- * then has it from n - t nodes and votes for it. With the votes of the liars, the nodes that should see the value get
- * t + 1 votes.
+ * Each Byzantine node sends its value to only n - 2t honest nodes. The Byzantine nodes also echo the value to one of
+ * those nodes, which has now seen it from n - t nodes and votes for it. Together with the Byzantine votes, that gives
+ * the targeted nodes t + 1 votes.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
@@ -57,7 +57,7 @@ export const gradeSplit: LiarStrategy = {
 function splitGrades<M, V>(context: AdversaryContext<M, V>): LiarBehaviour<M> {
   const { lens, correct, liars, knowledge } = context;
   const reached = correct.slice(0, correct.length - liars.length);
-  /** The value that is cast, once it is known. */
+  /** The value to gradecast, once it's known. */
   let cast: V | undefined;
   return {
     send(to, body) {
@@ -76,18 +76,16 @@ function splitGrades<M, V>(context: AdversaryContext<M, V>): LiarBehaviour<M> {
 }
 
 /**
- * Tries to make correct nodes see different values of one liar with grade 2. In all three phases it tells
- * each half that every liar has sent the value that keeps this half where it is. With n = 3t, half of the
- * correct nodes and the liars together are n - t nodes, and it succeeds in every round. With one more node it
+ * Tries to make honest nodes see different values from the same Byzantine node, each with grade 2. In all three phases,
+ * it tells each half that every Byzantine node sent the value that keeps that half in place. With n = 3t, half of the
+ * honest nodes plus the Byzantine nodes add up to n - t, so the attack succeeds in every round. With one more node, it
  * has no effect.
  *
  * Source: derived from the thresholds in Ben-Or, Dolev, Hoch 2010.
  */
 export const quoteSplit: LiarStrategy = {
   kind: 'liar',
-  doc:
-    'tells the two halves of the nodes different values for all liars, in every step of the ' +
-    'algorithm',
+  doc: 'tells the two halves that the Byzantine nodes sent different values, in every phase',
   needs: 'quote',
   create: (context) => ({
     send(to, body) {

@@ -1,14 +1,13 @@
 /**
- * The crashes that do most harm. In each round some of the nodes with the lowest values crash after sending
- * to hardly any nodes except those that crash in the next round. So a single deviation is handed on from
- * round to round, and each round contracts only as much as it must: by c of n live nodes for `mean`, and by
- * half for `midpoint`. For `select` it works because the lowest value of a list is always selected and the
- * highest is not.
+ * The worst-case crash pattern. In each round, some of the nodes with the lowest values crash after sending to almost
+ * no one except the nodes that will crash in the next round. This passes a single outlier from round to round, so each
+ * round contracts as little as possible: to c/n of the spread for `mean` (c crashes among n live nodes), and to half
+ * for `midpoint`. It works for `select` because that rule always selects the lowest value but not the highest.
  *
- * With (c, 0, 0, ...) or (1, 1, ..., 1) crashes it attains the factor of every round, and for `mean` and
- * `midpoint` with any numbers. The nodes that crash first must have input 0 and all others 1. Sending to half
- * of the nodes would attain only the factor of the first round: in the next one, the receivers already differ
- * from the rest.
+ * The ladder reaches the proven bound in every round with (c, 0, 0, ...) or (1, 1, ..., 1) crashes per round, and with
+ * any counts for `mean` and `midpoint`. The first nodes to crash must have input 0, and all other nodes must have input
+ * 1. Sending to half of the nodes would reach the bound only in the first round, because the receivers would already
+ * differ from the rest in the second.
  */
 import type { CrashPoint } from '../../core/crash-point.ts';
 import { placesOf, type NodeId } from '../../core/ids.ts';
@@ -16,16 +15,15 @@ import type { CrashLadder } from './adversary.ts';
 
 export const crashLadderEntry: CrashLadder = {
   kind: 'crashes',
-  doc: 'in each round the lowest nodes crash after sending only to those that crash in the next round',
+  doc: 'crashes the lowest-valued nodes in each round, after they send only to the nodes that crash next',
 };
 
 /**
- * The crashes of a ladder in a protocol in which every node sends to all others in each round, in the order
- * of their ids.
+ * Plans a crash ladder for a protocol in which every node sends to all other nodes in each round, in ID order.
  *
- * @param ids All nodes, in the order in which they are sent to.
- * @param ranked The nodes that may crash, by input, lowest first.
- * @param rungs How many nodes crash in round 0, 1, ...; fewer in total than `ranked` contains.
+ * @param ids All nodes, in send order.
+ * @param ranked The nodes that can crash, sorted by ascending input.
+ * @param rungs The number of crashes in each round. The total must be less than the length of `ranked`.
  */
 export function planCrashLadder(options: {
   readonly ids: readonly NodeId[];

@@ -1,4 +1,4 @@
-/** Faulty nodes that leave messages out or hold them back. */
+/** Byzantine strategies that omit or delay messages. */
 import type { LiarStrategy, LiarBehaviour, AdversaryContext } from './adversary.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { getOrInsert } from '../../core/maps.ts';
@@ -14,7 +14,7 @@ export const silent: LiarStrategy = {
 
 export const silentAfter: LiarStrategy = {
   kind: 'liar',
-  doc: 'is honest up to round `faults.liars.lastRound`, then silent',
+  doc: 'behaves honestly through round `faults.liars.lastRound`, then sends nothing',
   truthful: true,
   symmetry: 'benign',
   create: ({ lens, lastRound }) => ({
@@ -22,28 +22,23 @@ export const silentAfter: LiarStrategy = {
   }),
 };
 
-/**
- * Sends correct messages, but omits each with probability 1/2. This is the fault of the omission models, in
- * which a node never lies.
- */
+/** Drops each message with probability 1/2 but never sends a wrong value, as the omission fault models require. */
 export const omit: LiarStrategy = {
   kind: 'liar',
-  doc: 'is honest, but leaves out every message with probability 1/2',
+  doc: 'sends correct values, but drops each message with probability 1/2',
   truthful: true,
   partial: true,
   create: ({ random }) => ({ send: (_to, body) => (random.chance(0.5) ? [body] : []) }),
 };
 
 /**
- * Sends correct messages, but only to the nodes that began on its own side. So the other side receives values only from
- * its own faulty nodes, which are at the other end of the range, or from none. It attains the proven factor of every
- * rule of sync-omission in every round, with the inputs of `test/docs/adversaries/worst-case.ts`.
+ * Sends correct messages, but only to nodes that started on its own side, so neither side hears from the faulty nodes
+ * at the other end of the range. With the inputs in `test/docs/adversaries/worst-case.ts`, this reaches the proven
+ * bound of every `sync-omission` rule in every round.
  */
 export const ownSide: LiarStrategy = {
   kind: 'liar',
-  doc:
-    'is honest, but sends only to nodes whose input is on the same side of the middle as its ' +
-    'own',
+  doc: 'sends correct values, but only to nodes whose inputs are in the same half as its own',
   truthful: true,
   partial: true,
   sides: 'everyone',
@@ -53,18 +48,15 @@ export const ownSide: LiarStrategy = {
   },
 };
 
-/**
- * Sends everything too late, and then at once: a node gets the messages of a round only after it has sent
- * messages of a later one.
- */
+/** Withholds a round's messages until the receiver has sent a message for a later round, then sends them in a burst. */
 export const lateBurst: LiarStrategy = {
   kind: 'liar',
-  doc: 'holds back its messages to a node until that node is in a later round',
+  doc: 'withholds its messages to each node until that node has moved on to a later round',
   create: holdBack,
 };
 
 function holdBack<M, V>({ lens }: AdversaryContext<M, V>): LiarBehaviour<M> {
-  /** For each receiver, the messages of the honest half that are not due yet. */
+  /** The withheld messages, by receiver. */
   const held = new Map<NodeId, M[]>();
   return {
     send(to, body) {

@@ -1,4 +1,4 @@
-/** The adversaries of a run as data that every node receives, and the timing and link rules that follow from it. */
+/** The adversary plan that every node receives, and the send timing and link rules derived from it. */
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
 import type { Copies, DirectedLink, LinkRule } from '../link-rules.ts';
 import type { Lens } from '../lens.ts';
@@ -9,28 +9,27 @@ import type { Rush } from '../liar.ts';
 
 export interface SchedulerPlan {
   readonly strategy: SchedulerName;
-  /** How long the receiver holds a slow message back. */
+  /** How long the receiver holds a slow message before delivering it. */
   readonly holdMs: Millis;
   /** The node that `slow-node` slows down. */
   readonly node?: NodeId;
 }
 
 export interface AdversaryPlan {
-  /** The strategy of the liars. */
+  /** The Byzantine strategy. */
   readonly strategy?: LiarName;
   /** The last round in which `silent-after` sends. */
   readonly lastRound?: number;
-  /** What `constant` sends. */
+  /** The value that `constant` sends. */
   readonly value?: number;
   /**
-   * Fixed for the run. Present with a scheduler, when the strategy needs sides, and when the experiment sets
-   * their sizes.
+   * Fixed for the run. Present if there's a scheduler, the strategy needs sides, or the experiment sets their sizes.
    */
   readonly sides?: Sides;
   readonly scheduler?: SchedulerPlan;
 }
 
-/** When the liars of a run send. */
+/** Determines when Byzantine nodes send their messages. */
 export function rushOf({ scheduler }: AdversaryPlan, synchronous: boolean): Rush {
   if (synchronous) return 'in-round';
   return scheduler !== undefined && SCHEDULERS[scheduler.strategy].favoursLiars === true
@@ -38,13 +37,13 @@ export function rushOf({ scheduler }: AdversaryPlan, synchronous: boolean): Rush
     : 'at-once';
 }
 
-/** The scheduler that belongs to a strategy. */
+/** Returns the scheduler that a strategy is paired with, if any. */
 export function schedulerOf(strategy: LiarName | undefined): SchedulerName | undefined {
   return strategy === undefined ? undefined : LIARS[strategy].scheduler;
 }
 
 /**
- * The rule by which the scheduler delays the messages of one link; undefined if it leaves the link alone.
+ * Returns the scheduler's delay rule for a link, or undefined if the scheduler doesn't affect that link.
  * @param f The number of faulty nodes that the run tolerates.
  */
 export function schedulerRule<M, V>(

@@ -1,12 +1,12 @@
-/** Liars that send messages which the protocol does not allow. */
+/** Byzantine strategies that send messages the protocol doesn't allow. */
 import type { LiarStrategy } from './adversary.ts';
 import { EXTREME } from './value-lies.ts';
 import type { NodeId } from '../../core/ids.ts';
 
-/** Sends several values for the same round, to vote more than once. */
+/** Tries to vote more than once by sending several values for the same round. */
 export const duplicateStuffing: LiarStrategy = {
   kind: 'liar',
-  doc: 'sends everything four times: twice with the largest correct value, then twice with the smallest',
+  doc: 'sends each message four times: twice with the highest honest value, then twice with the lowest',
   create: ({ lens, knowledge }) => ({
     send(_to, body) {
       const { range } = knowledge;
@@ -17,14 +17,14 @@ export const duplicateStuffing: LiarStrategy = {
   }),
 };
 
-/** How many rounds ahead `future-flood` sends, and a round that no run reaches. */
+/** How many rounds ahead `future-flood` sends, and a round number that no run ever reaches. */
 const ROUNDS_AHEAD = 8;
 const UNREACHABLE_ROUND = Number.MAX_SAFE_INTEGER;
 
-/** Tries to fill the memory of others with messages of future rounds. */
+/** Tries to exhaust other nodes' memory with messages for future rounds. */
 export const futureFlood: LiarStrategy = {
   kind: 'liar',
-  doc: `adds extreme values for the next ${ROUNDS_AHEAD} rounds, and for a round that never comes`,
+  doc: `also sends extreme values for the next ${ROUNDS_AHEAD} rounds and for an unreachable round`,
   create: ({ lens }) => ({
     send(_to, body) {
       const honest = lens.read(body);
@@ -37,13 +37,12 @@ export const futureFlood: LiarStrategy = {
 };
 
 /**
- * Sends messages in the name of other nodes. Links authenticate the sender (`net/handshake.ts`), so this is
- * only possible where messages name their origin, as in a reliable broadcast. For other protocols this
- * strategy is refused.
+ * Impersonates other nodes. Links authenticate the sender (`net/handshake.ts`), so this works only if messages carry an
+ * origin field, as they do in reliable broadcast. The strategy is rejected for other protocols.
  */
 export const forgedSender: LiarStrategy = {
   kind: 'liar',
-  doc: 'repeats everything in the name of every correct node, with an extreme value',
+  doc: 'resends each message with an extreme value, impersonating every honest node',
   needs: 'inNameOf',
   create: ({ lens, correct }) => ({
     send(_to, body) {
@@ -54,7 +53,7 @@ export const forgedSender: LiarStrategy = {
   }),
 };
 
-/** Sent instead of a value. Only the last five make the receiver close the link. */
+/** Sent in place of a value. Only the last five cause the receiver to close the link. */
 const ODD_VALUES: readonly unknown[] = [
   Number.NaN,
   Infinity,
@@ -75,13 +74,12 @@ const ODD_VALUES: readonly unknown[] = [
 ];
 
 /**
- * Sends invalid values and invalid messages. If the shape of a message is valid, the protocol counts the
- * invalid value and ignores it. Otherwise the receiver closes the link, and the liar is silent towards it
- * from then on.
+ * Sends invalid values and malformed messages. If the message is well formed, the protocol counts the invalid value and
+ * ignores it. Otherwise, the receiver closes the link and never hears from this node again.
  */
 export const malformed: LiarStrategy = {
   kind: 'liar',
-  doc: 'sends odd numbers (NaN, Infinity, 1e308, "string", -0) and messages without some fields',
+  doc: 'sends unusual values (NaN, Infinity, 1e308, "string", -0) and messages with missing fields',
   // Nodes receive different values: some are valid numbers, and some make the receiver close the link.
   partial: true,
   create: ({ lens, random }) => ({
@@ -89,7 +87,7 @@ export const malformed: LiarStrategy = {
   }),
 };
 
-/** Claims at once to have decided a value far outside the range. */
+/** Immediately claims to have decided on a value far outside the input range. */
 export const prematureHalt: LiarStrategy = {
   kind: 'liar',
   doc: 'announces once that it has decided on an extreme value, and sends nothing else',

@@ -1,26 +1,26 @@
-/** Adversaries that choose which messages are slow. */
+/** Adversaries that choose which messages to delay. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Scheduler, SchedulerContext } from './adversary.ts';
 
 /**
- * Decides by sides which messages are in time: a node gets its own value and those nearest to its side, while
- * the f farthest are always late. It only delays messages, and no node is faulty. Still it attains the proven
- * factor of the asynchronous crash model in every round, when m of n inputs are 0 and the others 1, with m =
- * 1 for `select` and `midpoint` and m = f for `mean`.
+ * Delays messages based on sides. Each node gets its own value and the values closest to its side on time, while the f
+ * farthest values always arrive late. No node is faulty, yet this reaches the proven bound of the asynchronous crash
+ * model in every round if m of the n inputs are 0 and the rest are 1 (m = 1 for `select` and `midpoint`, and m = f for
+ * `mean`).
  */
 export const slowSide: Scheduler = {
   kind: 'scheduler',
-  doc: 'each group receives the values of the f correct nodes farthest in the other group too late',
+  doc: "delays each group's messages from the f most distant honest nodes in the other group",
   isSlow: isFarthest,
 };
 
 /**
- * Like `slowSide`, for runs with liars: their messages are in time, and they receive those of all nodes. Scheduler and
- * liars together attain the factor of async-byzantine.
+ * Like `slowSide`, but for runs with Byzantine nodes, whose incoming and outgoing messages are never delayed. Together,
+ * the scheduler and the Byzantine nodes reach the proven bound of `async-byzantine`.
  */
 export const withhold: Scheduler = {
   kind: 'scheduler',
-  doc: 'like slow-side, and liars hear everybody before they send',
+  doc: 'acts like slow-side, and lets Byzantine nodes hear from every node before they send',
   favoursLiars: true,
   isSlow: isFarthest,
 };
@@ -33,30 +33,26 @@ function isFarthest({ sides, f }: SchedulerContext, from: NodeId, to: NodeId): b
   return farthest.includes(from);
 }
 
-/** Delays all messages from and to one node for the whole run. */
 export const slowNode: Scheduler = {
   kind: 'scheduler',
-  doc: 'all messages from and to one node are slow',
+  doc: 'delays all messages to and from one node',
   isSlow: ({ node }, from, to) => from === node || to === node,
 };
 
 /**
- * In the witness algorithm any two correct nodes share at least n - f values, and perhaps no more. This
- * scheduler makes the low side end each round with only those, and the high side with f more. It only delays
- * messages, and no node is faulty. Still it attains the proven factor in every round, when n - 2f inputs are
- * 0 and the others 1.
+ * The witness algorithm guarantees only that any two honest nodes have n - f values in common. This scheduler makes the
+ * low side finish each round with just those values, and the high side with f more. No node is faulty, yet this reaches
+ * the proven bound in every round if n - 2f inputs are 0 and the rest are 1.
  *
- * It delays READY for the broadcasts of the f highest nodes everywhere, so that all nodes first deliver and
- * report the n - f other values. With these reports the low side ends its round: it drops the f values of 1
- * and f of the n - 2f zeros, and stays at 0. Reports to the high side are delayed even longer. By then it has
- * delivered all values, n - 2f zeros and 2f ones, and moves to 1/2. The next round repeats this at half the
+ * It delays every READY message for the broadcasts of the f highest nodes, so all nodes first deliver and report the
+ * other n - f values. Those reports let the low side finish its round. It trims the f ones and f of the n - 2f zeros,
+ * and stays at 0. Reports to the high side are delayed even longer. By the time they arrive, the high side has
+ * delivered every value (n - 2f zeros and 2f ones), so it moves to 1/2. The next round repeats this with half the
  * spread.
  */
 export const coreSplit: Scheduler = {
   kind: 'scheduler',
-  doc:
-    'the lower group uses only the n - f values that all nodes share, the upper group f high ' +
-    'values more',
+  doc: 'limits the lower group to the n - f shared values, while the upper group gets f more high values',
   needs: 'report',
   isSlow: ({ sides }, _from, to) => sides.low.includes(to) || sides.high.includes(to),
   holdFactor({ sides, f }, lens, to, body) {
