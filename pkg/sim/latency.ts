@@ -1,5 +1,2 @@
-/**
- * The longest random latency of a packet on a simulated network, in ms, unless the experiment sets another: as between
- * processes of one busy machine.
- */
+/** The default maximum latency of a simulated packet, in ms. It's typical of processes on one busy machine. */
 export const LATENCY_MS = 1;

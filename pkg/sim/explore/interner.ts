@@ -1,4 +1,4 @@
-/** Gives equal values the same number, so that a state can be a list of small integers. */
+/** Assigns the same number to equal values, so that a state can be a list of small integers. */
 import { invariant } from '../../core/errors.ts';
 
 export class Interner<T> {
@@ -11,16 +11,16 @@ export class Interner<T> {
 
   get(number: number): T {
     const value = this.#values[number];
-    invariant(value !== undefined, 'every number has its value');
+    invariant(value !== undefined, 'Every interned number must have a value');
     return value;
   }
 
-  /** For plain data. */
+  /** Interns plain data, using its JSON as the key. */
   numberOf(value: T): number {
     return this.numberFor(JSON.stringify(value), () => value);
   }
 
-  /** @param create Makes the value, if the key is new. */
+  /** @param create Creates the value if the key is new. */
   numberFor(key: string, create: (number: number) => T): number {
     let number = this.#numbers.get(key);
     if (number === undefined) {

@@ -1,11 +1,11 @@
 /**
- * The local states of one process, and the result of every event in each of them. A step of a process depends
- * only on its own state. So each pair of state and event is computed once, however many global states contain
- * it, by replaying a history that leads to the state with a new process.
+ * One process's local states, and the result of every event in each state. A step depends only on the process's own
+ * state, so each (state, event) pair is computed once, no matter how many global states include it. To compute it, we
+ * create a new process and replay a history that leads to the state.
  *
- * A local state consists of the fingerprint of the process, and of the recorded facts that later checks need.
- * The program does not assume that processes with equal states behave alike, but checks it: the first two
- * histories that lead to a state are both continued with every event, and must give the same results.
+ * A local state consists of the process's fingerprint and the records that later checks need. We verify, rather than
+ * assume, that processes with equal states behave the same way: the first two histories that reach a state are both
+ * extended with every event, and the results must match.
  */
 import { invariant } from '../../core/errors.ts';
 import { millis, type Millis, type NodeId } from '../../core/ids.ts';
@@ -21,42 +21,39 @@ export interface LocalState {
   readonly life: 'unborn' | 'alive' | 'dead';
 }
 
-/** The state after a step, and what was recorded and sent. */
+/** The state after a step, and what the step recorded and sent. */
 export interface StepOutcome {
   readonly number: number;
   readonly next: LocalState;
   readonly facts: readonly Fact[];
   readonly sends: readonly number[];
-  /** Set when the process crashes in this step: the total number of its sends. */
+  /** The total number of messages that the process has sent. Set only if it crashes in this step. */
   readonly afterSends?: number;
 }
 
 interface LocalStep {
   readonly whole: StepOutcome;
-  /**
-   * The results of crashes during the step: before the first send when the process starts, and after each
-   * send.
-   */
+  /** The outcome of crashing after each send in the step and, for the start event, before the first send. */
   readonly crashes: readonly StepOutcome[];
-  /** Whether the step did nothing and changed nothing. */
+  /** True if the step had no effects and didn't change the state. */
   readonly idle: boolean;
 }
 
 export interface LocalSpaceOptions<M> {
   readonly id: NodeId;
   readonly make: () => Explorable<M>;
-  /** A fact with its lists in an order that does not depend on the order of events. */
+  /** Normalizes a record by sorting its lists, so that it doesn't depend on event order. */
   readonly canonical: (fact: Fact) => Json;
-  /** The part of a fact that matters for checking later ones; null if none does. */
+  /** Returns the part of a record that's needed to check later records, or null if none of it is. */
   readonly lasting: (fact: Fact) => Json;
   readonly messages: Interner<ExploredMessage<M>>;
   readonly timers: TimerTable;
 }
 
-/** Two processes with equal fingerprints behaved differently: the fingerprint omits state that matters. */
+/** Thrown if two processes with equal fingerprints behave differently, which means the fingerprint is incomplete. */
 export class UnequalStatesError extends Error {}
 
-/** The events that led to a state, the latest first. */
+/** The events that led to a state, most recent first. */
 interface History {
   readonly event: number;
   readonly now: Millis;
@@ -66,13 +63,13 @@ interface History {
 interface Entry {
   readonly state: LocalState;
   readonly sends: number;
-  /** The lasting part of all facts. */
+  /** The `lasting` part of every record so far. */
   readonly kept: readonly Json[];
   readonly timers: PendingTimers;
-  /** The events of the timers that can be the next to fire. */
+  /** The event numbers of the timers that can fire next. */
   readonly firable: readonly number[];
   readonly past: History | undefined;
-  /** A second history that leads to this state, to check that both behave alike. */
+  /** A second history that leads to this state, used to verify that both behave the same way. */
   otherPast: History | undefined;
   readonly steps: Map<number, LocalStep>;
 }
@@ -100,12 +97,12 @@ export class LocalSpace<M> {
     return this.#entry(number).state;
   }
 
-  /** The timers that can be the next to fire. */
+  /** Returns the timers that can fire next. */
   firableTimers(state: LocalState): readonly number[] {
     return this.#entry(state.number).firable;
   }
 
-  /** The result of an event in a live state. */
+  /** Returns the result of applying an event to a process that hasn't crashed. */
   step(state: LocalState, event: number): LocalStep {
     const entry = this.#entry(state.number);
     let step = entry.steps.get(event);
@@ -117,13 +114,13 @@ export class LocalSpace<M> {
   }
 
   /**
-   * Checks that a message without effect in a state has no effect in any later state, as the explorer treats
-   * such messages as delivered.
-   * @returns how many pairs of a state and a message were checked.
+   * Verifies that a message with no effect in one state has no effect in any later state. The model checker relies on
+   * this when it treats those messages as delivered.
+   * @returns the number of (state, message) pairs checked.
    */
   auditIdle(): number {
     const idle = this.#entries.map(() => new Set<number>());
-    // The iteration of a set also visits elements added during the iteration.
+    // Iterating over a set also visits elements that are added along the way.
     const open = new Set(this.#entries.filter(({ state }) => state.life !== 'dead'));
     for (const entry of open) {
       open.delete(entry);
@@ -147,7 +144,10 @@ export class LocalSpace<M> {
     for (const event of events) {
       const effects = process.step(this.#event(event), millis(0));
       const idle = effects.length === 0 && JSON.stringify(process.fingerprint()) === before;
-      invariant(idle, `${this.#options.id}: a message that had no effect has one later`);
+      invariant(
+        idle,
+        `${this.#options.id}: A message that had no effect in one state has an effect in a later state`,
+      );
     }
   }
 
@@ -160,7 +160,9 @@ export class LocalSpace<M> {
       const other = this.#stepAfter(entry.otherPast, event, elapsedMs);
       const alike = this.#signature(effects, fingerprint);
       if (alike !== this.#signature(other.effects, other.fingerprint)) {
-        throw new UnequalStatesError(`two equal states of ${this.#options.id} act differently`);
+        throw new UnequalStatesError(
+          `${this.#options.id} behaved differently in two states with the same fingerprint`,
+        );
       }
     }
     const past: History = { event, now, before: entry.past };
@@ -195,7 +197,7 @@ export class LocalSpace<M> {
     return { whole, crashes, idle: effects.length === 0 && whole.next === entry.state };
   }
 
-  /** Finds or creates the state with these parts. For dead processes only the recorded facts matter. */
+  /** Finds or creates the state with these parts. For a crashed process, only the records matter. */
   #intern(
     life: LocalState['life'],
     { sends, kept, timers, past }: Pick<Entry, 'sends' | 'kept' | 'timers' | 'past'>,

@@ -1,7 +1,7 @@
-/** The events of explored processes. */
+/** How the model checker represents process events. */
 import type { NodeId } from '../../core/ids.ts';
 
-/** Events are numbers: this one is `start`, messages count up from 0, and timers (`timers.ts`) down from -2. */
+/** Events are encoded as numbers: -1 is `start`, messages count up from 0, and timers count down from -2. */
 export const START = -1;
 
 export interface ExploredMessage<M> {

@@ -1,21 +1,21 @@
-/** Interns outlines. An outline is what one process has recorded on a path; equal ones get the same number. */
+/** Interns outlines. An outline is everything that one process has recorded along a path. */
 import type { Fact } from '../../core/process.ts';
 import type { StepOutcome } from './local-space.ts';
 import { Interner } from './interner.ts';
 
-/** What a process has recorded, and how it ended if it has. */
+/** A process's records, and its crash point if it crashed. */
 export interface Outline {
   readonly facts: readonly Fact[];
-  /** Set when it has crashed: the number of its sends. */
+  /** The number of messages that the process sent before it crashed. Absent if it didn't crash. */
   readonly afterSends?: number;
 }
 
-/** The outline of a process that has not recorded anything. */
+/** The outline of a process that hasn't recorded anything. */
 export const EMPTY_OUTLINE = 0;
 
 export class OutlineTable {
   readonly #known = new Interner<Outline>();
-  /** A cache of results, with outline and outcome combined into one number as the key. */
+  /** Caches the results of `extend`. The key packs the outline and the outcome into one number. */
   readonly #extensions = new Map<number, number>();
 
   constructor() {
@@ -26,7 +26,7 @@ export class OutlineTable {
     return this.#known.get(number);
   }
 
-  /** The outline after a step. */
+  /** Returns the outline after a step. */
   extend(outline: number, { number, facts, afterSends }: StepOutcome): number {
     if (facts.length === 0 && afterSends === undefined) return outline;
     const key = outline * OUTCOMES_MAX + number;
@@ -42,5 +42,5 @@ export class OutlineTable {
   }
 }
 
-/** Larger than the number of outcomes of any process. */
+/** An upper bound on the number of step outcomes for any process. */
 const OUTCOMES_MAX = 2 ** 26;

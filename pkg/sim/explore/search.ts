@@ -1,8 +1,8 @@
 /**
- * The core of the model checker: visits every state of a transition system once, breadth first. So the first violation
- * that it finds has a shortest run. Afterwards it looks for traps, from which no end can be reached.
+ * The core of the model checker. It visits each state of a transition system once, breadth first, so the first
+ * counterexample that it finds is as short as possible. It then looks for traps, from which no end state is reachable.
  *
- * Ideas: stateright `checker/bfs.rs`, and Holzmann, The Spin Model Checker (2003).
+ * Inspired by stateright's `checker/bfs.rs` and by Holzmann, The Spin Model Checker (2003).
  */
 import { invariant } from '../../core/errors.ts';
 import { StateGraph } from './traps.ts';
@@ -17,71 +17,71 @@ export interface TransitionSystem<State, Step> {
   decode(vector: readonly number[], number: number): State;
   /** Visits every transition from a state, always in the same order. */
   expand(state: State, visit: (next: State, step: Step) => void): void;
-  /** Whether a run may end in this state. */
+  /** Reports whether a run can end in this state. */
   isEnd(state: State): boolean;
-  /** A run need not take such a step, so it is no way out of a trap. */
+  /** Reports whether a step is a fault. Faults don't have to happen, so they don't count as a way out of a trap. */
   isFault(step: Step): boolean;
   /**
-   * Says what is wrong with a step, or with the state that it reaches.
-   * @param isNew No earlier step has reached this state. It gets the next number.
+   * Describes any violation in a step or in the state that it reaches.
+   * @param isNew True if this is the first step to reach the state, in which case the state gets the next number.
    */
   judge(state: State, step: Step, isNew: boolean): string | undefined;
-  /** Says what is wrong with a run that stays in these states for ever. */
+  /** Describes any violation in a run that stays in these states forever. */
   judgeTrap(states: readonly State[]): string | undefined;
   describe(step: Step): ExploredStep;
-  /** Whether the system has learned something that makes the search so far worthless. */
+  /** True if the system has discovered something that invalidates the search so far. */
   readonly isOutdated?: boolean;
 }
 
-/** A step of a run, for people. */
+/** A human-readable description of one step in a run. */
 export interface ExploredStep {
-  /** What happens, such as `n2 gets "ping" from n1`. It identifies the step when a run is repeated. */
+  /** What happens, such as `n2 gets "ping" from n1`. A replay uses this text to identify the step. */
   readonly event: string;
   /** What the node does. */
   readonly effects: readonly string[];
-  /** How its state changes. */
+  /** How the node's state changes. */
   readonly changes: readonly string[];
-  /** The node to which it happens. */
+  /** The node that takes the step. */
   readonly node?: string;
   readonly received?: { readonly from: string; readonly body: Json };
   readonly sent?: readonly { readonly to: string; readonly body: Json }[];
-  /** The state of the node after it. */
+  /** The node's state after the step. */
   readonly state?: Json;
-  /** A message is lost, or the node dies. */
+  /** Set if a message is lost or the node crashes. */
   readonly isFault?: true;
 }
 
 export interface ExploredViolation {
   readonly text: string;
-  /** The event of each step. Deliveries that changed nothing are left out. */
+  /** Each step's event. Deliveries that had no effect are omitted. */
   readonly path: readonly string[];
   readonly steps: readonly ExploredStep[];
 }
 
 export interface SearchLimits {
   readonly statesMax: number;
-  /** Asked before each state. */
+  /** Called before expanding each state. */
   readonly shouldStop?: () => boolean;
-  /** Only runs that begin with these events are tried. */
+  /** Limits the search to runs that start with these events. */
   readonly prefix?: readonly string[] | undefined;
 }
 
 export interface SearchProgress {
   readonly states: number;
-  /** All runs of up to this many steps have been judged. */
+  /** Every run of up to this many steps has been checked. */
   readonly depth: number;
 }
 
 export interface SearchResult extends SearchProgress {
   readonly transitions: number;
-  /** The number of states in which a run may end. */
+  /** The number of states in which a run can end. */
   readonly endings: number;
-  /** False if a limit was reached, so that some states were not explored. */
+  /** False if the search hit a limit and left some states unexplored. */
   readonly complete: boolean;
   readonly violation?: ExploredViolation;
 }
 
-/** A search pauses after each state, so that its caller can show the progress and watch the limits. */
+/** A search that yields after each state, so that the caller can show progress and enforce limits. */
 export type PausingSearch<Result> = Generator<SearchProgress, Result, void>;
 
 export function searchStates<State, Step>(
@@ -91,7 +91,7 @@ export function searchStates<State, Step>(
   return new BreadthFirstSearch(system, limits).run();
 }
 
-/** Runs a search without a pause. */
+/** Runs a search to completion without pausing. */
 export function finishSearch<Result>(search: PausingSearch<Result>): Result {
   for (;;) {
     const { done, value } = search.next();
@@ -104,10 +104,10 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
   readonly #system: TransitionSystem<State, Step>;
   readonly #limits: SearchLimits;
   readonly #states = new VectorSet();
-  /** For each state: from which one it was reached first. */
+  /** The state from which each state was first reached. */
   readonly #parents = new IntList();
   readonly #graph = new StateGraph();
-  /** The states with lower numbers lie within the prefix, and lack some of their edges. */
+  /** States numbered below this are inside the prefix, so some of their edges are missing. */
   #firstFree = 0;
   #transitions = 0;
   #endings = 0;
@@ -148,7 +148,7 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
     return this.#result(isExhausted);
   }
 
-  /** @param only The only event that may happen, if the state lies within the prefix. */
+  /** @param only The only event allowed, if the state is inside the prefix. */
   #expand(number: number, only: string | undefined): void {
     const system = this.#system;
     let broken: { readonly text: string; readonly step: Step } | undefined;
@@ -182,14 +182,14 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
     this.#violation = { text, path: steps.map(({ event }) => event), steps };
   }
 
-  /** The numbers of the states from the initial one to this one. */
+  /** Returns the state numbers on the path from the initial state to this one. */
   #pathTo(number: number): readonly number[] {
     const path: number[] = [];
     for (let at = number; at >= 0; at = this.#parents.at(at)) path.push(at);
     return path.toReversed();
   }
 
-  /** Steps are not stored, but found again. */
+  /** Recomputes the steps that lead to a state, because we don't store them. */
   #stepsTo(number: number): readonly Step[] {
     const path = this.#pathTo(number);
     return path.slice(1).map((to, depth) => {
@@ -202,7 +202,10 @@ class BreadthFirstSearch<State, Step> implements SearchProgress {
       const step = steps.find(
         (it) => only === undefined || this.#system.describe(it).event === only,
       );
-      invariant(step !== undefined, 'a state has the same transitions whenever it is expanded');
+      invariant(
+        step !== undefined,
+        "A state must have the same transitions every time it's expanded",
+      );
       return step;
     });
   }

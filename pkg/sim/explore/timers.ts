@@ -1,7 +1,7 @@
 /**
- * The timers of one process, for a model checker without a clock. Messages may arrive at any time, so it is unknown how
- * long each timer has left. What is known are bounds on these times and on their differences: a *zone*, kept as a
- * difference bound matrix (Dill 1989; Bengtsson and Yi 2004). It tells exactly which timers can fire next.
+ * Tracks one process's timers for a model checker that has no clock. Messages can arrive at any time, so we don't know
+ * how long each timer has left. Instead, we keep bounds on those times and their differences. This *zone* is stored as
+ * a difference bound matrix (Dill 1989; Bengtsson and Yi 2004), and it determines exactly which timers can fire next.
  */
 import { invariant } from '../../core/errors.ts';
 import { millis, type Millis } from '../../core/ids.ts';
@@ -14,19 +14,19 @@ type Change =
       readonly kind: 'setTimer';
       readonly timer: string;
       readonly afterMs: number;
-      /** With jitter, the timer lasts from `afterMs` up to this. */ readonly latestMs?: number;
+      /** With jitter, the duration ranges from `afterMs` to this. */ readonly latestMs?: number;
     }
   | { readonly kind: 'clearTimer'; readonly timer: string };
 
 interface Timer {
   readonly name: string;
-  /** When it is due, if messages take no time. */
+  /** When the timer would be due if messages took no time. */
   readonly dueAt: number;
 }
 
 /**
- * Row i, column j bounds the time that timer i has left, minus that of timer j. Index 0 is the constant 0, and the
- * timers follow. A bound is twice its microseconds, plus 1 if it may be attained; so smaller bounds are tighter.
+ * Entry (i, j) bounds timer i's remaining time minus timer j's. Index 0 is the constant 0, and timers start at index 1.
+ * A bound is encoded as twice its value in microseconds, plus 1 if it's inclusive, so smaller numbers are tighter.
  */
 type Zone = readonly (readonly number[])[];
 
@@ -35,9 +35,9 @@ const [BELOW_ZERO, AT_MOST_ZERO] = [0, atMost(0)];
 const sum = (a: number, b: number): number => a + b - (a % 2 === 0 && b % 2 === 0 ? 0 : 1);
 
 export class PendingTimers {
-  /** In the order in which they were set. */
+  /** The pending timers, in the order that they were set. */
   readonly timers: readonly Timer[];
-  /** One possible reading of the clock: that of a run in which only the process's own timers take time. */
+  /** One possible clock reading, which assumes that only this process's own timers take time. */
   readonly now: Millis;
   readonly #zone: Zone;
 
@@ -47,28 +47,28 @@ export class PendingTimers {
     this.now = now;
   }
 
-  /** Equal for timers that can fire in the same orders. */
+  /** Two sets of timers have the same key if they can fire in the same orders. */
   get key(): string {
     return JSON.stringify([this.timers.map(({ name }) => name), this.#zone]);
   }
 
-  /** The names of the timers that can be the next to fire. */
+  /** The names of the timers that can fire next. */
   get firable(): readonly string[] {
     return this.timers.flatMap(({ name }, i) => (this.#zoneAtFiring(i + 1) ? [name] : []));
   }
 
-  /** The timers at the moment at which one of them fires. Any other name leaves them as they are. */
+  /** Returns the timers at the moment that `name` fires. They're unchanged if no such timer is pending. */
   firing(name: string): PendingTimers {
     const index = this.timers.findIndex((timer) => timer.name === name);
     const timer = this.timers[index];
     if (timer === undefined) return this;
     const zone = this.#zoneAtFiring(index + 1);
-    invariant(zone !== undefined, `the timer ${name} cannot fire yet`);
+    invariant(zone !== undefined, `Timer ${name} can't fire yet`);
     const now = millis(Math.max(this.now, timer.dueAt));
     return new PendingTimers(this.timers, zone, now).#without(name);
   }
 
-  /** A step takes no time, so the changes of one step keep their distances. */
+  /** Sets or clears a timer. Steps take no time, so timers set in the same step keep their exact offsets. */
   changed(change: Change): PendingTimers {
     const rest = this.#without(change.timer);
     if (change.kind === 'clearTimer') return rest;
@@ -82,20 +82,20 @@ export class PendingTimers {
     return new PendingTimers([...rest.timers, timer], zone, this.now);
   }
 
-  /** The timers at any later moment before one of them has fired. Call it after each step. */
+  /** Lets any amount of time pass without firing a timer. Call this after each step. */
   later(): PendingTimers {
     if (this.timers.length === 0) return this;
     const zone = closed(this.#zone.map((row, i) => row.map((it) => (i === 0 ? AT_MOST_ZERO : it))));
-    invariant(zone !== undefined, 'time can always stand still');
+    invariant(zone !== undefined, 'Letting time pass must never produce an empty zone');
     return new PendingTimers(this.timers, zone, this.now);
   }
 
-  /** The same timers, with the clock moved forward to `ms` if it's behind. */
+  /** Returns the same timers, with the clock moved forward to `ms` if it's behind. */
   at(ms: number): PendingTimers {
     return new PendingTimers(this.timers, this.#zone, millis(Math.max(this.now, ms)));
   }
 
-  /** No timers, a moment later. */
+  /** Clears all timers and advances the clock slightly. */
   restarted(): PendingTimers {
     return new PendingTimers([], [[AT_MOST_ZERO]], millis(this.now + 1));
   }
@@ -107,7 +107,7 @@ export class PendingTimers {
     return new PendingTimers(this.timers.toSpliced(index, 1), zone, this.now);
   }
 
-  /** Of timers that are due together, the one that was set first fires first. Undefined if this one cannot fire. */
+  /** Returns the zone when this timer fires, or undefined if it can't. Ties go to the timer that was set first. */
   #zoneAtFiring(index: number): Zone | undefined {
     const limit = (j: number): number => (j > 0 && j < index ? BELOW_ZERO : AT_MOST_ZERO);
     const row = (this.#zone[index] ?? []).map((bound, j) => Math.min(bound, limit(j)));
@@ -118,7 +118,7 @@ export class PendingTimers {
   }
 }
 
-/** Tightens all bounds (Floyd and Warshall); undefined if they contradict each other. */
+/** Tightens all bounds using Floyd-Warshall. Returns undefined if the bounds are contradictory. */
 function closed(zone: Zone): Zone | undefined {
   const rows = zone.map((row) => [...row]);
   for (const [k, via] of rows.entries()) {
@@ -130,10 +130,10 @@ function closed(zone: Zone): Zone | undefined {
   return rows.every((row, i) => itemAt(row, i) >= AT_MOST_ZERO) ? rows : undefined;
 }
 
-/** The event number of the first timer name; further names count down. */
+/** The event number for the first timer name. Later names count down from it. */
 const FIRST_TIMER = START - 1;
 
-/** Numbers the timers by their names, as events. */
+/** Maps timer names to event numbers and back. */
 export class TimerTable {
   readonly #names = new Interner<string>();
 

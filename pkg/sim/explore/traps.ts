@@ -1,11 +1,11 @@
 /**
- * Finds the *traps* of a graph of states: cycles that a run cannot leave. They are the strongly connected components
- * without an edge to the outside (Tarjan 1972). A run that gives every possible event its turn either ends, or visits
- * all states of one trap for ever.
+ * Finds the *traps* in a state graph, which are cycles that a run can't leave. They're the strongly connected
+ * components with no outgoing edges (Tarjan 1972). A fair run, in which every enabled event eventually happens, either
+ * ends or visits all the states of one trap forever.
  */
 import { IntList } from './vector-set.ts';
 
-/** The edges of the states 0, 1, 2 and so on, added in this order. Later states have none. */
+/** Stores each state's edges, which must be added in state order. States that haven't been added have no edges. */
 export class StateGraph {
   readonly #targets = new IntList();
   readonly #ends = new IntList();
@@ -14,15 +14,15 @@ export class StateGraph {
     this.#targets.push(to);
   }
 
-  /** The edges that were added since the last call are those of the next state. */
+  /** Assigns the edges added since the last call to the next state. */
   endState(): void {
     this.#ends.push(this.#targets.length);
   }
 
-  /** Yields the states of each trap in ascending order, and undefined now and then, so that the caller can pause. */
+  /** Yields each trap's states in ascending order. It also yields undefined periodically, so the caller can pause. */
   *traps(): Generator<readonly number[] | undefined> {
     const { length: size } = this.#ends;
-    /** When a state was found, from 1; `DONE` once its component is complete. */
+    /** Each state's 1-based discovery order, or `DONE` once its component is complete. */
     const order = new Int32Array(size);
     const lowest = new Int32Array(size);
     const nextEdge = new Int32Array(size);
@@ -42,7 +42,7 @@ export class StateGraph {
         if (edge < this.#ends.at(state)) {
           const to = this.#targets.at(edge);
           const seen = order[to] ?? DONE;
-          // The edge is looked at again when the search has returned from its target.
+          // We revisit this edge after the search returns from its target.
           if (seen === 0) {
             enter(to);
             if (found % PAUSE_EVERY === 0) yield undefined;
