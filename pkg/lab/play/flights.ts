@@ -5,20 +5,20 @@ import { formatInline } from './inline-format.ts';
 import type { Steps } from './steps.ts';
 
 export interface Flight {
-  /** The id by which it can be hurried (`SimNetworkOptions.hurried`). */
+  /** The ID to pass in `SimNetworkOptions.hurried` to deliver the message early. */
   readonly id: number;
   readonly from: string;
   readonly to: string;
   readonly sentMs: number;
-  /** null: it never arrived. */
+  /** Null if the message never arrived. */
   readonly receivedMs: number | null;
-  /** `value (round: 1, value: 0.4)` */
+  /** A description, such as `value (round: 1, value: 0.4)`. */
   readonly text: string;
 }
 
 /**
- * @param records All records of a simulated run, in order.
- * @returns the messages that are in flight during the kept steps.
+ * @param records All of a simulated run's records, in order.
+ * @returns the messages that are in flight during the retained steps.
  */
 export function flightsOf(records: readonly TraceRecord[], { kept }: Steps): readonly Flight[] {
   const [fromMs, untilMs] = [kept[0]?.atMs ?? 0, kept.at(-1)?.atMs ?? 0];

@@ -1,9 +1,9 @@
-/** Formats data on one line, without the quotes and braces of JSON: `(round: 1, value: 0.4)`. */
+/** Formats data on one line without JSON's quotes and braces, such as `(round: 1, value: 0.4)`. */
 
-/** How many digits of a number are shown. The trace has all of them. */
+/** The number of significant digits to show. The trace keeps full precision. */
 const DIGITS = 6;
 
-/** The longest string that is shown in full, and how many characters remain of longer ones. */
+/** Strings longer than `TEXT_MAX` are shortened to their first `PREFIX_CHARS` characters. */
 const TEXT_MAX = 100;
 const PREFIX_CHARS = 20;
 
@@ -16,7 +16,7 @@ export function formatInline(value: unknown): string {
   return fields.length === 0 ? '' : `(${fields.join(', ')})`;
 }
 
-/** Abbreviates a long string, such as the payload of a rumor. */
+/** Abbreviates a long string, such as a rumor's payload. */
 export function abbreviate(text: string): string {
   return text.length > TEXT_MAX
     ? `${text.slice(0, PREFIX_CHARS)}… (${text.length} characters)`

@@ -1,4 +1,4 @@
-/** Simulates one run for the playground, and collects its result, report, animation and debugger steps. */
+/** Simulates one run for the playground, and collects its result, report, animation, and debugger steps. */
 import { pageOf } from '../page.ts';
 import { resolveDraws } from '../../config/resolved.ts';
 import { buildResult } from '../result.ts';
@@ -16,15 +16,15 @@ import { withoutMessages } from '../../trace/messages.ts';
 
 export interface PlayOptions {
   readonly seed: number;
-  /** The first step to be kept. */
+  /** The index of the first step to retain. */
   readonly fromStep?: number;
-  /** Messages to deliver early: their ids and new arrival times. */
+  /** The IDs and new arrival times of messages to deliver early. */
   readonly hurried?: readonly (readonly [id: number, atMs: number])[];
   readonly signal?: AbortSignal;
 }
 
 export interface PlayedRun {
-  /** The trace, in order. Message records are left out if there are more than `MESSAGES_MAX`. */
+  /** The trace, in order. Message records are omitted if there are more than `MESSAGES_MAX`. */
   readonly records: readonly TraceRecord[];
   readonly result: Result;
   readonly page: Page;
@@ -32,11 +32,11 @@ export interface PlayedRun {
   readonly steps: Steps;
   /** The messages in flight during these steps. */
   readonly flights: readonly Flight[];
-  /** There were too many messages to show. */
+  /** True if there were too many messages to show. */
   readonly crowded: boolean;
 }
 
-/** The limit on message records. Each takes about 200 bytes. */
+/** The maximum number of message records. Each one uses about 200 bytes. */
 const MESSAGES_MAX = 400_000;
 
 export async function play(
@@ -62,7 +62,7 @@ export async function play(
     },
   );
   const crowded = messages > MESSAGES_MAX;
-  // Keeping only some message records would make messages look lost. No check reads them.
+  // Drop all message records, because keeping only some would make messages look lost. The checks don't use them.
   const records = sortRecords(crowded ? withoutMessages(kept) : kept);
   const resolved = resolveDraws(config, drawsOf(plan));
   const result = buildResult({ plan, resolved, records, ending });

@@ -1,7 +1,4 @@
-/**
- * The data for the playground: a run, how many faults its algorithm tolerates, and the command that
- * opened the page.
- */
+/** The playground's data: a run, how many faults its algorithm tolerates, and the command that opened the page. */
 import { validate } from '../../config/validate.ts';
 import type { PlayedRun } from './play.ts';
 import type { Stage } from './stage.ts';
@@ -18,11 +15,11 @@ import { nodeCount, kindSetting } from '../../experiment/schema/nodes.ts';
 import type { AgreementConfig } from '../../kinds/agreement/schema.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
 
-/** Everything that the page shows of a run. */
+/** Everything that the page shows about a run. */
 export interface PlayScene extends Omit<PlayedRun, 'records' | 'result'> {
-  /** Sentences on which nodes fail and what theory guarantees then. */
+  /** Sentences that say which nodes fail and which guarantees still hold. */
   readonly proven: readonly string[];
-  /** Why the experiment cannot run over TCP, if it cannot. */
+  /** Why the experiment can't run over TCP. Absent if it can. */
   readonly onlySimulated?: string;
 }
 
@@ -38,24 +35,21 @@ export function playSceneOf(
   };
 }
 
-/** What `murmuration play` embeds in the page. The statically hosted playground has none of it. */
+/** The data that `murmuration play` embeds in the page. The statically hosted playground doesn't have any. */
 export interface PlayLaunch {
-  /** The text of the requested experiment. */
+  /** The contents of the requested experiment file. */
   readonly text?: string;
-  /** The path of its file, as the user would type it. */
+  /** The file's path, as the user would type it. */
   readonly file?: string;
-  /** The outcome of the TCP run that was opened. The page can only simulate it again. */
+  /** The outcome of the TCP run that the user opened. The page can only rerun it in the simulator. */
   readonly overTcp?: string;
-  /** The command that runs an experiment: `node cmd/run.js --config`. */
+  /** The command that runs an experiment, such as `node cmd/run.js --config`. */
   readonly run?: string;
-  /** A run that was simulated in Node, because it has user code, which browsers cannot run. */
+  /** A run that was simulated in Node.js because it includes user code, which can't run in the browser. */
   readonly recorded?: PlayScene;
 }
 
-/**
- * Explains why a run may fail: sentences on how many nodes fail and how many the algorithm
- * tolerates, with the lab's own numbers.
- */
+/** Explains why a run might fail by comparing the number of faulty nodes with the number the algorithm tolerates. */
 function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): readonly string[] {
   const outside = outsideModelOf(config);
   const f = kindSetting(config, 'f');
@@ -65,13 +59,13 @@ function describeGuarantees(config: ExperimentConfig, faulty: FaultyNodes): read
       ? [describeTolerance(config, faulty)]
       : outside === undefined
         ? []
-        : [`Theory guarantees nothing here, because of ${outside}.`]),
+        : [`No guarantees apply to this run because of ${outside}.`]),
   ];
 }
 
 type FaultyNodes = Readonly<Record<'lie' | 'crash', readonly NodeId[]>>;
 
-/** Reads the run rather than the plan, because a run can end before a planned crash. */
+/** Uses the run rather than the plan, because a run can end before a planned crash. */
 function faultyNodesOf({ nodes }: Stage): FaultyNodes {
   return {
     lie: nodes.filter(({ lies }) => lies).map(({ id }) => nodeId(id)),
@@ -82,17 +76,17 @@ function faultyNodesOf({ nodes }: Stage): FaultyNodes {
 function describeFailures({ lie, crash }: FaultyNodes, f: number | undefined): readonly string[] {
   if (f === undefined || lie.length + crash.length === 0) return [];
   const clauses = [
-    ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'lies' : 'lie'}`]),
+    ...(lie.length === 0 ? [] : [`${names(lie)} ${lie.length === 1 ? 'is' : 'are'} Byzantine`]),
     ...(crash.length === 0 ? [] : [`${names(crash)} ${crash.length === 1 ? 'crashes' : 'crash'}`]),
   ];
   const set =
     lie.length + crash.length > f
-      ? ` The algorithm is set to tolerate ${counted(f, 'faulty node')}.`
+      ? ` The algorithm is configured to tolerate ${counted(f, 'faulty node')}.`
       : '';
   return [`${clauses.join(', and ')}.${set}`];
 }
 
-/** `7 nodes tolerate at most 2 faulty nodes, as n must be greater than 3f.` */
+/** For example, `7 nodes can tolerate at most 2 faulty nodes, because n must be greater than 3f.` */
 function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes): string {
   const setting = settingOf(config);
   const { model, stop } = config.agreement;
@@ -106,5 +100,5 @@ function describeTolerance(config: AgreementConfig, { lie, crash }: FaultyNodes)
     return `With f = ${failures}, ${n} nodes would tolerate this.`;
   }
   const condition = `n must be greater than ${factor === 1 ? '' : factor}f`;
-  return `${n} nodes can tolerate at most ${counted(most, 'faulty node')}, as ${condition}.`;
+  return `${n} nodes can tolerate at most ${counted(most, 'faulty node')}, because ${condition}.`;
 }

@@ -1,7 +1,7 @@
-/** Formats a number that a node holds or sends, for the animation of a run. */
+/** Formats node and message values for the run animation. */
 import { decimalsFor, digitsFor } from '../../core/digits.ts';
 
-/** How many digits fit into the circle of a node. */
+/** The number of digits that fit inside a node's circle. */
 const DIGITS = 3;
 
 /** Longer labels would be too small to read. */
@@ -9,16 +9,16 @@ const CHARS_MAX = 6;
 
 const MILLION = 1e6;
 
-/** `286M` */
+/** Formats large numbers compactly, such as `286M`. */
 const LARGE = new Intl.NumberFormat('en', {
   notation: 'compact',
   maximumSignificantDigits: DIGITS,
 });
 
 /**
- * Shows three digits. If these would be the same for all nodes, it shows the end of the number instead: `….117` for
- * a clock at 1700000000.117.
- * @param spread The spread of the numbers of all nodes.
+ * Shows three significant digits. If those would be the same for every node, it shows the last digits instead, such as
+ * `….117` for a clock that reads 1700000000.117.
+ * @param spread The spread of the values across all nodes.
  */
 export function formatValueLabel(value: number, spread: number): string {
   const isRound = Math.abs(value) >= MILLION && Number(value.toPrecision(1)) === value;

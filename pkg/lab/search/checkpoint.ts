@@ -1,4 +1,4 @@
-/** `checkpoint.json`: how far a part of a search has come, so that the same command continues it after a kill. */
+/** Saves a search shard's progress to `checkpoint.json`, so that rerunning the command resumes where it stopped. */
 import { join } from 'node:path';
 import { LabError } from '../../core/errors.ts';
 import { replaceFile } from '../../trace/folder.ts';
@@ -6,18 +6,18 @@ import { shardField, type Shard } from '../shard.ts';
 import { outcomeOfPart, readPart, type MergedSearch, type SearchTask } from './merge.ts';
 import type { SearchOutcome } from './search.ts';
 
-/** At most this much work is lost, beyond the seeds that were running. */
+/** A crash loses at most this much work, plus the seeds that were in progress. */
 const SAVE_EVERY_MS = 1000;
 
 export class SearchCheckpoint {
-  /** What the same part has found before. One of another search, or of other code, does not count. */
+  /** This shard's previous results. A checkpoint from a different search or different code is ignored. */
   readonly earlier: MergedSearch | undefined;
   readonly #file: string;
   readonly #head: object;
   #unsaved: MergedSearch | undefined;
   #savedAt = -Infinity;
 
-  /** @param task Its seeds are those of the part. */
+  /** @param task The search, restricted to this shard's seeds. */
   constructor(folder: string, task: SearchTask, shard: Shard) {
     const { config, code, firstSeed, runs, swarm, fast, check } = task;
     this.#file = join(folder, 'checkpoint.json');
@@ -40,7 +40,7 @@ export class SearchCheckpoint {
     }
   }
 
-  /** @param outcome That of the first seeds, without holes. */
+  /** @param outcome The outcome for a contiguous range that starts at the first seed. */
   note(outcome: SearchOutcome, seconds: number): void {
     this.#unsaved = { outcome, seconds };
     if (performance.now() - this.#savedAt >= SAVE_EVERY_MS) this.save();

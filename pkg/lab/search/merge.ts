@@ -1,4 +1,4 @@
-/** Divides the seeds of a search into parts, and merges the results of the parts. */
+/** Splits a search's seeds into shards, and merges the shards' results. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../core/errors.ts';
@@ -12,18 +12,18 @@ import * as z from 'zod';
 
 interface Seeds {
   readonly firstSeed: number;
-  /** Seeds `firstSeed` ... `firstSeed + runs - 1`. */
+  /** The number of consecutive seeds, starting at `firstSeed`. */
   readonly runs: number;
 }
 
-/** The consecutive seeds of a part. Parts differ in size by at most one. */
+/** Returns a shard's range of seeds. Shard sizes differ by at most one. */
 export function seedsOf({ part, of }: Shard, { firstSeed, runs }: Seeds): Seeds {
   const from = Math.floor((runs * (part - 1)) / of);
   const to = Math.floor((runs * part) / of);
   return { firstSeed: firstSeed + from, runs: to - from };
 }
 
-/** The parameters that all parts of a search must share. */
+/** The parameters that must be the same for every shard of a search. */
 export interface SearchTask extends Seeds, ExperimentVersion {
   readonly swarm: boolean;
   readonly fast: boolean;
@@ -63,8 +63,8 @@ const reportSchema = z.object({
 });
 
 /**
- * @returns what the complete search would have found; the seconds are those of all parts together.
- * @throws {LabError} `ERR_PARTS` when the folders do not hold each part once and finished.
+ * @returns the outcome of the equivalent unsharded search, and the total time across all shards.
+ * @throws {LabError} `ERR_PARTS` unless the folders contain exactly one finished copy of each shard.
  */
 export function mergeSearch(folders: readonly string[], task: SearchTask): MergedSearch {
   const parts = collectParts(folders, (folder) => readPart(join(folder, 'search.json'), task));
@@ -77,7 +77,7 @@ export function mergeSearch(folders: readonly string[], task: SearchTask): Merge
 export function outcomeOfPart(part: SearchPart): SearchOutcome {
   const { failed, unknown, exercised } = part;
   const unreported = exercised === undefined ? runCount(part) : 0;
-  // Joining leaves only the fields of an outcome.
+  // Joining strips the fields that aren't part of an outcome.
   return joinOutcomes(NO_SEEDS, {
     ...part,
     failed,
@@ -97,7 +97,7 @@ const OPTIONS = [
   ['check', '--check'],
 ] as const;
 
-/** @throws {LabError} `ERR_PARTS` if the file holds no part of this search. */
+/** @throws {LabError} `ERR_PARTS` if the file isn't from a shard of this search. */
 export function readPart(
   file: string,
   task: SearchTask,
@@ -107,7 +107,7 @@ export function readPart(
   if (part === undefined) {
     throw new LabError(
       'ERR_PARTS',
-      'has no search.json, so its part has not ended; run its command again',
+      "This part has no search.json, so it didn't finish. Run its command again.",
     );
   }
   const { firstSeed, runs } = seeds(part.shard);
@@ -117,19 +117,22 @@ export function readPart(
   );
   const difference =
     differenceOf(part, task) ??
-    (options.length === 0 ? undefined : `it differs in ${options.join(' and ')}`);
+    (options.length === 0 ? undefined : `the command differs in ${options.join(' and ')}`);
   if (difference !== undefined) {
-    const message = `is of another search: ${difference}; run it again, or merge with the code and options of the parts`;
+    const message = `This part is from a different search (${difference}). Run it again, or merge using the same code and options as the parts.`;
     throw new LabError('ERR_PARTS', message);
   }
   if (part.edited !== undefined)
-    throw new LabError('ERR_PARTS', `${part.edited} changed while it ran; run it again`);
+    throw new LabError(
+      'ERR_PARTS',
+      `${part.edited} changed while this part was running. Run the part again.`,
+    );
   const { tally, failed } = part;
   const last = failed ?? firstSeed + runs - 1;
   return { ...part, missing: last - firstSeed + 1 - tally.pass - tally.fail - tally.unknown };
 }
 
-/** @returns undefined when the file is missing or is not JSON. */
+/** @returns undefined if the file is missing or isn't valid JSON. */
 function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

@@ -1,16 +1,16 @@
-/** Formats an experiment as minimal YAML, without the settings that equal their defaults. */
+/** Formats an experiment as minimal YAML by omitting settings that have their default values. */
 import { Document, isScalar, visit } from 'yaml';
 import { validate } from '../../config/validate.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { type UnknownRecord, isRecord } from '../../core/json.ts';
 
-/** The sections that all kinds have. They may be left out in part or as a whole. */
+/** The sections common to all experiment kinds. Each can be omitted partly or entirely. */
 const COMMON_SECTIONS = ['network', 'trace', 'faults', 'master', 'security'] as const;
 
 /**
- * The shortest YAML for the same experiment; an invalid experiment is written in full. The seed, the engine and the
- * kind's essential settings stay even if they are defaults, because a reader must see them.
+ * Returns the shortest equivalent YAML, or the full YAML if the experiment is invalid. The seed, the engine, and the
+ * kind's essential settings are always included, because readers need to see them even if they're the defaults.
  */
 export function minimalYaml(config: ExperimentConfig): string {
   const canonical = canonicalForm(config);
@@ -45,7 +45,7 @@ export function minimalYaml(config: ExperimentConfig): string {
   return document.toString({ lineWidth: 100, flowCollectionPadding: false });
 }
 
-/** A canonical form for comparing experiments; undefined for an invalid one. */
+/** Returns a canonical string for comparing experiments, or undefined if the experiment is invalid. */
 function canonicalForm(data: unknown): string | undefined {
   const { experiment } = validate(data);
   return experiment === undefined ? undefined : JSON.stringify(experiment);

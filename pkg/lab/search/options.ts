@@ -1,4 +1,4 @@
-/** Validates the options of a search, for the command and for programs. */
+/** Validates search options for both the CLI and the API. */
 import { suggest } from '../../config/suggest.ts';
 import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { KIND_LIST, kindOf } from '../../kinds/kind-lookup.ts';
@@ -12,8 +12,8 @@ interface Asked {
 }
 
 /**
- * @param prefix What stands before the name of an option.
- * @returns undefined if the search can be made.
+ * @param prefix The text to put before option names in messages, such as `--`.
+ * @returns an error message, or undefined if the options are valid.
  */
 export function searchProblem(
   config: ExperimentConfig,
@@ -21,16 +21,16 @@ export function searchProblem(
   prefix: string,
 ): string | undefined {
   if (!Number.isSafeInteger(runs) || runs < 1 || runs > RUNS_MAX)
-    return `${prefix}runs needs a whole number from 1 to ${RUNS_MAX}, for example 10000`;
+    return `${prefix}runs must be an integer from 1 to ${RUNS_MAX}, such as 10000.`;
   const { checks, search } = kindOf(config);
   const { ownChecks = () => [] } = search;
   const own = ownChecks(config);
   const names = [...checks.map(({ name }) => name), ...(own ?? [])];
   if (check !== undefined && own !== undefined && !names.includes(check))
-    return `${prefix}check ${check}: ${config.experiment} has no such check; its checks are ${names.join(', ')}${suggest(check, names)}`;
+    return `${prefix}check: ${config.experiment} experiments have no check named "${check}"${suggest(check, names) || '.'} Available checks: ${names.join(', ')}.`;
   if (!swarm || search.swarm !== undefined) return undefined;
   const known = KIND_LIST.filter(([, kind]) => kind.search.swarm !== undefined).map(
     ([name]) => name,
   );
-  return `${prefix}swarm draws experiments of ${known.join(' and ')}, not of ${config.experiment}; leave it out to try seeds of this one`;
+  return `${prefix}swarm supports only ${known.join(' and ')} experiments, not ${config.experiment}. Omit it to run this experiment with different seeds.`;
 }

@@ -1,8 +1,9 @@
 /**
- * Greedy delta debugging. Each reduction offers simpler experiments; the first that is valid and still fails replaces
- * the present one, until none does. Several are tried at a time, which does not change the result.
+ * Greedy delta debugging. Each reduction proposes simpler experiments, and the first one that's valid and still fails
+ * replaces the current experiment. This repeats until no reduction helps. Candidates run concurrently, but that doesn't
+ * affect the result.
  *
- * Source of the idea: Zeller, Hildebrandt 2002, "Simplifying and isolating failure-inducing input".
+ * Based on Zeller, Hildebrandt 2002, "Simplifying and isolating failure-inducing input".
  */
 import { validate } from '../../config/validate.ts';
 import { kindOf } from '../../kinds/kind-lookup.ts';
@@ -11,16 +12,16 @@ import { withNodeCount, withExplicitNodes, renumberNodes } from '../../experimen
 import type { ExperimentConfig, KindName } from '../../experiment/experiment.ts';
 
 interface ShrinkOptions<K extends KindName> {
-  /** Resolved: seed, inputs and crashes as they were drawn. */
+  /** The resolved experiment, with its seed and its randomly chosen inputs and crashes filled in. */
   readonly config: ExperimentConfig<K>;
-  /** Whether a valid experiment fails in the same way. Deterministic. */
+  /** Reports whether a valid experiment fails in the same way. Must be deterministic. */
   readonly fails: (config: ExperimentConfig<K>) => Promise<boolean>;
   readonly admits?: ((config: ExperimentConfig<K>) => boolean) | undefined;
-  /** The maximum number of calls of `fails`. */
+  /** The maximum number of calls to `fails`. */
   readonly triesMax: number;
   /** Aborting returns the smallest case found so far. */
   readonly signal?: AbortSignal;
-  /** How many calls of `fails` may go on at a time. Default: 1. */
+  /** The maximum number of concurrent calls to `fails`. Defaults to 1. */
   readonly width?: number;
 }
 
@@ -29,7 +30,7 @@ interface ShrinkResult<K extends KindName> {
   readonly tries: number;
 }
 
-/** The same experiment and predicate give the same result. */
+/** Shrinks an experiment. The same experiment and predicate always give the same result. */
 export async function shrink<K extends KindName>({
   config,
   fails,
@@ -62,7 +63,7 @@ export async function shrink<K extends KindName>({
       }
     }
     const smaller = await findFirst(candidates(), fails, width);
-    // Candidates after the one that failed were tried only in case it would not, and do not count.
+    // Candidates after the one that failed ran speculatively, so don't count them.
     for (const [text, candidate] of offered) {
       known.add(text);
       tries += 1;
@@ -78,17 +79,17 @@ export async function shrink<K extends KindName>({
   return { config: await withShortNames(current, fails, width), tries };
 }
 
-/** Renamed nodes draw other random numbers, so the failure may need another seed. */
+/** Renaming nodes changes their random streams, so the failure might need a different seed. */
 const SHRINK_OTHER_SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
-/** Renames the nodes to n1, n2, ... if the experiment then still fails with one of a few seeds. */
+/** Renames the nodes to n1, n2, and so on, provided that the experiment still fails with one of a few seeds. */
 async function withShortNames<K extends KindName>(
   config: ExperimentConfig<K>,
   fails: ShrinkOptions<K>['fails'],
   width: number,
 ): Promise<ExperimentConfig<K>> {
   const short = withNodeCount(renumberNodes(config));
-  // Names may also appear in sections that only the kind knows.
+  // Renaming can invalidate the experiment, because node IDs can also appear in kind-specific sections.
   if (validate(short).experiment === undefined) return withNodeCount(config);
   const candidates = [config.seed, ...SHRINK_OTHER_SEEDS].map((seed) => ({
     ...short,
@@ -97,7 +98,7 @@ async function withShortNames<K extends KindName>(
   return (await findFirst(candidates, fails, width)) ?? withNodeCount(config);
 }
 
-/** The first item that passes a test. Up to `width` are tested at a time, and all tests have ended on return. */
+/** Finds the first item that passes `test`. It runs up to `width` tests concurrently and waits for all to finish. */
 export async function findFirst<T>(
   items: Iterable<T>,
   test: (item: T) => Promise<boolean>,

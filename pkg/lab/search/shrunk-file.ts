@@ -1,6 +1,5 @@
 /**
- * The text of `shrunk.yaml`: the smallest failing experiment, below a comment on the violation and how to replay
- * it.
+ * Generates `shrunk.yaml`: the shrunk test case, with a header comment that explains the failure and how to replay it.
  */
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import { outsideModelOf } from '../../kinds/kind-lookup.ts';
@@ -11,17 +10,20 @@ import { joinWords } from '../../core/wording.ts';
 
 const COLUMNS = 100;
 
-/** @param command The command that runs the file, without an engine. */
+/** @param command The command that runs the file, without the `--engine` flag. */
 export function shrunkFile(counterexample: Counterexample, command: string): string {
   const { check, sentence, seed, tries, config } = counterexample;
   const reason = outsideModelOf(config);
-  const reseeded = (config.seed ?? seed) === seed ? '' : `, which ended with seed ${config.seed}`;
+  const reseeded =
+    (config.seed ?? seed) === seed ? '' : ` The shrunk test case uses seed ${config.seed}.`;
   const paragraphs = [
-    `Violates ${check}. ${sentence}`,
+    `Fails the check "${check}". ${sentence}`,
     ...(reason === undefined
       ? []
-      : [`Outside its model on request, without guarantee: ${reason}.`]),
-    `Found with seed ${seed}${nodesText(counterexample)}, shrunk in ${tries} tries${reseeded}. ${shrinkingSentences(counterexample).join(' ')}`,
+      : [
+          `This experiment opts in to running outside its fault model, so no guarantees apply: ${reason}.`,
+        ]),
+    `Found with seed ${seed} and shrunk${nodesText(counterexample)} in ${tries} ${tries === 1 ? 'attempt' : 'attempts'}.${reseeded} ${shrinkingSentences(counterexample).join(' ')}`,
   ];
   const replay = ['', `  ${simCommand(command)}`];
   const lines = [
@@ -32,15 +34,15 @@ export function shrunkFile(counterexample: Counterexample, command: string): str
   return `${comment}\n${minimalYaml(config)}`;
 }
 
-/** The command with the simulator as its engine. */
+/** Adds the flag that selects the simulator. */
 export function simCommand(command: string): string {
   return `${command} --engine sim`;
 }
 
-/** Mentions that nodes were removed, which can change the problem: a majority of 2 nodes is both. */
+/** Mentions removed nodes, because that can change the problem. With 2 nodes, a majority is both of them. */
 function nodesText({ config, nodesBefore }: Counterexample): string {
   const now = nodeCount(config);
-  return now === nodesBefore ? '' : ` among ${nodesBefore} nodes, of which ${now} are left`;
+  return now === nodesBefore ? '' : ` from ${nodesBefore} nodes to ${now}`;
 }
 
 /** Returns undefined if shrinking finished. */
@@ -49,20 +51,20 @@ export function unfinishedSentence({
   unfinished,
 }: Omit<Counterexample, 'config'>): string | undefined {
   if (outOfTime === true)
-    return `Shrinking ran out of time after ${SHRINK_SECONDS} s, so a smaller case may exist.`;
-  return unfinished && 'Shrinking stopped early, so a smaller case may exist.';
+    return `Shrinking timed out after ${SHRINK_SECONDS} s, so a smaller test case may exist.`;
+  return unfinished && 'Shrinking stopped early, so a smaller test case may exist.';
 }
 
-/** Describes how far shrinking got, and how the smallest case behaves with other seeds. */
+/** Describes how far shrinking got and how the shrunk test case behaves with other seeds. */
 export function shrinkingSentences(found: Omit<Counterexample, 'config'>): readonly string[] {
   const { otherChecks, othersTried, othersFailing, ordered, needsOvertaking } = found;
   return [
     otherChecks !== undefined &&
-      `The smallest case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`,
+      `The shrunk test case also fails ${joinWords(otherChecks.map((name) => `"${name}"`))}.`,
     unfinishedSentence(found),
     othersTried !== 0 &&
-      `In the simulator, the smallest case fails with ${othersFailing} of ${othersTried} other seeds.`,
+      `The shrunk test case ${othersFailing === 0 ? 'fails' : 'also fails'} on ${othersFailing} of ${othersTried} other seeds in the simulator.`,
     needsOvertaking === true &&
-      `With links that keep the order of messages (network.ordered: true), 0 of ${ordered?.tried} seeds failed.`,
+      `With in-order delivery (network.ordered: true), 0 of ${ordered?.tried} seeds failed.`,
   ].filter((sentence) => typeof sentence === 'string');
 }

@@ -1,16 +1,16 @@
-/** Keeps the message counts of killed processes. Over TCP they die with their process, but the simulator has them. */
+/** Keeps the message counts of killed processes. Over TCP they're lost with the process, but the simulator has them. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Counts } from '../../trace/facts.ts';
 
 export class LifetimeCounts {
   readonly #killed = new Map<NodeId, Counts>();
 
-  /** A process of the node was killed before it could report. */
+  /** Saves the counts of a process that was killed before it could report them. */
   keep(id: NodeId, counts: Counts): void {
     this.#killed.set(id, this.take(id, counts) ?? counts);
   }
 
-  /** The counts of the node's killed processes plus those of its current one. Undefined if it has neither. */
+  /** Returns the total for the node's killed processes and its current one, or undefined if it has neither. */
   take(id: NodeId, current: Counts | undefined): Counts | undefined {
     const earlier = this.#killed.get(id);
     this.#killed.delete(id);

@@ -1,6 +1,6 @@
 /**
- * The faults `pause` and `burn` on simulated machines. Both suspend a machine and they may overlap, so a machine runs
- * only while neither holds it.
+ * Simulates `pause` and `burn` faults. Both suspend a machine, and they can overlap, so a machine runs only while
+ * neither one is suspending it.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { SimNetwork } from '../../sim/sim-network.ts';
@@ -11,11 +11,11 @@ export class Stalls<M> {
   readonly #network: SimNetwork<M>;
   readonly #isRunOver: () => boolean;
   readonly #onHold: (id: NodeId) => void;
-  /** Each burning machine has a token of its current burn, so that the events of an earlier burn are ignored. */
+  /** A token that identifies each machine's current burn, so that events from an earlier burn can be ignored. */
   readonly #burning = new Map<SimNode<M>, object>();
   readonly #paused = new Set<SimNode<M>>();
 
-  /** @param onHold Called whenever an event of a paused node has to wait. */
+  /** @param onHold Called whenever an event is deferred because its node is paused. */
   constructor(network: SimNetwork<M>, isRunOver: () => boolean, onHold: (id: NodeId) => void) {
     this.#onHold = onHold;
     this.#network = network;
@@ -30,12 +30,12 @@ export class Stalls<M> {
       this.#paused.add(node);
       node.suspend(() => this.#onHold(id));
     } else if (this.#paused.delete(node) && !this.#burning.has(node)) {
-      // A node that also burns continues at its next idle moment.
+      // If the node is also burning CPU, it resumes in its next idle period instead.
       node.resume();
     }
   }
 
-  /** Starts or ends a burn: the machine runs for `IDLE_MS`, is suspended for `BUSY_MS`, and so on. */
+  /** Starts or ends a burn, in which the machine alternately runs for `IDLE_MS` and stalls for `BUSY_MS`. */
   burn(id: NodeId, on: boolean): void {
     const node = this.#network.get(id);
     if (node === undefined || node.dead) return;

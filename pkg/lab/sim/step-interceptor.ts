@@ -1,4 +1,4 @@
-/** Lets an observer intercept each step of the simulated nodes, without changing their behaviour. */
+/** Lets an observer intercept every step that simulated nodes take, without changing their behavior. */
 import type { NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Effect, Event, Process } from '../../core/process.ts';
@@ -8,11 +8,11 @@ export interface PendingStep {
   readonly node: NodeId;
   /** Virtual time. */
   readonly atMs: number;
-  /** The process may modify the event once it takes the step. */
+  /** The process might modify this event when it takes the step. */
   readonly event: Event<ExperimentMessage>;
   /** Takes the step. */
   readonly take: () => readonly Effect<ExperimentMessage>[];
-  /** The state of the node. */
+  /** Returns the node's state. */
   readonly view: () => JsonObject;
 }
 

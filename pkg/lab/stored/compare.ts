@@ -1,4 +1,4 @@
-/** Compares two stored runs: their settings, verdicts, figures and times. */
+/** Compares the settings, verdicts, metrics, and timing of two stored runs. */
 import { isDeepStrictEqual } from 'node:util';
 import { LabError } from '../../core/errors.ts';
 import { isSameCode } from '../../experiment/user-code/bundle.ts';
@@ -9,20 +9,20 @@ import { isRecord } from '../../core/json.ts';
 
 export interface Difference {
   readonly name: string;
-  /** null: the run does not have it. */
+  /** Each run's value, or null if the run doesn't have one. */
   readonly values: readonly [unknown, unknown];
 }
 
-/** Holds the settings that differ, and all other values whether they differ or not. */
+/** Lists only the settings that differ, but includes every verdict and metric. */
 export interface Comparison {
   readonly version: 1;
   readonly runs: readonly [string, string];
   readonly settings: readonly Difference[];
-  /** The user's code files that both runs have, but with different code. */
+  /** The user code files that exist in both runs but have different contents. */
   readonly code: readonly string[];
-  /** The verdict of the run as `verdict`, and those of its checks. */
+  /** The overall verdict (named `verdict`), followed by each check's verdict. */
   readonly verdicts: readonly Difference[];
-  /** The numbers by which sweeps compare runs, and `runMs` and `startupMs`. */
+  /** The metrics that sweeps use to compare runs, plus `runMs` and `startupMs`. */
   readonly figures: readonly Difference[];
 }
 
@@ -34,8 +34,7 @@ export function compareRuns(a: StoredRun, b: StoredRun): Comparison {
   if (first !== second) {
     throw new LabError(
       'ERR_COMPARE',
-      `${a.folder} is a run of ${first} and ${b.folder} one of ${second}: only runs of the same kind have ` +
-        'something in common',
+      `Can't compare different kinds of experiments: ${a.folder} is ${first}, but ${b.folder} is ${second}. Choose two runs of the same kind.`,
     );
   }
   const both = (fieldsOf: (run: StoredRun) => Fields): readonly Difference[] =>
@@ -64,13 +63,13 @@ function pairFields(a: Fields, b: Fields): readonly Difference[] {
   return [...names].map((name) => ({ name, values: [a[name] ?? null, b[name] ?? null] }));
 }
 
-/** The settings by path. Fields that are newer than the run get their current defaults. */
+/** Returns the settings by path. Settings that were added after the run was recorded get their current defaults. */
 function settingsOf({ result: { config } }: StoredRun): Fields {
   const { experiment = config } = validate(config);
   return Object.fromEntries(flatten(experiment, ''));
 }
 
-/** Lists, such as the inputs, are single settings. */
+/** Flattens nested settings into paths. A list, such as the inputs, counts as a single setting. */
 function flatten(value: unknown, path: string): (readonly [string, unknown])[] {
   if (!isRecord(value)) return [[path, value]];
   return Object.entries(value).flatMap(([name, field]) =>

@@ -1,4 +1,4 @@
-/** Exports a run in formats that other programs read. */
+/** Exports a run in formats that other tools can read. */
 import { copyFileSync, existsSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { LabError, errorText } from '../../core/errors.ts';
@@ -13,14 +13,14 @@ import { rowsOf } from './tables.ts';
 import { traceEvents } from './trace-events.ts';
 import { getOrInsert } from '../../core/maps.ts';
 
-/** The files of a run that an export must never overwrite. */
+/** The run files that an export must never overwrite. */
 const OWN_FILES = ['config.yaml', 'result.json', 'trace.jsonl'];
 
 /**
- * One CSV file per table.
- * @param out The folder; default: that of the run.
- * @returns their paths.
- * @throws {LabError} `ERR_EXPORT`.
+ * Writes one CSV file per table.
+ * @param out The output folder. Defaults to the run folder.
+ * @returns the paths of the files.
+ * @throws {LabError} `ERR_EXPORT` if a file can't be written.
  */
 export function exportTables(run: StoredRun, out = run.folder): readonly string[] {
   const files = new Map<string, LineFile>();
@@ -43,8 +43,8 @@ export function exportTables(run: StoredRun, out = run.folder): readonly string[
 }
 
 /**
- * Copies the CSV file of a sweep.
- * @param out The folder; default: that of the sweep.
+ * Copies a sweep's CSV files.
+ * @param out The output folder. Defaults to the sweep's folder.
  */
 export function exportSweepTable(folder: string, out = folder): readonly string[] {
   const names = ['sweep.csv', ...(existsSync(join(folder, 'runs.csv')) ? ['runs.csv'] : [])];
@@ -60,7 +60,7 @@ export function exportSweepTable(folder: string, out = folder): readonly string[
 
 /**
  * Writes an SVG file for each figure, except tables.
- * @param out The folder, or a file name that ends in `.svg` if there is one figure. Default: `figures` in `folder`.
+ * @param out The output folder, or an `.svg` file if there's only one figure. Defaults to `figures` inside `folder`.
  */
 export function exportFigures(
   folder: string,
@@ -72,11 +72,13 @@ export function exportFigures(
     /\.svg$/i.test(out) && statSync(out, { throwIfNoEntry: false })?.isDirectory() !== true;
   return withExportErrors(out, () => {
     if (/\.(?:pdf|png|eps|jpe?g)$/i.test(out))
-      throw new Error('figures are SVG; name a .svg file, and convert it with rsvg-convert');
+      throw new Error(
+        'Figures can only be exported as SVG. Use a .svg file name, then convert the file with rsvg-convert.',
+      );
     const charts = figures.filter(({ kind }) => kind !== 'table').length;
     if (isFile && charts !== 1)
       throw new Error(
-        `there are ${charts} figures; name a folder, or choose one with --y or --figure`,
+        `An SVG file holds one figure, but there are ${charts}. Specify a folder, or choose a figure with --y or --figure.`,
       );
     makeFolder(isFile ? dirname(out) : out);
     return figures.flatMap((figure, index) => {
@@ -90,7 +92,7 @@ export function exportFigures(
 
 /**
  * Writes the run as one log file for ShiViz.
- * @param out The file, or its folder; default: the folder of the run.
+ * @param out The output file or folder. Defaults to the run folder.
  */
 export function exportShiviz(run: StoredRun, out?: string): readonly string[] {
   return exportLines(run, shivizLines(run.records()), out, 'shiviz.log');
@@ -124,12 +126,12 @@ function exportLines(
   });
 }
 
-/** An export may overwrite an earlier export, but never a file of the run itself. */
+/** An export can overwrite an earlier export, but never one of the run's own files. */
 function assertNotRunFile({ folder }: StoredRun, path: string): void {
   if (!exists(path)) return;
   const own = OWN_FILES.map((name) => join(folder, name)).filter(exists);
   if (own.some((file) => realpathSync(file) === realpathSync(path))) {
-    throw new Error('it is part of the run; name another file');
+    throw new Error('That file is part of the run. Choose a different file name.');
   }
 }
 
@@ -138,6 +140,6 @@ function withExportErrors<T>(path: string, write: () => T): T {
     return write();
   } catch (error) {
     if (error instanceof LabError) throw error;
-    throw new LabError('ERR_EXPORT', `cannot write ${path}: ${errorText(error)}`, { cause: error });
+    throw new LabError('ERR_EXPORT', `Can't write ${path}: ${errorText(error)}`, { cause: error });
   }
 }

@@ -1,4 +1,4 @@
-/** Judges a stored run with the current version, even if its folder is untrusted. */
+/** Rechecks a stored run with the current version, even if its folder is untrusted. */
 import { worstOf } from '../../checkers/check.ts';
 import type { Metrics } from '../../experiment/search/kind-search.ts';
 import type { Page } from '../../report/page.ts';
@@ -7,23 +7,23 @@ import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
 import type { StoredRun } from './stored-run.ts';
 import type { Result } from '../../experiment/experiment.ts';
 
-/** Judges a run by its trace, and rebuilds its result. */
+/** Rechecks a run from its trace and rebuilds its result. */
 export function judgeStored(run: StoredRun): Result {
   const result = answer(run, 'judge', judgeHere);
   if (programOf(run) === undefined) return result;
-  // The user's external program is not run again, so its stored findings are kept.
+  // We don't rerun an external program, so keep the stored results of its checks.
   const known = new Set(result.checks.map(({ name }) => name));
   const checks = [...result.checks, ...run.result.checks.filter(({ name }) => !known.has(name))];
   const { exercised } = run.result;
   return { ...result, checks, verdict: worstOf(checks), ...(exercised && { exercised }) };
 }
 
-/** The data of the run's report. */
+/** Returns the data for the run's report. */
 export function pageOfStored(run: StoredRun): Page {
   return answer(run, 'page', pageHere);
 }
 
-/** The numbers by which runs of its kind are compared. */
+/** Returns the metrics used to compare runs of this kind. */
 export function figuresOfStored(run: StoredRun): Metrics {
   return answer(run, 'figures', figuresHere);
 }

@@ -3,17 +3,17 @@ import type { Json } from '../../core/json.ts';
 import { bodyOf } from '../../trace/messages.ts';
 import type { TraceRecord } from '../../trace/record.ts';
 
-/** Fields that are shown elsewhere, or would fill the line. */
+/** Fields that are shown elsewhere or are too long for one line. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'body', 'copies']);
 
-/** `round 3 value 0.5`, `send value to n2: round 3 value 0.5`. */
+/** Formats a record, such as `round 3 value 0.5` or `send value to n2: round 3 value 0.5`. */
 export function recordText(record: TraceRecord): string {
   const { kind, to, from } = record;
   const { kind: name = 'message', ...content } = bodyOf(record);
   const peer = kind === 'receive' ? `from ${scalar(from)}` : `to ${scalar(to)}`;
   const isMessage = kind === 'send' || kind === 'drop' || kind === 'receive';
   if (!isMessage) {
-    // `round 3`, not `round round 3`.
+    // Avoid repeating the kind, as in `round round 3`.
     const [first = '', ...more] = fields(record);
     return [kind, first.startsWith(`${kind} `) ? first.slice(kind.length + 1) : first, ...more]
       .join(' ')
@@ -23,7 +23,7 @@ export function recordText(record: TraceRecord): string {
   return `${kind} ${scalar(name)} ${peer}${about.length === 0 ? '' : `: ${about.join(' ')}`}`;
 }
 
-/** Lists and objects are left out. */
+/** Formats the scalar fields, skipping lists and objects. */
 function fields(data: Readonly<Record<string, Json>>): readonly string[] {
   return Object.entries(data).flatMap(([name, value]) => {
     const text = LEFT_OUT.has(name) ? '' : scalar(value);

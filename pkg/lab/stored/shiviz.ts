@@ -2,8 +2,8 @@
  * Exports a trace for ShiViz, which draws a space-time diagram. Each event is one line with its vector clock,
  * computed from the messages in the trace.
  *
- * The first line of the log is the regular expression that parses the others. The second, which would separate
- * several runs, is empty.
+ * The log's first line is the regular expression that parses the rest. The second line is the delimiter between runs,
+ * which we leave empty.
  */
 import { MASTER, type NodeId } from '../../core/ids.ts';
 import { bodyOf, copiesSent, copyReceived, UnmatchedCopies } from '../../trace/messages.ts';
@@ -13,18 +13,18 @@ import { getOrInsert } from '../../core/maps.ts';
 
 const HEAD = String.raw`(?<time>\S+) (?<host>\S+) (?<clock>{[^}]*}) (?<event>.*)`;
 
-/** How long after its receipt the send of a message may appear in the trace. After that it counts as missing. */
+/** How long after a receive we keep looking for the matching send in the trace before treating it as missing. */
 const LATE_MS = 1000;
 
 type VectorClock = Readonly<Record<string, number>>;
 
 interface Host {
   clock: VectorClock;
-  /** Events that cannot be written yet, because the first is a receipt whose send has not been read. */
+  /** Events that can't be written yet, because the first one is a receive whose send we haven't read. */
   readonly waiting: TraceRecord[];
 }
 
-/** @param records In order of time. */
+/** @param records The trace, in time order. */
 export function* shivizLines(records: Iterable<TraceRecord>): Generator<string> {
   const log = new ShivizLog();
   yield `${HEAD}\n\n`;
@@ -50,7 +50,7 @@ class ShivizLog {
 
   /**
    * Yields all events that are ready.
-   * @param late Receipts up to this time stop waiting for their send.
+   * @param late Receives at or before this time stop waiting for the matching send.
    */
   *flush(late: number): Generator<string> {
     for (;;) {
@@ -63,7 +63,7 @@ class ShivizLog {
     }
   }
 
-  /** One node's events may unblock those of others. */
+  /** Loops because one node's events can unblock another's. */
   *#flushReady(): Generator<string> {
     for (let madeProgress = true; madeProgress;) {
       madeProgress = false;

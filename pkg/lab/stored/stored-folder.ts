@@ -1,4 +1,4 @@
-/** Recognizes the lab's output folders: those of runs, sweeps, searches and Maelstrom tests. */
+/** Identifies the output folders of runs, sweeps, searches, and Maelstrom tests. */
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { exists } from '../../trace/folder.ts';
@@ -8,7 +8,7 @@ const MARKER_FILES = [
   ['result.json', 'run'],
   ['runs.jsonl', 'sweep'],
   ['search.json', 'search'],
-  ['node-logs', 'test of maelstrom'],
+  ['node-logs', 'Maelstrom test'],
 ] as const;
 
 export type OutputKind = (typeof MARKER_FILES)[number][1];
@@ -21,12 +21,12 @@ export interface StoredFolder {
 
 /**
  * @param path The folder, or a file in it.
- * @returns undefined when the lab did not write it.
+ * @returns undefined if it isn't a Murmuration output folder.
  */
 export function findStoredFolder(path: string): StoredFolder | undefined {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
   const parent = dirname(path);
-  // Logs lie one level deeper.
+  // Log files are one level deeper.
   for (const folder of isFolder ? [path] : [parent, dirname(parent)]) {
     const holds = outputKindIn(folder);
     if (holds !== undefined) return { path: folder, holds, page: join(folder, 'report.html') };
@@ -34,7 +34,7 @@ export function findStoredFolder(path: string): StoredFolder | undefined {
   return undefined;
 }
 
-/** @returns undefined when the folder holds no output that can be continued or read. */
+/** @returns undefined if the folder has no output that we can read or resume. */
 export function outputKindIn(folder: string): OutputKind | undefined {
   return MARKER_FILES.find(([file]) => exists(join(folder, file)))?.[1];
 }

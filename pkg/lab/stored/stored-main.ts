@@ -1,4 +1,4 @@
-/** The entry point of the sandboxed process of `isolated.ts`. It answers one query about a run folder. */
+/** The entry point for the sandboxed process in `isolated.ts`. It handles one query about a run folder. */
 import { errorCode, errorText } from '../../core/errors.ts';
 import type { IsolatedAnswer, IsolatedQuery } from './isolated.ts';
 import { figuresHere, judgeHere, pageHere } from './judge-here.ts';
@@ -19,7 +19,7 @@ function answerTo(query: string | undefined, folder = ''): IsolatedAnswer {
   }
 }
 
-// Node's permissions do not cover all its modules, so code that gets hold of `process` finds no way to load one.
+// Node.js permissions don't cover every built-in module, so make sure code that reaches `process` can't load any.
 for (const name of ['getBuiltinModule', 'binding', '_linkedBinding', 'dlopen', 'mainModule'])
   Reflect.deleteProperty(process, name);
 

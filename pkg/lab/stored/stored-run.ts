@@ -15,11 +15,11 @@ import type { ExperimentPlan, KindName, Result } from '../../experiment/experime
 import { recordsUntilEnd } from '../../trace/timeline.ts';
 import { withoutModelLabel } from '../../core/stored-phrases.ts';
 
-const EXPECTED = 'expected the folder of a run, such as runs/latest, or a file in it';
+const EXPECTED = 'Specify a run folder, such as runs/latest, or a file inside one.';
 
 export class StoredRun {
   readonly folder: string;
-  /** The result as stored. Results of older versions have fewer fields. */
+  /** The result as stored. Results from older versions have fewer fields. */
   readonly result: Result;
 
   private constructor(folder: string, result: Result) {
@@ -28,19 +28,19 @@ export class StoredRun {
   }
 
   /**
-   * @param path The folder of a run, or a file in it.
-   * @throws {LabError} `ERR_NO_RUN` when no run is there.
+   * @param path A run folder, or a file inside one.
+   * @throws {LabError} `ERR_NO_RUN` if there's no run at that path.
    */
   static open(path: string): StoredRun {
-    if (!exists(path)) throw noRun(`${path} does not exist`);
+    if (!exists(path)) throw noRun(`${path} doesn't exist`);
     const stored = findStoredFolder(path);
-    if (stored === undefined) throw noRun(`${path} holds no result.json`);
+    if (stored === undefined) throw noRun(`No result.json found for ${path}`);
     const { path: folder, holds, page } = stored;
     if (holds === 'run') return new StoredRun(folder, readResult(join(folder, 'result.json')));
     const where = exists(page)
-      ? `its page is ${page}`
-      : 'it has no page, as it is a part, or has not ended';
-    throw noRun(`${folder} holds a ${holds}, and no single run; ${where}`);
+      ? `Its report is at ${page}`
+      : "It has no report because it's only one part or it didn't finish";
+    throw noRun(`${folder} contains a ${holds}, not a single run. ${where}`);
   }
 
   get tracePath(): string {
@@ -53,19 +53,19 @@ export class StoredRun {
     return new Map(names.map((name) => [name, readFileSync(join(this.folder, name), 'utf8')]));
   }
 
-  /** How much was recorded. */
+  /** The trace level, or `off` if there's no trace file. */
   get level(): TraceLevel {
     return exists(this.tracePath) ? this.result.config.trace.level : 'off';
   }
 
-  /** @throws {LabError} `ERR_TRACE` when the trace cannot be read. */
+  /** @throws {LabError} `ERR_TRACE` if the trace can't be read. */
   records(): Generator<TraceRecord> {
     return recordsUntilEnd(readTrace(this.tracePath));
   }
 
   /**
-   * The setup for the checks. The plan comes from the trace, because the current version might draw another one.
-   * @throws {LabError} `ERR_TRACE` when the trace has no plan.
+   * Returns the setup for the checks. We read the plan from the trace, because this version might plan differently.
+   * @throws {LabError} `ERR_TRACE` if the trace has no plan.
    */
   setup(): Pick<RunSetup, 'plan' | 'trace' | 'adversary'> {
     const named = valueAt(this.result.config, ['faults', 'liars', 'strategy']);
@@ -80,17 +80,17 @@ export class StoredRun {
   #plan(): ExperimentPlan {
     for (const { kind, plan } of this.records()) {
       if (kind !== 'run') continue;
-      // It was valid when it was written, and fields are only added.
+      // The plan was valid when it was written, and later versions only add fields.
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion
       return this.#withCode(plan as unknown as ExperimentPlan);
     }
     throw new LabError(
       'ERR_TRACE',
-      `${this.tracePath} has no record "run" with the plan of the run`,
+      `${this.tracePath} is missing the "run" record, which contains the run's plan.`,
     );
   }
 
-  /** The trace has only the digest of the user's code. The code itself is a file in the folder. */
+  /** Restores the plan's user code from the run folder, because the trace has only its digest. */
   #withCode<K extends KindName>(plan: ExperimentPlan<K>): ExperimentPlan<K> {
     const codeOf = (digest: string): string => {
       const files = this.code;
@@ -98,8 +98,7 @@ export class StoredRun {
       if (code !== undefined) return code;
       throw new LabError(
         'ERR_TRACE',
-        `${this.folder} has no longer the code of the run (${[...files.keys()].join(', ') || 'a .js file'}): its checks would not ` +
-          'be those of the run',
+        `Can't check the run because its code (${[...files.keys()].join(', ') || 'a .js file'}) in ${this.folder} has been changed or removed.`,
       );
     };
     return kindOf<K>(plan).mapUserCode?.(plan, codeOf) ?? plan;
@@ -107,7 +106,7 @@ export class StoredRun {
 }
 
 function noRun(problem: string): LabError {
-  return new LabError('ERR_NO_RUN', `${problem}; ${EXPECTED}`);
+  return new LabError('ERR_NO_RUN', `${problem}. ${EXPECTED}`);
 }
 
 function readResult(file: string): Result {
@@ -115,9 +114,9 @@ function readResult(file: string): Result {
   try {
     data = JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
-    throw noRun(`${file} cannot be read: ${errorText(error)}`);
+    throw noRun(`Can't read ${file}: ${errorText(error)}`);
   }
-  if (!isResult(data)) throw noRun(`${file} is not the result of a run`);
+  if (!isResult(data)) throw noRun(`${file} isn't a valid run result`);
   const checks = data.checks.map((check) => ({
     ...check,
     detail: withoutModelLabel(check.detail),

@@ -1,6 +1,6 @@
 /**
- * The trace as tidy tables: one line per message, per round and node, per rumor and node, and per other event. A table
- * exists only if the run has rows for it.
+ * Converts a trace to tidy tables, with one row per message, per node and round, per node and rumor, and per remaining
+ * event. Tables with no rows are omitted.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
@@ -13,16 +13,16 @@ import { numberOf } from '../../core/rounding.ts';
 
 interface ExportRow {
   readonly table: string;
-  /** By column. All rows of a table have the same columns in the same order. */
+  /** Values by column name. Every row in a table has the same columns in the same order. */
   readonly cells: Readonly<Record<string, unknown>>;
 }
 
-/** The records of a node's value at the start of a round, or after a cycle of averaging. */
+/** The record kinds that hold a node's value at the start of a round or after an averaging cycle. */
 const ROUND_KINDS: ReadonlySet<string> = new Set(['round', 'average']);
 
 const COMMON_FIELDS: ReadonlySet<string> = new Set(['node', 'seq', 'at', 'kind', 'round', 'cycle']);
 
-/** @param result Supplies the fate of each node. */
+/** @param result Provides each node's `fate`. */
 export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generator<ExportRow> {
   const rows: ExportRow[] = [];
   const add = (table: string, cells: ExportRow['cells']): void => void rows.push({ table, cells });
@@ -53,11 +53,11 @@ export function* rowsOf(records: Iterable<TraceRecord>, result: Result): Generat
   yield* rows;
 }
 
-/** Produces a row for each node that publishes or hears a rumor. */
+/** Produces a row for each node that publishes or receives a rumor. */
 class RumorReader {
   readonly #add: (cells: ExportRow['cells']) => void;
   readonly #publishedAt = new Map<Json | undefined, number>();
-  /** Deliveries that were recorded before the publication, because the clocks of two processes differ a little. */
+  /** Deliveries that were recorded before the rumor was published, because of clock skew between processes. */
   #early: TraceRecord[] = [];
 
   constructor(add: (cells: ExportRow['cells']) => void) {
@@ -91,7 +91,7 @@ class RumorReader {
   }
 }
 
-/** The scalar fields of a record. A point gets a column for each coordinate. */
+/** Returns a record's scalar fields. A point gets one column per coordinate. */
 function valuesOf(record: TraceRecord): Readonly<Record<string, unknown>> {
   const cells: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(record)) {

@@ -1,7 +1,7 @@
 /**
- * Exports a trace in the "Trace Event Format" of Perfetto, speedscope and other profile viewers. A node is a
- * process with two threads: its rounds, and its steps, one slice for all that it did at one moment. Values are
- * counters, faults are asynchronous slices, and messages are flows from step to step.
+ * Exports a trace in the Trace Event Format used by Perfetto, speedscope, and other profile viewers. Each node is a
+ * process with one thread for rounds and one for steps, where a slice covers everything the node did at one instant.
+ * Values are counters, faults are async slices, and messages are flows between steps.
  *
  * https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
  */
@@ -16,15 +16,15 @@ import { numberOf } from '../../core/rounding.ts';
 
 const [ROUNDS, STEPS, FAULTS] = [1, 2, 3];
 
-/** Slices of one thread must not touch: times have whole microseconds. */
+/** Slices on the same thread must not touch. Timestamps are whole microseconds, so half of one leaves a gap. */
 const GAP_US = 0.5;
 
-/** How many further actions the description of a step lists at most. */
+/** The maximum number of additional actions listed in a step's description. */
 const MORE_MAX = 20;
 
 type TraceEvent = Readonly<Record<string, unknown>>;
 
-/** What a node did at one moment. */
+/** Everything that a node did at one instant. */
 interface Step {
   readonly ts: number;
   readonly did: string[];
@@ -128,7 +128,7 @@ class Writer {
     this.#add(node, { ph: 'i', s: 'p', name: recordText(record), tid: ROUNDS, ts });
   }
 
-  /** Faults are asynchronous slices, because they may overlap. */
+  /** Faults are async slices because they can overlap. */
   #addFaults(): void {
     for (const [index, { kind, nodes, from, to }] of this.#timeline.disturbances.entries()) {
       for (const node of nodes) {
@@ -149,7 +149,7 @@ class Writer {
     this.#steps.delete(node);
   }
 
-  /** A round without duration, as when several end at once, becomes an instant event instead of a slice. */
+  /** A zero-length round (as when several rounds end together) becomes an instant event instead of a slice. */
   #endRound(node: NodeId): void {
     const begun = this.#rounds.get(node);
     if (begun === undefined) return;
@@ -173,7 +173,7 @@ function micros(ms: number): number {
   return Math.round(ms * 1000);
 }
 
-/** One counter for a number, or one for each coordinate of a point. */
+/** Returns one counter for a number, or one per coordinate for a point. */
 function countersOf(value: Json | undefined): Readonly<Record<string, number>> | undefined {
   const parts: readonly unknown[] = Array.isArray(value) ? value : [value];
   const numbers = parts.flatMap((part) => numberOf(part) ?? []);

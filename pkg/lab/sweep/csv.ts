@@ -1,4 +1,4 @@
-/** The outcome of a sweep as tables: `sweep.csv` has a line for each combination, `runs.csv` one for each run. */
+/** Formats sweep results as CSV. `sweep.csv` has one row per combination, and `runs.csv` has one row per run. */
 import { metricsOf } from '../../kinds/kind-lookup.ts';
 import { csvLine } from '../csv.ts';
 import type { Metric } from '../../experiment/search/kind-search.ts';
@@ -42,7 +42,7 @@ const LAST_COLUMNS: readonly Column[] = [
   { name: 'failedChecks', of: ({ failedChecks = {} }) => Object.keys(failedChecks).join(', ') },
 ];
 
-/** New columns come last: programs may read the others by position. */
+/** New columns go last, because scripts might read the existing ones by position. */
 function columnsOf(figures: readonly Metric[]): readonly Column[] {
   const first = figures.filter(({ addedLater, addedLast }) => (addedLater ?? addedLast) !== true);
   const later = figures.filter(({ addedLater }) => addedLater === true);
@@ -67,7 +67,7 @@ function summaryColumns(
   }));
 }
 
-/** Includes a header. Numbers keep all their digits, and missing values are empty. */
+/** The output includes a header row. Numbers keep full precision, and missing values are left empty. */
 export function sweepCsv({ cells, config }: SweepReport): string {
   const columns = columnsOf(metricsOf(config));
   const swept = Object.keys(cells[0]?.values ?? {});
@@ -80,7 +80,7 @@ export function sweepCsv({ cells, config }: SweepReport): string {
   return [head, ...lines].map(csvLine).join('');
 }
 
-/** @param runs In any order. */
+/** @param runs The finished runs, in any order. */
 export function runsCsv({ cells, config }: SweepReport, runs: readonly SweepRun[]): string {
   const metrics = metricsOf(config).map(({ name }) => name);
   const swept = Object.keys(cells[0]?.values ?? {});

@@ -1,4 +1,4 @@
-/** The experiments of a sweep: one per combination of values. */
+/** Expands a sweep into one experiment per combination of values. */
 import { LabError } from '../../core/errors.ts';
 import { combinationsOf, type Combination, type SweptValue } from '../../config/combinations.ts';
 import { withAbsolutePaths } from '../../config/paths.ts';
@@ -8,13 +8,13 @@ import type { ExperimentConfig } from '../../experiment/experiment.ts';
 import { metricsOf } from '../../kinds/kind-lookup.ts';
 
 export interface SweepCell {
-  /** Its number, from 0, in the order of the file. */
+  /** The combination's zero-based index, in the order defined by the experiment file. */
   readonly cell: number;
   readonly values: readonly SweptValue[];
   readonly config: ExperimentConfig;
 }
 
-/** A combination that is not a valid experiment, and is left out on request. */
+/** An invalid combination that was skipped because of `sweep.skipInvalid`. */
 interface SkippedCell extends Omit<SweepCell, 'config'> {
   readonly problem: string;
 }
@@ -27,8 +27,8 @@ export interface SweepCells {
 
 /**
  * @param config A valid experiment with a sweep.
- * @param folder Paths among its values are relative to this folder.
- * @throws {LabError} `ERR_PROTOCOL` for an invalid combination without `sweep.skipInvalid`, or if all are invalid.
+ * @param folder The base folder for relative paths in the swept values.
+ * @throws {LabError} `ERR_PROTOCOL` if all combinations are invalid, or if any is and `sweep.skipInvalid` isn't set.
  */
 export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells {
   const cells: SweepCell[] = [];
@@ -43,26 +43,30 @@ export function expandSweep(config: ExperimentConfig, folder = '.'): SweepCells 
   if (first === undefined || (config.sweep?.skipInvalid === true && cells.length > 0)) {
     return { cells, skipped };
   }
-  const remedy = cells.length > 0 ? '; sweep.skipInvalid: true leaves such combinations out' : '';
-  throw new LabError('ERR_PROTOCOL', `with ${combinationText(first)}: ${first.problem}${remedy}`);
+  const remedy =
+    cells.length > 0 ? '\nTo skip invalid combinations, set sweep.skipInvalid to true.' : '';
+  throw new LabError(
+    'ERR_PROTOCOL',
+    `Invalid combination (${combinationText(first)}): ${first.problem}${remedy}`,
+  );
 }
 
-/** In `runs.jsonl` and `sweep.json`, measures are stored next to these fields. */
+/** Measures can't use these names, because they're stored alongside these fields in `runs.jsonl` and `sweep.json`. */
 const RESERVED_NAMES =
   /^(?:cell|repeat|seed|verdict|exercised|spreads|values|outsideModel|runs|verdicts|vacuous|passShare|failedSeeds|failedChecks|spreadByRound|replay)$/;
 
-/** @returns the experiment of a combination, or the reason why it cannot be run. */
+/** @returns the combination's experiment, or the reason that it can't run. */
 function experimentOf(found: Combination, name: string, folder: string): ExperimentConfig | string {
   const { experiment } = validate(found.data);
   if (experiment === undefined) return combinationProblems(found);
   const config = withAbsolutePaths({ ...experiment, name }, folder);
   try {
-    // Only planning shows what the user's code rejects, for example by its `needs`.
+    // User code can reject an experiment (through `needs`, for example), but we only find out by planning it.
     assertPlannable(config);
     const reserved = metricsOf(config).find((metric) => RESERVED_NAMES.test(metric.name));
     return reserved === undefined
       ? config
-      : `the measure "${reserved.name}" has the name of a field in a sweep's results; rename it`;
+      : `The measure name "${reserved.name}" is reserved for a field in the sweep results. Rename the measure.`;
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;

@@ -1,20 +1,19 @@
 /**
- * 95 % confidence intervals for small samples: of a mean, and of a share. Their actual coverage is
- * measured in `test/unit/lab/sweep/stats.test.ts`.
+ * Small-sample 95% confidence intervals for means and proportions. `test/unit/lab/sweep/stats.test.ts` measures their
+ * actual coverage.
  */
 
 export type Interval = readonly [low: number, high: number];
 
-/** The 97.5 % quantile of the standard normal distribution. */
+/** The 97.5% quantile of the standard normal distribution. */
 const Z = 1.959963984540054;
 
 const COVERAGE = 0.95;
 
 /**
- * Student's t interval of a mean: mean +- t s / sqrt(n). Source: IUPAC Gold Book, "confidence limits (about
- * the mean)".
- * @returns undefined for a single value, and for values that are all the same: they say nothing about the
- *   spread.
+ * Student's t interval for a mean: mean +- t s / sqrt(n).
+ * Source: IUPAC Gold Book, "confidence limits (about the mean)".
+ * @returns undefined if there's only one value or all values are equal, because then we can't estimate the variance.
  */
 export function intervalOfMean(values: readonly number[], mean: number): Interval | undefined {
   const n = values.length;
@@ -25,9 +24,9 @@ export function intervalOfMean(values: readonly number[], mean: number): Interva
 }
 
 /**
- * Wilson's score interval of a share. Source: Wilson 1927, "Probable inference, the law of succession, and
+ * The Wilson score interval for a proportion. Source: Wilson 1927, "Probable inference, the law of succession, and
  * statistical inference", in the form that SciPy documents (`BinomTestResult.proportion_ci`).
- * @returns undefined when there were no trials.
+ * @returns undefined if there were no trials.
  */
 export function intervalOfShare(successes: number, trials: number): Interval | undefined {
   if (trials === 0) return undefined;
@@ -36,7 +35,7 @@ export function intervalOfShare(successes: number, trials: number): Interval | u
   const centre = share + square / 2;
   const halfWidth = Z * Math.sqrt((share * (1 - share) + square / 4) / trials);
   const end = (at: number): number => Math.min(1, Math.max(0, at / (1 + square)));
-  // Exactly 0 and 1 at the borders, which rounding would miss.
+  // Return exactly 0 and 1 at the extremes, which rounding errors would otherwise miss.
   const low = successes === 0 ? 0 : end(centre - halfWidth);
   return [low, successes === trials ? 1 : end(centre + halfWidth)];
 }
@@ -44,13 +43,13 @@ export function intervalOfShare(successes: number, trials: number): Interval | u
 const quantileCache = new Map<number, number>();
 
 /**
- * The t for which 95 % of Student's distribution lies between -t and t.
- * @param degrees The degrees of freedom; at least 1.
+ * Returns the t for which 95% of Student's distribution falls between -t and t.
+ * @param degrees The degrees of freedom. Must be at least 1.
  */
 export function studentQuantile(degrees: number): number {
   const before = quantileCache.get(degrees);
   if (before !== undefined) return before;
-  // Bisects the angle whose tangent is t / sqrt(degrees).
+  // Bisect on the angle whose tangent is t / sqrt(degrees).
   let [low, high] = [0, Math.PI / 2];
   for (let step = 0; step < 60; step++) {
     const middle = (low + high) / 2;
@@ -63,8 +62,8 @@ export function studentQuantile(degrees: number): number {
 }
 
 /**
- * The probability that |T| is below sqrt(degrees) tan(angle): a finite sum, as the degrees of freedom are
- * whole. Source: Abramowitz, Stegun 1972, "Handbook of mathematical functions", 26.7.3 and 26.7.4.
+ * Returns the probability that |T| < sqrt(degrees) tan(angle). The sum is finite because the degrees of freedom are an
+ * integer. Source: Abramowitz, Stegun 1972, "Handbook of mathematical functions", 26.7.3 and 26.7.4.
  */
 function studentWithin(angle: number, degrees: number): number {
   const [sine, cosine] = [Math.sin(angle), Math.cos(angle)];

@@ -1,4 +1,4 @@
-/** Merges the parts of a sweep that `--shard` has divided. */
+/** Merges the shards of a sweep that was split with `--shard`. */
 import { join } from 'node:path';
 import { collectParts } from '../shard-results.ts';
 import { readSweepPart, type SweepRun } from './runs-file.ts';
@@ -6,8 +6,8 @@ import { missingRuns, type SweepPlan } from './plan.ts';
 import type { ExperimentVersion } from '../same-experiment.ts';
 
 /**
- * @returns the runs of the complete sweep.
- * @throws {LabError} `ERR_PARTS` when the folders do not hold each part once and finished.
+ * @returns the runs from all shards.
+ * @throws {LabError} `ERR_PARTS` unless the folders contain exactly one finished copy of each shard.
  */
 export function mergeSweep(
   folders: readonly string[],

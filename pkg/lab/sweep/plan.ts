@@ -1,4 +1,4 @@
-/** The list of a sweep's runs, and how it is divided into parts. */
+/** Lists a sweep's runs and splits them into shards. */
 import { UNSHARDED, type Shard } from '../shard.ts';
 import type { SweepCell } from './expand.ts';
 import type { SweepRun } from './runs-file.ts';
@@ -7,9 +7,9 @@ export interface SweepPlan {
   /** The combinations that can be run. */
   readonly cells: readonly SweepCell[];
   readonly repeat: number;
-  /** Run k has this seed + k. */
+  /** The base seed. Repetition k uses `seed + k`. */
   readonly seed: number;
-  /** Absent: all runs. */
+  /** If absent, the plan includes every run. */
   readonly shard?: Shard;
 }
 
@@ -20,9 +20,9 @@ export interface PlannedRun {
 }
 
 /**
- * The runs of a part, in the order in which they are done. Common random numbers: run k of every cell has the
- * same seed, so that two cells differ by what was varied and not by luck. Cells take turns, so that an
- * interrupted sweep has some of each.
+ * Yields a shard's runs in execution order. Repetition k of every cell uses the same seed (common random numbers), so
+ * differences between cells come from the swept settings rather than from chance. Cells are interleaved, so an
+ * interrupted sweep has some runs for each one.
  */
 export function* plannedRuns({
   cells,
@@ -31,10 +31,10 @@ export function* plannedRuns({
   shard = UNSHARDED,
 }: SweepPlan): Generator<PlannedRun, void> {
   const { part, of } = shard;
-  // Runs are dealt to the parts round-robin, too. If both cycles were in step, a part would always get the same
-  // cells, perhaps the slowest. So the dealing shifts by one after each common period.
+  // Runs are also assigned to shards round-robin. If the two cycles lined up, a shard would always get the same cells,
+  // possibly the slowest ones. To avoid that, shift the assignment by one after each common period.
   const period = (cells.length * of) / gcd(cells.length, of);
-  // Generated lazily, as there may be millions of runs.
+  // Generate the runs lazily, because there can be millions.
   for (let index = 0; index < cells.length * repeat; index++) {
     const cell = cells[index % cells.length];
     if ((index + Math.floor(index / period)) % of !== part - 1 || cell === undefined) continue;
@@ -51,7 +51,7 @@ export function countRuns(plan: SweepPlan): number {
   return count;
 }
 
-/** The planned runs that are not done yet. */
+/** Yields the planned runs that haven't finished yet. */
 export function* missingRuns(
   plan: SweepPlan,
   done: readonly SweepRun[],

@@ -1,4 +1,4 @@
-/** The outcome of a sweep: `sweep.json`, one entry per combination. */
+/** Builds the sweep report, `sweep.json`, which has one entry per combination. */
 import type { Verdict } from '../../checkers/check.ts';
 import type { SweptValue } from '../../config/combinations.ts';
 import { metricsOf, outsideModelOf } from '../../kinds/kind-lookup.ts';
@@ -19,25 +19,25 @@ export interface SweepReport {
   readonly version: 1;
   readonly name: string;
   readonly engine: string;
-  /** Run k had this seed + k, in every cell. */
+  /** The base seed. Repetition k of every cell used `seed + k`. */
   readonly seed: number;
   readonly repeat: number;
-  /** The part of the sweep that was to be done; absent: all of it. */
+  /** The shard that this report covers. Absent if it covers the whole sweep. */
   readonly shard?: string;
-  /** fail if any run failed; pass if all combinations passed, no run is missing, and there are no gaps. */
+  /** `fail` if any run failed, or `pass` if every combination passed with no missing runs or coverage gaps. */
   readonly verdict: Verdict;
-  /** What all runs together have tested. Absent in reports of earlier versions, as are the next three. */
+  /** What was tested across all runs. Reports from earlier versions lack this field and the next three. */
   readonly totals?: Totals;
-  /** What the experiments ask for, and happened in no run. */
+  /** Conditions that the experiments require but that never occurred in any run. */
   readonly gaps?: readonly Gap[];
   readonly untried?: readonly string[];
-  /** The settings that each seed chose because the experiment leaves them open. */
+  /** The settings that were chosen at random for each seed because the experiment doesn't specify them. */
   readonly drawn?: readonly string[];
   readonly cells: readonly CellReport[];
-  /** Combinations that are not valid experiments, left out by `sweep.skipInvalid`. */
+  /** The invalid combinations that were skipped because of `sweep.skipInvalid`. */
   readonly skipped: readonly SkippedReport[];
   readonly config: ExperimentConfig;
-  /** The versions of the lab and of Node that ran the sweep. */
+  /** The Murmuration and Node.js versions that ran the sweep. */
   readonly versions?: Versions;
 }
 
@@ -46,45 +46,42 @@ type Values = Readonly<Record<string, unknown>>;
 interface SkippedReport {
   readonly cell: number;
   readonly values: Values;
-  /** Why it is not valid. */
+  /** Why the combination is invalid. */
   readonly problem: string;
 }
 
 export interface CellReport {
   readonly cell: number;
-  /** The values that were varied, by path. */
+  /** The swept values, by setting path. */
   readonly values: Values;
-  /** Why no guarantee holds here, for combinations outside their model (`agreement.outsideModel`). */
+  /** Why no guarantees apply, if the combination is outside its fault model (`agreement.outsideModel`). */
   readonly outsideModel?: string;
   readonly runs: number;
   readonly verdicts: Readonly<Record<Verdict, number>>;
-  /** How many of the unknown runs only tested too little, if any. */
+  /** How many of the `unknown` runs were merely vacuous. Absent if none were. */
   readonly vacuous?: number;
-  /** The 95 % interval of the share of runs that pass, among those that tested something; null without any. */
+  /** The 95% confidence interval for the pass rate of non-vacuous runs, or null if there aren't any. */
   readonly passShare: Interval | null;
-  /** Seeds of the runs that failed; at most ten. */
+  /** The seeds of up to ten failed runs. */
   readonly failedSeeds: readonly number[];
-  /** For each check that failed, in how many runs. */
+  /** The number of runs that failed each check. */
   readonly failedChecks?: Readonly<Record<string, number>>;
-  /** How far apart the values were, for each round from 0 that at least half of the runs reached. */
+  /** Quantiles of the spread in each round that at least half of the runs reached, starting with round 0. */
   readonly spreadByRound?: readonly RoundQuantiles[];
-  /** Gossip: the axes of `spreadByRound`, which then holds coverage or error. */
+  /** For gossip, the axes of `spreadByRound`, which holds coverage or error instead of spread. */
   readonly spreadAxes?: SpreadAxes;
-  /** Gossip: how many runs ended while a rumor was still spreading, if any. */
+  /** For gossip, the number of runs that ended while a rumor was still spreading. Absent if none did. */
   readonly truncatedRuns?: number;
-  /** The command that repeats the first run that failed, or else the first that ended unknown. */
+  /** The command that reproduces the first failed run, or else the first inconclusive one. */
   readonly replay?: string;
-  /**
-   * The statistics of each figure, by name. Runs without a value are `missing`; null means that some run was not
-   * measured.
-   */
+  /** Statistics for each metric, by name. Runs without a value count as `missing`. Null if any run wasn't measured. */
   readonly figures: Readonly<Record<string, Summary | null>>;
 }
 
-/** Returns the command that repeats a run of a sweep. */
+/** Returns the command that reproduces one of a sweep's runs. */
 export type ReplayText = (cell: SweepCell, seed: number) => string;
 
-/** The inverse of `sweepJson`, for a file that the lab has written. */
+/** The inverse of `sweepJson`. It assumes that Murmuration wrote the file. */
 export function parseSweepJson(text: string): SweepReport {
   type StoredCell = Omit<CellReport, 'figures'> & CellReport['figures'];
   const stored: Omit<SweepReport, 'cells'> & { cells: StoredCell[] } = JSON.parse(text);
@@ -97,7 +94,7 @@ export function parseSweepJson(text: string): SweepReport {
   return { ...stored, cells };
 }
 
-/** The report as stored in `sweep.json`, where the figures of a combination stand beside its other fields. */
+/** Converts a report to the `sweep.json` format, which stores a combination's metrics alongside its other fields. */
 export function sweepJson(report: SweepReport): object {
   const cells = report.cells.map(({ figures, ...cell }) => ({ ...cell, ...figures }));
   return { ...report, cells };
@@ -106,8 +103,8 @@ export function sweepJson(report: SweepReport): object {
 const SEEDS_SHOWN = 10;
 
 /**
- * @param runs In any order; the report does not depend on it.
- * @param shard The part of the sweep that they belong to.
+ * @param runs The finished runs. Their order doesn't affect the report.
+ * @param shard The shard that the runs belong to.
  */
 export function reportSweep(
   config: ExperimentConfig,
@@ -131,7 +128,7 @@ export function reportSweep(
   const isJudged = isComplete && !failed;
   const gaps = isJudged ? gapsOfSweep(parts) : [];
   const configs = cells.map((cell) => cell.config);
-  // A part may have no run of some combination.
+  // A shard might not have any runs for some combinations.
   const passed = parts.every(
     (part) => part.row.runs === 0 || verdictOfRuns(part.totals) === 'pass',
   );
@@ -217,7 +214,7 @@ function byPath(values: readonly SweptValue[]): Values {
   return Object.fromEntries(values.map(({ name, value }) => [name, value]));
 }
 
-/** @param values Null for a run in which the figure has no value; undefined for one that was not measured. */
+/** @param values One per run: null if the metric has no value in that run, or undefined if it wasn't measured. */
 function summaryOf(values: readonly (number | null | undefined)[]): Summary | null {
   if (values.includes(undefined)) return null;
   const known = values.filter((value) => typeof value === 'number');

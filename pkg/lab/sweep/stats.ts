@@ -1,30 +1,30 @@
-/** The statistics of a figure over the runs of one combination: its mean with a confidence interval, and quantiles. */
+/** Summarizes a metric across one combination's runs with a mean, a confidence interval, and quantiles. */
 import { intervalOfMean } from './intervals.ts';
 
 export interface Summary {
-  /** How many runs have a value. */
+  /** The number of runs that have a value. */
   readonly count: number;
-  /** How many runs have no value, as they never reached the measured event. They rank above all values. */
+  /** The number of runs with no value because the measured event never happened. They sort after all values. */
   readonly missing: number;
-  /** Null when runs are missing: the mean of the others alone would look better the more runs fail. */
+  /** Null if any values are missing, because the mean of the rest would look better as more runs failed. */
   readonly mean: number | null;
-  /** The 95 % interval of the mean; null if it cannot be estimated, as from a single value. */
+  /** The 95% confidence interval for the mean. Null if it can't be estimated, such as from a single value. */
   readonly low: number | null;
   readonly high: number | null;
-  /** Quantiles of all runs; null where they lie among those that are missing. */
+  /** Quantiles over all runs. A quantile is null if it falls among the missing values. */
   readonly q05: number | null;
   readonly q25: number | null;
   readonly median: number | null;
   readonly q75: number | null;
   readonly q95: number | null;
-  /** The mean of the runs that have a value, whether others are missing or not; null when none has. */
+  /** The mean of the runs that have a value, ignoring the rest. Null if no run has one. */
   readonly meanOfCounted: number | null;
 }
 
 /**
- * Summarizes values in any order.
- * @param missing How many runs have no value.
- * @returns undefined when there are no runs.
+ * Summarizes values, which don't have to be sorted.
+ * @param missing The number of runs that have no value.
+ * @returns undefined if there are no runs.
  */
 export function summarize(values: readonly number[], missing = 0): Summary | undefined {
   if (values.length + missing === 0) return undefined;
@@ -38,7 +38,7 @@ export function summarize(values: readonly number[], missing = 0): Summary | und
     count: values.length,
     missing,
     mean: missing === 0 ? meanOfCounted : null,
-    // A quantity that is never negative cannot have a negative mean.
+    // If no value is negative, clamp the interval at 0.
     low:
       interval === undefined ? null : Math.max((sorted[0] ?? 0) < 0 ? -Infinity : 0, interval[0]),
     high: interval?.[1] ?? null,
@@ -54,10 +54,10 @@ export function summarize(values: readonly number[], missing = 0): Summary | und
 export type RoundQuantiles = readonly [q05: number, median: number, q95: number];
 
 /**
- * The quantiles of each round that at least half of the runs reached. A run that has ended keeps its last value:
- * without it, only the slow runs would be left.
- * @param runs The values of each run by round; none is empty.
- * @param share Replaces the half. With 0, the result is as long as the longest run.
+ * Returns quantiles for each round that enough runs reached. A run that has ended carries its last value forward,
+ * because otherwise later rounds would reflect only the slow runs.
+ * @param runs Each run's values, by round. Every run must have at least one.
+ * @param share The fraction of runs that must reach a round. With 0, the result is as long as the longest run.
  */
 export function quantilesByRound(
   runs: readonly (readonly number[])[],
@@ -76,10 +76,7 @@ function finite(value: number): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/**
- * The mean, kept within the range of the values despite rounding.
- * @param values Not empty.
- */
+/** Returns the mean of a nonempty list, clamped so that rounding errors can't push it outside the values' range. */
 export function mean(values: readonly number[]): number {
   let [sum, least, most] = [0, Infinity, -Infinity];
   for (const value of values) {
@@ -91,10 +88,10 @@ export function mean(values: readonly number[]): number {
 }
 
 /**
- * A quantile by linear interpolation between order statistics: type 7 of Hyndman and Fan 1996, "Sample
- * quantiles in statistical packages"; the default of R and NumPy.
- * @param sorted Ascending, at least one value.
- * @param share From 0 (the smallest) to 1 (the largest).
+ * Computes a quantile by linear interpolation between order statistics. This is the default in R and NumPy, and is type
+ * 7 in Hyndman and Fan 1996, "Sample quantiles in statistical packages".
+ * @param sorted At least one value, in ascending order.
+ * @param share From 0 (the minimum) to 1 (the maximum).
  */
 export function quantile(sorted: readonly number[], share: number): number {
   const at = share * (sorted.length - 1);
