@@ -1,4 +1,4 @@
-/** The simulated clients of one node. Each planned request reaches the node's process as a timer. */
+/** Simulates one node's clients. Each planned request is delivered to the node's process as a timer. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Effect } from '../core/process.ts';
 import type { PlannedRequest, ProtocolPlan } from './plan.ts';
@@ -6,27 +6,26 @@ import { isRecord, type Json } from '../core/json.ts';
 
 type Timer = Extract<Effect<never>, { kind: 'setTimer' }>;
 
-/** The command that tells a node that another one has answered a request of its clients. Its argument is the id. */
+/** The command that tells a node that another node responded to one of its clients. The argument is the request ID. */
 export const ANSWERED = 'answered';
 
-/** The command that tells a restarted node where its waiting clients go on. Its argument is `{ids}`, one for each. */
+/** Tells a restarted node where its waiting clients should resume. The argument `{ids}` has one request ID each. */
 export const GO_ON = 'go-on';
 
 const TIMER_PREFIX = 'request#';
-/** Replaces `TIMER_PREFIX` in the name of a user's timer. No request has such a timer, as ids are numbers. */
+/** Replaces `TIMER_PREFIX` in a user's timer name. Request IDs are numbers, so no request timer has this prefix. */
 const ESCAPED_PREFIX = `${TIMER_PREFIX}#`;
 
-/** The timer for a name that a user chose, which must not be taken for that of a request. */
+/** Escapes a user's timer name so that it can't be mistaken for a request timer. */
 export function escapeTimerName(name: string): string {
   return name.startsWith(TIMER_PREFIX) ? name.replace(TIMER_PREFIX, ESCAPED_PREFIX) : name;
 }
 
-/** The name that the user gave a timer. */
 export function unescapeTimerName(timer: string): string {
   return timer.startsWith(ESCAPED_PREFIX) ? timer.replace(ESCAPED_PREFIX, TIMER_PREFIX) : timer;
 }
 
-/** The timer that issues a request. */
+/** Returns the name of the timer that issues a request. */
 export function requestTimer(id: number): string {
   return `${TIMER_PREFIX}${id}`;
 }
@@ -34,7 +33,7 @@ export function requestTimer(id: number): string {
 export class Clients {
   readonly #requests: readonly PlannedRequest[];
   readonly #timeoutMs: number;
-  /** The id of the latest request of each client that waits for answers. */
+  /** The latest request ID for each client that waits for responses. */
   readonly #latestRequests = new Map<number, number>();
 
   constructor(
@@ -50,9 +49,9 @@ export class Clients {
   }
 
   /**
-   * The timers to set at the start: one for the first request of each waiting client, and one for every other request.
-   * @param restarted The node was restarted, so the requests that were due while it was down are lost. Only the master
-   *   knows how far the waiting clients had come: see `GO_ON`.
+   * Returns the timers to set at startup: one for each waiting client's first request, and one per independent request.
+   * @param restarted Whether the node was restarted, in which case the requests that came due while it was down are
+   *   lost. Only the master knows how far each waiting client got (see `GO_ON`).
    */
   initialTimers(now: Millis, restarted: boolean): readonly Timer[] {
     const due = this.#requests.filter(
@@ -66,8 +65,8 @@ export class Clients {
   }
 
   /**
-   * Issues the request of a timer that has fired.
-   * @returns the request, and the timer that issues the same client's next request if no answer comes in time.
+   * Issues the request that belongs to a timer.
+   * @returns the request, and a timer that issues the client's next request if no response arrives in time.
    */
   issue(timer: string, now: Millis): readonly [PlannedRequest | undefined, readonly Timer[]] {
     const wanted = Number(timer.slice(TIMER_PREFIX.length));
@@ -77,7 +76,7 @@ export class Clients {
     return [request, this.#nextTimer(request, now, this.#timeoutMs)];
   }
 
-  /** @returns the timers that a command of the master sets, if it is one for clients. */
+  /** Handles a command from the master and returns the timers to set. Ignores commands that aren't for clients. */
   onCommand(name: string, args: Json, now: Millis): readonly Timer[] {
     if (name === ANSWERED) return this.onAnswer(args, now);
     const ids = name === GO_ON && isRecord(args) ? args['ids'] : undefined;
@@ -85,7 +84,7 @@ export class Clients {
     return this.#requests.filter(({ id }) => ids.includes(id)).map((it) => timerOf(it, now, 0));
   }
 
-  /** @returns the timer of the client's next request, which no longer has to wait for the timeout. */
+  /** Handles a response. Returns a timer for the client's next request, which no longer has to wait for the timeout. */
   onAnswer(id: unknown, now: Millis): readonly Timer[] {
     const request = this.#requests.find((each) => each.id === id);
     if (request?.client === undefined || this.#latestRequests.get(request.client) !== id) return [];

@@ -1,4 +1,4 @@
-/** Reads what JavaScript hides from the program itself: captured variables and private fields. A debugger sees them. */
+/** Uses the debugger to read what JavaScript hides from the program itself: captured variables and private fields. */
 import type { Runtime } from 'node:inspector';
 import { isRecord } from '../core/json.ts';
 
@@ -6,25 +6,24 @@ import { isRecord } from '../core/json.ts';
 const HANDLE = Symbol.for('murmuration.inspected');
 const HANDLE_SOURCE = `globalThis[Symbol.for(${JSON.stringify(HANDLE.description)})]`;
 
-/** What a bound function holds. */
+/** The internal slots of a bound function. */
 const BOUND = new Set(['[[TargetFunction]]', '[[BoundThis]]', '[[BoundArgs]]']);
 
 /**
- * The private fields of an object, and the variables that a function has captured below the top of its file. A call
- * takes about 0.3 ms.
+ * Returns an object's private fields, or a function's captured variables (except top-level ones). Takes about 0.3 ms.
  */
 export function hiddenValuesOf(object: object): readonly unknown[] {
   return hiddenEntriesOf(object).map(([, value]) => value);
 }
 
-/** Node can be built without a debugger, and its permission model forbids using one. */
+/** Node.js can be built without a debugger, and its permission model blocks access to the debugger. */
 export function hasDebugger(): boolean {
   return process.features.inspector && !('permission' in process);
 }
 
 type Entry = readonly [name: string, value: unknown];
 
-/** Like `hiddenValuesOf`, with the name of each value. Inner scopes come first. */
+/** Like `hiddenValuesOf`, but includes the name of each value. Inner scopes come first. */
 export function hiddenEntriesOf(object: object): readonly Entry[] {
   const session = new (process.getBuiltinModule('node:inspector').Session)();
   // Under Jest, `globalThis` is a sandbox that the debugger doesn't see.
@@ -62,14 +61,14 @@ interface Properties {
   readonly privateProperties?: readonly Runtime.InternalPropertyDescriptor[];
 }
 
-/** The outermost closure is the file itself, and the scopes beyond it are global. */
+/** Skips the outermost closure, which is the file itself, and the global scopes beyond it. */
 function capturedIn(chain: unknown): readonly Entry[] {
   const scopes = Array.isArray(chain) ? Array.from(chain).filter(isRecord) : [];
   const file = scopes.findLastIndex(({ description }) => String(description).startsWith('Closure'));
   return scopes.slice(0, Math.max(0, file)).flatMap(({ object }) => Object.entries(Object(object)));
 }
 
-/** The session belongs to this thread, so the answer is there when `post` returns. */
+/** The session runs on this thread, so the response is available as soon as `post` returns. */
 function answerOf<Answer>(
   post: (callback: (error: Error | null, answer: Answer) => void) => void,
 ): Answer {
@@ -77,6 +76,6 @@ function answerOf<Answer>(
   post((error, answer) => {
     outcome = { error, answer };
   });
-  if (outcome?.error !== null) throw outcome?.error ?? new Error('the debugger gave no answer');
+  if (outcome?.error !== null) throw outcome?.error ?? new Error("The debugger didn't respond");
   return outcome.answer;
 }

@@ -1,7 +1,4 @@
-/**
- * Detects nondeterminism: two copies of a process receive the same events. If their effects differ, something besides
- * the events influences them.
- */
+/** Detects nondeterminism by sending the same events to two copies of a process and comparing their effects. */
 import type { Millis } from '../core/ids.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Effect, Event, Process } from '../core/process.ts';
@@ -12,7 +9,7 @@ import type { UserCodeFact } from './facts.ts';
 export class DeterminismCheck implements Process<UserMessage> {
   readonly #first: Process<UserMessage>;
   readonly #second: Process<UserMessage>;
-  /** The copies have diverged, or the first has thrown, so the second is no longer run. */
+  /** Set once the copies diverge or the first one throws. After that, we stop running the second copy. */
   #isOver = false;
 
   constructor(first: Process<UserMessage>, second: Process<UserMessage>) {
@@ -23,7 +20,7 @@ export class DeterminismCheck implements Process<UserMessage> {
   step(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     const effects = this.#first.step(event, now);
     if (this.#isOver) return effects;
-    // If the first copy hung, the second would only hang for as long again.
+    // If the first copy hung, running the second would just hit the same timeout again.
     this.#isOver = effects.some((effect) => effect.kind === 'emit' && effect.fact.kind === 'threw');
     if (this.#isOver) return effects;
     const once = effects.filter(isCompared).map((effect) => JSON.stringify(effect));
@@ -55,7 +52,7 @@ export class DeterminismCheck implements Process<UserMessage> {
   }
 }
 
-/** Only the first copy records its states, so `state` facts are not compared. */
+/** Only the first copy records its states, so we don't compare `state` records. */
 function isCompared(effect: Effect<UserMessage>): boolean {
   return effect.kind !== 'emit' || effect.fact.kind !== 'state';
 }

@@ -1,6 +1,6 @@
 /**
- * The copy of a user's module whose invariants, checks, measures, and `sometimes` conditions judge a run. It passes them
- * the states that the nodes had, and makes sure that no call can change what another call sees.
+ * The copy of a user's module that evaluates invariants, checks, measures, and `sometimes` conditions. It passes these
+ * functions the recorded node states, and ensures that no call can change what another call sees.
  */
 import type { UnknownRecord } from '../core/json.ts';
 import { getOrInsert } from '../core/maps.ts';
@@ -15,10 +15,10 @@ import { hasDebugger } from './closures.ts';
 
 export type UserFunction = (argument: unknown) => unknown;
 
-/** Turns a record into the value that user code gets. */
+/** Converts a recorded state to the value that's passed to user code. */
 export type Reviver = (recorded: RecordedState) => unknown;
 
-/** User code read something that it can't be given. The message names it, and says how to fix that. */
+/** User code tried to read something that wasn't recorded. The message says what it was and how to fix the problem. */
 export class UnreadableError extends Error {}
 
 const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
@@ -29,7 +29,7 @@ const NEXT_ACCESS: Readonly<Partial<Record<Access, Access>>> = {
 const JUDGING_PARTS = ['invariants', 'checks', 'measures', 'sometimes'];
 const FAILED_WRITE = /read.only|not extensible|Cannot (?:add|delete|define|redefine)/;
 
-/** Whether an error is about a `#private` member, or `super` in a Set or Map, neither of which a restored object has. */
+/** Whether an error comes from a `#private` member or a `super` call in a Set or Map. Restored objects lack both. */
 export function needsInternals(error: unknown): boolean {
   return /private member|Receiver must be|incompatible receiver/.test(String(error));
 }
@@ -41,21 +41,21 @@ export class JudgingModule {
   readonly #reviver: StateReviver;
   /** The functions that are known to write to their argument. */
   readonly #access = new Map<UserFunction, Access>();
-  /** The names of the captured variables that handlers changed, and the first one that each function reads. */
+  /** The captured variables that handlers changed. `#capturedBy` has the first of them that each function reads. */
   readonly #captured: readonly string[];
   readonly #capturedBy = new Map<UserFunction, string | undefined>();
-  /** For each function, whether it may compare a value with each constant. */
+  /** Caches, for each function and constant, whether the function might compare a value to that constant. */
   readonly #compared = new Map<UserFunction | undefined, Map<string, boolean>>();
   #judge: UserFunction | undefined;
-  /** The errors that the current call has caught, and that the original state wouldn't have caused. */
+  /** Errors that the current call caught, but that wouldn't have occurred with the original state. */
   #caught: unknown[] = [];
   #isCalling = false;
   #unreadable: UnreadableError | undefined;
 
   /**
-   * @param code The module with the judging functions.
+   * @param code The module that defines the invariants and checks.
    * @param protocol The module that the nodes ran, if any.
-   * @param changed The variables of `protocol` that its handlers changed. This copy still has their initial values.
+   * @param changed The variables in `protocol` that its handlers changed. This copy still has their initial values.
    */
   constructor(code: string, protocol: string | undefined, changed: readonly string[]) {
     this.realm = Realm.of(code);
@@ -94,14 +94,13 @@ export class JudgingModule {
     });
   }
 
-  /** Everything that the functions can remember from one call to the next. */
+  /** Returns everything that the functions can remember from one call to the next. */
   memory(): readonly unknown[] {
     return [this.exported, ...this.#instance.variables()];
   }
 
   /**
-   * Calls a function. If it throws, that may be because it wrote to a read-only argument, so it's called again with
-   * one that it can write to.
+   * Calls a function. If it throws a TypeError, it may have written to a read-only argument, so we retry with a copy.
    * @param argument Builds the argument from recorded states.
    * @throws {UnreadableError} even if the function catches it.
    */
@@ -115,7 +114,7 @@ export class JudgingModule {
           judge,
           argument((recorded) => this.#reviver.revive(recorded, given)),
         );
-        // Any write succeeds on a deep copy, so a failed one is the function's own doing.
+        // Every write to a deep copy succeeds, so a failed write must be the function's own fault.
         const caught = this.#caught.find((error) => given !== 'deep-copy' || needsInternals(error));
         if (caught !== undefined) throw caught;
         if (access !== first) this.#access.set(judge, access);
@@ -141,7 +140,7 @@ export class JudgingModule {
       this.#caught.push(error);
   }
 
-  /** Looks in all code that the current function could call, which excludes only the other judging functions. */
+  /** Searches all the code that the current function could call, which is everything but the other check functions. */
   #isCompared(name: string): boolean {
     const known = getOrInsert(this.#compared, this.#judge, () => new Map());
     return getOrInsert(known, name, () => {
@@ -199,12 +198,12 @@ function hideArrayNature(realm: Realm): void {
   );
 }
 
-/** The error may come from either realm. */
+/** Compares names instead of using `instanceof`, because the error can come from either realm. */
 function isTypeError(error: unknown): boolean {
   return Reflect.get(Object(error), 'name') === 'TypeError';
 }
 
-/** The protocol's values. Where a separate file of checks imports the same class or constant, its own copy is used. */
+/** Returns the protocol's values. If a separate checks file imports the same class or constant, prefers that copy. */
 function withSharedValues(
   protocol: string,
   own: ReadonlyMap<string, unknown>,

@@ -1,4 +1,4 @@
-/** Liars for a user's protocol. They work on any messages, without knowing what the messages mean. */
+/** Byzantine strategies for custom protocols. They work on any message, without knowing what it means. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import { isArray, isRecord, type Json, type JsonObject } from '../core/json.ts';
 import { mapValues } from '../core/maps.ts';
@@ -12,22 +12,22 @@ import type { ProtocolLiar, UserMessage } from './plan.ts';
 /** What each strategy does, for the documentation. */
 export const LIAR_DOCS: Readonly<Record<ProtocolLiar, string>> = {
   equivocate:
-    'two honest nodes under one name, with different inputs, that hear messages in different orders; each half of the peers hears one of them',
+    'runs two honest copies of the node that have different inputs and see messages in different orders, and shows each copy to half of the peers',
   forge:
-    'replaces one part of a message by what stood there in another one, differently for each half of the peers',
+    'sends half of the peers forged messages, in which some fields are replaced with values seen in other messages',
   silent: 'sends nothing',
-  omit: 'leaves out half of its messages',
-  replay: 'sends an earlier message in place of every other one',
+  omit: 'drops half of its messages',
+  replay: 'replaces half of its messages with earlier ones',
   alter:
-    'changes numbers, texts and booleans in its messages, differently for each half of the peers',
+    'changes the numbers, strings, and booleans in its messages, differently for each half of the peers',
 };
 
 type Send = Extract<Effect<UserMessage>, { kind: 'send' }>;
 
-/** Replaces each send of an honest process with any number of others. */
+/** Replaces one send from an honest process with any number of sends. */
 type Distort = (send: Send) => readonly Send[];
 
-/** Wraps an honest process, distorts its messages and discards its facts. */
+/** Wraps an honest process, distorts its messages, and discards its trace records. */
 export class DistortingProcess implements Process<UserMessage> {
   readonly #honest: Process<UserMessage>;
   readonly #distort: Distort;
@@ -61,7 +61,7 @@ export class DistortingProcess implements Process<UserMessage> {
   }
 }
 
-/** The distortion of a simple strategy. See `EquivocatingProcess` for `equivocate`, and `Forger` for `forge`. */
+/** Implements the simple strategies. See `EquivocatingProcess` for `equivocate` and `Forger` for `forge`. */
 export function distortionOf(
   strategy: Exclude<ProtocolLiar, 'equivocate' | 'forge'>,
   ids: readonly NodeId[],
@@ -89,13 +89,13 @@ export function distortionOf(
   }
 }
 
-/** The most messages that `replay` remembers. */
+/** The maximum number of messages that `replay` remembers. */
 const REPLAYED_MAX = 100;
 
 /**
- * Numbers go up for one half of the peers, and down for the other. Texts and booleans have few alternatives, so they
- * change for only one half; a node's id becomes that of another node. The kind of a message is kept, or receivers would
- * ignore the message.
+ * Raises numbers for half of the peers and lowers them for the rest. Strings and booleans have few alternatives, so
+ * they change for only half of the peers. A node ID is replaced with another node's ID. We keep the message's `kind`,
+ * because receivers would otherwise ignore the message.
  */
 function alter(value: Json, by: 1 | -1, ids: readonly NodeId[]): Json {
   if (typeof value === 'number') return value + by * Math.max(1, Math.abs(value));
@@ -109,17 +109,17 @@ function otherText(text: string, ids: readonly NodeId[]): string {
   return place < 0 ? `${text}*` : (ids[(place + 1) % ids.length] ?? text);
 }
 
-/** How many different values a forger remembers for each path in a message. */
+/** The maximum number of distinct values that `Forger` remembers for each path in a message. */
 const SEEN_MAX = 20;
 
 /**
- * Replaces parts of messages by values seen at the same path in other messages: a vote for another candidate, another
- * command under the same number. The deceived half of the peers always gets the same replacement for a value.
+ * Replaces parts of messages with values seen at the same path in other messages, such as a vote for another candidate.
+ * Only half of the peers are deceived, and they always get the same replacement for a given value.
  */
 export class Forger {
   readonly #random: Random;
   readonly #ids: readonly NodeId[];
-  /** The values seen so far, by the kind of the message and the path of the part. */
+  /** The values seen so far, keyed by message kind and path. */
   readonly #seen = new Map<string, Json[]>();
   readonly #forged = new Map<string, Json>();
 
@@ -140,7 +140,7 @@ export class Forger {
   readonly distort: Distort = (send) => {
     const { kind, body } = send.body;
     this.observe(send.body);
-    // One half of the peers receives the true message.
+    // Half of the peers receive the original message.
     if (this.#ids.indexOf(send.to) % 2 === 0) return [send];
     return [{ ...send, body: userMessageOf(this.#forge(body, kind)) }];
   };
@@ -162,7 +162,7 @@ export class Forger {
   }
 }
 
-/** Makes up a value when no other was seen; undefined if that is not possible. */
+/** Makes up a replacement when we haven't seen any other value. Returns undefined for types that it can't alter. */
 function invent(value: Json): Json | undefined {
   if (typeof value === 'boolean') return !value;
   if (typeof value === 'number') return value + 1;
@@ -172,14 +172,14 @@ function invent(value: Json): Json | undefined {
 /** The probability that a part is replaced. */
 const FORGED_SHARE = 0.25;
 
-/** Maps the direct parts of a value, except its `kind`. All items of an array share one path. */
+/** Maps over a value's direct children, except for `kind`. All items in an array share one path. */
 function mapParts(value: Json, path: string, change: (part: Json, path: string) => Json): Json {
   if (isArray(value)) return value.map((item) => change(item, `${path}.#`));
   if (!isRecord(value)) return value;
   return mapValues(value, (item, key) => (key === 'kind' ? item : change(item, `${path}.${key}`)));
 }
 
-/** All parts of a message with their paths. */
+/** Returns every part of a message, along with its path. */
 function partsOf(value: Json, path: string): readonly (readonly [string, Json])[] {
   const parts: (readonly [string, Json])[] = [[path, value]];
   mapParts(value, path, (part, at) => {
@@ -190,9 +190,9 @@ function partsOf(value: Json, path: string): readonly (readonly [string, Json])[
 }
 
 /**
- * Runs two honest processes under one id: peers at even indices receive the messages of the first, the other peers
- * those of the second. The second process receives some messages only after the next one of their kind. So the two
- * diverge, each consistent in itself, even in protocols without inputs.
+ * Runs two honest processes under one ID. Peers at even indices hear from the first, and the rest hear from the second.
+ * The second process receives some messages late, after the next message of the same kind. This makes the two processes
+ * diverge even in protocols without inputs, while each one stays self-consistent.
  */
 export class EquivocatingProcess implements Process<UserMessage> {
   readonly #halves: readonly [Process<UserMessage>, Process<UserMessage>];
@@ -235,7 +235,7 @@ export class EquivocatingProcess implements Process<UserMessage> {
 
   #route(send: Send, half: number): readonly Send[] {
     const isDelivered = this.#ids.indexOf(send.to) % 2 === half;
-    // An honest node would have sent the messages of the first process to the peers of the second as well.
+    // An honest node would have sent the first process's messages to the second process's peers too.
     if (half === 0 && !isDelivered) this.#lies.countExpected(send);
     if (half === 1 && isDelivered) this.#lies.countSent(send);
     return isDelivered ? [send] : [];
@@ -255,24 +255,21 @@ export class EquivocatingProcess implements Process<UserMessage> {
   }
 }
 
-/** The share of messages that the second process receives out of order. */
+/** The probability that a message to the second process is held back. */
 const LATE_SHARE = 0.2;
 
 interface OwnLiarOptions extends Omit<HandlerOptions, 'saved' | 'extend'> {
   readonly honest: Process<UserMessage>;
 }
 
-/**
- * Runs a liar that a user wrote (`Liar` in `index.ts`) between an honest process and its peers. The honest process does
- * not notice.
- */
+/** Runs a custom Byzantine strategy (`Liar` in `index.ts`) between an unsuspecting honest process and its peers. */
 export class OwnLiar implements Process<UserMessage> {
   readonly #honest: Process<UserMessage>;
   readonly #liar: HandlerProcess;
   readonly #lies = new LieCounter();
-  /** The messages of `sendLater`, by the name of their timer. */
+  /** Pending `sendLater` messages, keyed by timer name. */
   readonly #delayed = new Map<string, Send>();
-  /** The delays of the messages that the liar's current step has sent with `sendLater`. */
+  /** The delays of the messages that the strategy passed to `sendLater` in the current step. */
   readonly #delays = new Map<UserMessage, Millis>();
   #delayedCount = 0;
 
@@ -283,10 +280,10 @@ export class OwnLiar implements Process<UserMessage> {
       saved: undefined,
       extend: (sendToPeer) => ({
         sendLater: (ms: unknown, to: unknown, message: unknown) => {
-          // A negative delay is no mistake: the message is overdue, and leaves at once.
+          // A negative delay is allowed. It means that the message is overdue, so it's sent immediately.
           if (Number.isNaN(Number(ms))) {
             throw new RangeError(
-              `node.sendLater(ms, to, message): ms is ${String(ms)}; it has to be a number`,
+              `node.sendLater(ms, to, message): ms must be a number, but got ${String(ms)}`,
             );
           }
           const sent = toSendable(toPlainData(message, 'message'), options.plan.messageBytesMax);
@@ -308,7 +305,7 @@ export class OwnLiar implements Process<UserMessage> {
     }
     if (event.kind !== 'message')
       return [...this.#stepLiar(event, now), ...this.#stepHonest(event, now)];
-    // A copy, as the liar may change it, and without the codec other receivers get the same object.
+    // Copy the message, because the strategy might modify it, and receivers share one object if the codec is skipped.
     const body = { ...event.body, body: toPlainData(event.body.body, 'message') };
     const liarEvent = handlerCall('message', [body.body, event.from]);
     return [...this.#stepLiar(liarEvent, now), ...this.#stepHonest({ ...event, body }, now)];
@@ -318,13 +315,13 @@ export class OwnLiar implements Process<UserMessage> {
     return this.#lies.view();
   }
 
-  /** The honest node takes a step, and the liar decides what becomes of its messages. */
+  /** Steps the honest process, and lets the strategy decide what happens to its messages. */
   #stepHonest(event: Event<UserMessage>, now: Millis): readonly Effect<UserMessage>[] {
     return this.#honest.step(event, now).flatMap((effect): readonly Effect<UserMessage>[] => {
       if (effect.kind === 'emit') return [];
       if (effect.kind !== 'send') return [{ ...effect, timer: `${HONEST_TIMER}${effect.timer}` }];
       this.#lies.countExpected(effect);
-      // A copy, as the liar may change it, and the sends of a broadcast share their body.
+      // Copy the message, because the strategy might modify it, and all sends in a broadcast share one body.
       const message = toPlainData(effect.body.body, 'message');
       return this.#stepLiar(handlerCall('send', [message, effect.to]), now);
     });
@@ -342,7 +339,7 @@ export class OwnLiar implements Process<UserMessage> {
         return [];
       }
       if (effect.kind !== 'emit') return [{ ...effect, timer: `${LIAR_TIMER}${effect.timer}` }];
-      // Only a liar's errors and log lines are recorded.
+      // Record only the strategy's errors and log lines.
       return ['threw', 'log'].includes(effect.fact.kind) ? [effect] : [];
     });
     this.#delays.clear();
@@ -364,17 +361,17 @@ function untag(timer: string): readonly [prefix: string, name: string] {
   return [timer.slice(0, end), timer.slice(end)];
 }
 
-/** The event that makes a `HandlerProcess` call the handler of this name. */
+/** Builds the event that makes a `HandlerProcess` call the named handler. */
 function handlerCall(name: string, args: readonly Json[]): Event<UserMessage> {
   return { kind: 'command', name, args: [...args] };
 }
 
 /**
- * Counts lies by comparing what a liar sends each peer with what an honest node would have sent. The order does not
- * matter: a message that is only late is not a lie.
+ * Counts false messages by comparing what a Byzantine node sends each peer with what an honest node would have sent.
+ * Order doesn't matter, so a message that's merely late doesn't count.
  */
 class LieCounter {
-  /** By receiver and message: how often it was expected, minus how often it was sent. */
+  /** For each receiver and message, the number of times it was expected minus the number of times it was sent. */
   readonly #balance = new Map<string, number>();
 
   countExpected(send: Send): void {
@@ -389,7 +386,7 @@ class LieCounter {
     const balances = [...this.#balance.values()];
     const missing = balances.reduce((sum, count) => sum + Math.max(0, count), 0);
     const added = balances.reduce((sum, count) => sum + Math.max(0, -count), 0);
-    // A changed message appears both as missing and as added, but is one lie.
+    // An altered message shows up as both missing and added, but it should count only once.
     return { lies: Math.max(missing, added) };
   }
 

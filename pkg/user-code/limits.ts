@@ -1,33 +1,27 @@
-/**
- * Limits on what a user's process may do at once. A bug in it must be reported, and must not stop
- * the lab.
- */
+/** Limits on how much a user's process can do at a time, so that a bug is reported instead of hanging Murmuration. */
 import { type Json, isArray } from '../core/json.ts';
 import type { Millis } from '../core/ids.ts';
 import { encode } from '../wire/codec.ts';
 import { userMessageOf } from './plain-data.ts';
 import type { UserMessage } from './plan.ts';
 
-/** The most messages, timers and facts that one step may produce. */
+/** The maximum number of messages, timers, and trace records that one step can produce. */
 export const EFFECTS_MAX = 100_000;
 
-/** The most timers of one node that may fire within a millisecond. */
+/** The maximum number of timers that can fire on one node within a millisecond. */
 const FIRINGS_MAX = 10_000;
 
-/** The bytes that a frame adds to its message. */
+/** The number of bytes that framing adds to a message. */
 const FRAME_OVERHEAD_BYTES = 64;
 
-/** Detects timers that set themselves again without a delay, which would keep time from advancing. */
+/** Detects timers that keep resetting themselves with no delay, which would stop time from advancing. */
 export class TimerRateLimit {
   #sinceMs = -Infinity;
   #firings = 0;
 
-  /**
-   * Counts a timer that has fired.
-   * @throws {RangeError} that names the timer, if the limit is exceeded.
-   */
+  /** Counts a fired timer, and throws a `RangeError` that names the timer if the limit is exceeded. */
   countFiring(timer: string, now: Millis): void {
-    // The model checker reuses a process at earlier times too.
+    // Time can go backward, because the model checker reuses processes.
     if (now >= this.#sinceMs + 1 || now < this.#sinceMs) {
       this.#sinceMs = now;
       this.#firings = 0;
@@ -35,14 +29,14 @@ export class TimerRateLimit {
     this.#firings += 1;
     if (this.#firings <= FIRINGS_MAX) return;
     throw new RangeError(
-      `${FIRINGS_MAX} timers have rung within a millisecond, the last one is ${JSON.stringify(timer)}: one that sets itself again needs a delay`,
+      `More than ${FIRINGS_MAX} timers fired within one millisecond, most recently ${JSON.stringify(timer)}. A timer that resets itself needs a nonzero delay.`,
     );
   }
 }
 
 /**
- * Wraps a body in a message, and checks its size.
- * @param bytesMax Absent: the transport has a limit of its own.
+ * Wraps a body in a message and checks its size.
+ * @param bytesMax If undefined, we skip the check, because the transport enforces its own limit.
  * @throws {RangeError} if the message is too large for a link.
  */
 export function toSendable(body: Json, bytesMax: number | undefined): UserMessage {
@@ -54,11 +48,11 @@ export function toSendable(body: Json, bytesMax: number | undefined): UserMessag
   const bytes = end - start + FRAME_OVERHEAD_BYTES;
   if (bytes <= bytesMax) return message;
   throw new RangeError(
-    `a message has ${bytes} bytes; links carry ${bytesMax} at most (network.frameBytesMax)`,
+    `The message is ${bytes} bytes, which exceeds the limit of ${bytesMax} (network.frameBytesMax)`,
   );
 }
 
-/** An upper bound: 9 bytes per number, and 3 bytes of UTF-8 per UTF-16 code unit. */
+/** Returns an upper bound on the encoded size, assuming 9 bytes per number and 3 bytes per UTF-16 code unit. */
 function bytesAtMost(value: Json): number {
   if (typeof value === 'string') return 5 + 3 * value.length;
   if (typeof value !== 'object' || value === null) return 9;

@@ -1,6 +1,6 @@
 /**
- * Aborts user code that never returns, and finds the line of its loop. Node can stop JavaScript after a timeout, but
- * does not report where it was. So an aborted step runs once more under the profiler.
+ * Aborts user code that never returns, and finds the line where it loops. Node.js can stop JavaScript after a timeout,
+ * but it doesn't report where the code was, so we rerun the aborted step under the profiler.
  */
 import { Session, type Profiler } from 'node:inspector';
 import { createContext, Script } from 'node:vm';
@@ -10,7 +10,7 @@ import type { Fact } from '../core/process.ts';
 import { userCodeTimeouts, TimeLimitError, extendedLimit } from './timeouts.ts';
 
 /**
- * Runs a task that may be repeated, with a time limit that starts again if the process hardly ran.
+ * Runs a task with a time limit, and retries if the process was starved of CPU. The task must be safe to repeat.
  * @throws {TimeLimitError}
  */
 export function runWithTimeLimit<T>(task: () => T, limitMs = userCodeTimeouts.stepMs): T {
@@ -28,9 +28,9 @@ const context = createContext(holder);
 const CALL = new Script('call()');
 
 /**
- * Runs a task with a time limit. A call costs about 50 us, so the simulator wraps many steps in one call; only
- * real-time nodes wrap each step.
- * @throws {TimeLimitError} when the time is over. No more of the task runs, not even its `finally` blocks.
+ * Runs a task with a time limit. Each call costs about 50 microseconds, so the simulator wraps many steps in one call.
+ * Only real-time nodes wrap each step individually.
+ * @throws {TimeLimitError} on timeout. The task stops immediately, without running its `finally` blocks.
  */
 export function runOnce<T>(task: () => T, timeout: number): T {
   const began = process.cpuUsage();
@@ -52,14 +52,14 @@ export function runOnce<T>(task: () => T, timeout: number): T {
   return result.value;
 }
 
-/** After this many ms, a batch of calls takes no more items. */
+/** A batch stops taking new items after this many milliseconds. */
 const BATCH_MS = 20;
 
 /**
- * Visits items in order until a visit returns something. Many visits share one time limit, which keeps them cheap, and
- * the limit starts again with each batch, so that a long list is not taken for a loop without end.
- * A visit that was aborted while the process was starved is repeated.
- * @throws {TimeLimitError} when a visit does not return.
+ * Visits items in order until a visit returns a value. To keep visits cheap, each batch of them shares one time limit.
+ * The limit resets for every batch, so that a long list isn't mistaken for an infinite loop. If a visit is aborted
+ * while the process is starved of CPU, we retry it.
+ * @throws {TimeLimitError} if a visit doesn't return.
  */
 export function findWithTimeLimit<T, R>(
   items: readonly T[],
@@ -80,16 +80,13 @@ export function findWithTimeLimit<T, R>(
   return found;
 }
 
-/**
- * Fails the node whose step did not return.
- * @returns the node, and the fact that reports the failure.
- */
+/** Fails the node whose step didn't return. Returns the node's ID and the trace record that reports the failure. */
 type AbortStep = () => { readonly node: NodeId; readonly fact: Fact };
 
-/** Aborts the step that is running; undefined between steps. */
+/** Aborts the current step. Undefined between steps. */
 let abortCurrentStep: AbortStep | undefined;
 
-/** Runs a step of a node, and registers how `runGuarded` can abort it. */
+/** Runs a node's step, and registers the callback that `runGuarded` uses to abort it. */
 export function runAbortableStep(abort: AbortStep, step: () => void): void {
   abortCurrentStep = abort;
   step();
@@ -97,9 +94,9 @@ export function runAbortableStep(abort: AbortStep, step: () => void): void {
 }
 
 /**
- * Runs a batch of steps under one time limit, and aborts the step that does not return.
- * @returns the node whose step was aborted and a fact that reports it; undefined if all steps returned.
- * @throws {TimeLimitError} if the process hardly ran. The run must begin again, with the `extendedLimit`.
+ * Runs a batch of steps under one time limit, and aborts any step that doesn't return.
+ * @returns the node whose step was aborted and a trace record that reports it, or undefined if all steps returned.
+ * @throws {TimeLimitError} if the process was starved of CPU. The caller must restart the run with `extendedLimit`.
  */
 export function runGuarded(steps: () => void, limitMs: number): ReturnType<AbortStep> | undefined {
   try {
@@ -114,12 +111,12 @@ export function runGuarded(steps: () => void, limitMs: number): ReturnType<Abort
   }
 }
 
-/** How long the second attempt is profiled, in ms. */
+/** How long to profile the rerun. */
 const PROFILE_MS = 500;
 
 /**
- * Runs a task that did not return once more, under the sampling profiler.
- * @returns the line of `file`, counted from 1, in which the task spends most time; undefined if there are no samples.
+ * Reruns a task that hung, this time under the sampling profiler.
+ * @returns the 1-based line in `file` where the task spends the most time, or undefined if there are no samples.
  */
 export function findLoopLine(task: () => unknown, file: string): number | undefined {
   const session = new Session();
@@ -132,7 +129,7 @@ export function findLoopLine(task: () => unknown, file: string): number | undefi
     // The task is expected to time out again.
   }
   let profile: Profiler.Profile | undefined;
-  // The session belongs to this thread, so the answer is here when `post` returns.
+  // The session runs on this thread, so the response is available as soon as `post` returns.
   session.post('Profiler.stop', (_, answer) => {
     profile = answer?.profile;
   });

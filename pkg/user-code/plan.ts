@@ -1,13 +1,13 @@
-/** The plan of a run of a user's protocol, and the type of its messages. */
+/** The run plan and message type for a custom protocol. */
 import type { CrashPoint } from '../core/crash-point.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 
-/** The strategies of liars that work with messages of any kind (`liars.ts`). */
+/** The Byzantine strategies that work with any message format (see `liars.ts`). */
 export const PROTOCOL_LIARS = ['equivocate', 'forge', 'silent', 'omit', 'replay', 'alter'] as const;
 export type ProtocolLiar = (typeof PROTOCOL_LIARS)[number];
 
-/** A request of a client to a node, and when it is due. */
+/** A client request to a node, and the time when it's due. */
 export interface PlannedRequest {
   readonly id: number;
   readonly atMs: number;
@@ -15,8 +15,8 @@ export interface PlannedRequest {
   readonly name: string;
   readonly args: Json;
   /**
-   * The client that issues the request, once its previous request was answered or `timeoutMs` has passed. Absent: the
-   * request waits for no other.
+   * The client that issues this request after its previous request gets a response or `timeoutMs` elapses. If absent,
+   * the request doesn't wait for any other request.
    */
   readonly client?: number;
 }
@@ -24,47 +24,47 @@ export interface PlannedRequest {
 export interface ProtocolPlan {
   readonly experiment: 'protocol';
   readonly ids: readonly NodeId[];
-  /** The peers that each node can send to; absent: all nodes. */
+  /** The peers that each node can send to. If absent, every node can send to every other node. */
   readonly speaksTo?: Readonly<Record<string, readonly NodeId[]>>;
   readonly inputs: Readonly<Record<string, Json>>;
   readonly settings: Json;
   readonly requests: readonly PlannedRequest[];
-  /** The timeout of clients that wait for answers. */
+  /** How long a client waits for a response. */
   readonly timeoutMs?: number;
-  /** All requests read or write registers. */
+  /** Whether every request is a register read or write. */
   readonly asksRegisters: boolean;
-  /** The bundle of the user's file; absent for an external program. */
+  /** The bundled code from the user's file. Absent for an external program. */
   readonly code?: string;
-  /** The bundle of the file that judges the run. */
+  /** The bundled code from the file that defines the checks. */
   readonly checks?: string;
-  /** The command and arguments of an external program that answers events with lines of JSON. */
+  /** The command and arguments for an external program, which responds to each event with a line of JSON. */
   readonly program?: readonly string[];
   readonly f: number;
-  /** The largest message that links carry, in bytes; absent: the default of links. */
+  /** The maximum message size in bytes. If absent, the link's default limit applies. */
   readonly messageBytesMax?: number;
   readonly forMs?: number;
   /** The run ends this long after the last request and the last fault. */
   readonly settleMs?: number;
-  /** Each request must be answered within this time after it arrived, or after the last fault ended. */
+  /** Each request must get a response within this time after it arrives, or after the last fault ends. */
   readonly answerMs?: number;
-  /** What a run without `forMs` and `settleMs` waits for. */
+  /** What the run waits for if neither `forMs` nor `settleMs` is set. */
   readonly until: 'decided' | 'answered';
-  /** Two copies of each node get the same events and are compared. */
+  /** Whether to run two copies of each node with the same events and compare them. */
   readonly twice: boolean;
-  /** The most messages that a node may send. */
+  /** The maximum number of messages that a node can send. */
   readonly sendsMax?: number;
-  /** Nodes are not notified of deaths. */
+  /** If set, nodes aren't notified of crashes. */
   readonly hideDeaths?: true;
-  /** The protocol has invariants: nodes record each new state. */
+  /** Whether the protocol has invariants, in which case nodes record each new state. */
   readonly watched: boolean;
-  /** The fields of the state that are recorded. Absent: all. */
+  /** The state fields to record. If absent, all fields are recorded. */
   readonly watch?: readonly string[];
   readonly liars: readonly NodeId[];
   readonly liarStrategy: ProtocolLiar | 'own';
-  /** The bundle of a liar that the user wrote. */
+  /** The bundled code for a custom Byzantine strategy. */
   readonly liarCode?: string;
   readonly crashes: readonly CrashPoint[];
-  /** When the time of day of which nodes jumps, and by how much. */
+  /** Jumps in the wall clock. Each entry says which nodes are affected, when, and by how much. */
   readonly jumps?: readonly {
     readonly nodes: readonly NodeId[];
     readonly atMs: number;
@@ -72,15 +72,15 @@ export interface ProtocolPlan {
   }[];
 }
 
-/** Whether the time ends a run, and not the decisions or answers of its nodes. */
+/** Whether the run ends based on time, rather than when its nodes have decided or responded. */
 export function isTimed({ forMs, settleMs }: Pick<ProtocolPlan, 'forMs' | 'settleMs'>): boolean {
   return forMs !== undefined || settleMs !== undefined;
 }
 
-/** Real clocks never show a time before 1970, so a jump must not lead there. */
+/** Real clocks never show a time before 1970, so we start late enough that a backward jump stays after it. */
 const JUMPING_CLOCK_START_MS = 1e12;
 
-/** The time of day of a node, whose own clock shows `now`. */
+/** Returns a node's wall-clock time when its monotonic clock reads `now`. */
 export function timeOfDay(
   { jumps }: Pick<ProtocolPlan, 'jumps'>,
   self: NodeId,
@@ -94,7 +94,7 @@ export function timeOfDay(
   );
 }
 
-/** A message of a user's protocol. `kind` is for counting: that of the body, if it has one. */
+/** A message in a custom protocol. `kind` is used for traffic statistics, and comes from the body if it has one. */
 export interface UserMessage {
   readonly kind: string;
   readonly body: Json;

@@ -1,18 +1,18 @@
-/** Reads what an external program writes: its answers, and the traceback with which it ends. */
+/** Parses an external program's output: its responses, and its traceback if it exits with an error. */
 import { basename } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { isRecord, tryParseJson } from '../core/json.ts';
 import { asRecord } from '../wire/schema.ts';
 
-/** A string, or a number that JSON lacks or that may have more digits than JavaScript keeps. */
+/** Matches a string, a number that isn't valid JSON, or a number that may have too many digits for JavaScript. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|-?Infinity|NaN|-?\d[\d.eE+-]{15,}/g;
 const MAY_BE_INEXACT = /\d{16}|Infinity|NaN/;
 const MARK = '\u{E000}';
 
 /**
- * Parses an answer. In its state, numbers that JavaScript cannot hold become strings, as they do in snapshots.
- * @returns undefined if the line is no JSON object.
- * @throws {RangeError} that names the place of such a number in an effect, which would not arrive as it was sent.
+ * Parses a response. In the state, numbers that JavaScript can't represent become strings, as they do in snapshots.
+ * @returns undefined if the line isn't a JSON object.
+ * @throws {RangeError} if an effect contains such a number, because the number wouldn't arrive intact.
  */
 export function parseAnswer(line: string): Readonly<Record<string, unknown>> | undefined {
   const marked = MAY_BE_INEXACT.test(line)
@@ -33,7 +33,7 @@ function isExact(token: string): boolean {
 function refuseMarked(value: unknown, path: string): void {
   if (typeof value === 'string' && value.startsWith(MARK)) {
     throw new RangeError(
-      `${path} is ${value.slice(1, 40)}${value.length > 40 ? '...' : ''}, which no message can carry: send it as a string`,
+      `${path} is ${value.slice(1, 40)}${value.length > 40 ? '...' : ''}, which can't be serialized as a number. Send it as a string instead.`,
     );
   }
   if (typeof value !== 'object' || value === null) return;
@@ -41,9 +41,9 @@ function refuseMarked(value: unknown, path: string): void {
     refuseMarked(item, Array.isArray(value) ? `${path}[${key}]` : `${path}.${key}`);
 }
 
-/** A program has ended with an error in a known line. */
+/** An external program exited with an error at a known line. */
 export class ProgramError extends Error {
-  /** `file:line` */
+  /** The location, as `file:line`. */
   readonly where: string;
 
   constructor(message: string, where: string) {
@@ -52,10 +52,10 @@ export class ProgramError extends Error {
   }
 }
 
-/** The lines of Python's own files, of packages and of the lab's module are not the user's. */
+/** Matches files that aren't the user's: Python's standard library, installed packages, and `murmuration.py`. */
 const FOREIGN_FILE = /^<|[/\\]lib[/\\]python\d|(?:site|dist)-packages|(?:^|[/\\])murmuration\.py$/i;
 
-/** The error of a Python traceback, at the last line of the user's own files; undefined without a traceback. */
+/** Extracts the error from a Python traceback, located at the user's last frame. Undefined if there's no traceback. */
 export function tracebackError(log: readonly string[]): ProgramError | undefined {
   const lines = log.map((line) => stripVTControlCharacters(line));
   const frames = lines.flatMap((line, place) => {

@@ -1,4 +1,4 @@
-/** Runs an external program in any language as a process: an event is a line of JSON, and so is the answer. */
+/** Runs an external program in any language as a process. Each event and each response is one line of JSON. */
 import { millis, type Millis, type NodeId } from '../core/ids.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import { BACK, DOWN, type Effect, type Event, type Process } from '../core/process.ts';
@@ -26,7 +26,7 @@ export class ProgramProcess implements Process<UserMessage> {
   #state: Json | undefined;
   #recordedState: Json | undefined;
 
-  /** @param copy Distinguishes the copies of one node, each of which has its own program. */
+  /** @param copy Distinguishes between copies of the same node, each of which runs its own instance of the program. */
   constructor(options: UserProcessOptions, copy: string) {
     this.#options = options;
     const { self, plan, random, saved, isReal } = options;
@@ -46,7 +46,7 @@ export class ProgramProcess implements Process<UserMessage> {
       ...(saved === undefined ? {} : { saved }),
     };
     this.#program.notify({ event: init, now: 0 });
-    // In real time, the program must have started before the run begins.
+    // In real time, wait for the program to finish starting up before the run starts.
     if (isReal) this.#program.waitForAnswers();
   }
 
@@ -77,7 +77,7 @@ export class ProgramProcess implements Process<UserMessage> {
     return effects;
   }
 
-  /** The state, if the program reports one: `{"effects": [...], "state": ...}`. */
+  /** Returns the state, if the program reports one in `{"effects": [...], "state": ...}`. */
   view(): JsonObject {
     return this.#state === undefined ? {} : { state: this.#state };
   }
@@ -90,8 +90,8 @@ export class ProgramProcess implements Process<UserMessage> {
   }
 
   /**
-   * The event as the program receives it; undefined for events that are not passed on. For a client's request, this
-   * also appends the `request` fact and the client's next timer to `effects`.
+   * Converts an event to the program's format, or returns undefined if the program shouldn't see it. For a client
+   * request, this also appends the `request` trace record and the client's next timer to `effects`.
    */
   #toProgramEvent(
     event: Event<UserMessage>,
@@ -139,7 +139,7 @@ export class ProgramProcess implements Process<UserMessage> {
     return [...asked, ...changed];
   }
 
-  /** Invariants need each new state in the trace. */
+  /** Stores the new state, and records it in the trace if invariants need it. */
   #updateState(whole: Json, { kind, from, timer }: JsonObject): readonly Effect<UserMessage>[] {
     const { watched, watch } = this.#options.plan;
 
@@ -162,9 +162,9 @@ export class ProgramProcess implements Process<UserMessage> {
   }
 
   /**
-   * Parses one effect of the program: `{"send": "n2", "message": ...}`, `{"after": 10, "timer": "tick"}`,
+   * Parses one of the program's effects: `{"send": "n2", "message": ...}`, `{"after": 10, "timer": "tick"}`,
    * `{"cancel": "tick"}`, `{"decide": value}`, `{"answer": id, "value": ...}`, `{"save": value}`,
-   * `{"emit": name, "data": ...}` or `{"log": text}`.
+   * `{"emit": name, "data": ...}`, or `{"log": text}`.
    */
   #parseEffect(effect: Readonly<Record<string, unknown>>, path: string): Effect<UserMessage> {
     checkPayloadField(effect, path);
@@ -174,7 +174,7 @@ export class ProgramProcess implements Process<UserMessage> {
       const to = this.#peers.find((id) => id === effect['send']);
       if (to === undefined) {
         throw new RangeError(
-          `${path}.send is ${JSON.stringify(effect['send'])}: no peer of ${this.#options.self}`,
+          `${path}.send is ${JSON.stringify(effect['send'])}, which isn't a peer of ${this.#options.self}`,
         );
       }
       const body = toSendable(data('message'), this.#options.plan.messageBytesMax);
@@ -190,7 +190,7 @@ export class ProgramProcess implements Process<UserMessage> {
       return { kind: 'clearTimer', timer };
     }
     if (has('decide')) {
-      if (this.#decided) throw new Error(`${this.#options.self} has decided already`);
+      if (this.#decided) throw new Error(`${this.#options.self} has already decided`);
       this.#decided = true;
       return emit({ kind: 'decide', value: data('decide') });
     }
@@ -206,12 +206,12 @@ export class ProgramProcess implements Process<UserMessage> {
     if (has('log'))
       return emit({ kind: 'log', text: String(effect['log']).slice(0, LOG_CHARS_MAX) });
     throw new TypeError(
-      `${path} is ${JSON.stringify(effect)}; an effect has one of send, after, cancel, decide, answer, save, emit, log`,
+      `${path} must have one of the keys send, after, cancel, decide, answer, save, emit, or log, but got ${JSON.stringify(effect)}`,
     );
   }
 }
 
-/** The field that carries the payload of an effect. It may be omitted, but not misspelled. */
+/** The field that holds each effect's payload. Omitting it is allowed, but misspelling it is an error. */
 const PAYLOAD_FIELDS = { send: 'message', answer: 'value', emit: 'data' } as const;
 
 function checkPayloadField(effect: Readonly<Record<string, unknown>>, path: string): void {
@@ -220,7 +220,7 @@ function checkPayloadField(effect: Readonly<Record<string, unknown>>, path: stri
     const [other] = Object.keys(effect).filter((key) => key !== name);
     if (other === undefined) return;
     throw new TypeError(
-      `${path} has no ${payload}, but ${JSON.stringify(other)}: ${JSON.stringify(effect)}`,
+      `${path} has the key ${JSON.stringify(other)} instead of "${payload}": ${JSON.stringify(effect)}`,
     );
   }
 }

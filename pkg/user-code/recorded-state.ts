@@ -18,26 +18,26 @@ export type StateType = {
    * class, such as `Set`. `alias` is a second reference to an object, and `too-deep` is a part that wasn't recorded.
    */
   readonly is?: string;
-  /** The types of the items or fields that have one. */
+  /** The types of the items or fields that aren't plain data. */
   readonly parts?: { readonly [key: string]: StateType };
-  /** The module's name for this very value, such as `Role.Leader`. */
+  /** The module's name for this exact value, such as `Role.Leader`. */
   readonly name?: string;
-  /** The name of the nearest prototype that the module declares, such as `Log.prototype`, or null if it has none at all. */
+  /** The nearest prototype that the module declares, such as `Log.prototype`. Null if the object has no prototype. */
   readonly prototype?: string | null;
-  /** For an alias, the place where the object first occurs. */
+  /** For an alias, the path where the object first appears. */
   readonly path?: StatePath;
-  /** For a symbol, its description, and whether it comes from `Symbol.for`. */
+  /** For a symbol, its description and whether it comes from `Symbol.for`. */
   readonly description?: string;
   readonly isRegistered?: true;
-  /** It's a Proxy, so it may have values for keys that weren't recorded. */
+  /** Set if the object is a Proxy, which may have values for keys that weren't recorded. */
   readonly isProxy?: true;
-  /** The fields of an array, a Set, or a Map, for which a JSON array has no room. */
+  /** Any extra fields on an array, Set, or Map, which a JSON array can't hold. */
   readonly fields?: { readonly [key: string]: Json };
   /** The keys that exist but weren't recorded. Reading one throws. */
   readonly lost?: readonly (string | StateType)[];
 };
 
-/** The fields in which a node's view or a `state` record holds a state. */
+/** The fields that store a state in a node's view or in a `state` record. */
 export type StoredState = {
   readonly state: Json;
   readonly types?: Json;

@@ -1,7 +1,7 @@
 /**
  * Records the successive states of one node. It runs after every event, so it remembers each object that it has seen
  * and compares references. An unchanged part costs no allocation, and its JSON is shared with the previous record.
- * Plain parts are frozen, so invariants can be given them as they are.
+ * Plain parts are frozen, so they can be passed to invariants without copying.
  */
 import { types as is } from 'node:util';
 import { isArray, isRecord, setField, type Json, type UnknownRecord } from '../core/json.ts';
@@ -12,7 +12,7 @@ import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 export interface ModuleInfo {
   /** The names of the module's top-level values and their parts, such as `Role.Leader`. */
   readonly names: ReadonlyMap<unknown, string>;
-  /** The code can add symbol keys or non-enumerable keys to an object. They're too slow to look for otherwise. */
+  /** Whether the code can add symbol keys or non-enumerable keys. If not, we skip the slow search for them. */
   readonly mayHideKeys: boolean;
 }
 
@@ -31,21 +31,21 @@ interface Entry {
   readonly value: WeakKey;
   /** The same value, typed for reading its fields. */
   readonly fields: UnknownRecord;
-  /** It's an object literal, and can't have hidden keys. */
+  /** Whether this is an object literal that can't have hidden keys. */
   readonly isPlainObject: boolean;
   readonly shape: 'object' | 'array' | 'set' | 'map' | 'date' | 'opaque';
-  /** The part of its type that doesn't depend on its content. */
+  /** The part of the value's type that doesn't depend on its contents. */
   readonly type: StateType | undefined;
   readonly slots: Slot[];
   /** For a Map, one `[key, value]` array per item. They're reused, so that unchanged items look unchanged. */
   readonly pairs: unknown[][] | undefined;
   hiddenKeys: readonly (string | symbol)[];
   recorded: RecordedState | undefined;
-  /** The walk that last reached it, and where. A second visit in the same walk is an alias. */
+  /** The last walk that reached this value. If a walk visits it a second time, that visit is an alias. */
   walk: number;
   parent: Entry | undefined;
   key: string | number;
-  /** Its parts are being visited, so an alias to it is a cycle. */
+  /** True while we're visiting the value's children. An alias to it during that time is a cycle. */
   isOpen: boolean;
 }
 
@@ -56,7 +56,7 @@ const TOO_DEEP: RecordedState = { state: '[nested too deeply]', types: { is: 'to
 
 export class StateRecorder {
   readonly #module: ModuleInfo;
-  /** A WeakMap would cost the garbage collector more than pruning this costs us. */
+  /** We prune this Map manually, because a WeakMap would cost more in garbage collection. */
   readonly #entries = new Map<WeakKey, Entry>();
   #pruneAt = ENTRIES_MIN;
   readonly #root: Slot[] = [];
@@ -69,7 +69,7 @@ export class StateRecorder {
     this.#module = module;
   }
 
-  /** @returns the previous record itself if the state is still equal to it. */
+  /** Records a state. If the state hasn't changed, returns the same object as the previous call. */
   record(state: unknown): RecordedState {
     this.#walk += 1;
     this.#depth = 0;
@@ -141,8 +141,8 @@ export class StateRecorder {
   }
 
   /**
-   * A shortcut for the bulk of most states, which is primitives and plain objects that haven't changed. If it returns
-   * false, the objects that it has marked are unmarked again, so that `#update` can visit them.
+   * A fast path for unchanged primitives and plain objects, which make up most of a typical state. Before it returns
+   * false, it unmarks any objects that it marked, so that `#update` can visit them.
    */
   #isUnchanged(slot: Slot, value: unknown, parent: Entry): boolean {
     if (!isSameValue(slot.value, value)) return false;
@@ -270,7 +270,7 @@ export class StateRecorder {
     return typeof key === 'string' ? key : this.#opaqueType(key);
   }
 
-  /** Returns undefined for a value that has no parts and needs no identity of its own. */
+  /** Returns undefined for a value that has no children and doesn't need its identity tracked. */
   #entryOf(value: unknown): Entry | undefined {
     if (typeof value === 'symbol' || typeof value === 'function') {
       const isShared =
@@ -333,10 +333,10 @@ export class StateRecorder {
   }
 }
 
-/** The built-in classes whose content is recorded. */
+/** The built-in classes whose contents are recorded. */
 const RESTORABLE = /^(?:Object|Set|Map|Date|\w*Array)$/;
 
-/** A JSON copy of any value, for display. */
+/** Returns a JSON copy of any value, for display. */
 export function takeSnapshot(value: unknown): Json {
   return new StateRecorder().record(value).state;
 }
@@ -345,7 +345,7 @@ function isSameValue(a: unknown, b: unknown): boolean {
   return a === b && (a !== 0 || Object.is(a, b));
 }
 
-/** Undoes the marks on an entry and below its first `count` slots. */
+/** Clears the marks on an entry and on everything under its first `count` slots. */
 function unmark(entry: Entry, count = entry.slots.length): false {
   entry.walk = 0;
   for (const slot of entry.slots.slice(0, count)) if (slot.entry !== undefined) unmark(slot.entry);
@@ -430,7 +430,7 @@ function itemsOf({ value, pairs }: Entry): readonly unknown[] {
   return pairs;
 }
 
-/** The enumerable keys of a collection, other than its indices. */
+/** Returns a collection's enumerable keys, excluding its indices. */
 function fieldsOf(collection: object): readonly string[] {
   if (!isArray(collection)) return Object.keys(collection);
   // Listing the keys turns each index into a string, which is slow. `includes` also finds holes.
@@ -459,7 +459,7 @@ function isBuiltInPrototype(prototype: object): boolean {
   );
 }
 
-/** Deep equality in which the order of keys matters, because loops and `JSON.stringify` in an invariant can see it. */
+/** Tests for deep equality. Key order matters, because an invariant can observe it in a loop or `JSON.stringify`. */
 export function isIdentical(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isArray(a))

@@ -6,10 +6,10 @@ import type { RecordedState, StatePath, StateType } from './recorded-state.ts';
 import { isIdentical, takeSnapshot } from './state-recorder.ts';
 
 /**
- * How much a function may write, from cheapest to safest.
+ * What a function is allowed to modify in its argument, from cheapest to safest.
  *
  * - `frozen`: nothing, so all calls can share the parts that haven't changed.
- * - `copy`: anything except the module's constants, which are passed as they are so that `===` works on them.
+ * - `copy`: anything except the module's constants, which are passed directly so that `===` works on them.
  * - `deep-copy`: anything.
  */
 export type Access = 'frozen' | 'copy' | 'deep-copy';
@@ -17,9 +17,9 @@ export type Access = 'frozen' | 'copy' | 'deep-copy';
 export interface ReviverOptions {
   /** Finds one of the module's top-level values by its name. */
   readonly declared: (name: string) => unknown;
-  /** Whether the function being called may compare a value with this constant by identity. */
+  /** Whether the function being called might compare a value to this constant by identity. */
   readonly isCompared: (name: string) => boolean;
-  /** A global of the user's realm, such as its `Set`. */
+  /** Returns a global from the user's realm, such as its `Set`. */
   readonly builtIn: (name: string) => unknown;
   /** Throws an error that says why a part can't be read. */
   readonly refuse: (message: string) => never;
@@ -27,7 +27,7 @@ export interface ReviverOptions {
 
 type Container = Record<string | number, unknown>;
 
-/** One call of `revive`. */
+/** The working state for one call to `revive`. */
 interface Revival {
   readonly access: Access;
   /** Aliases are filled in last, once their targets exist. */
@@ -37,13 +37,13 @@ interface Revival {
     readonly path: StatePath;
   }[];
   readonly containers: object[];
-  /** Counts the values that can't be frozen. Neither they nor the containers around them can be shared with later calls. */
+  /** The number of values that can't be frozen. Later calls can't share these values or anything that contains them. */
   unfrozen: number;
 }
 
 export class StateReviver {
   readonly #options: ReviverOptions;
-  /** Frozen values by their JSON. */
+  /** Frozen values, keyed by the JSON object that they were rebuilt from. */
   readonly #shared = new WeakMap<object, { readonly type: StateType; readonly value: unknown }>();
   readonly #roots = new WeakMap<RecordedState, unknown>();
   readonly #constantStates = new Map<string, Json>();
@@ -81,7 +81,7 @@ export class StateReviver {
     return value;
   }
 
-  /** The module's own value, unless the node's handlers had changed their copy of it. */
+  /** Returns the module's own constant, unless the node's handlers changed their copy of it. */
   #constant(json: Json, { name }: StateType, revival: Revival): unknown {
     if (name === undefined) return undefined;
     const value = this.#options.declared(name);
@@ -167,12 +167,12 @@ export class StateReviver {
     return this.#finish(container, type, path);
   }
 
-  /** Gives an object its class, and makes its unrecorded members throw. */
+  /** Restores an object's class, and makes its unrecorded members throw when they're read. */
   #finish(object: object, type: StateType, path: string): object {
     if (type.is !== undefined) Object.setPrototypeOf(object, this.#prototypeOf(type));
     for (const lost of type.lost ?? []) {
       const key = typeof lost === 'string' ? lost : this.#symbol(lost);
-      // These only say what kind of object it is, and built-in functions read them.
+      // This key only labels the object's type, and built-in functions read it, so it must not throw.
       if (key === Symbol.toStringTag) continue;
       const place = typeof key === 'string' ? `${path}.${key}` : `${path}[${String(key)}]`;
       this.#hide(
@@ -212,14 +212,14 @@ export class StateReviver {
   #hide(object: object, key: PropertyKey, message: string): void {
     Object.defineProperty(object, key, {
       configurable: true,
-      // Otherwise, spreading the object would drop the user's own symbol keys without a trace.
+      // Otherwise, spreading the object would silently drop the user's symbol keys.
       enumerable: typeof key === 'symbol' && !String(key).startsWith('Symbol(Symbol.'),
       get: () => this.#options.refuse(message),
     });
   }
 }
 
-/** The path of an alias counts the items of a Set or Map like those of an array. Only a constant is a real one. */
+/** Follows one key in an alias path. Paths index Sets and Maps by position, so we convert real ones to arrays. */
 function partOf(value: unknown, key: string | number): unknown {
   const isCollection = typeof key === 'number' && (is.isSet(value) || is.isMap(value));
   return Reflect.get(isCollection ? [...value] : Object(value), key);

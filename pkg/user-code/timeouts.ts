@@ -1,28 +1,28 @@
-/** How long user code may take, in ms of real time. Mutable, so that tests of hanging code can shorten the limits. */
+/** Real-time limits on user code. They're mutable so that tests of code that hangs can shorten them. */
 export const userCodeTimeouts = {
-  /** For a step of a protocol, or a call of an averaging rule. Both normally take less than a millisecond. */
+  /** The limit for one protocol step or one call to an averaging rule. Both normally take less than a millisecond. */
   stepMs: 3000,
-  /** For an answer of an external program, which may be slow to start. */
+  /** The limit for a response from an external program, which may be slow to start. */
   answerMs: 10_000,
-  /** The load, in runnable processes per processor, above which a slow answer is no proof of a hang. */
+  /** The load average per CPU above which a slow response doesn't necessarily mean that the program hung. */
   load: 2,
 };
 
-/** A task did not return within its time limit. */
+/** A task didn't return within its time limit. */
 export class TimeLimitError extends Error {
-  /** For how long the processor worked meanwhile, in ms. A process that is stopped, or gets no turn, has little. */
+  /** The CPU time used during the task, in milliseconds. It's low if the process was suspended or starved of CPU. */
   readonly ranMs: number;
 
   constructor(ranMs: number) {
-    super(`it did not return within ${userCodeTimeouts.stepMs} ms`);
+    super(`The code didn't return within ${userCodeTimeouts.stepMs} ms`);
     this.ranMs = ranMs;
   }
 }
 
-/** How often a task gets more time, if its process hardly ran. */
+/** How many times we extend a task's time limit when its process was starved of CPU. */
 const RETRIES_MAX = 3;
 
-/** The time limit for the next attempt; undefined if the task has had its time. */
+/** Returns the time limit for the next attempt, or undefined if the task shouldn't be retried. */
 export function extendedLimit(error: unknown, limitMs: number): number | undefined {
   const { stepMs } = userCodeTimeouts;
   const wasStarved = error instanceof TimeLimitError && error.ranMs < stepMs / 2;
@@ -30,5 +30,5 @@ export function extendedLimit(error: unknown, limitMs: number): number | undefin
 }
 
 export function loopText(): string {
-  return `it did not return within ${userCodeTimeouts.stepMs} ms: is there a loop without end?`;
+  return `it didn't return within ${userCodeTimeouts.stepMs} ms and may be in an infinite loop`;
 }
