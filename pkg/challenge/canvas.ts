@@ -1,10 +1,10 @@
-/** Canvas exports the files of all students into one folder, as `student_1234_5678_hello-1.py`. */
+/** Reads Canvas exports, which put every student's files in one folder under names like `student_1234_5678_a.py`. */
 import { copyFileSync, mkdtempSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 const CANVAS_NAME = /^(?<student>.*?)_(?:LATE_)?(?<id>[1-9]\d*)_[1-9]\d*_(?<name>.+)$/i;
 
-/** What all files of one student have in common; undefined if the file is not part of an export. */
+/** Returns a key that's the same for all of a student's files, or undefined if the file isn't part of an export. */
 export function canvasStudentOf(path: string): string | undefined {
   const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
   const student = studentIn(basename(path));
@@ -18,7 +18,7 @@ function studentIn(name: string): string | undefined {
   return student === undefined ? undefined : `${student}_${id}`;
 }
 
-/** Names such as `hw_1_1001_alice.mjs` have the same form, but all begin with the same word. */
+/** Names like `hw_1_1001_alice.mjs` match too, but they all have the same prefix. In a real export, prefixes differ. */
 function isExport(folder: string): boolean {
   const words = readdirSync(folder).flatMap(
     (name) => CANVAS_NAME.exec(name)?.groups?.['student'] ?? [],
@@ -26,7 +26,7 @@ function isExport(folder: string): boolean {
   return new Set(words).size > 1;
 }
 
-/** All files of the student to whom this one belongs. */
+/** Returns all files that belong to the same student as this file. */
 export function canvasFilesOf(path: string): readonly string[] {
   if (canvasStudentOf(path) === undefined) return [];
   return readdirSync(dirname(path))
@@ -35,7 +35,7 @@ export function canvasFilesOf(path: string): readonly string[] {
     .map((name) => join(dirname(path), name));
 }
 
-/** The name that the student gave a file. Canvas numbers the files of a second attempt. */
+/** Returns the file's original name, without the number that Canvas appends to resubmissions. */
 function ownNameOf(path: string): string {
   return (CANVAS_NAME.exec(basename(path))?.groups?.['name'] ?? basename(path)).replace(
     /-\d+(?=\.\w+$)/,
@@ -43,7 +43,7 @@ function ownNameOf(path: string): string {
   );
 }
 
-/** Copies files under their own names, by which they import each other. The lab has its own `murmuration.py`. */
+/** Copies files under their original names so that imports work. Skips `murmuration.py`, because we supply our own. */
 export function copyCanvasFiles(
   paths: readonly string[],
   scratch: string,

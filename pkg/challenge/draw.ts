@@ -1,18 +1,18 @@
-/** What a challenge draws from the seed, so that a solution cannot know it by heart. */
+/** Generates a challenge's random values from the seed, so that a solution can't hard-code the answers. */
 import { Random } from '../core/random.ts';
 
 export interface Draw {
-  /** A number from `min` to `max`, in steps of `step`. */
+  /** Returns a number from `min` to `max`, in steps of `step`. */
   readonly number: (min: number, max: number, step?: number) => number;
   readonly pick: <T>(items: readonly T[]) => T | undefined;
   readonly shuffle: <T>(items: readonly T[]) => readonly T[];
-  /** Letters and digits. */
+  /** Returns a string of random letters and digits. */
   readonly text: (length: number) => string;
 }
 
 const SIGNS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789';
 
-/** @param label Separates the draws of one seed. */
+/** @param label Selects an independent random stream for the same seed. */
 export function drawOf(seed: number, label: string): Draw {
   const random = Random.fromSeed(seed).fork(`challenge:${label}`);
   return {

@@ -1,4 +1,4 @@
-/** Grades one submission in its own process group, so that its bugs cannot affect other submissions. */
+/** Grades a submission in its own process group, so that its bugs can't affect other submissions. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
@@ -12,14 +12,14 @@ import { withTemporaryFolder } from '../lab/temporary-folder.ts';
 
 export interface Grade {
   readonly submission: string;
-  /** The file in it that was graded; empty if it has none. */
+  /** The file that was graded, or an empty string if the submission contains no program. */
   readonly file: string;
-  /** `unknown`: grading did not finish, so the submission may deserve more points. */
+  /** `unknown` means that grading didn't finish, so the submission may deserve more points. */
   readonly verdict: Verdict;
-  /** The number of worlds passed, and the total number of worlds. */
+  /** The number of scenarios passed (`points`) and the total number of scenarios (`of`). */
   readonly points: number;
   readonly of: number;
-  /** The first world that did not pass, the broken promise and the reason. */
+  /** The first scenario that didn't pass, the check that it failed (`promise`), and the reason. */
   readonly world: string;
   readonly promise: string;
   readonly reason: string;
@@ -66,30 +66,30 @@ export async function gradeAttempt(
   if (points === worlds.length) return grade('pass', 'All checks passed.');
   if (last !== undefined) return grade(last.verdict, last.reason, last.check);
   if (signal.aborted) return grade('unknown', 'Grading was interrupted.');
-  // Only the wall-clock limit stops a slow program, and a busy machine may be to blame, so this is not a failure.
+  // Don't count a timeout as a failure, because it's measured in wall-clock time and the machine may have been busy.
   if (isLate)
     return grade(
       'unknown',
-      `It was not finished after ${limitSeconds} s. Grade it again with a higher --limit.`,
+      `Grading timed out after ${limitSeconds} s. Try again with a higher --limit.`,
     );
   if (/heap out of memory|invalid size error/.test(err))
-    return grade('fail', `It needed more than ${HEAP_MIB} MB of memory.`, 'no-errors');
+    return grade('fail', `The program needed more than ${HEAP_MIB} MB of memory.`, 'no-errors');
   return grade(
     'unknown',
-    `It could not be judged: ${err.trim().split('\n', 1).join('') || 'its process was killed'}`,
+    `The submission couldn't be graded: ${err.trim().split('\n', 1).join('') || 'its process was killed'}`,
   );
 }
 
-/** For a submission that was stopped in its first world. */
+/** Finds the program's file name when grading stopped during the first scenario, before any result reported it. */
 function programNameIn(submission: string, challenge: Attempt['challenge']): Promise<string> {
   return withTemporaryFolder(
     async (scratch) => programIn(submission, challenge, scratch).file,
   ).catch(() => '');
 }
 
-/** The row of a submission that an interrupted grading has not reached. */
+/** Returns the row for a submission that wasn't graded because grading was interrupted. */
 export function notGraded({ challenge, program }: Attempt): Grade {
-  const reason = 'Grading was interrupted before its turn.';
+  const reason = 'Grading was interrupted before it reached this submission.';
   const of = Object.keys(challenge.worlds).length;
   return {
     submission: program,
@@ -103,7 +103,7 @@ export function notGraded({ challenge, program }: Attempt): Grade {
   };
 }
 
-/** @param folder Where the command runs, so that files which a submission writes reach no other. */
+/** @param folder The working directory, which keeps the files that a submission writes away from other submissions. */
 async function runInProcessGroup(
   command: readonly string[],
   {

@@ -1,4 +1,4 @@
-/** Searches each world of a challenge for a run in which a program breaks a promise. */
+/** Searches each scenario in a challenge for a run in which the student's program fails a check. */
 import { basename, join, resolve } from 'node:path';
 import type { Finding, Verdict } from '../checkers/check.ts';
 import { ConfigError, errorText } from '../core/errors.ts';
@@ -20,24 +20,24 @@ import { SEEN_ANSWER } from '../core/stored-phrases.ts';
 
 export interface Attempt {
   readonly challenge: Challenge;
-  /** The path of the learner's file. */
+  /** The path of the student's program. */
   readonly program: string;
   readonly seed: number;
-  /** Called before each run of a world, with the number of runs that have passed. */
+  /** Called before each run of a scenario, with the number of runs that have passed so far. */
   readonly progress?: (world: string, runs: number) => void;
 }
 
 export interface WorldResult {
   readonly world: string;
   readonly verdict: Verdict;
-  /** For a world that did not pass: the reason, and the check that reported it. */
+  /** If the scenario didn't pass, the reason and the check that reported it. */
   readonly reason?: string;
   readonly check?: string;
   /** The run that failed. */
   readonly failure?: { readonly config: ExperimentConfig };
 }
 
-/** The checks that every protocol gets, worded as promises. A challenge already names its own checks that way. */
+/** Describes each built-in check as a requirement. A challenge's own checks are already named that way. */
 const BUILT_IN_PROMISES: Readonly<Record<string, string>> = {
   termination: 'every living node decides',
   'no-errors': 'the program runs without an error',
@@ -48,28 +48,28 @@ export function promiseOf(check: string): string {
   return BUILT_IN_PROMISES[check] ?? check;
 }
 
-/** The virtual time after which nodes that are still sending count as never deciding. */
+/** The virtual time limit. If a node hasn't decided by then, we assume that it never will. */
 const RUN_MS = 20_000;
 
-/** The limit on messages per node: twenty times what the solutions need. */
+/** The message limit per node, which is 20 times what the reference solutions need. */
 const SENDS_MAX = 5000;
 
 /**
- * Tries the worlds in order, up to the first one that does not pass.
- * @throws {ConfigError} if the challenge itself is wrong.
+ * Runs the scenarios in order, and stops after the first one that doesn't pass.
+ * @throws {ConfigError} if the challenge itself is invalid.
  */
 export async function* judgeAttempt(attempt: Attempt): AsyncGenerator<WorldResult> {
   validateChallenge(attempt.challenge);
   for (const world of Object.keys(attempt.challenge.worlds)) {
     let result = await judgeWorld(attempt, world);
-    // Retry once, as a busy machine may have stalled a step.
+    // Retry once, because a busy machine may have stalled a step.
     if (result.verdict === 'unknown') result = await judgeWorld(attempt, world);
     yield result;
     if (result.verdict !== 'pass') return;
   }
 }
 
-/** Plans every world without a learner's program, so that mistakes in the challenge are not blamed on the learner. */
+/** Plans every scenario without the student's program, so that errors in the challenge aren't blamed on the student. */
 export function validateChallenge(challenge: Challenge): void {
   for (const world of Object.keys(challenge.worlds)) {
     try {
@@ -91,12 +91,12 @@ async function judgeWorld(
   for (let run = 0; run < challenge.runs; run++) {
     progress?.(world, run);
     const seed = first + run;
-    // Only the first run checks determinism by running two copies of each node, as that takes twice as long.
+    // Check determinism only in the first run, because running two copies of each node takes twice as long.
     const config = worldConfig(challenge, { ...code, twice: run === 0 }, world, seed);
     const obstacle = run === 0 ? whyNotRunnable(config) : undefined;
     if (obstacle !== undefined)
       return { world, verdict: 'unknown', reason: reasonOf({ detail: obstacle }, program) };
-    // Not `fast`: checks of cost need the encoded size of the messages.
+    // Don't use `fast`, because checks on bandwidth need the encoded message sizes.
     const job = {
       config,
       seeds: [seed],
@@ -112,20 +112,20 @@ async function judgeWorld(
   }
   if (rows.every(({ vacuous }) => vacuous)) {
     const reason = rows.some(({ exercised }) => exercised?.faults.lie?.effective === 0)
-      ? 'The liar found nothing to lie about in the messages. Send values as numbers, or in decimal digits.'
-      : 'Every run was over before the faults of this world began.';
+      ? 'The Byzantine node found no values to alter in your messages. Send values as numbers or as decimal strings.'
+      : "Every run ended before this scenario's faults started.";
     return { world, verdict: 'unknown', reason };
   }
-  // A missing answer is fine: a client may submit a request that needs none.
+  // It's fine if no request got a response, because some requests don't need one.
   const missing = Object.keys(rows[0]?.seen ?? {}).find(
     (name) => name !== SEEN_ANSWER && !rows.some(({ seen }) => seen?.[name]),
   );
   return missing === undefined
     ? { world, verdict: 'pass' }
-    : { world, verdict: 'unknown', reason: `No run has seen ${missing}.` };
+    : { world, verdict: 'unknown', reason: `No run met the condition "${missing}".` };
 }
 
-/** What keeps a program from being loaded, such as an error of syntax. That says nothing about its ideas. */
+/** Returns why a program can't be loaded (a syntax error, for example), or undefined if it loads. */
 function whyNotRunnable(config: ExperimentConfig): string | undefined {
   try {
     const { plan } = planRun(config, 1).setup;
@@ -141,7 +141,7 @@ function whyNotRunnable(config: ExperimentConfig): string | undefined {
   }
 }
 
-/** Reruns a seed: a failure counts only if it can be reproduced. */
+/** Reruns a seed, because a failure only counts if it's reproducible. */
 async function confirmFailure(
   searched: ExperimentConfig,
   seed: number,
@@ -152,14 +152,14 @@ async function confirmFailure(
   const { verdict, checks } = (await simRunner(false)(config, seed)).judgement;
   const finding = checks.find((check) => check.verdict === verdict);
   if (verdict === 'pass' || finding === undefined) {
-    const reason = `Seed ${seed} passed only on the second try. Does the program use a clock or random numbers of its own?`;
+    const reason = `Seed ${seed} only passed on the second try. Does your program use the system clock or its own source of randomness?`;
     return { verdict: 'unknown', reason };
   }
   const result = { verdict, check: finding.name, reason: reasonOf(finding, program) };
   return verdict === 'fail' ? { ...result, failure: { config } } : result;
 }
 
-/** The detail of a finding, with the program's command line shortened to its name, and without advice on the experiment. */
+/** Returns a finding's detail without the advice on settings, and with the command line shortened to the file name. */
 export function reasonOf(
   { detail, advice = '' }: Pick<Finding, 'detail' | 'advice'>,
   program: string,
@@ -171,7 +171,7 @@ export function reasonOf(
   return /[.?!]$/.test(reason) ? reason : `${reason}.`;
 }
 
-/** @param code The fields of `protocol` that name the learner's program. */
+/** @param code The `protocol` settings that point to the student's program. */
 function worldConfig(
   challenge: Challenge,
   code: object,
@@ -203,7 +203,7 @@ function codeOf(program: string): object {
     : { program: commandOf(program) };
 }
 
-/** The lab's own module starts Python programs, so that no file beside them replaces it or a standard module. */
+/** Runs Python programs through our `murmuration.py`, so that a student's file can't shadow it or a standard module. */
 function commandOf(program: string): readonly string[] {
   const path = resolve(program);
   if (languageOf(path) !== 'python') return [path];

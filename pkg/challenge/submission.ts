@@ -1,4 +1,4 @@
-/** Finds the program in what a student hands in: a file of any name, a folder, a zip file, or files from Canvas. */
+/** Finds the program in a student's submission, which can be a file, a folder, a zip file, or a Canvas export. */
 import {
   accessSync,
   closeSync,
@@ -25,28 +25,28 @@ const EXTENSIONS: readonly (readonly [RegExp, Language])[] = [
   [/\.py$/i, 'python'],
 ];
 
-/** What only the main file of a node has. */
+/** Patterns that appear only in a program's main file. */
 const SIGNATURES: readonly (readonly [RegExp, Language])[] = [
   [/^\s*(?:export\s+default\b|module\.exports\s*=)/m, 'javascript'],
   [/^\s*(?:murmuration\.)?run\(\s*\w/m, 'python'],
 ];
 
-/** What editors, archivers and `--start` leave beside a program. */
+/** Files and folders that editors, archivers, and `--start` leave next to a program. */
 export const CLUTTER =
   /^(?:\..*|__MACOSX|__pycache__|node_modules|runs|venv|murmuration\.py|.*\.config\.[cm]?[jt]s)$/;
 
 const BYTES_MAX = 20 * 2 ** 20;
 const FILES_MAX = 1000;
-/** A zip file is read whole, although most of a large one is skipped, such as `node_modules`. */
+/** We read the whole zip file into memory, even though we skip most of a large one (such as `node_modules`). */
 const ARCHIVE_BYTES_MAX = 256 * 2 ** 20;
 
-/** @returns undefined if the file is in no language that the lab can run. */
+/** @returns undefined if the file isn't a program that Murmuration can run. */
 export function languageOf(file: string): Language | undefined {
   const named = EXTENSIONS.find(([pattern]) => pattern.test(file))?.[1];
   if (named !== undefined) return named;
   const text = sourceOf(file);
   const found = SIGNATURES.find(([pattern]) => pattern.test(text))?.[1];
-  // Files from Windows and from memory sticks are all marked as executable.
+  // The executable bit isn't enough, because every file copied from Windows or a USB drive has it set.
   const isProgram =
     isExecutable(file) &&
     (text.startsWith('#!') || statSync(file).size > BYTES_MAX || text.includes('\0'));
@@ -55,7 +55,7 @@ export function languageOf(file: string): Language | undefined {
 
 export interface FoundProgram {
   readonly path: string;
-  /** Its name within the submission. */
+  /** The program's path within the submission. */
   readonly file: string;
 }
 
@@ -63,8 +63,8 @@ const UNREADABLE_ARCHIVE = /\.(?:tar|tgz|gz|bz2|xz|zst|rar|7z)$/i;
 const ZIPS_MAX = 10;
 
 /**
- * @param scratch An empty folder, for what has to be unpacked or renamed.
- * @throws {LabError} `ERR_SUBMISSION` if there is no program, or several.
+ * @param scratch An empty folder for files that have to be unpacked or renamed.
+ * @throws {LabError} `ERR_SUBMISSION` if the submission contains no program, or if it's unclear which one to grade.
  */
 export function programIn(path: string, challenge: Challenge, scratch: string): FoundProgram {
   if (statSync(path).isDirectory()) return chooseProgram(entriesOf(path), challenge, scratch);
@@ -74,8 +74,8 @@ export function programIn(path: string, challenge: Challenge, scratch: string): 
   if (isZip(path)) return chooseProgram(entriesOf(unpack(path, scratch)), challenge, scratch);
   if (languageOf(path) !== undefined) return { path, file: basename(path) };
   if (UNREADABLE_ARCHIVE.test(path))
-    throw refusal('is an archive that cannot be read; unpack it, or use zip');
-  throw refusal('is not a program in JavaScript, TypeScript or Python, and is not executable');
+    throw refusal('is in an unsupported archive format. Unpack it, or use a zip file');
+  throw refusal("isn't a JavaScript, TypeScript, or Python program, and it isn't executable");
 }
 
 const isZip = (path: string): boolean => sourceOf(path).startsWith('PK\u0003\u0004');
@@ -115,13 +115,13 @@ function chooseProgram(
   const archive = entries.find(({ path }) => UNREADABLE_ARCHIVE.test(path));
   if (changed.length === 0 && archive !== undefined)
     throw refusal(
-      `contains ${archive.file}, an archive that cannot be read; unpack it, or use zip`,
+      `contains ${archive.file}, which is in an unsupported archive format. Unpack it, or use a zip file`,
     );
-  if (only === undefined) throw refusal('contains no program');
-  // Untouched starters all fail alike.
+  if (only === undefined) throw refusal("doesn't contain a program");
+  // Unmodified starter files all fail the same way, so it doesn't matter which one we pick.
   if (second === undefined || changed.length === 0) return only;
   throw refusal(
-    `contains several programs, such as ${only.file} and ${second.file}; keep one, or name only the right one ${challenge.name}`,
+    `contains more than one program, including ${only.file} and ${second.file}. Keep only one, or make sure that only the right one is named ${challenge.name}`,
   );
 }
 
@@ -133,7 +133,7 @@ function programsAmong(entries: readonly FoundProgram[]): readonly FoundProgram[
   return [code.filter(isMain), code, others].find(({ length }) => length > 0) ?? [];
 }
 
-/** Browsers and learning platforms add to names: `hello (1).mjs`. */
+/** Matches names loosely, because browsers and learning platforms add suffixes, as in `hello (1).mjs`. */
 function namedAfter(challenge: string, programs: readonly FoundProgram[]): readonly FoundProgram[] {
   const usual = ['solution', 'main', 'index'];
   const tests = [
@@ -160,7 +160,7 @@ const wordsOf = (text: string): string =>
     .join(' ')
     .trim();
 
-/** Whether a file is what `--start` writes, apart from comments, types and white space. */
+/** Whether a file matches the starter file that `--start` writes, ignoring line comments, types, and whitespace. */
 function isStarter(path: string, challenge: Challenge): boolean {
   try {
     return (
@@ -189,7 +189,7 @@ function filesIn(folder: string): readonly string[] {
 function unpack(archive: string, folder: string): string {
   if (statSync(archive).size > ARCHIVE_BYTES_MAX)
     throw refusal(
-      `is a zip file of more than ${ARCHIVE_BYTES_MAX / 2 ** 20} MiB; unpack it, and give the folder`,
+      `is a zip file larger than ${ARCHIVE_BYTES_MAX / 2 ** 20} MiB. Unpack it and pass the folder instead`,
     );
   let [bytes, count] = [0, 0];
   try {
@@ -204,7 +204,7 @@ function unpack(archive: string, folder: string): string {
         count += 1;
         if (bytes > BYTES_MAX || count > FILES_MAX)
           throw new RangeError(
-            `it has more than ${FILES_MAX} files, or ${BYTES_MAX / 2 ** 20} MiB`,
+            `it contains more than ${FILES_MAX} files or more than ${BYTES_MAX / 2 ** 20} MiB`,
           );
         return true;
       },
@@ -216,12 +216,12 @@ function unpack(archive: string, folder: string): string {
       writeFileSync(file, content);
     }
   } catch (error) {
-    throw refusal(`is a zip file that cannot be unpacked: ${errorText(error)}`);
+    throw refusal(`is a zip file that can't be unpacked: ${errorText(error)}`);
   }
   return folder;
 }
 
-/** Of a large file only the beginning, which tells its kind. */
+/** Reads a file. For a large file, it reads only the first few bytes, which are enough to identify the file type. */
 export function sourceOf(file: string): string {
   if (statSync(file).size <= BYTES_MAX) return readFileSync(file, 'latin1');
   const [descriptor, head] = [openSync(file, 'r'), Buffer.alloc(4)];

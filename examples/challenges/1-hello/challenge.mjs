@@ -1,6 +1,6 @@
 const fiveTimes = (next) => Array.from({ length: 5 }, next);
 
-/** Whether a node that the check names decided on the sum of all inputs divided by something other than five. */
+/** Whether a node named by the failed check divided the sum of all inputs by something other than five. */
 function hasWrongDivisor({ nodes }) {
   const sum = nodes.reduce((total, { input }) => total + input, 0);
   return nodes.some(
@@ -12,10 +12,10 @@ function hasWrongDivisor({ nodes }) {
 }
 
 export default {
-  title: 'Everybody hears everybody',
+  title: 'Hear from every node',
   minutes: 5,
-  idea: 'A node never waits. It acts when it starts and when a message arrives, and keeps in its state what it needs later.',
-  task: 'Five nodes have a number each. Make each decide on the mean of all five. A message may take up to 30 s; where messages are quick, you have 20 s.',
+  idea: 'A node never blocks. It runs a handler when it starts and whenever a message arrives, and it stores anything that it needs later in its state.',
+  task: 'Each of five nodes starts with a number. Make every node decide on the mean of all five numbers. A message can take up to 30 s to arrive. In runs where messages are fast, the nodes must decide within 20 s.',
 
   experiment: (draw) => ({
     nodes: { count: 5, inputs: fiveTimes(() => draw.number(0, 100)) },
@@ -42,33 +42,33 @@ export default {
           nodes.every(({ heard }) => heard === 4) &&
           /decide\(/.test(source.replaceAll(/(?:\/\/|#).*/g, '')),
         hints: [
-          'Each node has heard all four others. How many numbers is it waiting for, and is its own among them?',
-          'A broadcast does not reach its sender. Begin with your own number.',
+          'Every node heard from the other four. How many numbers is it waiting for, and does it count its own?',
+          "A node doesn't receive its own broadcast, so start by storing its own number.",
           'Does the node count every value that it receives, even one that is 0 or equal to another?',
         ],
       },
-      'In which handler does a node learn that it has heard everybody?',
-      'When a node has as many numbers as there are ids, call decide with their mean.',
+      'In which handler does a node find out that it has heard from every other node?',
+      'Once a node has node.ids.length numbers, call decide with their mean.',
     ],
     'each decides on the mean of all inputs': [
       {
         when: (run) =>
           hasWrongDivisor(run) && run.nodes.every(({ isNamed, heard }) => !isNamed || heard === 4),
         hints: [
-          'The node had heard all four others. What did it divide the sum by, and how many numbers are in that sum?',
-          'Add up all five numbers, and divide by node.ids.length. node.peers leaves out the node itself.',
+          'The node heard from the other four. How many numbers did it add up, and what did it divide the sum by?',
+          "Add up all five numbers and divide by node.ids.length. Note that node.peers doesn't include the node itself.",
         ],
       },
       {
         when: ({ nodes }) => nodes.some(({ isNamed, heard }) => isNamed && heard === 4),
         hints: [
-          'The node had heard all four others. Does each of the five numbers, its own included, count exactly as much as any other?',
-          'Keep all five numbers, and divide their sum by five only at the end.',
+          'The node heard from the other four. Does it give equal weight to all five numbers, including its own?',
+          'Store all five numbers, and wait until the end to divide their sum by five.',
         ],
       },
-      'How many numbers did the node know when it decided?',
-      'Decide when there is a number for each of the ids, including your own.',
+      'How many numbers did the node have when it decided?',
+      'Wait to decide until the node has a number from every node, including itself.',
     ],
   },
-  next: 'Your program trusts that every node speaks. In "crash", one does not.',
+  next: 'Your program assumes that every node sends its number. In "crash", one node may crash before it does.',
 };

@@ -1,6 +1,6 @@
-// The checks of this challenge. Each returns what is wrong with a run.
+// The checks for this challenge. Each one returns a description of the problem if it finds one.
 export default {
-  // The smallest failing run must still be a fair one.
+  // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n }) => n > 2,
   checks: {
     'each decides on the mean of all inputs'({ nodes }) {

@@ -1,4 +1,4 @@
-# Each node tells its number to all others, and decides on the mean as soon as it has heard everybody.
+# Each node broadcasts its number and decides on the mean once it has heard from every other node.
 from murmuration import Node, run
 
 

@@ -1,4 +1,4 @@
-# Each node tells its number to all others. Now let it decide: self.decide(value), once.
+# Each node already broadcasts its number. To make it decide, call self.decide(value) exactly once.
 from murmuration import Node, run
 
 
@@ -9,7 +9,7 @@ class Mine(Node):
 
     def message(self, message, sender):
         self.heard.append(message["value"])
-        # Your turn.
+        # Your code goes here.
 
 
 run(Mine)

@@ -1,6 +1,6 @@
-// The checks of this challenge. Each returns what is wrong with a run.
+// The checks for this challenge. Each one returns a description of the problem if it finds one.
 export default {
-  // The smallest failing run must still be a fair one.
+  // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n, f }) => n > 2 && n > 2 * f,
   checks: {
     'decisions lie within the inputs'({ nodes, living }) {
@@ -11,7 +11,7 @@ export default {
       );
       return (
         wrong &&
-        `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
+        `${wrong.id} decided ${short(wrong.decision)}, but the inputs range from ${low} to ${high}`
       );
     },
     'each decision rests on at least four inputs'({ nodes, living }) {
@@ -26,13 +26,13 @@ export default {
       const [wrong] = unexplained.toSorted((a, b) => a.length - b.length)[0];
       return (
         wrong &&
-        `${wrong.id} decided ${short(wrong.decision)}. All nodes must apply the same rule, such as the mean, to four or five of the inputs ${all.join(', ')}`
+        `${wrong.id} decided ${short(wrong.decision)}. All nodes must apply the same rule, such as the mean, to at least four of these inputs: ${all.join(', ')}`
       );
     },
   },
 };
 
-/** The ways to make one number of several, which are in ascending order. */
+/** The accepted rules for combining values. Each rule expects the values in ascending order. */
 const RULES = [
   (values) => values.reduce((sum, value) => sum + value) / values.length,
   (values) => values[0],
@@ -44,7 +44,7 @@ const RULES = [
     (values[Math.floor(values.length / 2)] + values[Math.floor((values.length - 1) / 2)]) / 2,
 ];
 
-/** Allows for rounding errors. */
+/** Whether a value is in the range, allowing for rounding errors. */
 const isWithin = (value, low, high) =>
   typeof value === 'number' && value >= low - 1e-9 && value <= high + 1e-9;
 

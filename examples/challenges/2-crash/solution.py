@@ -1,4 +1,4 @@
-# Each node tells its number to all others, and decides as soon as it has heard n - f: it cannot count on more.
+# Each node broadcasts its number and decides as soon as it has n - f numbers, because the rest may never arrive.
 from murmuration import Node, run
 
 

@@ -1,13 +1,13 @@
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Five numbers up to 4 apart, anywhere. */
+/** Returns five numbers that are at most 4 apart, in a randomly chosen range. */
 function inputs(draw) {
   const low = draw.number(-1000, 1000, 0.01);
   const inner = [1, 2, 3].map((i) => draw.number(low + i - 0.4, low + i + 0.4, 0.01));
   return draw.shuffle([low, ...inner, draw.number(low + 3.6, low + 4, 0.01)]);
 }
 
-/** "Up to 4 apart" includes inputs that are close together, or equal. */
+/** The task says "at most 4 apart", which includes inputs that are equal or very close together. */
 function closeInputs(draw) {
   const [low, apart] = [
     draw.pick([0, draw.number(-1000, 1000, 0.0001)]),
@@ -16,7 +16,10 @@ function closeInputs(draw) {
   return IDS.map(() => draw.number(low, low + apart, 0.0001));
 }
 
-/** With random delays, values meet by chance. Here three nodes rarely hear the other two in time. */
+/**
+ * Splits the nodes into two distant regions, so that one region's three nodes rarely hear from the other two in time.
+ * With purely random delays, the values could converge by luck.
+ */
 function twoRegions(draw, low, high) {
   const sides = draw.shuffle([0, 1, 0, 1, 0]);
   const [ms, values] = [draw.number(30, 60), draw.shuffle([low, high])];
@@ -35,7 +38,7 @@ function crash(draw) {
     : { plan: [{ node, afterSends: draw.number(1, draw.pick([4, 40])) }] };
 }
 
-/** Either exactly 30 s, which is the most that the task allows, or less with some jitter. */
+/** Returns a delay and its jitter: either exactly 30 s (the maximum in the task), or a shorter delay with jitter. */
 const slowDelay = (draw) =>
   draw.pick([
     [30_000, 0],
@@ -43,8 +46,8 @@ const slowDelay = (draw) =>
   ]);
 
 /**
- * All messages to and from one node take up to 30 s, and the run lasts long enough for that. The others agree without
- * the slow node. Its input is 4 away from theirs, so it needs the most rounds possible to catch up.
+ * Delays all messages to and from one node by up to 30 s, and extends the run to allow for that. The other nodes agree
+ * without the slow node. Its input is 4 away from theirs, so it needs the maximum number of rounds to catch up.
  */
 function slowNode(draw, low, high) {
   const [slow, [ms, jitter]] = [draw.number(0, 4), slowDelay(draw)];
@@ -60,11 +63,11 @@ function slowNode(draw, low, high) {
 }
 
 export default {
-  title: 'Closer, round by round',
+  title: 'Converge round by round',
   minutes: 30,
   from: 'crash',
-  idea: 'If a node may die and messages may take any time, no deterministic program can guarantee equal decisions. But they can be as close as you like: each exchange of numbers shrinks the spread.',
-  task: 'The inputs are up to 4 apart. One of five nodes may die, or its messages may take 30 s. Make the decisions lie within the inputs and differ by at most 0.01. Where messages are quick, you have 20 s.',
+  idea: 'If a node can crash and messages can be delayed indefinitely, no deterministic program can guarantee identical decisions. But the decisions can be as close as you like, because each exchange of values shrinks the spread (the gap between the highest and lowest value).',
+  task: 'The inputs are at most 4 apart. One of the five nodes may crash, or its messages may take 30 s to arrive. Make the nodes decide on values that are within the range of the inputs and at most 0.01 apart. In runs where messages are fast, the nodes must decide within 20 s.',
 
   experiment: (draw) => ({
     nodes: { count: 5, inputs: inputs(draw) },
@@ -88,7 +91,7 @@ export default {
           /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
           nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
+          'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
       'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
@@ -97,32 +100,32 @@ export default {
       {
         when: ({ nodes }) => nodes.some(({ isNamed, sent }) => isNamed && sent >= 5 * 4),
         hints: [
-          'With the mean, 5 rounds are enough; the midpoint needs 9. If you have so many: does each round take n - f values of one and the same round?',
-          'Send the round with each value, and keep values by round. End a round by counting them, never by a timer.',
+          'You need 5 rounds if you use the mean, or 9 if you use the midpoint. If you already run that many, does each round use n - f values that all come from that round?',
+          'Send the round number with each value, and store the values by round. End a round when you have enough values, never when a timer fires.',
         ],
       },
       {
         when: ({ nodes }) => nodes.some(({ isNamed, sent }) => isNamed && sent >= 2 * 4),
         hints: [
-          'A round may leave a quarter of the spread, or half with the midpoint. How many rounds does it take from 4 to 0.01?',
+          'In the worst case, a round only cuts the spread to a quarter (or to half, if you use the midpoint). How many rounds does it take to get from 4 to 0.01?',
         ],
       },
       'Which numbers went into these two decisions?',
-      'Work in rounds: send the round and your value, wait for n - f values of that round, and continue with their mean.',
-      'Decide after a fixed number of rounds. Each leaves at most a quarter of the spread.',
+      'Work in rounds. Send the round number and your value, wait for n - f values from that round, and use their mean as your next value.',
+      'Decide after a fixed number of rounds. Each round cuts the spread to a quarter or less.',
     ],
     termination: [
       {
         when: ({ nodes }) => nodes.some(({ fate }) => fate === 'crashed'),
         hints: [
-          'One node is dead. How many values is each of the others waiting for?',
-          'Wait for n - f values of a round, including your own.',
+          'One node crashed. How many values is each surviving node waiting for?',
+          "In each round, wait for n - f values, including the node's own.",
         ],
       },
-      'What is the node waiting for? Could that value have arrived before the node started the round it belongs to?',
-      'Keep early values by round: heard[round]. When a round begins, all its values may be there already.',
+      'Which value is the node waiting for? Could that value have arrived early, while the node was still in a previous round?',
+      'Store early values by round, in heard[round]. When a round starts, all of its values may already be there.',
       'Does the node count every value that it receives, even one that is 0 or equal to another?',
     ],
   },
-  next: 'So far, every node tells the truth. In "liar", one does not.',
+  next: 'So far, every node has been honest. In "liar", one node is Byzantine and sends false values.',
 };

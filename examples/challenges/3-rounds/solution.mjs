@@ -1,4 +1,4 @@
-// In each round, a node tells its value to all, waits for n - f values, its own included, and goes on with their mean.
+// In each round, a node broadcasts its value, waits for n - f values (including its own), and adopts their mean.
 const ROUNDS = 10;
 
 export default {
@@ -20,12 +20,12 @@ function say(node) {
   hear(node, round, value);
 }
 
-/** Keeps early values as well: their round will come. */
+/** Stores a value by round, so that a value that arrives early isn't lost. */
 function hear(node, round, value) {
   (node.state.heard[round] ??= []).push(value);
 }
 
-/** Ends rounds as long as there are enough values. */
+/** Completes every round that has enough values. */
 function goOn(node) {
   const { state } = node;
   while (state.round < ROUNDS) {

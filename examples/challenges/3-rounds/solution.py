@@ -1,4 +1,4 @@
-# In each round, a node tells its value to all, waits for n - f values, its own included, and goes on with their mean.
+# In each round, a node broadcasts its value, waits for n - f values (including its own), and adopts their mean.
 from murmuration import Node, run
 
 ROUNDS = 10
@@ -18,11 +18,11 @@ class Mine(Node):
         self.hear(self.round, self.value)
 
     def hear(self, round, value):
-        """Keeps early values as well: their round will come."""
+        """Stores a value by round, so that a value that arrives early isn't lost."""
         self.heard.setdefault(round, []).append(value)
 
     def go_on(self):
-        """Ends rounds as long as there are enough values."""
+        """Completes every round that has enough values."""
         while self.round < ROUNDS and len(self.heard[self.round]) >= len(self.ids) - self.f:
             values = self.heard[self.round]
             self.value = sum(values) / len(values)

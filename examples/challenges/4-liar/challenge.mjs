@@ -3,7 +3,10 @@ const LIAR = { file: './liar.mjs' };
 
 const liar = (draw, strategy) => ({ liars: { nodes: [draw.pick(IDS)], strategy } });
 
-/** Far from the numbers of rounds, so that the liar can tell which is which. Often the number of digits changes there. */
+/**
+ * Picks an input that's far from any round counter, so that the Byzantine node can tell the two apart in a message.
+ * The input is often near a point where the number of digits changes.
+ */
 const somewhere = (draw) =>
   draw.pick([
     draw.pick([-1, 1]) * draw.number(200.125, 5000, 0.25),
@@ -12,7 +15,10 @@ const somewhere = (draw) =>
 
 const plus = (low) => (step) => low + step;
 
-/** Two camps that hear each other late. The liar is near both, and may tell each what keeps it away from the other. */
+/**
+ * Splits the honest nodes into two groups with a slow link between them. The Byzantine node is close to both groups, so
+ * it can send each group values that keep them apart.
+ */
 function twoCamps(draw) {
   const [between, middle, ms] = [draw.pick(IDS), somewhere(draw), draw.number(30, 60)];
   const honest = IDS.filter((id) => id !== between);
@@ -28,7 +34,7 @@ function twoCamps(draw) {
   };
 }
 
-/** All messages to and from one honest node take 30 s. The run lasts long enough for that. */
+/** Delays all messages to and from one honest node by 30 s, and extends the run to allow for that. */
 function slowNode(draw) {
   const [slow, byzantine] = draw.shuffle(IDS);
   const nodes = Object.fromEntries(IDS.map((id) => [id, id === slow ? 'far' : 'near']));
@@ -48,7 +54,7 @@ function crash(draw) {
     : { plan: [{ node, afterSends: draw.number(1, draw.pick([5, 50])) }] };
 }
 
-/** The honest nodes that the failed check names, and the liar if the run has one. */
+/** Returns the honest nodes named by the failed check, and the Byzantine node if the run has one. */
 function rolesIn({ nodes }) {
   return {
     named: nodes.filter(({ isNamed, fate }) => isNamed && fate !== 'byzantine'),
@@ -61,7 +67,7 @@ function heardLiarTwice(run) {
   return named.some(({ heardTwice }) => heardTwice.includes(byzantine?.id));
 }
 
-/** The program without its comments. */
+/** Strips the comments from a program. */
 const codeOf = (source) => source.replaceAll(/\/\*[^]*?\*\/|(?:\/\/|#).*/g, '');
 
 const sortsAsText = ({ source }) =>
@@ -70,11 +76,11 @@ const SORT_HINT =
   'Your program calls sort() without a comparator, which compares numbers as strings, so 1000 comes before 999. To sort numbers, write sort((a, b) => a - b).';
 
 export default {
-  title: 'Make the liar harmless',
+  title: 'Tolerate a Byzantine node',
   minutes: 20,
   from: 'rounds',
-  idea: 'You cannot find out who lies, and you do not have to: a lie that falls between the values of two honest nodes does no harm.',
-  task: 'The inputs are up to 5 apart. One of six nodes may die, or tell each of the others any number, and messages may arrive twice or take 30 s. Keep your number in node.state.value (Python: self.value). It must always lie within the inputs of the honest nodes, and their decisions must differ by at most 0.01. Where messages are quick, you have 20 s.',
+  idea: "A Byzantine node can send false values. You can't tell which node it is, but you don't have to, because a false value that falls between two honest values does no harm.",
+  task: "The inputs are at most 5 apart. One of the six nodes may crash, or it may be Byzantine and send each of the other nodes any number it likes. Messages may arrive twice or take 30 s to arrive. Keep each node's current number in node.state.value (self.value in Python). That number must always stay within the range of the honest nodes' inputs, and the honest nodes' decisions must be at most 0.01 apart. In runs where messages are fast, the nodes must decide within 20 s.",
 
   experiment: (draw) => ({
     nodes: { count: 6, inputs: draw.shuffle([0, 1, 2, 3, 4, 5]).map(plus(somewhere(draw))) },
@@ -101,23 +107,23 @@ export default {
       {
         when: ({ reason }) => reason.includes('its value is undefined'),
         hints: [
-          'The node has no value to check. Keep its current number in node.state.value (Python: self.value) from the start.',
+          'The node has no value to check. Store its current number in node.state.value (self.value in Python) from the moment it starts.',
         ],
       },
       { when: sortsAsText, hints: [SORT_HINT] },
       {
         when: heardLiarTwice,
         hints: [
-          'The node received the same message from the liar twice. How many times did it count that value?',
-          'Keep the values by sender: heard[round][sender].',
+          'The node received the same message from the Byzantine node twice. How many times did it count that value?',
+          'Store the values by sender, in heard[round][sender].',
         ],
       },
       {
         when: (run) => rolesIn(run).byzantine !== undefined,
         hints: [
-          'Which of the numbers that the node heard could be a lie? Could the node know that?',
-          'Sort the values of a round, and leave out the f lowest and the f highest.',
-          'Does one sender count twice? Keep the values by sender: heard[round][sender].',
+          'Which of the numbers that the node received could be false? Does the node have any way to tell?',
+          "Sort each round's values, and discard the f lowest and the f highest.",
+          'Could one sender be counted twice? Store the values by sender, in heard[round][sender].',
           'Remove the extremes before you add anything up. Adding a huge number and subtracting it again loses precision.',
         ],
       },
@@ -129,7 +135,7 @@ export default {
           /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
           nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
+          'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
       'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
@@ -139,14 +145,14 @@ export default {
         when: (run) => sortsAsText(run) && run.nodes.some(({ sent }) => sent >= 10 * 5),
         hints: [SORT_HINT],
       },
-      'If a node leaves out the extremes, fewer values remain. How much of the spread can one round leave?',
-      'With the mean, a round can leave two thirds of the spread, so you need 16 rounds.',
-      'Avoid the median: a liar can use it to keep two groups of nodes apart forever. Take the mean of the values that remain.',
+      'Discarding the extremes leaves fewer values to average. In the worst case, how much does one round shrink the spread?',
+      'With the mean, a round may only cut the spread to two thirds, so you need 16 rounds.',
+      'Avoid the median, because a Byzantine node can use it to keep two groups of nodes apart forever. Take the mean of the remaining values instead.',
     ],
     termination: [
       'How many values is the node waiting for?',
-      'Wait for n - f values first. Then leave some out.',
+      'Wait for n - f values first, and then discard the extremes.',
     ],
   },
-  next: 'Your program needs n > 5f; async-witness in docs/theory.md makes do with n > 3f. Continue with "stop".',
+  next: 'Your program requires n > 5f. For an algorithm that only requires n > 3f, see async-witness in docs/theory.md. The next challenge is "stop".',
 };

@@ -1,6 +1,6 @@
-// The checks of this challenge. Each returns what is wrong with a run.
+// The checks for this challenge. Each one returns a description of the problem if it finds one.
 export default {
-  // The smallest failing run must still be a fair one.
+  // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n, f }) => n > 2 && n > 5 * f,
   invariants: {
     'values lie within the inputs of honest nodes'({ nodes, inputs }) {
@@ -9,7 +9,7 @@ export default {
       const range =
         low === high
           ? `all honest inputs are ${low}`
-          : `honest inputs lie between ${low} and ${high}`;
+          : `the honest inputs range from ${low} to ${high}`;
       return wrong && `its value is ${short(valueIn(wrong.state))}, but ${range}`;
     },
   },
@@ -22,7 +22,7 @@ export default {
       );
       return (
         wrong &&
-        `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
+        `${wrong.id} decided ${short(wrong.decision)}, but the inputs range from ${low} to ${high}`
       );
     },
     'decisions are close'({ living, settings: { within } }) {
@@ -31,15 +31,15 @@ export default {
         .toSorted((a, b) => a.decision - b.decision);
       const [low, high] = [sorted[0], sorted.at(-1)];
       if (low === undefined || high.decision - low.decision <= within) return [];
-      return `${low.id} decided ${short(low.decision)} and ${high.id} decided ${short(high.decision)}, more than ${within} apart`;
+      return `${low.id} decided ${short(low.decision)} and ${high.id} decided ${short(high.decision)}, which are more than ${within} apart`;
     },
   },
 };
 
-/** In Python, the value may also be kept in `self.state`. */
+/** A Python node can also keep its value in `self.state`. */
 const valueIn = (state) => state?.value ?? state?.state?.value;
 
-/** Allows for rounding errors. */
+/** Whether a value is in the range, allowing for rounding errors. */
 const isWithin = (value, low, high) =>
   typeof value === 'number' && value >= low - 1e-9 && value <= high + 1e-9;
 

@@ -1,5 +1,6 @@
-// Whatever the messages look like: where a value stands, this liar tells some nodes more and the others less, usually
-// by a thousandth to a million. In some runs, the lie is so large that adding it to an honest value erases that value.
+// A Byzantine strategy that works with any message format. It finds the values in a message, raises them for some
+// peers, and lowers them for the rest, usually by between 0.001 and 1,000,000. In some runs, the false value is so
+// large that adding an honest value to it has no effect in floating point.
 export default {
   state: (node) => ({
     by: node.random() < 0.2 ? 1e20 : 10 ** (9 * node.random() - 3),

@@ -1,5 +1,5 @@
-// In each round, a node waits for the values of n - f nodes, leaves out the f lowest and the f highest, and goes on with
-// the mean of the others. Each node has one vote in a round.
+// In each round, a node waits for values from n - f nodes, discards the f lowest and the f highest, and adopts the mean
+// of the rest. Each sender counts only once per round.
 const ROUNDS = 20;
 
 export default {
@@ -21,12 +21,12 @@ function say(node) {
   hear(node, round, value, node.self);
 }
 
-/** Keeps early values as well: their round will come. */
+/** Stores a value by round, so that a value that arrives early isn't lost. */
 function hear(node, round, value, from) {
   (node.state.heard[round] ??= {})[from] ??= value;
 }
 
-/** Ends rounds as long as there are enough values. */
+/** Completes every round that has enough values. */
 function goOn(node) {
   const { state, ids, f } = node;
   while (state.round < ROUNDS) {

@@ -1,5 +1,5 @@
-# In each round, a node waits for the values of n - f nodes, leaves out the f lowest and the f highest, and goes on with
-# the mean of the others. Each node has one vote in a round.
+# In each round, a node waits for values from n - f nodes, discards the f lowest and the f highest, and adopts the mean
+# of the rest. Each sender counts only once per round.
 from murmuration import Node, run
 
 ROUNDS = 20
@@ -19,11 +19,11 @@ class Mine(Node):
         self.hear(self.round, self.value, self.id)
 
     def hear(self, round, value, sender):
-        """Keeps early values as well: their round will come."""
+        """Stores a value by round, so that a value that arrives early isn't lost."""
         self.heard.setdefault(round, {}).setdefault(sender, value)
 
     def go_on(self):
-        """Ends rounds as long as there are enough values."""
+        """Completes every round that has enough values."""
         while self.round < ROUNDS and len(self.heard[self.round]) >= len(self.ids) - self.f:
             values = sorted(self.heard[self.round].values())
             left = values[self.f : len(values) - self.f]

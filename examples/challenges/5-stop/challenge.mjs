@@ -1,6 +1,9 @@
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** With random delays, values meet by chance. Here three nodes rarely hear the other two in time. */
+/**
+ * Splits the nodes into two distant regions, so that one region's three nodes rarely hear from the other two in time.
+ * With purely random delays, the values could converge by luck.
+ */
 function twoRegions(draw, low, high) {
   const sides = draw.shuffle([0, 1, 0, 1, 0]);
   const [ms, values] = [draw.number(30, 60), draw.shuffle([low, high])];
@@ -19,14 +22,14 @@ function crash(draw) {
     : { plan: [{ node, afterSends: draw.number(1, draw.pick([12, 12, 60])) }] };
 }
 
-/** Either exactly 30 s, which is the most that the task allows, or less with some jitter. */
+/** Returns a delay and its jitter: either exactly 30 s (the maximum in the task), or a shorter delay with jitter. */
 const slowDelay = (draw) =>
   draw.pick([
     [30_000, 0],
     [draw.number(10_000, 27_000), 0.1],
   ]);
 
-/** All messages to and from one node take up to 30 s. The run lasts long enough for that. */
+/** Delays all messages to and from one node by up to 30 s, and extends the run to allow for that. */
 function slowNode(draw, ids) {
   const [slow, [ms, jitter]] = [draw.pick(ids), slowDelay(draw)];
   const nodes = Object.fromEntries(ids.map((id) => [id, id === slow ? 'far' : 'near']));
@@ -37,7 +40,7 @@ function slowNode(draw, ids) {
   };
 }
 
-/** Whether one of the two nodes that disagree stopped before the other, and an extreme input moved a decision. */
+/** Whether the two nodes that disagree stopped at different times, and an extreme input skewed a decision. */
 function followedAnOutlier({ nodes }) {
   const inputs = nodes.map(({ input }) => input).toSorted((a, b) => a - b);
   const named = nodes.filter(({ isNamed }) => isNamed);
@@ -47,10 +50,10 @@ function followedAnOutlier({ nodes }) {
   );
 }
 
-/** The program without its comments. */
+/** Strips the comments from a program. */
 const codeOf = (source) => source.replaceAll(/\/\*[^]*?\*\/|(?:\/\/|#).*/g, '');
 
-/** Whether the program sorts without a comparator, and that puts these inputs in the wrong order. */
+/** Whether the program sorts without a comparator, and doing so would put these inputs in the wrong order. */
 function sortsAsText({ source, nodes }) {
   const sorted = nodes.map(({ input }) => input).toSorted((a, b) => a - b);
   const isMisordered = sorted.some((input, i) => i > 0 && String(sorted[i - 1]) > String(input));
@@ -65,8 +68,8 @@ export default {
   title: 'Know when to stop',
   minutes: 45,
   from: 'rounds',
-  idea: 'No node sees all values, so none can call "close enough". But the first exchange tells a node how many rounds it needs. Nodes will stop at different times, so each must announce its final value.',
-  task: 'The inputs may be a trillion apart, or almost equal. One of five nodes may die, or its messages may take 30 s. Make the decisions lie within the inputs and differ by at most 0.01. If the inputs are at most 0.03 apart, a node may broadcast 4 times on average. Where messages are quick, you have 20 s.',
+  idea: 'No node can count on seeing every value, so no node can tell when the values are close enough. But after the first exchange, a node can work out how many rounds it needs. Nodes will stop at different times, so each node must announce its final value.',
+  task: 'The inputs may be a trillion apart or almost equal. One of the five nodes may crash, or its messages may take 30 s to arrive. Make the nodes decide on values that are within the range of the inputs and at most 0.01 apart. If the inputs are at most 0.03 apart, the nodes must average no more than 4 broadcasts each. In runs where messages are fast, the nodes must decide within 20 s.',
 
   experiment: (draw) => ({
     nodes: { count: 5 },
@@ -98,8 +101,8 @@ export default {
   runs: 60,
   hints: {
     'nodes stop early when the inputs are close': [
-      'Two rounds are enough for inputs this close. What could tell a node so?',
-      'After round 0, count how often you must take a quarter of the spread that you saw until 0.01 is left.',
+      'Two rounds are enough when the inputs are this close. How could a node figure that out?',
+      'After round 0, take the spread that the node saw, and count how many times you have to divide it by 4 to reach 0.01.',
     ],
     'decisions lie within the inputs': [
       {
@@ -107,7 +110,7 @@ export default {
           /\b(?:round|trunc|toFixed|toPrecision)\(/.test(source) &&
           nodes.some(({ isNamed, decision }) => isNamed && /^-?\d+(?:\.\d{1,3})?$/.test(decision)),
         hints: [
-          'Does the node round its value? The inputs may be very close together, or all equal, so a rounded value can fall outside them.',
+          'Does the node round its value? The inputs can be equal or very close together, so a rounded value can fall outside their range.',
         ],
       },
       'Which numbers went into this decision? If it is a mean, did the node divide by the number of values that it added up?',
@@ -118,25 +121,25 @@ export default {
         when: followedAnOutlier,
         hints: [
           'One of these two nodes stopped earlier than the other, and the lowest or highest input pulled a decision toward it. Had the node that stopped early seen that input?',
-          'If all leave out the f lowest and the f highest values in round 0, the rest lies within what every node has seen.',
+          'If every node discards the f lowest and the f highest values in round 0, the remaining values are within the range that each node saw.',
         ],
       },
-      'A round leaves at most a quarter of the spread. How many rounds would these inputs have needed?',
-      'Round that number up, and count it from the end of round 0.',
-      'Others may have seen a wider spread than you. If all leave out the f lowest and the f highest values in round 0, the rest lies within what every node has seen.',
+      'Each round cuts the spread to a quarter or less. How many rounds do these inputs need?',
+      'Round that number up, and start counting after round 0.',
+      'Other nodes may have seen a wider spread. If every node discards the f lowest and the f highest values in round 0, the remaining values are within the range that each node saw.',
     ],
     termination: [
       {
         when: ({ nodes }) => nodes.some(({ decision }) => decision !== null),
         hints: [
-          'Some nodes have decided, and others have not. Are those still waiting for a node that has stopped?',
-          'Mark your last message as final. The others use its value in all later rounds.',
+          "Some nodes decided, but others didn't. Are the undecided nodes still waiting for a node that has stopped?",
+          "Mark a node's last message as final, so that the other nodes can reuse its value in all later rounds.",
         ],
       },
       'Is the node waiting for more than n - f values, or does it never reach its last round?',
-      'Check how many rounds a node plans when the values that it saw are equal or almost equal. The logarithm of 0 is not finite.',
+      "Check how many rounds a node plans when the values that it saw are equal or almost equal. The logarithm of 0 isn't finite.",
       'Does the node count every value that it receives, even one that is 0 or equal to another?',
     ],
   },
-  next: 'Your nodes now know when they are done. In "rumor", one node knows something, and all want to.',
+  next: 'Your nodes now know when they\'re done. In "rumor", one node has to spread a large message to all the others.',
 };

@@ -1,6 +1,6 @@
-// The checks of this challenge. Each returns what is wrong with a run.
+// The checks for this challenge. Each one returns a description of the problem if it finds one.
 export default {
-  // The smallest failing run must still be a fair one.
+  // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n, f }) => n > 2 && n > 4 * f,
   checks: {
     'decisions lie within the inputs'({ nodes, living }) {
@@ -11,7 +11,7 @@ export default {
       );
       return (
         wrong &&
-        `${wrong.id} decided ${short(wrong.decision)}, but the inputs lie between ${low} and ${high}`
+        `${wrong.id} decided ${short(wrong.decision)}, but the inputs range from ${low} to ${high}`
       );
     },
     'decisions are close'({ living, settings: { within } }) {
@@ -20,18 +20,18 @@ export default {
         .toSorted((a, b) => a.decision - b.decision);
       const [low, high] = [sorted[0], sorted.at(-1)];
       if (low === undefined || high.decision - low.decision <= within) return [];
-      return `${low.id} decided ${short(low.decision)} and ${high.id} decided ${short(high.decision)}, more than ${within} apart`;
+      return `${low.id} decided ${short(low.decision)} and ${high.id} decided ${short(high.decision)}, which are more than ${within} apart`;
     },
     'nodes stop early when the inputs are close'({ nodes, traffic }) {
       const inputs = nodes.map(({ input }) => input);
       const broadcasts = traffic.sent / nodes.length / (nodes.length - 1);
       if (Math.max(...inputs) - Math.min(...inputs) > 0.031 || broadcasts <= 4) return [];
-      return `On average, a node broadcast ${short(broadcasts)} times; 4 are allowed`;
+      return `The nodes averaged ${short(broadcasts)} broadcasts each, but the limit is 4`;
     },
   },
 };
 
-/** Allows for rounding errors. */
+/** Whether a value is in the range, allowing for rounding errors. */
 const isWithin = (value, low, high) =>
   typeof value === 'number' &&
   Math.max(low - value, value - high) <= 1e-9 + 1e-15 * Math.abs(value);

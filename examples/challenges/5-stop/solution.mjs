@@ -1,6 +1,6 @@
-// After round 0, a node knows how many rounds it needs. When these are over, it says its last value, with which the
-// others go on.
-const LEFT = 1 / 4; // What a round leaves of the spread: two nodes share 3 of their 4 values.
+// After round 0, a node knows how many rounds it needs. When it finishes them, it announces its final value, which the
+// other nodes reuse in later rounds.
+const LEFT = 1 / 4; // The fraction of the spread left after a round, since any two nodes share 3 of their 4 values.
 
 export default {
   state: ({ input }) => ({ round: 0, value: input, heard: {}, last: {}, rounds: 1 }),
@@ -26,7 +26,7 @@ function hear(node, round, value, from) {
   (node.state.heard[round] ??= {})[from] = value;
 }
 
-/** What there is of this round, and the last values of those who have stopped before it. */
+/** Returns the values received for this round, plus the final values of the nodes that stopped before it. */
 function valuesOf({ heard, last, round }) {
   const stopped = Object.entries(last).filter(([, left]) => left.round < round);
   const values = {
@@ -46,7 +46,7 @@ function goOn(node) {
       state.rounds =
         1 + Math.max(0, Math.ceil(Math.log(settings.within / distance) / Math.log(LEFT)));
     }
-    // What is left lies within what each node has seen.
+    // Discard the extremes in round 0, so that the remaining values are within the range that each node saw.
     const left = state.round === 0 ? values.slice(f, values.length - f) : values;
     state.value = left.reduce((sum, value) => sum + value, 0) / left.length;
     state.round += 1;

@@ -1,10 +1,10 @@
-# After round 0, a node knows how many rounds it needs. When these are over, it says its last value, with which the
-# others go on.
+# After round 0, a node knows how many rounds it needs. When it finishes them, it announces its final value, which the
+# other nodes reuse in later rounds.
 from math import ceil, log
 
 from murmuration import Node, run
 
-LEFT = 1 / 4  # What a round leaves of the spread: two nodes share 3 of their 4 values.
+LEFT = 1 / 4  # The fraction of the spread left after a round, since any two nodes share 3 of their 4 values.
 
 
 class Mine(Node):
@@ -26,7 +26,7 @@ class Mine(Node):
         self.heard.setdefault(round, {})[sender] = value
 
     def values_of(self):
-        """What there is of this round, and the last values of those who have stopped before it."""
+        """Returns the values received for this round, plus the final values of the nodes that stopped before it."""
         stopped = {id: last["value"] for id, last in self.last.items() if last["round"] < self.round}
         return sorted({**self.heard.get(self.round, {}), **stopped}.values())
 
@@ -39,7 +39,8 @@ class Mine(Node):
                 distance = values[-1] - values[0]
                 quarters = log(self.settings["within"] / distance) / log(LEFT) if distance > 0 else 0
                 self.rounds = 1 + max(0, ceil(quarters))
-                values = values[self.f : len(values) - self.f]  # What is left lies within what each node has seen.
+                # Discard the extremes, so that the remaining values are within the range that each node saw.
+                values = values[self.f : len(values) - self.f]
             self.value = sum(values) / len(values)
             self.round += 1
             self.say()

@@ -2,10 +2,10 @@
 const delay = (draw) => (draw.number(1, 4) === 1 ? 20 : { min: 1, max: draw.number(5, 20) });
 
 export default {
-  title: 'Tell everybody, pay once',
+  title: 'Spread a rumor cheaply',
   minutes: 40,
-  idea: 'A rumor is large, but saying that you have it is cheap. Announce it, and let those who lack it ask. Then each node gets it about once, and any node can help when the first one dies.',
-  task: 'A client gives n1 a text of 8,000 characters. If any living node has it, all must decide on it within 2 s. Messages take up to 20 ms, one in ten is lost, and one of eight nodes may die. All messages together may be as large as 3 copies of the text per receiver.',
+  idea: "A rumor is expensive to send, but it's cheap to announce that you have it. So announce it, and let the nodes that are missing it request a copy. That way, each node receives the rumor about once, and any node that has it can take over if the original sender crashes.",
+  task: 'A client sends 8,000 characters of text to n1. If any surviving node has the text, every surviving node must decide on it within 2 s. Messages take up to 20 ms to arrive, one in ten is lost, and one of the eight nodes may crash. The total size of all messages must not exceed 3 copies of the text per receiver.',
 
   experiment: (draw) => {
     const atMs = draw.number(1, 100);
@@ -30,18 +30,18 @@ export default {
   hints: {
     'if a living node has the text, all have it': [
       {
-        when: ({ reason }) => /did not decide it|something other/.test(reason),
+        when: ({ reason }) => /didn't decide on it|something other/.test(reason),
         hints: [
           'As soon as a node has the whole text, it should call decide with exactly that text.',
         ],
       },
-      'Did the text reach the nodes that never decided? If not, which node could have helped?',
-      'A node that has the text keeps telling the others, with a timer (after), until it knows that they have it.',
+      'Did the text reach the nodes that never decided? If not, which node could have sent it to them?',
+      'Once a node has the text, it should use a timer (see after) to keep telling the other nodes until it knows that they have it too.',
     ],
     'the text is not sent too often': [
-      'Which messages account for most of the bytes? Is the text ever sent to a node that has it already?',
-      'Send a short "I have it" to all. A node that lacks the text asks one sender, and after a while another one.',
+      'Which messages account for most of the bytes? Is the text ever sent to a node that already has it?',
+      'Broadcast a short "I have it" message. A node that\'s missing the text should request it from one sender, and try another sender if it doesn\'t arrive in time.',
     ],
   },
-  next: 'Your nodes never had to know who died. In "suspect", they must find out.',
+  next: 'So far, your nodes haven\'t had to know which node crashed. In "suspect", they have to find out.',
 };

@@ -1,6 +1,6 @@
-// A node that has the text announces that, again and again until all have it. A node that lacks it asks
-// one of those who have it; if no answer comes, the next.
-const EVERY_MS = 60; // Longer than a question and its answer take.
+// A node that has the text keeps announcing it until every peer has it too. A node that's missing the text requests it
+// from one of the announcers, and tries again at the next announcement if it gets no response.
+const EVERY_MS = 60; // Longer than a round trip.
 
 export default {
   state: () => ({ text: null, asks: false, have: [] }),
@@ -38,7 +38,7 @@ function learn(node, text) {
   tell(node);
 }
 
-/** One more time to all, so that they know that this node lacks nothing; then to those who do. */
+/** Announces the text to every peer the first time, and after that only to peers that may lack it. */
 function tell(node) {
   const { state, peers } = node;
   const lacking = state.told ? peers.filter((peer) => !state.have.includes(peer)) : peers;

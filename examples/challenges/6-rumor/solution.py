@@ -1,8 +1,8 @@
-# A node that has the text announces that, again and again until all have it. A node that lacks it asks
-# one of those who have it; if no answer comes, the next.
+# A node that has the text keeps announcing it until every peer has it too. A node that's missing the text requests it
+# from one of the announcers, and tries again at the next announcement if it gets no response.
 from murmuration import Node, run
 
-EVERY_MS = 60  # Longer than a question and its answer take.
+EVERY_MS = 60  # Longer than a round trip.
 
 
 class Mine(Node):
@@ -41,7 +41,7 @@ class Mine(Node):
             self.tell()
 
     def tell(self):
-        """First to all, so that they know that this node lacks nothing; then to those who may lack it."""
+        """Announces the text to every peer the first time, and after that only to peers that may lack it."""
         for peer in self.peers:
             if not self.told or peer not in self.have:
                 self.send(peer, {"kind": "have"})

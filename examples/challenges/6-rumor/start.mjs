@@ -1,8 +1,8 @@
-// The first node sends the text to all others, once.
+// The node that gets the text from the client broadcasts it once.
 export default {
   state: () => ({ text: null }),
 
-  // A client tells this node a text.
+  // Called when a client gives this node the text.
   request(node, { args }) {
     learn(node, args);
     node.broadcast({ text: args });

@@ -1,4 +1,4 @@
-# The first node sends the text to all others, once.
+# The node that gets the text from the client broadcasts it once.
 from murmuration import Node, run
 
 
@@ -7,7 +7,7 @@ class Mine(Node):
         self.text = None
 
     def request(self, id, name, args):
-        """A client tells this node a text."""
+        """Called when a client gives this node the text."""
         self.learn(args)
         self.broadcast({"text": args})
 

@@ -23,18 +23,18 @@ function cut(draw) {
   return { fault: 'cut', edges: [`${a} <> ${b}`], atMs: anyTime(draw) };
 }
 
-/** The run continues after the last fault, so that the nodes have time to react to it. */
+/** Extends the run past the last fault, so that the nodes have time to react to it. */
 function withFaults(...schedule) {
   const forMs = Math.max(...schedule.map(({ atMs }) => atMs)) + 1500;
-  // The message limit grows with the run, so that it allows the same heartbeat rate.
+  // Scale the message limit with the length of the run, so that it allows the same heartbeat rate.
   return { faults: { schedule }, protocol: { forMs, sendsMax: Math.max(5000, 2 * forMs) } };
 }
 
 export default {
-  title: 'Silence is no proof',
+  title: 'Detect crashed nodes',
   minutes: 45,
-  idea: 'A node that you cannot hear may be dead, or only the link between you may be broken. Ask others before you accuse it.',
-  task: 'Declare a dead node dead within a second, with emit("dead", id). Never accuse a living one. Any one of the four nodes may die at any time, and any one link may be cut at any time. In runs without these faults, one message in ten may be lost. Messages take up to 20 ms.',
+  idea: 'If you stop hearing from a node, it may have crashed, or the link between you may just be broken. Check with the other nodes before you declare it dead.',
+  task: 'When a node crashes, every surviving node must declare it dead within one second by calling emit("dead", id). Never declare a live node dead. Any one of the four nodes may crash at any time, and any one link may be cut at any time. In runs without these faults, one message in ten may be lost. Messages take up to 20 ms.',
 
   experiment: (draw) => ({
     nodes: { count: 4 },
@@ -50,28 +50,28 @@ export default {
   runs: 30,
   hints: {
     'no living node is declared dead': [
-      'Why did the node think that the accused one was dead? Could another node have known better?',
-      'Number your heartbeats, and pass on the highest number that you know of each node.',
-      'A node is alive as long as its number grows. Allow for several lost heartbeats in a row.',
+      'Why did the node think that its peer had crashed? Could another node have known that the peer was alive?',
+      "Number your heartbeats, and forward the highest heartbeat number that you've seen for each node.",
+      'A node is alive as long as its heartbeat number keeps increasing. Allow for several lost heartbeats in a row.',
     ],
     'every death is noticed within a second': [
       {
         when: ({ reason }) => reason.includes('only after'),
         hints: [
-          'The node did notice, but too late. What do its waits add up to, from the last sign of life on?',
-          'The second has to cover the silence, the time between two looks, and the messages that confirm it.',
+          'The node detected the crash, but too late. Starting from the last sign of life, how long does it wait in total?',
+          'The one-second limit has to cover your timeout, the interval between checks, and any messages that confirm the crash.',
         ],
       },
       {
         when: ({ nodes }) => nodes.some(({ fate, sent }) => fate === 'crashed' && sent === 0),
         hints: [
-          'The node died before it sent anything. When does your program start to suspect a node that it has never heard from?',
+          'The node crashed before it sent anything. When does your program start to suspect a node that it has never heard from?',
           'Treat the start of the run as the last sign of life from every node.',
         ],
       },
-      'Why did the node not suspect the dead one? Did anything still look like a sign of life?',
-      'Old news can circle forever. Only a higher number than before is a sign of life.',
+      "Why didn't the node suspect its crashed peer? Was it still receiving something that looked like a sign of life?",
+      "Old heartbeats can circulate forever. Only count a heartbeat as a sign of life if its number is higher than any you've seen for that node.",
     ],
   },
-  next: 'That was the last challenge of this series. Gossip Glomers has more.',
+  next: 'That was the last challenge in this series. For more, try the Gossip Glomers challenges.',
 };

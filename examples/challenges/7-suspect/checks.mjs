@@ -1,6 +1,6 @@
-// The checks of this challenge. Each returns what is wrong with a run.
+// The checks for this challenge. Each one returns a description of the problem if it finds one.
 export default {
-  // The smallest failing run must still be a fair one.
+  // Don't shrink a failing run to a cluster that's too small to be a fair test.
   needs: ({ n, f }) => n - f > 2,
   checks: {
     'no living node is declared dead'(run) {
@@ -15,7 +15,7 @@ export default {
         const ms = (first?.at ?? Infinity) - diedAt(run, victim);
         if (ms <= 1000) return [];
         return first === undefined
-          ? `${victim} died, but ${id} did not declare it dead`
+          ? `${victim} crashed, but ${id} didn't declare it dead`
           : { ...first, text: `it declared ${victim} dead only after ${Math.ceil(ms)} ms` };
       };
       return run.nodes

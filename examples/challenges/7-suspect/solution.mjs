@@ -1,4 +1,5 @@
-// Each node numbers its heartbeats and passes on those of the others. A peer lives as long as its number grows.
+// Each node numbers its heartbeats and forwards the latest numbers from its peers. A peer counts as alive as long as
+// its number keeps increasing.
 const EVERY_MS = 100;
 const SILENCE_MS = 700;
 

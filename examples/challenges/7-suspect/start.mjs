@@ -1,4 +1,4 @@
-// Each node sends heartbeats, and declares a peer dead that has been silent for too long.
+// Each node sends heartbeats and declares a peer dead if the peer has been silent for too long.
 const EVERY_MS = 100;
 const SILENCE_MS = 700;
 

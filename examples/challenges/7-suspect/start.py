@@ -1,4 +1,4 @@
-# Each node sends heartbeats, and declares a peer dead that has been silent for too long.
+# Each node sends heartbeats and declares a peer dead if the peer has been silent for too long.
 from murmuration import Node, run
 
 EVERY_MS = 100

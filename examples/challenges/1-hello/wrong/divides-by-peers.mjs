@@ -1,5 +1,5 @@
 // Breaks: each decides on the mean of all inputs
-// It divides the sum of five numbers by the number of peers, which is four.
+// Divides the sum of five numbers by the number of peers, which is four.
 export default {
   state: ({ input }) => ({ sum: input, count: 0 }),
   start(node) {

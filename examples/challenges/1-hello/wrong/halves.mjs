@@ -1,5 +1,5 @@
 // Breaks: each decides on the mean of all inputs
-// It averages pairwise, so late numbers weigh more.
+// Averages two numbers at a time, so numbers that arrive later get more weight.
 export default {
   state: ({ input }) => ({ value: input, count: 1 }),
   start(node) {

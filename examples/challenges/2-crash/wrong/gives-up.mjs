@@ -1,5 +1,5 @@
 // Breaks: each decision rests on at least four inputs
-// It waits for all five, or for 10 s, and then takes what it has.
+// Waits up to 10 s for all five numbers, and then decides using whichever ones it has.
 const finish = (node) => {
   const { state } = node;
   if (state.done) return;

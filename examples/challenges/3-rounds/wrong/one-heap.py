@@ -8,7 +8,7 @@ class Mine(Node):
         self.broadcast(self.input)
 
     def message(self, value, sender):
-        """Counts messages, whatever round they belong to."""
+        """Counts messages regardless of which round they belong to."""
         self.heard.append(value)
         if self.round < 4 and len(self.heard) >= len(self.ids) - self.f:
             mean = sum(self.heard) / len(self.heard)

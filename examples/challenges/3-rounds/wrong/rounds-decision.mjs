@@ -1,5 +1,5 @@
 // Breaks: decisions lie within the inputs
-// It rounds the decision to one decimal to make it equal.
+// Rounds each decision to one decimal place, in an attempt to make the decisions equal.
 const ROUNDS = 6;
 const rule = (values) => values.reduce((a, b) => a + b) / 4;
 function step(node) {

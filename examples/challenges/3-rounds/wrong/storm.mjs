@@ -1,5 +1,5 @@
 // Breaks: no-errors
-// It answers every message with a broadcast, so the messages multiply without end.
+// Responds to every message with a broadcast, so the number of messages grows without bound.
 export default {
   start(node) {
     node.broadcast(node.input);

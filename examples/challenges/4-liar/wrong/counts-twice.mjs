@@ -1,5 +1,5 @@
 // Breaks: values lie within the inputs of honest nodes
-// It counts a sender twice when a message comes twice.
+// Counts a sender twice if its message is duplicated.
 const ROUNDS = 20;
 
 export default {
@@ -21,12 +21,12 @@ function say(node) {
   hear(node, round, value);
 }
 
-/** Keeps early values as well: their round will come. */
+/** Stores a value by round, so that a value that arrives early isn't lost. */
 function hear(node, round, value) {
   (node.state.heard[round] ??= []).push(value);
 }
 
-/** Ends rounds as long as there are enough values. */
+/** Completes every round that has enough values. */
 function goOn(node) {
   const { state, ids, f } = node;
   while (state.round < ROUNDS) {

@@ -1,5 +1,5 @@
 // Breaks: values lie within the inputs of honest nodes
-// Without a comparison, numbers are sorted as text.
+// Sorts without a comparator, so the numbers are compared as strings.
 const ROUNDS = 20;
 const mean = (values) => values.reduce((a, b) => a + b) / values.length;
 const rule = (values) => mean(values.toSorted().slice(1, -1));

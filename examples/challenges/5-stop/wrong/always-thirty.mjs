@@ -20,12 +20,12 @@ function say(node) {
   hear(node, round, value);
 }
 
-/** Keeps early values as well: their round will come. */
+/** Stores a value by round, so that a value that arrives early isn't lost. */
 function hear(node, round, value) {
   (node.state.heard[round] ??= []).push(value);
 }
 
-/** Ends rounds as long as there are enough values. */
+/** Completes every round that has enough values. */
 function goOn(node) {
   const { state } = node;
   while (state.round < ROUNDS) {

@@ -1,5 +1,5 @@
 // Breaks: decisions are close
-// It rounds the number of rounds down instead of up.
+// Uses Math.floor instead of Math.ceil to compute the number of rounds.
 export default {
   state: ({ input }) => ({
     value: input,

@@ -1,5 +1,5 @@
 // Breaks: the text is not sent too often
-// It asks everybody who announces, so the text comes many times.
+// Requests the text from every node that announces it, so it receives many copies.
 export default {
   state: () => ({ text: null, asked: false }),
   request: (node, { args }) => learn(node, args),

@@ -1,5 +1,5 @@
 // Breaks: the text is not sent too often
-// Everybody passes the text on to everybody, three times, so that none is lost.
+// Every node broadcasts the text three times to make up for lost messages.
 export default {
   state: () => ({ text: null, times: 0 }),
   request(node, { args }) {

@@ -1,5 +1,5 @@
 // Breaks: every death is noticed within a second
-// It never suspects a node that crashed before sending its first heartbeat.
+// Never suspects a node that crashed before sending its first heartbeat.
 export default {
   state: () => ({ beats: {}, newsAt: {}, dead: [] }),
   start(node) {

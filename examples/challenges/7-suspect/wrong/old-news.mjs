@@ -1,5 +1,5 @@
 // Breaks: every death is noticed within a second
-// It takes a number that it knows already for a sign of life.
+// Treats a heartbeat number that it has already seen as a sign of life.
 const EVERY_MS = 100;
 const SILENCE_MS = 700;
 

@@ -1,5 +1,5 @@
 // Breaks: every death is noticed within a second
-// It waits for a whole second before it asks.
+// Waits a full second before it checks with the other nodes.
 export default {
   state: () => ({ heardAt: {}, votes: {}, dead: [] }),
   start(node) {
