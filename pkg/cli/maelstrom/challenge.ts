@@ -1,4 +1,4 @@
-/** `maelstrom challenge`: runs challenges by number and reports which of their criteria hold. */
+/** `maelstrom challenge`: runs challenges by number and reports which criteria were met. */
 import { jsonText, type BigJson } from '../../maelstrom/json.ts';
 import { findExecutable } from '../../maelstrom/workbench/processes/executable.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
@@ -17,18 +17,18 @@ import { flagOption, stringOption } from '../option-types.ts';
 
 const IDS = GLOMERS_CHALLENGES.map(({ id }) => id);
 
-const USAGE = `$0 <number>|all [--bin <program>] [-- arguments of the program]
+const USAGE = `$0 <number>|all [--bin <program>] [-- program arguments]
 
-Runs a challenge with its official options; without --bin, it runs the solution of this project.
-Numbers: ${IDS.join(', ')}`;
+Run a challenge with its official options.
+Challenges: ${IDS.join(', ')}`;
 
 const OPTIONS = {
-  bin: stringOption('Your program (default: the solution of this project)'),
+  bin: stringOption('Test this program (default: the built-in solution)'),
   seed: TEST_OPTIONS.seed,
-  json: flagOption('Print the table as JSON on stdout'),
+  json: flagOption('Print the results table to stdout as JSON'),
 } as const;
 
-/** A criterion with its result. `holds` is absent if the challenge sets no limit. */
+/** A criterion and its result. `holds` is omitted if the challenge sets no limit. */
 interface Row {
   readonly challenge: string;
   readonly criterion: string;
@@ -45,12 +45,12 @@ interface ChallengeRunOptions {
   readonly signal: AbortSignal;
 }
 
-/** @param argv The arguments after `challenge`. @returns the exit code. */
+/** Takes the arguments after `challenge` and returns the exit code. */
 export async function challengeCommand(argv: readonly string[], script: string): Promise<number> {
   const { own, args: afterDashes } = splitArguments(argv);
   const begin = own[0]?.startsWith('-') === true ? 0 : 1;
   const options = own.slice(begin);
-  // Without `--bin`, a second word is probably a second challenge.
+  // Without `--bin`, a second positional argument is probably meant as another challenge, so we reject it.
   const words = options.some((option) => /^--bin(?:=|$)/.test(option)) ? Infinity : 0;
   const args = await parseOptions(options, script, { spec: OPTIONS, usage: USAGE, words });
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -83,9 +83,9 @@ function chooseChallenges(number: string): readonly GlomersChallenge[] {
   if (number === 'all') return GLOMERS_CHALLENGES;
   const found = GLOMERS_CHALLENGES.find(({ id }) => id === number);
   if (found !== undefined) return [found];
-  const what = number === '' ? 'say which challenge' : `there is no challenge ${number}`;
+  const what = number === '' ? 'No challenge specified' : `Unknown challenge "${number}"`;
   const hint = number === '' ? '' : suggest(number, IDS);
-  throw new UsageError(`${what}${hint} (known: ${IDS.join(', ')}, all)`);
+  throw new UsageError(`${what}${hint || '.'} Choose ${IDS.join(', ')}, or all.`);
 }
 
 async function runChallenge(
@@ -102,13 +102,13 @@ async function runChallenge(
     if (signal.aborted) break;
     const seed = options.seed === undefined ? [] : ['--seed', String(options.seed)];
     const test = await parseTestSettings([...line.split(' '), ...seed], 'challenge');
-    screen.write(`challenge ${challenge.id}, ${challenge.title}: test ${line}\n`);
+    screen.write(`Running challenge ${challenge.id} (${challenge.title}): test ${line}\n`);
     const stored = await runAndStoreTest({ ...test, bin: path, args, screen, signal });
     const { folder, rateWarning } = stored;
     for (const text of problemLines(stored)) screen.write(`${text}\n`);
     screen.write(
-      `${rateWarning === undefined ? '' : `${rateWarning}\n`}Pictures of this run, to open in a browser: ` +
-        `${displayPath(folder)}/report.html, messages.svg, timeline.html\n`,
+      `${rateWarning === undefined ? '' : `${rateWarning}\n`}Report: ` +
+        `${displayPath(folder)}/report.html (see also messages.svg and timeline.html)\n`,
     );
     results.push(stored.results);
   }
@@ -129,7 +129,7 @@ function judgeCriteria(
 }
 
 function formatTable(rows: readonly Row[]): string {
-  const table = plainTable(['challenge', 'criterion', 'wanted', 'measured', 'holds']);
+  const table = plainTable(['Challenge', 'Criterion', 'Target', 'Measured', 'Met']);
   for (const { challenge: name, criterion, wanted, measured, holds } of rows) {
     const value = jsonText(typeof measured === 'number' ? Number(measured.toFixed(3)) : measured);
     const verdict = holds === undefined ? '-' : holds ? 'yes' : 'NO';

@@ -1,26 +1,23 @@
-/**
- * The challenges of Gossip Glomers by number: their command lines, and the criteria for passing. Source:
- * https://fly.io/dist-sys/.
- */
+/** The command line and pass criteria for each Gossip Glomers challenge. Source: https://fly.io/dist-sys/. */
 import type { BigJson } from '../../maelstrom/json.ts';
 import type { CheckResult } from '../../maelstrom/workbench/verdict.ts';
 import { jsonObjectOf } from '../../maelstrom/workbench/checkers/values.ts';
 
-/** A condition on the results of a run. */
+/** A condition that a run's results must meet. */
 interface Criterion {
   readonly name: string;
   readonly wanted: string;
   readonly measure: (results: CheckResult) => BigJson;
-  /** Absent if the challenge sets no limit. */
+  /** Omitted if the challenge sets no limit. */
   readonly holds?: (measured: BigJson) => boolean;
 }
 
 export interface GlomersChallenge {
   readonly id: string;
   readonly title: string;
-  /** The project's solution: a program of `cmd/glomers` and its arguments. */
+  /** The built-in solution: a program in `cmd/glomers`, followed by its arguments. */
   readonly ours: readonly [string, ...string[]];
-  /** The options of each run, as the challenge gives them, without `--bin`. */
+  /** The official options for each run, without `--bin`. */
   readonly runs: readonly string[];
   readonly criteria: readonly Criterion[];
 }
@@ -33,14 +30,14 @@ const VALID: Criterion = {
 };
 
 const NOTHING_LOST = upperLimit('lost values', ['workload', 'lost-count'], 1, '0');
-const NO_DUPLICATES = upperLimit('duplicated ids', ['workload', 'duplicated-count'], 1, '0');
+const NO_DUPLICATES = upperLimit('duplicate IDs', ['workload', 'duplicated-count'], 1, '0');
 const TOTALLY_AVAILABLE: Criterion = {
   name: 'availability',
   wanted: 'total',
   measure: (results) => valueAt(results, ['availability', 'ok-fraction']),
   holds: (measured) => measured === 1,
 };
-const COST = 'messages an operation';
+const COST = 'messages per operation';
 const MESSAGES_PER_OP_PATH = ['net', 'servers', 'msgs-per-op'];
 
 const EFFICIENT_BROADCAST_OPTIONS =
@@ -68,35 +65,35 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
   },
   {
     id: '3a',
-    title: 'Broadcast on one node',
+    title: 'Single-node broadcast',
     ours: ['broadcast.js'],
     runs: ['-w broadcast --node-count 1 --time-limit 20 --rate 10'],
     criteria: [VALID, NOTHING_LOST],
   },
   {
     id: '3b',
-    title: 'Broadcast on five nodes',
+    title: 'Multi-node broadcast',
     ours: ['broadcast.js'],
     runs: ['-w broadcast --node-count 5 --time-limit 20 --rate 10'],
-    criteria: [VALID, NOTHING_LOST, latencyLimit('maximum latency, ms', '1', 5000)],
+    criteria: [VALID, NOTHING_LOST, latencyLimit('maximum latency (ms)', '1', 5000)],
   },
   {
     id: '3c',
-    title: 'Broadcast through partitions',
+    title: 'Fault-tolerant broadcast',
     ours: ['broadcast.js'],
     runs: ['-w broadcast --node-count 5 --time-limit 20 --rate 10 --nemesis partition'],
     criteria: [VALID, NOTHING_LOST],
   },
   {
     id: '3d',
-    title: 'Broadcast, fast',
+    title: 'Low-latency broadcast',
     ours: ['broadcast.js'],
     runs: [EFFICIENT_BROADCAST_OPTIONS],
     criteria: efficientBroadcast({ messages: 30, medianMs: 400, maxMs: 600 }),
   },
   {
     id: '3e',
-    title: 'Broadcast, frugal',
+    title: 'Message-efficient broadcast',
     ours: ['broadcast.js', '--variant', 'batched'],
     runs: [EFFICIENT_BROADCAST_OPTIONS],
     criteria: efficientBroadcast({ messages: 20, medianMs: 1000, maxMs: 2000 }),
@@ -110,28 +107,28 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
   },
   {
     id: '5a',
-    title: 'Log on one node',
+    title: 'Single-node log',
     ours: ['kafka.js', '--variant', 'single'],
     runs: ['-w kafka --node-count 1 --concurrency 2n --time-limit 20 --rate 1000'],
     criteria: [VALID],
   },
   {
     id: '5b',
-    title: 'Log on two nodes',
+    title: 'Multi-node log',
     ours: ['kafka.js', '--variant', 'multi'],
     runs: [KAFKA_OPTIONS],
-    criteria: [VALID, messageCost('no number')],
+    criteria: [VALID, messageCost('no limit')],
   },
   {
     id: '5c',
-    title: 'Log, efficient',
+    title: 'Efficient log',
     ours: ['kafka.js', '--variant', 'efficient'],
     runs: [KAFKA_OPTIONS],
     criteria: [VALID, messageCost('fewer than 5b')],
   },
   {
     id: '6a',
-    title: 'Transactions on one node',
+    title: 'Single-node transactions',
     ours: ['txn.js'],
     runs: [
       '-w txn-rw-register --node-count 1 --time-limit 20 --rate 1000 --concurrency 2n ' +
@@ -141,7 +138,7 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
   },
   {
     id: '6b',
-    title: 'Transactions, read uncommitted',
+    title: 'Read uncommitted transactions',
     ours: ['txn.js'],
     runs: [
       `${REGISTER_OPTIONS} --consistency-models read-uncommitted`,
@@ -151,7 +148,7 @@ export const GLOMERS_CHALLENGES: readonly GlomersChallenge[] = [
   },
   {
     id: '6c',
-    title: 'Transactions, read committed',
+    title: 'Read committed transactions',
     ours: ['txn.js'],
     runs: [
       `${REGISTER_OPTIONS} --consistency-models read-committed --availability total --nemesis partition`,
@@ -167,8 +164,8 @@ function efficientBroadcast(
     VALID,
     NOTHING_LOST,
     upperLimit(COST, MESSAGES_PER_OP_PATH, limits.messages),
-    latencyLimit('median latency, ms', '0.5', limits.medianMs),
-    latencyLimit('maximum latency, ms', '1', limits.maxMs),
+    latencyLimit('median latency (ms)', '0.5', limits.medianMs),
+    latencyLimit('maximum latency (ms)', '1', limits.maxMs),
   ];
 }
 
@@ -190,12 +187,12 @@ function latencyLimit(name: string, quantile: string, limitMs: number): Criterio
   return upperLimit(name, ['workload', 'stable-latencies', quantile], limitMs);
 }
 
-/** A figure that is reported, but cannot fail. */
+/** Returns a criterion that reports the message cost but never fails. */
 function messageCost(wanted: string): Criterion {
   return { name: COST, wanted, measure: (results) => valueAt(results, MESSAGES_PER_OP_PATH) };
 }
 
-/** The value at a path; null when there is none. */
+/** Returns the value at `path`, or null if there isn't one. */
 function valueAt(value: BigJson, path: readonly string[]): BigJson {
   return path.reduce<BigJson>((inner, key) => jsonObjectOf(inner)[key] ?? null, value);
 }

@@ -1,7 +1,8 @@
 /**
- * `maelstrom compare`: runs the solution of challenge 3 in four environments ("worlds") and prints one table. They are
- * the runner with processes (`stdio`) and in virtual time (`virtual`), and the lab over TCP (`tcp`) and simulated
- * (`sim`). All four run the same program and count messages alike.
+ * `maelstrom compare`: runs the challenge 3 solution in four environments and prints the results in one table. The
+ * environments are the Maelstrom runner with real processes (`stdio`) or in virtual time (`virtual`), and a broadcast
+ * experiment over TCP (`tcp`) or in the simulator (`sim`). All four run the same program and count messages the same
+ * way.
  */
 import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { runVirtual, SILENT_OBSERVER } from '../../maelstrom/virtual-nodes.ts';
@@ -30,30 +31,31 @@ type World = (typeof WORLDS)[number];
 
 const USAGE = `$0 [--variants direct,batched] [--worlds ${WORLDS.join(',')}]
 
-Runs our solution of challenge 3 in several ways, and compares the figures.`;
+Run the built-in solution to challenge 3 in several environments and compare the results.`;
 
 const OPTIONS = {
-  variants: {
-    type: 'string',
-    default: 'direct,batched',
-    describe: 'Variants of cmd/glomers/broadcast.js',
-  },
-  worlds: {
-    type: 'string',
-    default: WORLDS.join(','),
-    describe: 'How it runs: on pipes (stdio), in virtual time (virtual), over TCP, simulated',
-  },
   'node-count': { ...TEST_OPTIONS['node-count'], default: 25 },
   'time-limit': { ...TEST_OPTIONS['time-limit'], default: 20 },
   rate: { ...TEST_OPTIONS.rate, default: 100 },
   latency: { ...TEST_OPTIONS.latency, default: 100 },
   seed: { ...TEST_OPTIONS.seed, default: 1 },
+  variants: {
+    type: 'string',
+    default: 'direct,batched',
+    describe: 'Compare these variants of cmd/glomers/broadcast.js (comma-separated)',
+  },
+  worlds: {
+    type: 'string',
+    default: WORLDS.join(','),
+    describe:
+      'Run over pipes (stdio), in virtual time (virtual), over TCP (tcp), or in the simulator (sim)',
+  },
 } as const;
 
 /** The options that `compare` shares with `test`. */
 const FORWARDED_OPTIONS = ['node-count', 'time-limit', 'rate', 'latency', 'seed'] as const;
 
-/** The numbers of one row. */
+/** The measurements in one table row. */
 interface Figures {
   readonly messagesPerOp: number;
   readonly medianMs: number;
@@ -67,9 +69,7 @@ interface Comparison {
   readonly signal: AbortSignal;
 }
 
-/**
- * @param argv The arguments after `compare`. @returns the exit code, which is that of a failure if a value was lost.
- */
+/** Takes the arguments after `compare` and returns the exit code. The command fails if any value was lost. */
 export async function compareCommand(argv: readonly string[], script: string): Promise<number> {
   const args = await parseOptions(argv, script, { spec: OPTIONS, usage: USAGE });
   if (isHelpOrVersion(args)) return EXIT.pass;
@@ -80,19 +80,19 @@ export async function compareCommand(argv: readonly string[], script: string): P
   const { settings } = await parseTestSettings(['-w', 'broadcast', ...forwarded], script);
   const { signal, dispose } = listenForInterrupt();
   const table = plainTable([
-    'variant',
-    'world',
-    'messages an operation',
-    'median, ms',
-    'max, ms',
-    'lost',
+    'Variant',
+    'Environment',
+    'Messages/op',
+    'Median (ms)',
+    'Max (ms)',
+    'Lost',
   ]);
   let lost = 0;
   try {
     for (const variant of variants) {
       for (const world of worlds) {
         if (signal.aborted) break;
-        process.stdout.write(`${variant}, ${world}\n`);
+        process.stdout.write(`Running ${variant} (${world})\n`);
         const figures = await MEASURE_BY_WORLD[world]({ settings, variant, signal });
         lost += figures.lost;
         const { messagesPerOp, medianMs, maxMs } = figures;
@@ -138,8 +138,8 @@ async function measureProcesses({ settings, variant, signal }: Comparison): Prom
 }
 
 /**
- * Runs a broadcast experiment only for its measures, without a run folder or a view.
- * @throws {ConfigError} when the options do not make a valid experiment.
+ * Runs a broadcast experiment just to collect its metrics, with no run folder or progress output.
+ * @throws {ConfigError} if the options don't describe a valid experiment.
  */
 async function measureLab(
   engine: 'tcp' | 'sim',
@@ -165,7 +165,7 @@ async function measureLab(
       log: ignore,
     }),
   );
-  invariant(result.experiment === 'broadcast', 'a broadcast experiment returns a broadcast result');
+  invariant(result.experiment === 'broadcast', 'Expected a broadcast result');
   const { messagesPerOp, stableLatencies, lost, neverRead } = result.measures;
   return {
     messagesPerOp,

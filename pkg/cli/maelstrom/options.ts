@@ -1,6 +1,6 @@
 /**
- * The options of `test`, with Maelstrom's names and defaults (its `core.clj`), and the argument parsing that all
- * commands share.
+ * Argument parsing for all subcommands, and the `test` options, which use the names and defaults in Maelstrom's
+ * `core.clj`.
  */
 import type { Options } from 'yargs';
 import { FAULTS } from '../../maelstrom/workbench/nemesis/nemesis.ts';
@@ -12,87 +12,82 @@ import { UsageError } from '../command.ts';
 import { suggest } from '../../config/suggest.ts';
 import { stringOption, numberOption, flagOption } from '../option-types.ts';
 
+/** `--help` lists the options in this order, so the common ones come first. */
 export const TEST_OPTIONS = {
   workload: {
-    ...stringOption(`What the nodes must do: ${WORKLOADS.map(({ name }) => name).join(', ')}`),
+    ...stringOption(`Choose the workload: ${WORKLOADS.map(({ name }) => name).join(', ')}`),
     alias: 'w',
     default: 'lin-kv',
   },
-  bin: stringOption('Your program; write its arguments after --'),
-  'node-count': numberOption('Number of nodes, called n0, n1, ...'),
-  node: { ...stringOption('Name of a node (repeatable)'), alias: 'n', array: true, nargs: 1 },
-  nodes: stringOption('Names of the nodes, separated by commas (default: n1,n2,n3,n4,n5)'),
-  'nodes-file': stringOption('A file with one node name per line'),
+  bin: stringOption('Run this program as each node (put its arguments after --)'),
+  'node-count': numberOption('Start this many nodes, named n0, n1, ...'),
+  'time-limit': { ...numberOption('Run the main phase for this many seconds'), default: 60 },
+  rate: { ...numberOption('Send this many operations per second in total'), default: 5 },
+  latency: { ...numberOption('Set the mean latency between nodes, in ms'), default: 0 },
   concurrency: stringOption(
-    'Number of workers; 2n means twice the nodes (default: 1n; lin-kv: 2n)',
+    'Use this many workers, where 2n means two per node (default: 1n, or 2n for lin-kv)',
   ),
-  'time-limit': { ...numberOption('Length of the main phase, in seconds'), default: 60 },
-  rate: { ...numberOption('Operations per second of all workers together'), default: 5 },
-  latency: { ...numberOption('Mean latency between servers, in ms'), default: 0 },
-  'latency-dist': {
-    ...stringOption('How latencies are distributed'),
-    choices: LATENCY_DISTRIBUTIONS,
-    default: 'constant',
-  },
-  nemesis: stringOption(`Faults, separated by commas: ${FAULTS.join(', ')}`),
-  'nemesis-interval': {
-    ...numberOption('Mean time between two actions of one fault, in seconds'),
-    default: 10,
-  },
-  'recovery-time': {
-    ...numberOption('Time from the end of all faults to the final reads, in seconds'),
-    default: 10,
-  },
-  topology: {
-    ...stringOption('Neighbours proposed to the nodes'),
-    choices: MAELSTROM_TOPOLOGIES,
-    default: 'grid',
-  },
-  availability: stringOption(
-    'Share of operations that must succeed: total, or a number from 0 to 1',
+  nemesis: stringOption(`Inject these faults (comma-separated): ${FAULTS.join(', ')}`),
+  seed: numberOption(
+    'Use this seed to repeat the same random choices (default: pick one and print it)',
   ),
-  'consistency-models': {
-    ...stringOption('Consistency models that transactions must satisfy, separated by commas'),
-    default: 'strict-serializable',
-  },
-  'key-count': { ...numberOption('Keys in use at a time, for transactions and logs'), default: 10 },
-  'max-txn-length': {
-    ...numberOption('Largest number of operations in a transaction'),
-    default: 4,
-  },
-  'max-writes-per-key': { ...numberOption('Writes to a key before it is replaced'), default: 16 },
-  'log-stderr': flagOption('Show what nodes write to stderr'),
-  'log-net-send': flagOption('Show every message that is sent'),
-  'log-net-recv': flagOption('Show every message that is received'),
-  'test-count': {
-    ...numberOption('Number of runs, one after the other, until one fails'),
-    default: 1,
-  },
+  json: flagOption('Print the results to stdout as JSON, and progress to stderr'),
+  out: stringOption(
+    'Write the run to this folder (default: store/<workload>/<time>, linked from store/latest)',
+  ),
   engine: {
     ...stringOption(
-      "sim: in virtual time, for programs that use runNode from 'murmuration/maelstrom'",
+      "Run real processes, or use sim for virtual time (requires runNode from 'murmuration/maelstrom')",
     ),
     choices: ['processes', 'sim'] as const,
     default: 'processes',
   },
-  runs: numberOption('The same as --test-count; with --engine sim, only one run is stored'),
+  'test-count': { ...numberOption('Run this many tests, stopping if one fails'), default: 1 },
+  runs: numberOption('Run this many tests, like --test-count (--engine sim stores only one run)'),
+  node: { ...stringOption('Add a node by name (repeatable)'), alias: 'n', array: true, nargs: 1 },
+  nodes: stringOption('Use these comma-separated node names (default: n1,n2,n3,n4,n5)'),
+  'nodes-file': stringOption('Read node names from this file, one per line'),
+  'latency-dist': {
+    ...stringOption('Choose the latency distribution'),
+    choices: LATENCY_DISTRIBUTIONS,
+    default: 'constant',
+  },
+  'nemesis-interval': {
+    ...numberOption('Set the mean time between actions for each fault, in seconds'),
+    default: 10,
+  },
+  'recovery-time': {
+    ...numberOption('Wait this many seconds between ending all faults and the final reads'),
+    default: 10,
+  },
+  topology: {
+    ...stringOption('Suggest this topology to the nodes'),
+    choices: MAELSTROM_TOPOLOGIES,
+    default: 'grid',
+  },
+  availability: stringOption('Require this fraction of operations to succeed (0 to 1, or total)'),
+  'consistency-models': {
+    ...stringOption('Check transactions against these consistency models (comma-separated)'),
+    default: 'strict-serializable',
+  },
+  'key-count': { ...numberOption('Use this many transaction or log keys at a time'), default: 10 },
+  'max-txn-length': { ...numberOption('Limit transactions to this many operations'), default: 4 },
+  'max-writes-per-key': { ...numberOption('Retire a key after this many writes'), default: 16 },
+  'log-stderr': flagOption('Show what nodes write to stderr'),
+  'log-net-send': flagOption("Show each message as it's sent"),
+  'log-net-recv': flagOption("Show each message as it's received"),
   'logging-json': flagOption('Write jepsen.log as JSON'),
-  'leave-db-running': { ...flagOption('No effect here'), hidden: true },
-  'no-ssh': { ...flagOption('No effect here'), hidden: true },
-  'strict-host-key-checking': { ...flagOption('No effect here'), hidden: true },
-  username: { ...stringOption('No effect here'), hidden: true },
-  password: { ...stringOption('No effect here'), hidden: true },
-  'ssh-private-key': { ...stringOption('No effect here'), hidden: true },
-  seed: numberOption(
-    'Random seed: the same number repeats all random choices (default: a new one, printed)',
-  ),
-  out: stringOption('Folder of the run (default: store/<workload>/<time>, linked as store/latest)'),
-  json: flagOption('Print the results as JSON on stdout, and the progress on stderr'),
+  'leave-db-running': { ...flagOption('Ignored'), hidden: true },
+  'no-ssh': { ...flagOption('Ignored'), hidden: true },
+  'strict-host-key-checking': { ...flagOption('Ignored'), hidden: true },
+  username: { ...stringOption('Ignored'), hidden: true },
+  password: { ...stringOption('Ignored'), hidden: true },
+  'ssh-private-key': { ...stringOption('Ignored'), hidden: true },
 } as const satisfies Readonly<Record<string, Options>>;
 
-/** Options of Maelstrom that are accepted but have no effect, each with the reason. */
+/** Maelstrom options that we accept but ignore, and the reason for each. */
 export const IGNORED_OPTIONS = {
-  'leave-db-running': 'nodes end with the run',
+  'leave-db-running': 'nodes always stop when the run ends',
   'no-ssh': 'nodes always run on this machine',
   'strict-host-key-checking': 'nodes always run on this machine',
   username: 'nodes always run on this machine',
@@ -101,9 +96,9 @@ export const IGNORED_OPTIONS = {
 } as const;
 
 /**
- * Parses the options of a command, and suggests the nearest one for an unknown option. If an option is
- * repeated, the last value counts, as in Maelstrom.
- * @param words The number of positional arguments.
+ * Parses a command's options and suggests the closest match for an unknown one. As in Maelstrom, if an option is
+ * repeated, the last value wins.
+ * @param words The maximum number of positional arguments.
  */
 export async function parseOptions<Spec extends Readonly<Record<string, Options>>>(
   argv: readonly string[],
@@ -128,7 +123,7 @@ export async function parseOptions<Spec extends Readonly<Record<string, Options>
   }
 }
 
-/** Splits the arguments at `--`: those before it are the command's own, the rest belong to the node program. */
+/** Splits the arguments at `--` into the command's own arguments and the node program's arguments. */
 export function splitArguments(argv: readonly string[]): {
   readonly own: readonly string[];
   readonly args: readonly string[];
@@ -137,26 +132,26 @@ export function splitArguments(argv: readonly string[]): {
   return at < 0 ? { own: argv, args: [] } : { own: argv.slice(0, at), args: argv.slice(at + 1) };
 }
 
-/** Word processors and web pages turn two hyphens into such dashes. */
+/** Matches the dashes that word processors and web pages substitute for `--`. */
 const LONG_DASH = /^-*[\u2010-\u2015\u2212][-\u2010-\u2015\u2212]*/;
 
 /**
- * Lists the positional arguments that go to the program, and warns of those that look like mistyped options.
+ * Lists the positional arguments that are passed to the program, and warns about any that look like mistyped options.
  * @param words The positional arguments before `--`.
  */
 export function positionalArgumentNotes(words: readonly string[]): readonly string[] {
   if (words.length === 0) return [];
   const dashed = words.filter((word) => LONG_DASH.test(word));
   return [
-    `Arguments of the program: ${words.join(' ')}`,
+    `Program arguments: ${words.join(' ')}`,
     ...dashed.map((word) => {
       const meant = `--${word.replace(LONG_DASH, '')}`;
-      return `Warning: ${word} begins with a long dash, so it is no option; type ${meant} if it should be one.`;
+      return `Warning: ${word} starts with a long dash, so it isn't treated as an option. Did you mean ${meant}?`;
     }),
   ];
 }
 
-/** Keeps the last value of each repeated option, which yargs collects in a list. */
+/** yargs collects a repeated option's values in an array. This keeps only the last value. */
 function keepLastValues(
   given: Record<string, unknown>,
   spec: Readonly<Record<string, Options>>,
@@ -169,7 +164,7 @@ function keepLastValues(
   }
 }
 
-/** Rejects invalid numbers. yargs turns them into NaN, so the original text is looked up in `argv`. */
+/** Rejects invalid numbers. yargs converts them to NaN, so we look up the original text in `argv`. */
 function rejectInvalidNumbers(
   argv: readonly string[],
   args: Readonly<Record<string, unknown>>,
@@ -179,5 +174,5 @@ function rejectInvalidNumbers(
   if (wrong === undefined) return;
   const at = argv.findLastIndex((word) => word.startsWith(`--${wrong}`));
   const [, given = argv[at + 1]] = argv[at]?.split('=') ?? [];
-  throw new UsageError(`--${wrong} ${given ?? ''}: expected a number`);
+  throw new UsageError(`--${wrong} must be a number, but got "${given ?? ''}".`);
 }

@@ -1,4 +1,4 @@
-/** Runs one test for the commands `test` and `challenge`: shows its progress, and stores its results in a folder. */
+/** Runs one test for the `test` and `challenge` commands, showing its progress and storing its results in a folder. */
 import type { BigJsonObject } from '../../maelstrom/json.ts';
 import { blame, explanationLines } from '../../maelstrom/workbench/report/blame.ts';
 import { runTest, type TestRunOptions } from '../../maelstrom/workbench/run.ts';
@@ -14,24 +14,24 @@ export interface StoredTestOptions extends Pick<
 > {
   readonly out?: string | undefined;
   readonly logStderr?: boolean;
-  /** Whether `jepsen.log` is written as JSON. */
+  /** Whether to write `jepsen.log` as JSON. */
   readonly logJson?: boolean;
   readonly logNetSend?: boolean;
   readonly logNetRecv?: boolean;
-  /** Default: with processes, in real time. */
+  /** Runs the test. The default uses real processes and real time. */
   readonly run?: typeof runTest;
-  /** Where progress is shown. */
+  /** The stream for progress output. */
   readonly screen: NodeJS.WriteStream;
 }
 
 export interface StoredTest {
   readonly results: CheckResult;
   readonly folder: string;
-  /** The path of `report.html`, if it could be written. */
+  /** The path to `report.html`, or undefined if it couldn't be written. */
   readonly report: string | undefined;
-  /** What went wrong: the lines of `blame`. */
+  /** The lines that explain what went wrong, based on `blame`. */
   readonly problems: readonly string[];
-  /** A warning if the rate of operations was lower than requested. */
+  /** A warning if the operation rate was lower than requested. */
   readonly rateWarning: string | undefined;
 }
 
@@ -53,7 +53,7 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
     const results = { ...judged, seed: settings.seed };
     const { history } = session.history;
     const journal = session.recorder.journal();
-    // Imported late, so that the report's code does not delay the start of the nodes.
+    // Imported lazily so that loading the report code doesn't delay node startup.
     const { writeTestReport } = await import('../../maelstrom/workbench/report/write.ts');
     const finished = {
       workload: workload.name,
@@ -85,13 +85,13 @@ export async function runAndStoreTest(options: StoredTestOptions): Promise<Store
   }
 }
 
-/** Describes what went wrong, including problems that fail no check, such as a line that is not a message. */
+/** Describes what went wrong, including problems that don't fail a check, such as malformed output. */
 export function problemLines({ results, problems }: StoredTest): readonly string[] {
   if (problems.length === 0) return [];
-  return [results['valid?'] === true ? 'What was odd:' : 'What went wrong:', ...problems, ''];
+  return [results['valid?'] === true ? 'Warnings:' : 'What went wrong:', ...problems, ''];
 }
 
-/** The settings in the form of `test.json`. */
+/** Converts the settings to the format used in `test.json`. */
 function settingsToJson({ availability, ...settings }: TestSettings): BigJsonObject {
   return { ...settings, latency: { ...settings.latency }, availability: availability ?? null };
 }

@@ -1,4 +1,4 @@
-/** Shows the progress of a run: a status line that is redrawn on a terminal, and occasional plain lines elsewhere. */
+/** Shows a run's progress as a live status line on a terminal, or as periodic log lines otherwise. */
 import { createLogUpdate } from 'log-update';
 import { jsonText } from '../../maelstrom/json.ts';
 import type { Oddity } from '../../maelstrom/workbench/oddities.ts';
@@ -13,17 +13,17 @@ interface ProgressOptions {
   readonly logNetRecv?: boolean;
 }
 
-/** The interval between redraws on a terminal, and between plain lines elsewhere. */
+/** How often to redraw the status on a terminal, and how often to print it otherwise. */
 const REDRAW_MS = 100;
 const LINE_MS = 5000;
 const MS_PER_SECOND = 1000;
 
 const PHASE_LABELS: Readonly<Record<SessionPhase, string>> = {
-  starting: 'starting the nodes',
-  running: 'running',
-  recovering: 'waiting for recovery',
-  finishing: 'final operations',
-  ended: 'ended',
+  starting: 'Starting nodes',
+  running: 'Running',
+  recovering: 'Waiting for recovery',
+  finishing: 'Running final operations',
+  ended: 'Finished',
 };
 
 export class SessionProgress implements SessionObserver {
@@ -63,14 +63,14 @@ export class SessionProgress implements SessionObserver {
     if (wanted) this.print(`${kind} ${jsonText(message)}`);
   }
 
-  /** Prints a line that is not redrawn. */
+  /** Prints a permanent line above the status line. */
   print(line: string): void {
     this.#update?.clear();
     this.#options.out.write(`${this.#clock()} ${line}\n`);
     if (this.#update !== undefined) this.#tick();
   }
 
-  /** May be called more than once. */
+  /** Stops showing progress. Safe to call more than once. */
   end(): void {
     clearInterval(this.#timer);
     this.#update?.clear();

@@ -1,6 +1,6 @@
 /**
- * The Node.js globals and modules that a program sees in virtual time. Each one either works as in a real process or is
- * refused, so a program never fails just because something is missing.
+ * The Node.js globals and modules available to a program in virtual time. Each one either works as it does in a real
+ * process or throws an explanatory error, so a program never fails just because something is undefined.
  */
 import { Console } from 'node:console';
 import { createRequire } from 'node:module';
@@ -13,13 +13,13 @@ export const NODE_LIBRARY = 'murmuration/maelstrom';
 /** The date at the start of every run. It has to be realistic, because programs build IDs from it. */
 export const START_DATE_MS = Date.UTC(2026, 0, 1);
 
-/** These only compute. */
+/** Modules and globals that don't perform I/O. */
 const PURE_MODULES = /^(?:assert(?:\/strict)?|events|path|util)$/;
 const PURE_GLOBALS = { Buffer, TextDecoder, TextEncoder, URL, URLSearchParams, atob, btoa };
-/** These functions of the pure modules create promises that virtual time can't wait for. */
+/** Functions in the pure modules that create promises that virtual time can't wait for. */
 const ASYNC_FUNCTIONS = /^(?:once|on|promisify|callbackify|rejects|doesNotReject)$/;
-const USE_LIBRARY = `use the functions of '${NODE_LIBRARY}' instead`;
-const USE_RANDOM = 'use Math.random() instead';
+const USE_LIBRARY = `Use the functions in '${NODE_LIBRARY}' instead`;
+const USE_RANDOM = 'Use Math.random() instead';
 
 interface GlobalsOptions extends Surroundings {
   readonly argv: readonly string[];
@@ -30,10 +30,10 @@ interface GlobalsOptions extends Surroundings {
 type Global = typeof globalThis;
 type Callback = (...args: unknown[]) => void;
 
-/** @returns `global`, the global object of the program's realm. */
+/** Installs the globals on `global`, the global object of the program's realm, and returns it. */
 export function installNodeGlobals(global: Global, options: GlobalsOptions): Global {
   const { argv, now, write, log, runNode, refuse } = options;
-  /** Makes `known` refuse the properties that only `real` has. */
+  /** Makes `known` throw on access to any property that exists only on `real`. */
   const partial = (prefix: string, known: object, real: object, advice = USE_LIBRARY): object => {
     const names = Object.getOwnPropertyNames(real);
     for (const inherited in real) names.push(inherited);
@@ -63,7 +63,7 @@ export function installNodeGlobals(global: Global, options: GlobalsOptions): Glo
     return new Proxy(createRequire(import.meta.url)(id), {
       get: (module, key): unknown =>
         ASYNC_FUNCTIONS.test(String(key))
-          ? () => refuse(`${name}.${String(key)}`, 'use new Promise() instead')
+          ? () => refuse(`${name}.${String(key)}`, 'Use new Promise() instead')
           : module[key],
     });
   };

@@ -1,6 +1,6 @@
 /**
- * Loads a user's node program so that it can run in virtual time. Each process of a node evaluates the files in a new
- * realm, so it has its own variables.
+ * Loads a user's node program so that it can run in virtual time. Each simulated process evaluates the program in a new
+ * realm, so processes don't share variables.
  */
 import { basename, dirname } from 'node:path';
 import { readFileSync, realpathSync } from 'node:fs';
@@ -16,15 +16,15 @@ import { NODE_LIBRARY, START_DATE_MS, installNodeGlobals } from './sandbox-globa
 
 export interface Sandbox {
   /**
-   * @param onCrash Receives an uncaught exception or an unhandled rejection, which would end a real process.
-   * @throws {LabError} `ERR_BIN` if the program cannot run in virtual time.
+   * @param onCrash Called on an uncaught exception or unhandled rejection, either of which would kill a real process.
+   * @throws {LabError} `ERR_BIN` if the program can't run in virtual time.
    */
   readonly spawn: (surroundings: Surroundings, onCrash: (error: string) => void) => VirtualProcess;
-  /** @throws {LabError} `ERR_BIN` if the program has tried what it cannot do here, even if it caught the error. */
+  /** @throws {LabError} `ERR_BIN` if the program used an unsupported API, even if it caught the error. */
   readonly assertFit: () => void;
 }
 
-/** @throws {LabError} `ERR_BIN` if it is not JavaScript, or cannot be bundled. */
+/** @throws {LabError} `ERR_BIN` if the program isn't JavaScript or TypeScript, or can't be bundled. */
 export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
   if (dirname(bin) === dirname(realpathSync(packageFile('#cmd/glomers/echo.js'))))
     return ownSandbox(bin, args);
@@ -55,15 +55,15 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
       argv: ['node', bin, ...args],
       runNode: (...call) => void calls.push(call),
       refuse(what, advice) {
-        const error = new Error(`${what} is not available`);
-        refusal ??= unfit(bin, `it uses ${located(error, what)}; ${advice}`);
+        const error = new Error(`${what} isn't available in virtual time`);
+        refusal ??= unfit(bin, `it uses ${located(error, what)}. ${advice}`);
         throw error;
       },
     });
     try {
       realm.run(environment, () => realm.load());
     } catch (error) {
-      throw refusal ?? unfit(bin, `loading it failed with ${located(error)}`);
+      throw refusal ?? unfit(bin, `it threw ${located(error)} while loading`);
     }
     const [program, options] = calls[0] ?? [];
     if (program === undefined)
@@ -91,8 +91,9 @@ export function sandboxOf(bin: string, args: readonly string[]): Sandbox {
 }
 
 /**
- * Makes Node report unhandled rejections now, before a later step can handle them, because a real process would exit
- * now. Yielding to the event loop after each step would work too, but restarting the time limit makes that very slow.
+ * Forces Node to report unhandled rejections before a later step can handle them, because a real process would exit at
+ * this point. Yielding to the event loop after each step would also work, but resetting the time limit makes it very
+ * slow.
  */
 function reportRejections(): void {
   Reflect.get(process, '_tickCallback')?.();
@@ -101,25 +102,25 @@ function reportRejections(): void {
 function unfit(bin: string, reason: string): LabError {
   return new LabError(
     'ERR_BIN',
-    `${basename(bin)} cannot run in virtual time: ${reason}. Without --engine sim, any program can be tested.`,
+    `${basename(bin)} can't run in virtual time: ${reason}. To test it with real processes, omit --engine sim.`,
   );
 }
 
 function bundled(bin: string): string {
-  const requirement = `only JavaScript and TypeScript programs that use runNode from '${NODE_LIBRARY}' can`;
+  const requirement = `it must be a JavaScript or TypeScript program that uses runNode from '${NODE_LIBRARY}'`;
   if (!/\.[cm]?[jt]s$/i.test(bin)) throw unfit(bin, requirement);
   try {
     return bundleAsScript(bin, [NODE_LIBRARY]);
   } catch (error) {
     const reason = errorText(error).replaceAll(
       /Top-level await is.*/g,
-      'move the top-level await into an async function',
+      "top-level await isn't supported. Move it into an async function",
     );
     throw unfit(bin, readFileSync(bin, 'utf8').includes('runNode') ? reason : requirement);
   }
 }
 
-/** The project's own nodes keep nothing outside their programs. */
+/** The built-in solutions have no module-level state, so they don't need a separate realm. */
 function ownSandbox(bin: string, args: readonly string[]): Sandbox {
   try {
     const { program } = ownProgram(basename(bin, '.js'), args);

@@ -1,4 +1,4 @@
-/** Validates the options of `test` and converts them to settings. Errors explain how to fix the option. */
+/** Validates the `test` options and converts them to settings. */
 import { readFileSync } from 'node:fs';
 import { randomInt } from 'node:crypto';
 import { errorText } from '../../core/errors.ts';
@@ -15,14 +15,13 @@ import { suggest } from '../../config/suggest.ts';
 type TestArguments = Awaited<ReturnType<typeof parseOptions<typeof TEST_OPTIONS>>>;
 
 const MS_PER_SECOND = 1000;
-/** Limited because each node is a process. */
+/** The node count is capped because each node is a separate process. */
 const NODES_MAX = 1000;
 const WORKERS_MAX = 100_000;
 const KEYS_MAX = 1_000_000;
-/** Larger integers are not exact. */
 const INTEGER_MAX = Number.MAX_SAFE_INTEGER;
 
-/** @throws {UsageError} when an option is invalid. */
+/** @throws {UsageError} if an option is invalid. */
 export function testSettingsOf(args: TestArguments): {
   readonly settings: TestSettings;
   readonly workload: Workload;
@@ -62,7 +61,7 @@ export function testSettingsOf(args: TestArguments): {
   return { settings, workload };
 }
 
-/** The settings that `test` would have with these options. */
+/** Returns the settings that `test` would use for these arguments. */
 export async function parseTestSettings(
   argv: readonly string[],
   script: string,
@@ -70,10 +69,7 @@ export async function parseTestSettings(
   return testSettingsOf(await parseOptions(argv, script, { spec: TEST_OPTIONS, usage: '' }));
 }
 
-/**
- * Parses one of the names that an option accepts.
- * @throws {UsageError} with the nearest name.
- */
+/** @throws {UsageError} if `name` isn't in `known`. The message suggests the closest match. */
 export function parseChoice<Name extends string>(
   option: string,
   name: string,
@@ -81,7 +77,10 @@ export function parseChoice<Name extends string>(
 ): Name {
   const found = known.find((other) => other === name);
   if (found !== undefined) return found;
-  throw new UsageError(`--${option} ${name}${suggest(name, known)} (known: ${known.join(', ')})`);
+  const hint = suggest(name, known) || '.';
+  throw new UsageError(
+    `Unknown --${option} value "${name}"${hint} Choose from ${known.join(', ')}.`,
+  );
 }
 
 function workloadOf(name: string): Workload {
@@ -89,27 +88,27 @@ function workloadOf(name: string): Workload {
   if (workload !== undefined) return workload;
   const names = WORKLOADS.map((known) => known.name);
   throw new UsageError(
-    `there is no workload ${name}${suggest(name, names)} (known: ${names.join(', ')})`,
+    `Unknown workload "${name}"${suggest(name, names) || '.'} Choose one of ${names.join(', ')}.`,
   );
 }
 
 function nodesOf(args: TestArguments): readonly string[] {
   const nodes = nodeNamesOf(args);
   if (nodes.length === 0 || nodes.length > NODES_MAX) {
-    throw new UsageError(`a run has 1 to ${NODES_MAX} nodes, not ${nodes.length}`);
+    throw new UsageError(`A run must have 1 to ${NODES_MAX} nodes, but got ${nodes.length}.`);
   }
   const duplicate = nodes.find((node, i) => nodes.indexOf(node) < i);
-  if (duplicate !== undefined) throw new UsageError(`the node ${duplicate} is named twice`);
+  if (duplicate !== undefined) throw new UsageError(`Node ${duplicate} is listed more than once.`);
   const service = nodes.find((node) => Object.hasOwn(SERVICES, node));
   if (service !== undefined) {
-    throw new UsageError(`${service} cannot be a node: it is the name of a service`);
+    throw new UsageError(`A node can't be named ${service}, because a service has that name.`);
   }
   const client = nodes.find((node) => node.startsWith('c'));
   if (client === undefined) return nodes;
-  throw new UsageError(`${client} cannot be a node: names that begin with c are those of clients`);
+  throw new UsageError(`Invalid node name ${client}. Only client names can start with "c".`);
 }
 
-/** As in Maelstrom, a count overrides names, and the names from all options are combined. */
+/** As in Maelstrom, `--node-count` overrides any names. Otherwise, the names from all options are combined. */
 function nodeNamesOf(args: TestArguments): readonly string[] {
   const { 'node-count': count, 'nodes-file': file } = args;
   if (count !== undefined) {
@@ -131,7 +130,7 @@ function readNodesFile(file: string): readonly string[] {
       .map((line) => line.trim())
       .filter((line) => line !== '');
   } catch (error) {
-    throw new UsageError(`--nodes-file ${file}: ${errorText(error)}`);
+    throw new UsageError(`Can't read --nodes-file ${file}: ${errorText(error)}`);
   }
 }
 
@@ -140,17 +139,17 @@ function concurrencyOf(text: string, nodes: readonly string[]): number {
   const workers = Number(number) * (perNode === 'n' ? nodes.length : 1);
   if (workers >= 1 && workers <= WORKERS_MAX) return workers;
   throw new UsageError(
-    `--concurrency ${text}: expected a number of workers, or 2n for twice the nodes`,
+    `--concurrency must be from 1 to ${WORKERS_MAX} workers, but got ${text}. Use a number, or 2n for two workers per node.`,
   );
 }
 
-/** Rejects unknown models: they would forbid nothing, so every history would be valid. */
+/** Rejects unknown models, which would forbid no anomalies and so accept every history. */
 function modelsOf(text: string): readonly string[] {
   const models = splitList(text);
   if (models.length > 0)
     return models.map((name) => parseChoice('consistency-models', name, CONSISTENCY_MODELS));
   throw new UsageError(
-    `--consistency-models names no model (known: ${CONSISTENCY_MODELS.join(', ')})`,
+    `--consistency-models requires at least one model. Choose from ${CONSISTENCY_MODELS.join(', ')}.`,
   );
 }
 
@@ -158,7 +157,7 @@ function availabilityOf(text: string | undefined): TestSettings['availability'] 
   if (text === undefined || text === 'total') return text;
   const share = Number(text);
   if (share >= 0 && share <= 1) return share;
-  throw new UsageError(`--availability ${text}: expected total, or a number from 0 to 1`);
+  throw new UsageError(`--availability must be "total" or a number from 0 to 1, but got ${text}.`);
 }
 
 function splitList(text: string): readonly string[] {
@@ -167,10 +166,10 @@ function splitList(text: string): readonly string[] {
 
 export function integerIn(name: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  throw new UsageError(`--${name} ${value}: expected a whole number from ${min} to ${max}`);
+  throw new UsageError(`--${name} must be an integer from ${min} to ${max}, but got ${value}.`);
 }
 
 function numberIn(name: string, value: number, min: number, max: number): number {
   if (value >= min && value <= max) return value;
-  throw new UsageError(`--${name} ${value}: expected a number from ${min} to ${max}`);
+  throw new UsageError(`--${name} must be a number from ${min} to ${max}, but got ${value}.`);
 }

@@ -1,4 +1,4 @@
-/** `maelstrom test --engine sim`: a run in virtual time. */
+/** `maelstrom test --engine sim`: runs a test in virtual time. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -9,13 +9,13 @@ import { runOnce } from '../../user-code/loop-guard.ts';
 import { TimeLimitError, loopText, userCodeTimeouts } from '../../user-code/timeouts.ts';
 import type { Sandbox } from './sandbox.ts';
 
-/** After this long, signals get their turn. */
+/** How long to run before yielding to the event loop so that signals can be handled. */
 const SLICE_MS = 100;
 
 type VirtualRunOptions = Pick<TestRunOptions, 'settings' | 'workload' | 'signal'> &
   Partial<TestRunOptions>;
 
-/** Like `runTest`. @throws {LabError} `ERR_BIN` if the program cannot run in virtual time. */
+/** Like `runTest`, but in virtual time. @throws {LabError} `ERR_BIN` if the program can't run in virtual time. */
 export async function runInVirtualTime(
   sandbox: Sandbox,
   options: VirtualRunOptions,
@@ -29,7 +29,7 @@ export async function runInVirtualTime(
       const { node } = surroundings;
       running = node;
       const spawned = sandbox.spawn(surroundings, (error) =>
-        session.nodeFailed(node, `crashed because nothing caught ${error}`),
+        session.nodeFailed(node, `crashed with an uncaught exception: ${error}`),
       );
       const run = (step: () => void): void => {
         running = node;
@@ -47,8 +47,10 @@ export async function runInVirtualTime(
     } catch (error) {
       if (!(error instanceof TimeLimitError)) throw error;
       if (error.ranMs < userCodeTimeouts.stepMs / 2)
-        session.interrupt('the runner was stopped, or got no turn, in the middle of a step');
-      else session.nodeFailed(running, `hangs, as ${loopText()}`);
+        session.interrupt(
+          'the runner was suspended or starved of CPU time in the middle of a step',
+        );
+      else session.nodeFailed(running, `hung: ${loopText()}`);
     }
     sandbox.assertFit();
   };
