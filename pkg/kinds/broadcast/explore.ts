@@ -1,6 +1,6 @@
 /**
- * Model checking of broadcast: the clients' broadcasts with variant `flood`, under every order of messages. The other
- * variants retransmit on timers, and the explorer has no clock.
+ * Model checks broadcast by running the clients' broadcasts under every message ordering. Only the `flood` variant is
+ * supported, because the others retransmit on timers and the model checker has no clock.
  */
 import { names, quote } from '../../core/wording.ts';
 import { LabError } from '../../core/errors.ts';
@@ -20,7 +20,7 @@ import { STORED_EVENTS } from '../../core/stored-phrases.ts';
 const READER = nodeId('c1');
 
 /**
- * Explores without crashes, as a crash may lose values.
+ * Explores without crashes, because a crash can lose values.
  * @throws {LabError} `ERR_EXPLORE` for variants other than `flood`.
  */
 export function* exploreBroadcast({
@@ -30,11 +30,11 @@ export function* exploreBroadcast({
 }: ExploreTask<'broadcast'>): KindExploration {
   if (fullPlan.variant !== 'flood') {
     const message =
-      'of broadcast, only broadcast.variant: flood can be explored, as the others repeat messages after some time; ' +
-      'try --set broadcast.variant=flood';
+      'The model checker supports only the flood broadcast variant, because the others retransmit on timers. ' +
+      'Try --set broadcast.variant=flood.';
     throw new LabError('ERR_EXPLORE', message);
   }
-  // The planned reads are dropped: nodes are read after every event instead.
+  // Drop the planned reads, because we read from each node after every event instead.
   const operations = fullPlan.operations.filter(({ value }) => value !== null);
   const plan = { ...fullPlan, operations };
   const found = yield* exploreStates<Envelope>(
@@ -53,15 +53,15 @@ export function* exploreBroadcast({
     nodes: plan.ids.length,
     requests: operations.length,
     crashes: 0,
-    drawn: ['the broadcasts of the clients'],
+    drawn: ['client broadcasts'],
     checks: ['nothing-lost'],
   });
   const doubts =
-    operations.length === 0 ? ['No client broadcast a value; raise broadcast.loadMs.'] : [];
+    operations.length === 0 ? ['No values were broadcast. Raise broadcast.loadMs.'] : [];
   return { ...found, covered, doubts };
 }
 
-/** A node that is read after every event. Its values are all the state that the explorer distinguishes. */
+/** Wraps a node and reads its values after every event. The model checker identifies its state by those values. */
 class ExploredNode implements Explorable<Envelope> {
   readonly #process: LoadedNode;
   /** The events that arrived before `start`. */
@@ -104,7 +104,7 @@ function valuesIn({ body: { messages } }: Envelope): readonly Json[] {
   return isPayload(messages) && Array.isArray(messages) ? messages.filter(isPayload) : [];
 }
 
-/** Checks that in a final state every node has every value that any node has. */
+/** In a final state, checks that all nodes have the same set of values. */
 function findViolation({ outlines, ended }: ReachedState): string | undefined {
   if (!ended) return undefined;
   const known = [...outlines].map(([id, { facts }]) => {
@@ -114,7 +114,7 @@ function findViolation({ outlines, ended }: ReachedState): string | undefined {
   for (const value of new Set(known.flatMap(({ values }) => values))) {
     const lacking = known.filter(({ values }) => !values.includes(value)).map(({ id }) => id);
     if (lacking.length > 0)
-      return `nothing-lost: ${names(lacking)} never got the value ${quote(value)}`;
+      return `nothing-lost: ${names(lacking)} never received the value ${quote(value)}`;
   }
   return undefined;
 }

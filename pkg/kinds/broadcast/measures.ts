@@ -1,18 +1,18 @@
-/** Which values the surviving nodes of a broadcast run have in the end, and Maelstrom's statistics of the run. */
+/** Finds the values that surviving nodes are missing after a broadcast run, and computes Maelstrom's statistics. */
 import type { Json } from '../../core/json.ts';
 import { checkSetFull } from '../../maelstrom/workbench/checkers/set-full.ts';
 import type { BroadcastHistory, BroadcastNodeHistory } from './history.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { trafficOf } from '../../checkers/traffic.ts';
 
-/** A value that the last read of a surviving node lacks. */
+/** A value that's missing from a surviving node's final read. */
 export interface MissingValue {
   readonly node: NodeId;
   readonly value: Json;
   /** When the value was acknowledged. */
   readonly at: number;
   readonly readAt: number;
-  /** The node had acknowledged or returned the value earlier. */
+  /** Whether the node had previously acknowledged or returned the value. */
   readonly forgotten: boolean;
 }
 
@@ -49,7 +49,7 @@ function valuesIn(read: Json): ReadonlySet<Json> {
   return new Set(Array.isArray(read) ? (read as readonly Json[]) : []);
 }
 
-/** The surviving nodes that answered no read after the last broadcast. */
+/** Returns the surviving nodes that didn't respond to a read after the last broadcast. */
 export function unreadNodes({ nodes }: BroadcastHistory): readonly NodeId[] {
   const all = [...nodes.values()];
   const lastBroadcastAt = Math.max(-1, ...all.map((node) => lastOf(node, 'broadcast')));
@@ -58,17 +58,17 @@ export function unreadNodes({ nodes }: BroadcastHistory): readonly NodeId[] {
     .map(({ id }) => id);
 }
 
-/** Maelstrom's statistics for a lab run, so that lab runs and Maelstrom runs can be compared. */
+/** Maelstrom's statistics for a broadcast experiment, so that its results can be compared with Maelstrom runs. */
 export interface BroadcastMeasures {
   readonly operations: number;
   readonly broadcasts: number;
-  /** Messages between nodes per client operation, reads included. */
+  /** Messages between nodes per client operation, including reads. */
   readonly messagesPerOp: number;
-  /** Values that no surviving node lacks in its last read, that some lack, and that no read has returned. */
+  /** A value is `neverRead` if no read returned it, `lost` if a survivor's final read missed it, or else `stable`. */
   readonly stable: number;
   readonly lost: number;
   readonly neverRead: number;
-  /** The time from a broadcast to the last read that lacked its value, in ms, by quantile; empty if no value is stable. */
+  /** Quantiles of the time in ms from a broadcast to the last read that missed it. Empty if no value is stable. */
   readonly stableLatencies: Readonly<Record<string, number>>;
 }
 
@@ -79,7 +79,7 @@ export function broadcastMeasures(history: BroadcastHistory): BroadcastMeasures 
   const broadcasts = all.filter(({ f }) => f === 'broadcast').map(({ value }) => value);
   const read = new Set(all.flatMap(({ f, value }) => (f === 'read' ? [...valuesIn(value)] : [])));
   const neverRead = broadcasts.filter((value) => !read.has(value)).length;
-  // Set-full judges a value by the last read of the whole run, which depends on the order of the nodes.
+  // The set-full checker decides whether a value was lost from the run's very last read, which depends on node order.
   const missing = new Set<unknown>(missingValues(history).map(({ value }) => value));
   const lost = broadcasts.filter((value) => read.has(value) && missing.has(value)).length;
   const ops = history.jepsenOps.filter(({ f, value }) => f !== 'broadcast' || !missing.has(value));

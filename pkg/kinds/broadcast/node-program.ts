@@ -1,4 +1,4 @@
-/** The node program of broadcast: a Gossip Glomers node together with its clients. */
+/** The node program for broadcast experiments: a Gossip Glomers node together with its clients. */
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import { LoadedNode } from '../../maelstrom/glomers/load/loaded-node.ts';
 import { parseEnvelope } from '../../maelstrom/node/envelope.ts';

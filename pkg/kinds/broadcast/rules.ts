@@ -1,27 +1,27 @@
-/** The rules that span several fields of a broadcast experiment. */
+/** Validation rules that involve more than one setting in a broadcast experiment. */
 import { hasNode } from '../../experiment/schema/nodes.ts';
 import { noSuchNode } from '../../experiment/schema/rules/nodes.ts';
 import type { ConfigRule } from '../../experiment/schema/rules/rule.ts';
 import { checkTimedSchedule } from '../../experiment/schema/rules/schedule.ts';
 import { type BroadcastExperiment, OPERATIONS_MAX } from './schema.ts';
 
-/** The run ends at the latest this long after the final reads. */
+/** The maximum time from the final reads to the end of the run. */
 export const FINAL_READS_MS = 2000;
 
 export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
   {
-    doc: 'There are at most 100000 operations: `rate` times `loadMs`.',
+    doc: 'A run can have at most 100,000 operations (`rate` times the `loadMs` duration).',
     reads: ['broadcast'],
     check({ broadcast: { rate, loadMs } }, refuse) {
       if ((rate * loadMs) / 1000 <= OPERATIONS_MAX) return;
       refuse(
         'broadcast.rate',
-        `${rate}/s for ${loadMs} ms are more than ${OPERATIONS_MAX} operations; lower rate or loadMs`,
+        `A rate of ${rate}/s for ${loadMs} ms exceeds the limit of ${OPERATIONS_MAX} operations. Lower broadcast.rate or broadcast.loadMs.`,
       );
     },
   },
   {
-    doc: 'An entry of `faults.schedule` begins with `atMs`, and its nodes are not `f`.',
+    doc: "Entries in `faults.schedule` must be triggered by time (`atMs`) and can't use `nodes: f`.",
     reads: ['faults.schedule'],
     check: checkTimedSchedule,
   },
@@ -35,12 +35,15 @@ export const broadcastRules: readonly ConfigRule<BroadcastExperiment>[] = [
     },
   },
   {
-    doc: '`loadMs`, `recoveryMs` and 2 s are within `master.runMs`.',
+    doc: '`master.runMs` must be greater than `loadMs` plus `recoveryMs` plus 2 s.',
     reads: ['broadcast', 'master.runMs'],
     check({ broadcast, master }, refuse) {
       const durationMs = broadcast.loadMs + broadcast.recoveryMs + FINAL_READS_MS;
       if (durationMs < master.runMs) return;
-      refuse('master.runMs', `the client requests take ${durationMs} ms; give the run more time`);
+      refuse(
+        'master.runMs',
+        `must be more than the ${durationMs} ms that the client requests take`,
+      );
     },
   },
 ];

@@ -1,4 +1,4 @@
-/** Tracks which nodes still have client requests to answer, and when a broadcast run is over. */
+/** Tracks which nodes still have client requests to handle, and decides when a broadcast run is finished. */
 import type { Millis, NodeId } from '../../core/ids.ts';
 import type { BroadcastPlan } from '../../maelstrom/glomers/load/plan.ts';
 import type { TraceRecord } from '../../trace/record.ts';
@@ -6,10 +6,10 @@ import { timeIsOver, type Conclusion, type RunMonitor } from '../../experiment/r
 import { FaultBudget } from '../../checkers/fault-budget.ts';
 
 export class BroadcastMonitor implements RunMonitor {
-  readonly awaited = 'to answer its clients';
+  readonly awaited = 'to respond to client requests';
   readonly endsAt: Millis;
   readonly budget = FaultBudget.UNLIMITED;
-  /** The number of unanswered operations, by node. */
+  /** The number of outstanding operations per node. */
   readonly #unanswered: Map<NodeId, number>;
   readonly #unfinished: Set<NodeId>;
 
@@ -24,7 +24,7 @@ export class BroadcastMonitor implements RunMonitor {
   }
 
   get conclusion(): Conclusion {
-    if (this.#unfinished.size === 0) return { cause: 'all requests had been answered' };
+    if (this.#unfinished.size === 0) return { cause: 'all client requests completed' };
     return timeIsOver(this.endsAt);
   }
 
@@ -40,7 +40,7 @@ export class BroadcastMonitor implements RunMonitor {
     if (!forNow) this.#stopAwaiting(id);
   }
 
-  /** Requests planned for the downtime are skipped, so the run ends at the planned time. */
+  /** A restarted node skips the requests that were due while it was down, so the run ends at the planned time. */
   nodeRestarted(): undefined {}
 
   #stopAwaiting(id: NodeId): void {

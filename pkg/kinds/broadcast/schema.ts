@@ -1,7 +1,4 @@
-/**
- * The schema of a broadcast experiment (challenge 3). Its `broadcast` section says what clients request and how
- * values travel.
- */
+/** The schema for broadcast experiments (challenge 3), which sets the client load and how values are propagated. */
 import * as z from 'zod';
 import {
   commonFields,
@@ -17,7 +14,7 @@ import { GLOMERS } from '../../maelstrom/glomers/registry.ts';
 import { MAELSTROM_TOPOLOGIES } from '../../maelstrom/workbench/settings.ts';
 import { millisSchema } from '../../experiment/schema/sections/values.ts';
 
-/** The limit on operations per run: each gets a trace record, and the record of a read lists all values. */
+/** The maximum number of operations per run. Each one gets a trace record, and a read's record lists every value. */
 export const OPERATIONS_MAX = 100_000;
 
 const broadcastSchema = z
@@ -27,18 +24,18 @@ const broadcastSchema = z
       .default('direct')
       .meta({
         description:
-          'How values reach all nodes ([more](glomers.md#3a-to-3c-broadcast)). `direct`: from ' +
-          'where they began to all; `batched`: in rounds through a hub; `star`: through a hub ' +
-          'at once; `tree`: along a tree that the nodes build; `topology`: to the neighbours ' +
-          'of `topology`, with receipts; `flood`: to these neighbours, without repeating lost ' +
-          'messages.',
+          'How values reach all nodes ([details](glomers.md#3a-to-3c-broadcast)). `direct` sends them from ' +
+          'the origin to every node. `batched` sends them through a hub in rounds, and `star` sends them ' +
+          'through a hub immediately. `tree` uses a tree that the nodes build. `topology` sends them to ' +
+          'the neighbors in `broadcast.topology`, with acknowledgments. `flood` uses the same neighbors, ' +
+          "but doesn't resend lost messages.",
       }),
     topology: z.enum(MAELSTROM_TOPOLOGIES).default('grid').meta({
-      description: 'The neighbours that nodes are told, as Maelstrom does.',
+      description: 'The topology suggested to the nodes, as in Maelstrom.',
     }),
     rate: z.number().gt(0).max(10_000).default(100).meta({
       description:
-        'Requests of all clients together per second; half are broadcasts, half are reads.',
+        'The total client request rate. Half of the requests are broadcasts, and half are reads.',
       unit: '1/s',
     }),
     loadMs: millisSchema.gt(0).max(3_600_000).default(20_000).meta({
@@ -46,15 +43,15 @@ const broadcastSchema = z
       unit: 'ms',
     }),
     recoveryMs: millisSchema.default(10_000).meta({
-      description: 'How long after that all nodes are read a last time.',
+      description: 'How long to wait after the load ends before the final read from each node.',
       unit: 'ms',
     }),
   })
   .prefault({})
-  .meta({ description: 'What clients ask, and which way values travel.' });
+  .meta({ description: 'The client load, and how values are propagated.' });
 
 export const BROADCAST_DOC =
-  'challenge 3 of Gossip Glomers: clients send values to some nodes and read them from others';
+  'clients send values to some nodes and read them from others (Gossip Glomers challenge 3)';
 
 export const broadcastExperimentSchema = z.strictObject({
   ...commonFields('broadcast', BROADCAST_DOC),

@@ -1,7 +1,4 @@
-/**
- * Presents a broadcast run: progress lines, a summary, and figures of which values nodes lack when read, and for
- * how long.
- */
+/** Displays a broadcast run: progress lines, a summary, and figures that show how stale the reads were. */
 import { count, wasOrWere } from '../../core/wording.ts';
 import { nodeCount } from '../../experiment/schema/nodes.ts';
 import type { BroadcastConfig } from './schema.ts';
@@ -28,10 +25,10 @@ import type { KindView } from '../../experiment/kind.ts';
 import { titledLines } from '../outcome-text.ts';
 import { verdictOfCheck } from '../../checkers/check.ts';
 
-/** The approximate number of progress lines about answers. */
+/** The approximate number of progress lines per run. */
 const PROGRESS_LINES = 10;
 
-/** More dots would blur together. */
+/** The maximum number of reads to plot. Any more dots would blur together. */
 const ANSWERS_MAX = 2000;
 
 export const broadcastView: KindView<'broadcast'> = {
@@ -49,48 +46,49 @@ export function broadcastProgress(config: BroadcastConfig, seed: number): LinePr
   let answers = 0;
   return new LineProgressView({
     name: config.name,
-    description: `${nodes} broadcast values for clients that send ${count(rate, 'request')} per second (${variant}, seed ${seed})`,
+    description: `${nodes}, ${count(rate, 'client request')} per second (${variant} broadcast, seed ${seed})`,
     describe: ({ kind }) => {
       if (kind !== 'operation') return undefined;
       answers += 1;
-      return answers % step === 0
-        ? `the nodes have answered ${count(answers, 'request')}`
-        : undefined;
+      return answers % step === 0 ? `Completed ${count(answers, 'request')}` : undefined;
     },
   });
 }
 
-/** The outcome in one sentence. */
+/** Summarizes the outcome in one sentence. */
 function broadcastSummary({ measures, checks }: BroadcastResult): string {
   const { broadcasts, lost, neverRead, stableLatencies } = measures;
   const values = count(broadcasts, 'value');
   if (verdictOfCheck(checks, 'nothing-lost') === 'pass') {
-    return `All ${values} reached every surviving node; reads lacked a value for up to ${duration(stableLatencies['1'] ?? 0)}`;
+    return `All ${values} reached every surviving node, and reads were stale for up to ${duration(stableLatencies['1'] ?? 0)}`;
   }
-  if (checks.some(({ code }) => code === 'no-survivors')) return 'No node survived';
-  if (broadcasts === 0) return 'No client broadcast a value';
-  if (lost + neverRead === 0) return `Not every surviving node is known to have all ${values}`;
+  if (checks.some(({ code }) => code === 'no-survivors')) return 'No nodes survived';
+  if (broadcasts === 0) return 'No values were broadcast';
+  if (lost + neverRead === 0) return `Couldn't confirm that every surviving node has all ${values}`;
   if (lost + neverRead === broadcasts) return 'No value reached every surviving node';
-  return `Of ${values}, ${lost + neverRead} did not reach every surviving node`;
+  return `${lost + neverRead} of ${values} didn't reach every surviving node`;
 }
 
-/** The summary lines: Maelstrom's statistics in words. */
+/** Describes Maelstrom's statistics as labeled lines. */
 export function broadcastOutcome({ measures }: BroadcastResult, width: number): string[] {
   const { operations, broadcasts, messagesPerOp, lost, neverRead, stableLatencies } = measures;
   const quantiles = Object.entries(stableLatencies)
     .toSorted(([a], [b]) => Number(a) - Number(b))
     .map(([quantile, ms]) => `${quantile}: ${duration(ms)}`);
   const lines = [
-    ['asked', `Clients sent ${count(operations, 'request')}, ${broadcasts} of them broadcasts.`],
-    ['cost', `The nodes sent ${formatSignificant(messagesPerOp, 4)} messages per request.`],
     [
-      'stable',
+      'Load:',
+      `Clients sent ${count(operations, 'request')}, including ${count(broadcasts, 'broadcast')}.`,
+    ],
+    ['Cost:', `Nodes sent ${formatSignificant(messagesPerOp, 4)} messages per request.`],
+    [
+      'Latency:',
       quantiles.length === 0
         ? 'No value reached all nodes.'
-        : `Time from a broadcast to the last read that lacked its value, by quantile: ${quantiles.join(', ')}`,
+        : `Quantiles of the time from a broadcast to the last read that missed it (${quantiles.join(', ')})`,
     ],
     [
-      'lost',
+      'Lost:',
       `${count(lost, 'value')} reached only some nodes, and ${neverRead} ${wasOrWere(neverRead)} never read.`,
     ],
   ] as const;
@@ -107,7 +105,7 @@ function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]):
         events: [],
         matters: ({ body }) => carriesValues(objectOf(body['body'])?.['messages']),
         fields: ['message'],
-        meaning: 'a message that carries values',
+        meaning: 'a message that carried values',
       })
     : undefined;
   return [
@@ -117,14 +115,14 @@ function broadcastFigures(plan: BroadcastPlan, records: readonly TraceRecord[]):
   ];
 }
 
-/** One gossip packet holds several messages. */
+/** Whether any of the messages in a gossip batch is a rumor. */
 function carriesValues(messages: unknown): boolean {
   return (
     Array.isArray(messages) && messages.some((message) => objectOf(message)?.['kind'] === 'rumor')
   );
 }
 
-/** Plots how many of the values broadcast before each read were missing from its answer. */
+/** Plots how many previously broadcast values were missing from each read. */
 function missingValuesFigure(history: BroadcastHistory): LinesFigure {
   const nodes = [...history.nodes.values()];
   const broadcastTimes = nodes
@@ -140,14 +138,14 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
     kind: 'lines',
     title:
       behind.length === 0
-        ? `Answers lacked up to ${count(most, 'value')}, ${unread.length === 0 ? 'but the last ones were complete' : `and ${namesOrCount(unread)} gave no last one`}`
-        : `The last answer of ${namesOrCount(behind)} lacked values`,
+        ? `Reads missed up to ${count(most, 'value')}, ${unread.length === 0 ? 'but the final reads were complete' : `and there was no final read from ${namesOrCount(unread)}`}`
+        : `Values were missing from the final read on ${namesOrCount(behind)}`,
     caption:
-      'Each dot is the answer of a node to a client that asked for all values, and shows how many of the earlier values ' +
-      `it lacked. There were ${count(broadcastTimes.length, 'value')}.${samplingNote(shown.length, answers.length, 'answers')}`,
+      'Each dot shows how many previously broadcast values were missing from one read. ' +
+      `Clients broadcast ${count(broadcastTimes.length, 'value')} in total.${samplingNote(shown.length, answers.length, 'reads')}`,
     x: { name: 'time', unit: 'ms' },
     y: { name: 'missing values', counted: true, fromZero: true },
-    series: [{ name: 'answers', role: 'correct', scattered: true, points: shown }],
+    series: [{ name: 'reads', role: 'correct', scattered: true, points: shown }],
     bands: bandsOf(history.timeline, indicesById(history.plan.ids)).map(
       ({ nodes: _nodes, ...band }) => band,
     ),
@@ -155,7 +153,7 @@ function missingValuesFigure(history: BroadcastHistory): LinesFigure {
 }
 
 /**
- * For each read at a node: its time, and how many values it lacked.
+ * Returns the time of each read on a node, and the number of values that it missed.
  * @param broadcastTimes When the values were acknowledged, in ascending order.
  */
 function missingPerRead(
@@ -173,12 +171,12 @@ function missingPerRead(
 function latencyFigure({ stable, stableLatencies }: BroadcastMeasures): TableFigure {
   const rows = Object.entries(stableLatencies)
     .toSorted(([a], [b]) => Number(a) - Number(b))
-    .map(([quantile, ms]) => [`${Number((100 * Number(quantile)).toFixed(1))} %`, ms] as const);
+    .map(([quantile, ms]) => [`${Number((100 * Number(quantile)).toFixed(1))}%`, ms] as const);
   return {
     kind: 'table',
-    title: `For half of the values, no read lacked them after ${duration(stableLatencies['0.5'] ?? 0)}`,
-    caption: `The time from a broadcast to the last read that lacked its value, for ${count(stable, 'value')}. It is 0 if no read came before the value had arrived.`,
-    columns: ['share of the values', 'within (ms)'],
+    title: `Half of the values appeared in every read after ${duration(stableLatencies['0.5'] ?? 0)}`,
+    caption: `The time from a broadcast to the last read that missed its value, across ${count(stable, 'value')}. The time is 0 if no read missed the value.`,
+    columns: ['Percentile', 'Latency (ms)'],
     rows,
   };
 }
