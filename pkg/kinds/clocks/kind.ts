@@ -1,4 +1,4 @@
-/** The experiment kind for clock synchronization, with its search support and its plan, drawn from the seed. */
+/** The clock synchronization experiment kind, which generates a plan from the seed and supports simulation testing. */
 import { conditionsBroken, outsideModelLabel } from '../../experiment/schema/rules/rule.ts';
 import type { Kind } from '../../experiment/kind.ts';
 import { LastFactMonitor } from '../../experiment/run-monitor.ts';
@@ -38,18 +38,18 @@ declare module '../../experiment/experiment.ts' {
   }
 }
 
-/** Support for seed search, shrinking and sweeps. */
+/** Support for simulation testing, shrinking, and sweeps. */
 const clocksSearch: KindSearch<'clocks'> = {
   createReader: ({ plan }) => new HistoryReader(new ClocksHistory(plan), judgeClocks, metricsOfRun),
   metrics: [{ name: 'skewMs', mayLack: true }, { name: 'steadyMs' }, { name: 'sent' }],
   table: {
     columns: [
       { head: 'skew ms', figure: 'skewMs', label: 'final skew' },
-      { head: 'proven', figure: 'steadyMs', label: 'proven bound of the skew' },
-      { head: 'sent', figure: 'sent', label: 'messages of the whole run' },
+      { head: 'proven', figure: 'steadyMs', label: 'proven skew bound' },
+      { head: 'sent', figure: 'sent', label: 'total messages sent' },
     ],
     notes: [
-      'skew ms: how far the honest clocks were apart in the last round; proven: the limit of what theory guarantees.',
+      'The "skew ms" column shows how far apart the honest clocks were in the last round, and "proven" shows the steady-state bound.',
     ],
     goal: 'finished a round',
   },
@@ -76,8 +76,8 @@ export const clocks: Kind<'clocks'> = {
   monitor: (plan) =>
     new LastFactMonitor({
       ...plan,
-      awaited: 'to end their last round',
-      cause: 'every surviving node had finished its last round',
+      awaited: 'to finish the last round',
+      cause: 'all surviving nodes finished the last round',
       isLast: ({ kind, round }) => kind === 'round' && round === plan.rounds,
     }),
   report: ({ plan }, records) => reportClocks(plan, records),
@@ -85,13 +85,13 @@ export const clocks: Kind<'clocks'> = {
   view: clocksView,
 };
 
-/** The plan of a valid configuration. */
+/** Builds the plan for a validated configuration. */
 function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
   const { f, periodMs, rounds } = config.clocks;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
   const inputs = drawOffsets(config, context);
   const liars = liarIds(config);
-  // The clocks of liars may show anything.
+  // Byzantine clocks can report any time, so they don't count toward the spread.
   const honest = ids.filter((id) => !liars.includes(id)).map((id) => inputs[id] ?? 0);
   const [least, most] = [Math.min(...honest), Math.max(...honest)];
   const setting: ClockSetting = clockSetting(config, most - least);
@@ -115,7 +115,7 @@ function clocksPlan(config: ClocksConfig, context: PlanContext): ClocksPlan {
   };
 }
 
-/** The initial clock offsets by node. Each node draws from its own random stream. */
+/** Returns each node's initial clock offset. Random offsets use a separate stream for each node. */
 function drawOffsets(
   { clocks: { offsetsMs } }: ClocksConfig,
   { nodes, random }: PlanContext,

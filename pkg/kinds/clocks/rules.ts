@@ -1,4 +1,4 @@
-/** The rules that span several fields of an experiment on clock synchronization. */
+/** Validation rules that involve more than one setting in a clock synchronization experiment. */
 import {
   requiredPeriodMs,
   roundBounds,
@@ -19,7 +19,10 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
     reads: ['engine'],
     check({ engine }, refuse) {
       if (engine === 'sim') return;
-      refuse('engine', 'over TCP all nodes share one machine clock; use engine: sim');
+      refuse(
+        'engine',
+        "Clock synchronization requires the simulator, because over TCP all nodes share one machine's clock. Set engine to sim.",
+      );
     },
   },
   {
@@ -32,13 +35,13 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       else if (offsetsMs.length !== n) {
         refuse.withoutValue(
           'clocks.offsetsMs',
-          `${offsetsMs.length} offsets for ${n} nodes; give one per node`,
+          `Found ${count(offsetsMs.length, 'offset')} for ${count(n, 'node')}. Provide one offset per node.`,
         );
       }
     },
   },
   {
-    doc: '`clocks.f` is below n / 3.',
+    doc: '`clocks.f` must be less than n / 3.',
     reads: ['nodes', 'clocks.f'],
     ofModel: true,
     check(experiment, refuse) {
@@ -47,13 +50,13 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (n > 3 * f) return;
       const most = Math.ceil(n / 3) - 1;
       refuse('clocks.f', {
-        text: `${n} clocks tolerate at most ${count(most, 'fault')} (n > 3f)`,
-        fix: `set f: ${most}, or use ${3 * f + 1} clocks`,
+        text: `Clock synchronization requires n > 3f, so ${count(n, 'clock')} can tolerate at most ${count(most, 'fault')}`,
+        fix: `Lower f to ${most} or use ${3 * f + 1} clocks`,
       });
     },
   },
   {
-    doc: '`clocks.f` is below n / 2, whatever the model: f estimates are dropped on each side.',
+    doc: '`clocks.f` must be less than n / 2 even outside the fault model, because nodes discard the f lowest and f highest estimates.',
     reads: ['nodes', 'clocks.f'],
     check(experiment, refuse) {
       const n = nodeCount(experiment);
@@ -61,36 +64,39 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (n > 2 * f) return;
       refuse(
         'clocks.f',
-        `dropping ${f} estimates on each side leaves none of ${n}; use less than n / 2`,
+        `Discarding the ${f} lowest and ${f} highest of ${count(n, 'estimate')} would leave none. Lower f to less than n / 2.`,
       );
     },
   },
   { reads: ['nodes', 'clocks.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
-    doc: 'There is no `network.loss`, `network.reorder`, exponential `network.delayMs` or `faults.schedule`: nodes must know how long messages take.',
+    doc: "`network.loss`, `network.reorder`, exponential `network.delayMs`, and `faults.schedule` aren't supported, because nodes must know how long messages take.",
     reads: ['network.loss', 'network.reorder', 'network.delayMs', 'faults.schedule'],
     check(experiment, refuse) {
       const { loss, reorder } = experiment.network;
       if (loss > 0)
-        refuse('network.loss', 'a lost message looks like a slow clock; loss must be 0');
+        refuse('network.loss', 'must be 0. A lost message is indistinguishable from a slow clock.');
       if (reorder > 0) {
-        refuse('network.reorder', 'it makes messages take longer than delayMs says; use 0');
+        refuse(
+          'network.reorder',
+          'must be 0. Reordering delays messages by more than network.delayMs.',
+        );
       }
       if (hasUnboundedDelays(experiment)) {
         refuse(
           'network.delayMs',
-          'exponential delays have no upper bound; use a number, or {min, max}',
+          'Exponential delays have no upper bound. Use a number or {min, max}.',
         );
       }
       if (experiment.faults.schedule.length === 0) return;
       refuse.withoutValue(
         'faults.schedule',
-        'clock synchronization has no schedule; use faults.plan or faults.liars',
+        "Clock synchronization doesn't support a fault schedule. Use faults.plan or faults.liars instead.",
       );
     },
   },
   {
-    // `clocks.periodMs` lets every node end a round before any node begins the next.
+    // `clocks.periodMs` must be long enough for every node to finish a round before any node starts the next.
     reads: ['nodes', 'clocks', 'network.delayMs', 'network.clockDrift'],
     check(experiment, refuse) {
       if (hasUnboundedDelays(experiment)) return;
@@ -100,19 +106,19 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       refuse(
         'clocks.periodMs',
         periodMs === undefined
-          ? 'no period is long enough: the clocks are too far apart, or drift apart faster than they are corrected'
-          : `these clock offsets and message delays need ${periodMs} ms or more`,
+          ? "No period is long enough, because the clocks start too far apart or drift faster than they're corrected."
+          : `must be at least ${periodMs} ms for these clock offsets and message delays`,
       );
     },
   },
   {
-    doc: 'All rounds fit into `master.runMs`.',
+    doc: '`master.runMs` must be long enough for all rounds.',
     reads: ['nodes', 'clocks', 'network.delayMs', 'network.clockDrift', 'master.runMs'],
     check(experiment, refuse) {
       if (hasUnboundedDelays(experiment)) return;
       const { rounds, periodMs } = experiment.clocks;
       const setting = worstSetting(experiment);
-      // The bounds do not hold for a period that is too short.
+      // The bounds don't hold if the period is too short.
       if (!(requiredPeriodMs(setting) <= periodMs)) return;
       const startMs = (setting.spreadMs + periodMs) / (1 - setting.drift);
       const longest = roundBounds(setting, rounds).reduce(
@@ -122,7 +128,7 @@ const OWN_RULES: readonly ConfigRule<ClocksExperiment>[] = [
       if (longest <= experiment.master.runMs) return;
       refuse(
         'master.runMs',
-        `${rounds} rounds of ${periodMs} ms may take ${Math.ceil(longest)} ms; allow at least that`,
+        `must be at least ${Math.ceil(longest)} ms to allow for ${count(rounds, 'round')} of ${periodMs} ms`,
       );
     },
   },
@@ -135,12 +141,12 @@ export const CLOCKS_RULES: readonly ConfigRule<ClocksExperiment>[] = [
   ...commonScheduleRules,
 ];
 
-/** No bound can be computed then. One rule reports it, and those on time skip their check. */
+/** Bounds can't be computed for unbounded delays. One rule reports this, and the timing rules skip their checks. */
 function hasUnboundedDelays({ network: { delayMs } }: ClocksExperiment): boolean {
   return typeof delayMs === 'object' && 'mean' in delayMs;
 }
 
-/** The setting with the spread of the honest nodes' initial clocks, or with its upper bound if they are drawn. */
+/** Returns the worst-case parameters, using the honest clocks' initial spread, or its upper bound if it's random. */
 function worstSetting(experiment: ClocksExperiment): ClockSetting {
   const { offsetsMs } = experiment.clocks;
   if ('uniform' in offsetsMs) {
@@ -152,7 +158,7 @@ function worstSetting(experiment: ClocksExperiment): ClockSetting {
   return clockSetting(experiment, Math.max(...honest) - Math.min(...honest));
 }
 
-/** Clocks drift further in a longer period, so this iterates to a fixed point. Undefined if there is none. */
+/** Iterates to a fixed point, because a longer period allows more drift. Returns undefined if there isn't one. */
 function shortestPeriod(setting: ClockSetting): number | undefined {
   let { periodMs } = setting;
   let needed = requiredPeriodMs(setting);
