@@ -1,10 +1,10 @@
-/** The convex hull or bounding box of points in the plane, as an area that a figure can draw. */
+/** Converts the convex hull or bounding box of 2D points to an area that a figure can draw. */
 
 export type PlanePoint = readonly [x: number, y: number];
 
 type AreaPoint = readonly [x: number, low: number, high: number];
 
-/** The lower and upper boundary of the hull or box at the x of each corner, from left to right. */
+/** Returns the lower and upper boundaries of the hull or box at each corner's x coordinate, from left to right. */
 export function hullArea(
   points: readonly PlanePoint[],
   shape: 'hull' | 'box',
@@ -22,7 +22,7 @@ export function hullArea(
   return xs.map((x) => [x, heightAt(lower, x, Math.min), heightAt(upper, x, Math.max)]);
 }
 
-/** Andrew's monotone chain: the lower hull from left to right, or with `side` -1 the upper hull. */
+/** Andrew's monotone chain algorithm. Returns the lower hull from left to right, or the upper hull if `side` is -1. */
 function monotoneChain(sorted: readonly PlanePoint[], side: 1 | -1): readonly PlanePoint[] {
   const hull: PlanePoint[] = [];
   for (const point of sorted) {

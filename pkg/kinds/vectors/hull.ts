@@ -1,11 +1,11 @@
 /**
- * Decides exactly whether a point lies in the convex hull of other points, with a proof either way: the weights of a
- * convex combination, or a half-space that contains the other points but not this one.
+ * Determines exactly whether a point is in the convex hull of other points, and returns a proof either way: the weights
+ * of a convex combination, or a half-space that contains all the other points but not this one.
  *
- * The method is phase 1 of the simplex algorithm on sum w_j p_j = x, sum w_j = 1, w_j >= 0. If the sum of the
- * artificial variables cannot reach 0, the dual solution is the half-space (Farkas). Bland's pivot rule ensures
- * termination (Bland 1977). The tableau holds integers, and its divisions are exact (Edmonds 1967, Bareiss 1968). At
- * most d + 1 weights are nonzero (Carathéodory).
+ * We run phase 1 of the simplex algorithm on sum w_j p_j = x, sum w_j = 1, w_j >= 0. If the sum of the artificial
+ * variables can't reach 0, the dual solution gives the half-space (Farkas' lemma). Bland's pivot rule guarantees
+ * termination (Bland 1977). The tableau holds integers, and all divisions are exact (Edmonds 1967, Bareiss 1968). At
+ * most d + 1 weights are nonzero (Carathéodory's theorem).
  */
 import type { Point } from '../../algorithms/vectors/point.ts';
 import { fraction, gcd, type Rational } from '../../core/rational.ts';
@@ -14,7 +14,7 @@ import { itemAt } from '../../core/item-at.ts';
 export type HullProof =
   | {
       readonly inside: true;
-      /** One weight per point. They are nonnegative and sum to 1. */
+      /** One weight per point. The weights are nonnegative and sum to 1. */
       readonly weights: readonly Rational[];
     }
   | {
@@ -24,7 +24,7 @@ export type HullProof =
       readonly offset: bigint;
     };
 
-/** Decides whether `x` lies in the hull of the points, and returns the proof. */
+/** Determines whether `x` is in the convex hull of `points`, and returns the proof. */
 export function hullProof(points: readonly Point[], x: Point): HullProof {
   const tableau = new Tableau(points, x);
   while (tableau.improve());
@@ -32,8 +32,8 @@ export function hullProof(points: readonly Point[], x: Point): HullProof {
 }
 
 /**
- * A fraction-free simplex tableau: entries are `scale` times those of the rational tableau. The columns are the points,
- * one artificial variable per row, and the right-hand side. The objective is the sum of the artificials.
+ * A fraction-free simplex tableau, where each entry is `scale` times its rational value. Its columns are the points,
+ * one artificial variable per row, and the right-hand side. The objective is the sum of the artificial variables.
  */
 class Tableau {
   readonly #pointCount: number;
@@ -99,7 +99,7 @@ class Tableau {
     const dual = this.#signs.map(
       (sign, i) => sign * (itemAt(this.#objective, this.#pointCount + i) + this.#scale),
     );
-    // The coordinate equations were scaled by `unit`; the last equation, for the sum of the weights, was not.
+    // The coordinate equations were scaled by `unit`, but the last equation (the sum of the weights) wasn't.
     const all = dual.map((entry, i) => (i < dual.length - 1 ? entry * this.#unit : entry));
     const common = all.reduce(gcd, 0n);
     const [offset = 0n, ...direction] = all.map((entry) => entry / common).toReversed();

@@ -1,4 +1,4 @@
-/** The experiment kind for agreement on a point, with its search support and its plan, drawn from the seed. */
+/** The vector agreement experiment kind, which generates a plan from the seed and supports simulation testing. */
 import { conditionsBroken, outsideModelLabel } from '../../experiment/schema/rules/rule.ts';
 import type { Kind } from '../../experiment/kind.ts';
 import { LastFactMonitor } from '../../experiment/run-monitor.ts';
@@ -42,7 +42,7 @@ declare module '../../experiment/experiment.ts' {
   }
 }
 
-/** Support for seed search, shrinking and sweeps. */
+/** Support for simulation testing, shrinking, and sweeps. */
 const vectorsSearch: KindSearch<'vectors'> = {
   createReader: ({ plan }) =>
     new HistoryReader(new VectorsHistory(plan), judgeVectors, metricsOfRun),
@@ -55,10 +55,10 @@ const vectorsSearch: KindSearch<'vectors'> = {
     columns: [
       { head: 'rounds', figure: 'rounds', label: 'rounds until agreement' },
       { head: 'diameter', figure: 'diameter', label: 'final diameter' },
-      { head: 'sent', figure: 'sent', label: 'messages of the whole run' },
+      { head: 'sent', figure: 'sent', label: 'total messages sent' },
     ],
     notes: [
-      'rounds: until all points were within epsilon; diameter: the largest distance in the last round.',
+      'The "rounds" column counts rounds until all points were within epsilon, and "diameter" shows the largest distance between points in the last round.',
     ],
     goal: 'agreed',
   },
@@ -91,7 +91,7 @@ export const vectors: Kind<'vectors'> = {
     new LastFactMonitor({
       ...plan,
       awaited: 'to decide',
-      cause: 'every surviving node had decided',
+      cause: 'all surviving nodes decided',
       isLast: ({ kind }) => kind === 'decide',
     }),
   report: ({ plan, adversary }, records) => reportVectors(plan, records, adversary?.strategy),
@@ -99,7 +99,7 @@ export const vectors: Kind<'vectors'> = {
   view: vectorsView,
 };
 
-/** The plan of a valid configuration. */
+/** Builds the plan for a validated configuration. */
 function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const { rule, validity, f, epsilon, maxRounds } = config.vectors;
   const ids = context.nodes.map(({ id }) => id).toSorted(compareNodeIds);
@@ -107,7 +107,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   const points = parsePoints(Object.values(inputs), dimensionOf({ inputs }));
   const size = VECTOR_RULES[rule].sizeSquared(points);
   const rounds = vectorRounds({ rule, f }, size, exactValue('rational', epsilon), maxRounds);
-  invariant(rounds !== undefined, 'a valid configuration needs no more rounds than maxRounds');
+  invariant(rounds !== undefined, 'A valid configuration must finish within maxRounds');
   const reason = outsideModelLabel(conditionsBroken(VECTORS_RULES, config));
   const liars = liarIds(config);
   return {
@@ -130,7 +130,7 @@ function vectorsPlan(config: VectorsConfig, context: PlanContext): VectorsPlan {
   };
 }
 
-/** The input points by node. Each node draws from its own random stream. */
+/** Returns each node's input point. Random points use a separate stream for each node. */
 function drawPoints(
   { vectors: { inputs } }: VectorsConfig,
   { nodes, random }: PlanContext,
@@ -170,7 +170,7 @@ function* simplerPoints(config: VectorsConfig): Generator<VectorsConfig, void> {
   }
 }
 
-/** A larger epsilon needs fewer rounds. */
+/** Raises epsilon so that the run needs fewer rounds. */
 function* largerEpsilon(config: VectorsConfig): Generator<VectorsConfig, void> {
   const section = config.vectors;
   const current = exactValue('rational', section.epsilon);

@@ -1,6 +1,6 @@
 /**
- * The program of honest and lying nodes in vector agreement. It is separate from the configuration code because
- * a node's bundle holds no schemas.
+ * The node program for vector agreement, for both honest and Byzantine nodes. It's separate from the configuration code
+ * to keep the schemas out of the node bundle.
  */
 import {
   parsePointMessage,
@@ -41,9 +41,8 @@ export function vectorsProgram({ plan, adversary = {} }: RunSetup<VectorsPlan>):
 }
 
 /**
- * How a liar reads and rewrites points: they are ordered by their first coordinate, and a number sets all
- * coordinates.
- * @param dimension How many coordinates a point has.
+ * Defines how a Byzantine node reads and rewrites points. Points are ordered by their first coordinate, and a number
+ * converts to a point with that value in every coordinate.
  */
 function pointLens(dimension: number): Lens<PointMessage, Point> {
   return {
@@ -71,7 +70,7 @@ function pointLens(dimension: number): Lens<PointMessage, Point> {
   };
 }
 
-/** Wraps an honest process so that it lies by the adversary's strategy. */
+/** Wraps an honest process so that it follows the adversary's Byzantine strategy. */
 function lyingProcess(
   honest: Process<PointMessage>,
   self: NodeId,

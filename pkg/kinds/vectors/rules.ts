@@ -1,4 +1,4 @@
-/** The rules that span several fields of an experiment on vectors. */
+/** Validation rules that involve more than one setting in a vector agreement experiment. */
 import { fraction, fromNumber, mul, sub, type Rational } from '../../core/rational.ts';
 import { exactValue } from '../../algorithms/agreement/spread.ts';
 import { parsePoints } from '../../algorithms/vectors/point.ts';
@@ -12,15 +12,15 @@ import { checkBounds, type ConfigRule } from '../../experiment/schema/rules/rule
 import { commonScheduleRules } from '../../experiment/schema/rules/schedule.ts';
 import type { VectorsExperiment } from './schema.ts';
 
-/** The averaging rule that keeps points in the hull, by the faults that it tolerates. */
+/** For each fault type, the averaging rule that keeps points inside the hull. */
 const HULL_RULES = { crashes: 'mid-extremes', lies: 'safe-area' } as const;
 
-/** With more nodes, `safe-area` examines more than 126 points a round. */
+/** With more nodes than this, `safe-area` would examine over 126 points per round. */
 const SAFE_NODES_MAX = 10;
 
 const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
   {
-    // A list of `vectors.inputs` has one point per node, all of the same dimension.
+    // If `vectors.inputs` is a list, it must have one point per node, all with the same dimension.
     reads: ['nodes', 'vectors.inputs'],
     check(experiment, refuse) {
       const { inputs } = experiment.vectors;
@@ -29,19 +29,22 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       else if (inputs.length !== n) {
         refuse.withoutValue(
           'vectors.inputs',
-          `${inputs.length} points for ${n} nodes; give one per node`,
+          `Found ${count(inputs.length, 'point')} for ${count(n, 'node')}. Provide one point per node.`,
         );
       } else {
         const dimension = inputDimension(experiment);
         for (const [i, { length }] of inputs.entries()) {
           if (length === dimension) continue;
-          refuse(['vectors', 'inputs', i], `has ${length} coordinates, the first ${dimension}`);
+          refuse(
+            ['vectors', 'inputs', i],
+            `This point has ${length} coordinates, but the first point has ${dimension}.`,
+          );
         }
       }
     },
   },
   {
-    doc: 'The rule [tolerates](theory.md#vectors) `vectors.f` faults.',
+    doc: 'The rule must [tolerate](theory.md#vectors) `vectors.f` faults.',
     reads: ['nodes', 'vectors.f', 'vectors.rule', 'vectors.inputs'],
     ofModel: true,
     check(experiment, refuse) {
@@ -51,15 +54,16 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       const k = nodesPerFault(inputDimension(experiment));
       if (n > k * f) return;
       const most = Math.ceil(n / k) - 1;
-      const faults = tolerates === 'lies' ? count(most, 'liar') : count(most, 'crash', 'crashes');
+      const faults =
+        tolerates === 'lies' ? count(most, 'Byzantine node') : count(most, 'crash', 'crashes');
       refuse('vectors.f', {
-        text: `${n} nodes tolerate at most ${faults} with ${rule} (n > ${k}f)`,
-        fix: `set f: ${most}, or use ${k * f + 1} nodes`,
+        text: `${rule} requires n > ${k}f, so ${count(n, 'node')} can tolerate at most ${faults}`,
+        fix: `Lower f to ${most} or use ${k * f + 1} nodes`,
       });
     },
   },
   {
-    // `safe-area` tolerates one liar, among few nodes.
+    // `safe-area` tolerates only one Byzantine node, and only in a small cluster.
     reads: ['nodes', 'vectors.f', 'vectors.rule'],
     check(experiment, refuse) {
       const n = nodeCount(experiment);
@@ -68,12 +72,12 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       if (f > faultsMax) {
         refuse(
           'vectors.f',
-          `${rule} tolerates at most ${faultsMax} liar; use trimmed-midpoint for more`,
+          `${rule} tolerates at most ${faultsMax} Byzantine node. To tolerate more, use trimmed-midpoint.`,
         );
       } else if (rule === 'safe-area' && n > SAFE_NODES_MAX) {
         refuse.withoutValue(
           'nodes',
-          `${n} nodes make too many sets of d + 2 points; at most ${SAFE_NODES_MAX}, or trimmed-midpoint`,
+          `With ${n} nodes, safe-area would have to examine too many sets of d + 2 points. Use at most ${SAFE_NODES_MAX} nodes, or switch to trimmed-midpoint.`,
         );
       }
     },
@@ -84,8 +88,8 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
     check({ vectors: { rule }, faults }, refuse) {
       if (faults.liars === undefined || VECTOR_RULES[rule].tolerates === 'lies') return;
       refuse.withoutValue('faults.liars', {
-        text: `${rule} tolerates crashes only`,
-        fix: `use safe-area or trimmed-midpoint`,
+        text: `${rule} tolerates only crashes`,
+        fix: 'Use safe-area or trimmed-midpoint',
       });
     },
   },
@@ -95,19 +99,22 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
     check({ vectors: { rule, validity } }, refuse) {
       if (validity === 'box' || VECTOR_RULES[rule].validity === 'hull') return;
       refuse('vectors.validity', {
-        text: `${rule} does not keep points in the hull`,
-        fix: `use box, or rule: ${HULL_RULES[VECTOR_RULES[rule].tolerates]}`,
+        text: `${rule} doesn't keep points inside the convex hull`,
+        fix: `Set vectors.validity to box, or set vectors.rule to ${HULL_RULES[VECTOR_RULES[rule].tolerates]}`,
       });
     },
   },
   { reads: ['nodes', 'vectors.f', 'faults.plan', 'faults.liars'], check: checkFaultBudget },
   {
-    // The proven number of rounds is at most `vectors.maxRounds`.
+    // The proven round count must not exceed `vectors.maxRounds`.
     reads: ['nodes', 'vectors'],
     check(experiment, refuse) {
       const { f, rule, epsilon, maxRounds } = experiment.vectors;
       if (f >= nodeCount(experiment)) {
-        refuse('vectors.f', 'at least one node must survive');
+        refuse(
+          'vectors.f',
+          'must be less than the number of nodes. At least one node has to survive.',
+        );
         return;
       }
       const size = inputSizeSquared(experiment);
@@ -115,19 +122,19 @@ const OWN_RULES: readonly ConfigRule<VectorsExperiment>[] = [
       if (vectorRounds({ rule, f }, size, goal, maxRounds) !== undefined) return;
       refuse(
         'vectors.maxRounds',
-        `${maxRounds} rounds are not enough for epsilon = ${epsilon}; allow more`,
+        `Reaching epsilon = ${epsilon} can take more than ${count(maxRounds, 'round')}. Raise the limit.`,
       );
     },
   },
   {
-    doc: 'There is no `network.loss` and no `faults.schedule`.',
+    doc: "`network.loss` and `faults.schedule` aren't supported.",
     reads: ['network.loss', 'faults.schedule'],
     check({ network, faults }, refuse) {
-      if (network.loss > 0) refuse('network.loss', 'lost messages are not resent: loss must be 0');
+      if (network.loss > 0) refuse('network.loss', "must be 0. Nodes don't resend lost messages.");
       if (faults.schedule.length === 0) return;
       refuse.withoutValue(
         'faults.schedule',
-        'agreement on vectors has no schedule; use faults.plan, faults.crash or faults.liars',
+        "Vector agreement doesn't support a fault schedule. Use faults.plan, faults.crash, or faults.liars instead.",
       );
     },
   },
@@ -144,7 +151,7 @@ function inputDimension({ vectors: { inputs } }: VectorsExperiment): number {
   return 'uniform' in inputs ? inputs.uniform.dimension : (inputs[0]?.length ?? 0);
 }
 
-/** The squared size of the inputs, or its upper bound if they are drawn. */
+/** Returns the squared size of the inputs, or an upper bound on it if they're random. */
 function inputSizeSquared({ vectors: { inputs, rule } }: VectorsExperiment): Rational {
   if (!('uniform' in inputs)) {
     return VECTOR_RULES[rule].sizeSquared(parsePoints(inputs, inputs[0]?.length ?? 0));

@@ -1,4 +1,4 @@
-/** The schema of a vectors experiment. Its `vectors` section gives the points and how the nodes agree on them. */
+/** The schema for vector agreement experiments, which sets the input points and how the nodes converge. */
 import * as z from 'zod';
 import {
   commonFields,
@@ -18,7 +18,7 @@ import {
   valueSchema,
 } from '../../experiment/schema/sections/values.ts';
 
-/** The limit on rounds: an exact coordinate grows by one bit per round. */
+/** Rounds are capped because an exact coordinate grows by one bit per round. */
 const ROUNDS_MAX = 2000;
 
 const point = z.array(valueSchema).min(DIMENSIONS.min).max(DIMENSIONS.max);
@@ -34,29 +34,29 @@ const vectorsSchema = z
     inputs: z.union([z.array(point).min(1).max(NODES_MAX), z.strictObject({ uniform })]).meta({
       title: 'a list of points such as [0, 1/2], one per node, or {uniform: {dimension, min, max}}',
       description:
-        'The point that each node starts with, of 2 to 4 coordinates. All is computed in exact fractions.',
+        "Each node's starting point, with 2 to 4 coordinates. All arithmetic uses exact fractions.",
     }),
     rule: z
       .enum(VECTOR_RULE_NAMES)
       .default('mid-extremes')
       .meta({
         description:
-          'How a node computes its next point ([more](theory.md#vectors)). `mid-extremes`: the ' +
-          'middle of the two that are farthest apart (sqrt(7/8) of the diameter a round, in ' +
-          'the hull of the inputs). `coordinate-wise`: the midpoint of each coordinate (1/2 ' +
-          'of the diagonal of the box a round, but only in the box around the inputs). Where ' +
-          'nodes may lie: `trimmed-midpoint`: the same without the f lowest and the f ' +
-          'highest, n > 5f; `safe-area`: `mid-extremes` of points in which two groups of ' +
-          'those heard meet, whoever lies (in the hull, f = 1, n > d + 4 with d coordinates, ' +
-          'on a grid of steps at most epsilon / 256).',
+          'How a node computes its next point ([details](theory.md#vectors)). `mid-extremes` takes the ' +
+          'midpoint of the two farthest points. It stays in the convex hull of the inputs and shrinks the ' +
+          'diameter by a factor of sqrt(7/8) per round. `coordinate-wise` takes the midpoint of each coordinate. ' +
+          "It halves the bounding box's diagonal each round, but can leave the hull. Two rules tolerate Byzantine nodes. " +
+          '`trimmed-midpoint` is like `coordinate-wise`, but discards the f lowest and f highest values (n > 5f). ' +
+          '`safe-area` applies `mid-extremes` to the points where the hulls of two groups of received points intersect. ' +
+          'It stays in the hull, requires f = 1 and n > d + 4 for d coordinates, and rounds to a grid with ' +
+          'a spacing of at most epsilon / 256.',
       }),
     validity: z
       .enum(['hull', 'box'])
       .default('hull')
       .meta({
         description:
-          'Where all points must stay: `hull`: in the convex hull of the inputs; `box`: weaker, in the ' +
-          'smallest box around them.',
+          'The region that all points must stay in. `hull` is the convex hull of the inputs, and `box` is ' +
+          'their bounding box, which is a weaker guarantee.',
       }),
     f: z
       .int()
@@ -64,21 +64,22 @@ const vectorsSchema = z
       .max(NODES_MAX)
       .meta({
         description:
-          'At most this many nodes may crash or lie. How many nodes are needed depends on the ' +
-          'rule: more than 2f if nobody lies.',
+          'The maximum number of crashed or Byzantine nodes. The required cluster size depends on the ' +
+          'rule. The crash-only rules need more than 2f nodes.',
       }),
     epsilon: positiveValueSchema.default(0.001).meta({
-      description: 'Decisions must lie at most this far apart (Euclidean distance).',
+      description: 'The maximum Euclidean distance between any two decisions.',
     }),
     maxRounds: z.int().min(1).max(ROUNDS_MAX).default(200).meta({
-      description: 'The experiment is refused when the proven factor needs more rounds than this.',
+      description:
+        'The experiment is rejected if the proven contraction factor requires more rounds than this.',
       unit: 'rounds',
     }),
     outsideModel: outsideModelSchema,
   })
-  .meta({ description: 'On what points the nodes agree, and how.' });
+  .meta({ description: 'The input points, and how the nodes converge.' });
 
-export const VECTORS_DOC = 'nodes agree on a point of 2 to 4 coordinates, approximately';
+export const VECTORS_DOC = 'nodes reach approximate agreement on a point in 2 to 4 dimensions';
 
 export const vectorsExperimentSchema = z.strictObject({
   ...commonFields('vectors', VECTORS_DOC),

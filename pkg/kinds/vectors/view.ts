@@ -1,4 +1,4 @@
-/** Presents a run of vector agreement: progress lines, a summary and figures. */
+/** Displays a vector agreement run: progress lines, a summary, and figures. */
 import { count, limitText } from '../../core/wording.ts';
 import { nodeCount, liarIds } from '../../experiment/schema/nodes.ts';
 import type { VectorsConfig } from './schema.ts';
@@ -37,7 +37,7 @@ import { exactValue } from '../../algorithms/agreement/spread.ts';
 import { NODES_SHOWN, type TitledText, shareOf, titledLines } from '../outcome-text.ts';
 import { verdictOfCheck } from '../../checkers/check.ts';
 
-/** Digits shown for a coordinate, unless epsilon needs more. */
+/** The number of digits to show for a coordinate, unless epsilon requires more. */
 const DIGITS = 4;
 
 /** The tolerance for comparing square roots, which are rounded. */
@@ -57,7 +57,7 @@ function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView 
   const liars: readonly string[] = liarIds(config);
   return new LineProgressView({
     name: config.name,
-    description: `${nodes} must agree on a point, and ${f === 0 ? 'none' : f} may fail (${rule}, seed ${seed})`,
+    description: `vector agreement with ${nodes}, ${f === 0 ? 'none' : `up to ${f}`} faulty (${rule}, seed ${seed})`,
     describe: ({ kind, node, round }) =>
       kind === 'decide' && !liars.includes(node)
         ? `${node} decided in round ${Number(round)}`
@@ -65,7 +65,7 @@ function vectorsProgress(config: VectorsConfig, seed: number): LineProgressView 
   });
 }
 
-/** The outcome in one sentence. It says "Agreed" only if the check found the decisions close enough. */
+/** Summarizes the outcome in one sentence. It says "agreed" only if the epsilon-agreement check passed. */
 function vectorsSummary(result: VectorsResult): string {
   const { nodes, checks, outsideHull } = result;
   const points = parsePoints(
@@ -94,7 +94,7 @@ function vectorsSummary(result: VectorsResult): string {
         : ZERO;
     return diameter <= toNumber(epsilon)
       ? `${who} decided ${point}${where}`
-      : `No agreement: the decisions of ${count(points.length, 'node')} are up to ${formatShort(diameter, 2)} apart${where}`;
+      : `${count(points.length, 'node')} failed to agree, with decisions up to ${formatShort(diameter, 2)} apart${where}`;
   }
   return `${who} agreed on ${point}${diameter === 0 ? '' : `, to within ${formatRoundedUp(diameter)}`}${where}`;
 }
@@ -109,29 +109,29 @@ function vectorsOutcome(result: VectorsResult, width: number): string[] {
   const rows = shown.map(({ id, input, decision, fate }): TitledText => {
     const end =
       decision === null
-        ? { correct: 'did not decide', crashed: 'crashed', byzantine: 'lied' }[fate]
+        ? { correct: "didn't decide", crashed: 'crashed', byzantine: 'Byzantine' }[fate]
         : `decided ${pointText(decision, resolution)}`;
     return [id, `${pointText(input, resolution)}: ${end}`];
   });
-  rows.push(['nodes', `${decided} of ${count(honest, 'honest node')} decided.`]);
+  rows.push(['Nodes:', `${decided} of ${count(honest, 'honest node')} decided.`]);
   if (last !== undefined) {
     const apart =
-      last.diameter === 0 ? 'equal' : `at most ${formatSignificant(last.diameter, 4)} apart`;
-    const limit = limitText(result, `at most ${formatSignificant(last.bound, 4)}`);
+      last.diameter === 0 ? 'identical' : `at most ${formatSignificant(last.diameter, 4)} apart`;
+    const limit = limitText(result, formatSignificant(last.bound, 4));
     rows.push([
-      'diameter',
-      `After ${count(last.round, 'round')}, the points are ${apart}; ${limit}.`,
+      'Spread:',
+      `After ${count(last.round, 'round')}, the points were ${apart} (${limit}).`,
     ]);
   }
   if (outsideHull.length > 0)
     rows.push([
-      'outside',
+      'Hull:',
       `${outsideHull.join(', ')} decided outside the convex hull of the honest inputs.`,
     ]);
   return titledLines(rows, width);
 }
 
-/** The distance that printed coordinates must resolve: epsilon, or the diameter of the inputs if that is smaller. */
+/** The smallest distance that printed coordinates must show: epsilon, or the input diameter if that's smaller. */
 function visibleDistance(epsilon: ValueJson, [inputs]: readonly VectorRoundResult[]): number {
   return smallestDistance(toNumber(exactValue('rational', epsilon)), inputs?.diameter ?? 0);
 }
@@ -148,7 +148,7 @@ function pointText(point: PointJson, resolution: number): string {
   return `(${coordinates.join(', ')})`;
 }
 
-/** The figures: the path of each point, the diameter against its bound, and the messages. */
+/** Returns figures for each point's path, the diameter and its bound, and the messages. */
 function vectorsFigures(plan: VectorsPlan, records: readonly TraceRecord[]): readonly Figure[] {
   const history = VectorsHistory.of(plan, records);
   const rounds = roundResults(history);
@@ -181,9 +181,9 @@ function titleOf(history: VectorsHistory, rounds: readonly VectorRoundResult[]):
   const reached = Math.min(...survivors.map((node) => node.rounds.length)) - 1;
   const near = 1 + rounds.findLastIndex(({ round }) => !history.isCloseIn(round));
   if (near <= reached && near < rounds.length)
-    return `After ${count(near, 'round')}, all points are close enough`;
+    return `After ${count(near, 'round')}, all points were within epsilon`;
   const last = rounds[reached] ?? rounds.at(-1);
-  return `After ${count(last?.round ?? 0, 'round')}, the points are still ${formatShort(last?.diameter ?? 0, 2)} apart`;
+  return `After ${count(last?.round ?? 0, 'round')}, the points were still ${formatShort(last?.diameter ?? 0, 2)} apart`;
 }
 
 function roleOf({ dead }: VectorNodeHistory): Role {
@@ -202,13 +202,13 @@ function planeFigure(history: VectorsHistory, title: string, resolution: number)
     kind: 'lines',
     title,
     caption:
-      'Each line is a node, and leads from its input to its decision, round by round. ' +
-      `Behind it is the ${plan.validity === 'hull' ? 'convex hull of' : 'smallest box around'} the honest inputs, ` +
-      `which no point may leave.${samplingNote(nodes.length, honest.length, 'nodes')}`,
+      "Each line traces one node's path from its input to its decision, round by round. " +
+      `The shaded area is the ${plan.validity === 'hull' ? 'convex hull' : 'bounding box'} of the honest inputs, ` +
+      `and all points must stay inside it.${samplingNote(nodes.length, honest.length, 'nodes')}`,
     plane: true,
     x: { name: 'first coordinate' },
     y: { name: 'second coordinate' },
-    areas: area.length < 2 ? [] : [{ name: 'allowed points', role: 'bound', points: area }],
+    areas: area.length < 2 ? [] : [{ name: 'valid region', role: 'bound', points: area }],
     series: nodes.map((node) => ({
       name: node.id,
       role: roleOf(node),
@@ -234,13 +234,13 @@ function axisFigure(history: VectorsHistory, axis: number, title: string): Lines
   const range: Area['points'] = [0, last].map((round) => [round, low, high]);
   return {
     kind: 'lines',
-    title: axis === 0 ? title : `Coordinate ${axis + 1} of the points`,
+    title: axis === 0 ? title : `Coordinate ${axis + 1} by round`,
     caption:
-      `Coordinate ${axis + 1} of each node, round by round, within the range of the honest inputs.` +
+      `Each line shows coordinate ${axis + 1} of one node's point. The band is the range of honest inputs.` +
       samplingNote(nodes.length, honest.length, 'nodes'),
     x: { name: 'round', counted: true },
     y: { name: `coordinate ${axis + 1}` },
-    areas: last < 1 ? [] : [{ name: 'range of the inputs', role: 'bound', points: range }],
+    areas: last < 1 ? [] : [{ name: 'input range', role: 'bound', points: range }],
     series: nodes.map((node) => ({
       name: node.id,
       role: roleOf(node),
@@ -254,17 +254,16 @@ function diameterFigure(plan: VectorsPlan, rounds: readonly VectorRoundResult[])
   const beyond = rounds.find(({ diameter, bound }) => diameter > bound * ROUNDING_FACTOR);
   return declineFigure({
     title: !isProven
-      ? 'How close the points come; theory guarantees nothing'
+      ? 'Distance between points, with no proven bound'
       : beyond === undefined
-        ? 'The points are never further apart than theory allows'
-        : `In round ${beyond.round}, the points are further apart than theory allows`,
-    caption: 'The distance between the two furthest points, on a logarithmic scale.',
-
+        ? 'The distance between points stayed within the proven bound'
+        : `The distance between points exceeded the proven bound in round ${beyond.round}`,
+    caption: 'The distance between the two farthest points, on a logarithmic scale.',
     step: 'round',
     y: { name: 'distance' },
     measured: rounds.map(({ diameter }) => diameter),
     theory: rounds.map(({ bound }) => (isProven ? bound : undefined)),
-    theoryName: 'theory: at most',
+    theoryName: 'proven bound',
     level: { name: 'epsilon', y: toNumber(exactValue('rational', plan.epsilon)), role: 'goal' },
   });
 }
