@@ -1,6 +1,6 @@
 /**
- * The error codes of the protocol. After a definite error the operation certainly did not happen. After an
- * indefinite one this is unknown. Source: Maelstrom, `resources/errors.edn`.
+ * The protocol's error codes. A definite error means that the operation didn't happen. After an indefinite error, it
+ * may or may not have happened. Source: Maelstrom, `resources/errors.edn`.
  */
 import type { Body } from './message.ts';
 
@@ -25,7 +25,7 @@ export const ERROR_KINDS = {
 
 export type ErrorName = keyof typeof ERROR_KINDS;
 
-/** The body of an error, without `in_reply_to`. */
+/** Returns the body of an error response, without `in_reply_to`. */
 export function errorBody(name: ErrorName, text: string): Body {
   return { type: 'error', code: ERROR_KINDS[name].code, text };
 }

@@ -1,4 +1,4 @@
-/** The entry point `murmuration/maelstrom`: write a node for a Gossip Glomers challenge in a few lines. */
+/** The `murmuration/maelstrom` entry point, a library for writing Gossip Glomers nodes in a few lines. */
 export { runNode } from './node/run-node.ts';
 export { RpcError } from './node/rpc-error.ts';
 export { KeyValue, isMissing, isOutdated, nextTimestamp } from './node/services.ts';

@@ -1,15 +1,15 @@
 /**
- * JSON as Maelstrom reads and writes it, with integers of any size. JavaScript numbers represent integers exactly only
- * up to 2^53, but programs in other languages use ids and offsets of 64 bits, so larger integers are a `bigint` here.
- * Every integer has exactly one representation, so equal integers are equal by `===` and in a `Map`. Fractions are
- * doubles, as in Maelstrom.
+ * Maelstrom-compatible JSON, with integers of any size. JavaScript numbers are exact only up to 2^53, but programs in
+ * other languages use 64-bit IDs and offsets, so we represent larger integers as `bigint`. Each integer has exactly one
+ * representation, so equal integers compare equal with `===` and as `Map` keys. Other numbers are doubles, as in
+ * Maelstrom.
  */
 
 import { LEVELS_READ_MAX, isPlainObject } from '../wire/values/plain.ts';
 import { badShape } from '../wire/schema.ts';
 import { isRecord, isArray } from '../core/json.ts';
 
-/** Like `Json` of `core/json.ts`, but an integer may be a `bigint`. */
+/** Like `Json` in `core/json.ts`, except that an integer can be a `bigint`. */
 export type BigJson =
   | null
   | boolean
@@ -21,13 +21,13 @@ export type BigJson =
 
 export type BigJsonObject = { readonly [key: string]: BigJson };
 
-/** An integer. It is a `bigint` exactly when it is not safe as a `number`. */
+/** An integer. It's a `bigint` if and only if it's outside the safe range for a `number`. */
 export type Integer = number | bigint;
 
 /**
- * A whole number that was written with a fraction or an exponent, such as `12.0`. Like most languages, Maelstrom
- * distinguishes it from the integer 12: it is not an integer, and never equals one. JavaScript has only one kind of
- * number, so the runner wraps it in this class. Code that does not know the class sees an empty object.
+ * An integral value that was written with a decimal point or exponent, such as `12.0`. Like most languages, Maelstrom
+ * treats it as a float that never equals the integer 12. JavaScript has only one number type, so the runner wraps the
+ * value in this class. Code that isn't aware of the class sees an empty object.
  */
 export class Double {
   readonly #value: number;
@@ -36,45 +36,45 @@ export class Double {
     this.#value = value;
   }
 
-  /** Equal numbers have equal texts, however they were written. */
+  /** Equal numbers produce the same string, regardless of how they were written. */
   toString(): string {
     return `${this.#value}.0`;
   }
 
-  /** Makes `JSON.stringify` throw, as it does for large integers: only `jsonText` keeps the fraction. */
+  /** Makes `JSON.stringify` throw, as it does for large integers, because only `jsonText` preserves the `.0`. */
   toJSON(): bigint {
     return BigInt(this.#value);
   }
 }
 
-/** Whether a parsed value is a JSON object. A `Double` is an object only to JavaScript. */
+/** Whether a parsed value is a JSON object. A `Double` represents a number, so it doesn't count. */
 export function isJsonObject(value: unknown): value is BigJsonObject {
   return isRecord(value) && !(value instanceof Double);
 }
 
-/** Only a text with this many digits in a row can contain an unsafe integer. */
+/** An unsafe integer has at least this many digits. */
 const UNSAFE_DIGITS_MIN = 16;
 
 /**
- * Protects numbers from `JSON.parse` and `JSON.stringify`: a number that they would change passes through them as a
- * string that begins with this mark. Real strings that begin with the mark get a second one. JSON has only one way to
- * write this character, `ESCAPED_MARK`.
+ * Protects numbers that `JSON.parse` or `JSON.stringify` would alter, by encoding them as strings that start with this
+ * marker. Real strings that start with the marker are escaped with a second one. In JSON, this character can only be
+ * written as `ESCAPED_MARK`.
  */
 const MARK = '\u0001';
 const ESCAPED_MARK = '\\u0001';
 
-/** Matches strings, including keys, and numbers that JavaScript may change. */
+/** Matches strings (including keys) and numbers that JavaScript might alter. */
 const STRINGS_AND_NUMBERS =
   /"(?<text>[^"\\]*(?:\\.[^"\\]*)*)"(?<key>\s*:)?|-?\d+(?:\.\d+(?:[eE][+-]?\d+)?|[eE][+-]?\d+)|-?\d{16,}/g;
-/** Only a text that matches this can contain a whole number with a fraction or an exponent. */
+/** A quick test for whether the input might contain an integral value with a decimal point or exponent. */
 const WHOLE_DOUBLE = /\d(?:\.0+(?!\d)|[eE][+-]?\d|\.\d+[eE])/;
-/** Matches strings that begin with the mark. A quotation mark after a backslash does not begin a string. */
+/** Matches strings that start with the marker. An escaped quote doesn't start a string. */
 const MARKED_STRINGS =
   /(?<!\\)"\\u0001(?:(?<number>-?\d+(?:\.0)?)|(?<text>\\u0001(?:[^"\\]|\\.)*))"(?!:)/g;
 
 /**
  * Parses JSON without rounding integers. As with `JSON.parse`, the caller chooses the type.
- * @throws {SyntaxError} when the text is not JSON.
+ * @throws {SyntaxError} if the input isn't valid JSON.
  */
 export function parseJson(text: string): ReturnType<typeof JSON.parse> {
   const value: BigJson = JSON.parse(text);
@@ -82,9 +82,8 @@ export function parseJson(text: string): ReturnType<typeof JSON.parse> {
 }
 
 /**
- * Like `parseJson`, but whole numbers with a fraction or an exponent become a `Double`, so that they differ from
- * integers.
- * @throws {SyntaxError} when the text is not JSON.
+ * Like `parseJson`, but parses integral values such as `12.0` as a `Double` to distinguish them from integers.
+ * @throws {SyntaxError} if the input isn't valid JSON.
  */
 export function parseWithDoubles(text: string): ReturnType<typeof JSON.parse> {
   const value: BigJson = JSON.parse(text);
@@ -95,14 +94,14 @@ export function parseWithDoubles(text: string): ReturnType<typeof JSON.parse> {
 }
 
 /**
- * Writes JSON, with a `bigint` as an integer, and a `Double` with its fraction.
- * @param indent Spaces per level; absent: everything in one line.
+ * Serializes a value as JSON, writing a `bigint` as an integer and a `Double` with its decimal point.
+ * @param indent The number of spaces per level. If omitted, the output is a single line.
  */
 export function jsonText(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, null, indent);
   } catch (error) {
-    // Such numbers are rare, so ordinary messages take the fast path above.
+    // `bigint` and `Double` values are rare, so ordinary messages take the fast path above.
     if (!(error instanceof TypeError)) throw error;
     return JSON.stringify(value, markingReplacer, indent).replaceAll(
       MARKED_STRINGS,
@@ -111,7 +110,7 @@ export function jsonText(value: unknown, indent?: number): string {
   }
 }
 
-/** JSON with sorted keys: two values are equal exactly when their canonical texts are. */
+/** Serializes with sorted keys, so two values are equal if and only if their canonical JSON is identical. */
 export function canonicalJson(value: BigJson): string {
   if (typeof value !== 'object' || value === null || value instanceof Double)
     return jsonText(value);
@@ -128,7 +127,7 @@ export function isInteger(value: unknown): value is Integer {
   return typeof value === 'bigint' || Number.isSafeInteger(value);
 }
 
-/** `value + 1`, as a `bigint` only if it is not safe as a `number`. */
+/** Returns `value + 1`, using a `bigint` only if the result is outside the safe range. */
 export function successor(value: Integer): Integer {
   if (typeof value === 'number' && value < Number.MAX_SAFE_INTEGER) return value + 1;
   const next = BigInt(value) + 1n;
@@ -139,16 +138,15 @@ export function maxInteger(a: Integer, b: Integer): Integer {
   return a < b ? b : a;
 }
 
-/** A comparator for sorting. It is exact, also between the two kinds of numbers. */
+/** A sort comparator that's exact even when comparing a `number` with a `bigint`. */
 export function compareNumbers(a: Integer, b: Integer): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
 }
 
 /**
- * Whether the text has `UNSAFE_DIGITS_MIN` digits in a row. Checks only the positions at which a long number would have
- * to end, and goes back from there. A regular expression would read every digit several times, which takes as long as
- * parsing.
+ * Whether the input has `UNSAFE_DIGITS_MIN` consecutive digits. We skip ahead to each index where such a run could end
+ * and scan backward from there. A regular expression would read each digit several times, which is as slow as parsing.
  */
 function hasLongNumber(text: string): boolean {
   for (let end = UNSAFE_DIGITS_MIN - 1; end < text.length;) {
@@ -165,8 +163,8 @@ function isDigit(code: number): boolean {
 }
 
 /**
- * Parses the text again, with the numbers protected for which `needsMark` holds.
- * @param value The result of `JSON.parse`, which is returned if nothing needs a mark.
+ * Reparses the input, protecting each number for which `needsMark` returns true.
+ * @param value The result of `JSON.parse`, which is returned as is if nothing needs a marker.
  */
 function parseMarked(text: string, value: BigJson, needsMark: (token: string) => boolean): BigJson {
   const marked = text.replaceAll(STRINGS_AND_NUMBERS, (token, inner?: string, key?: string) => {
@@ -177,12 +175,12 @@ function parseMarked(text: string, value: BigJson, needsMark: (token: string) =>
   return marked === text ? value : JSON.parse(marked, unmarkingReviver);
 }
 
-/** Whether the token is an integer that `JSON.parse` may round. */
+/** Whether the token is an integer that `JSON.parse` might round. */
 function isUnsafeInteger(token: string): boolean {
   return !FRACTION.test(token) && !Number.isSafeInteger(Number(token));
 }
 
-/** Whether the token has a fraction or an exponent, but `JSON.parse` would make a safe integer of it. */
+/** Whether the token has a decimal point or exponent, but `JSON.parse` would turn it into a safe integer. */
 function isWholeDouble(token: string): boolean {
   return FRACTION.test(token) && Number.isSafeInteger(Number(token));
 }
@@ -196,7 +194,7 @@ function unmarkingReviver(_key: string, value: BigJson): unknown {
   return FRACTION.test(text) ? new Double(Number(text)) : BigInt(text);
 }
 
-/** @param value For a `Double` this is already the result of its `toJSON`. */
+/** @param value For a `Double`, `toJSON` has already been applied, so we get the original from `this`. */
 function markingReplacer(
   this: Readonly<Record<string, unknown>>,
   key: string,
@@ -208,11 +206,11 @@ function markingReplacer(
 }
 
 /**
- * Validates a value that a node stores and forwards without looking into it.
- * @throws {LabError} `ERR_BAD_SHAPE`, also when it is nested more deeply than the readers of the codec support.
+ * Validates an opaque value that a node only stores and forwards.
+ * @throws {LabError} `ERR_BAD_SHAPE` if the value isn't JSON or is nested more deeply than the codec can read.
  */
 export function asJson(value: unknown, path: string): BigJson {
-  if (!isJsonAtLevel(value, 0)) throw badShape(value, path, 'data of JSON');
+  if (!isJsonAtLevel(value, 0)) throw badShape(value, path, 'a JSON value');
   return value;
 }
 

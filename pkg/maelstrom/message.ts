@@ -1,20 +1,17 @@
-/**
- * The messages between nodes, clients and services: one JSON object per line. Source: Maelstrom,
- * `doc/protocol.md`.
- */
+/** Messages between nodes, clients, and services, as one JSON object per line. Source: Maelstrom, `doc/protocol.md`. */
 import type { BigJson } from './json.ts';
 
-/** The payload: `type` determines the other keys. */
+/** A message payload. Its `type` determines which other keys it has. */
 export interface Body {
   readonly type: string;
-  /** Set by a sender that wants a reply; unique per sender. */
+  /** Set when the sender expects a response. Unique per sender. */
   readonly msg_id?: number;
-  /** The `msg_id` of the request to which this is the reply. */
+  /** The `msg_id` of the request that this message responds to. */
   readonly in_reply_to?: number;
   readonly [key: string]: BigJson | undefined;
 }
 
-/** An unchecked body: nodes may send each other anything. */
+/** An unvalidated body. Nodes can send each other anything. */
 export interface AnyBody {
   readonly type?: BigJson;
   readonly msg_id?: BigJson;
@@ -22,7 +19,7 @@ export interface AnyBody {
   readonly [key: string]: BigJson | undefined;
 }
 
-/** A body with its addresses. Names of clients begin with `c`. */
+/** A body with its source and destination. Client names start with `c`. */
 export interface Message<B extends AnyBody = Body> {
   readonly src: string;
   readonly dest: string;
@@ -31,7 +28,7 @@ export interface Message<B extends AnyBody = Body> {
 
 export type AnyMessage = Message<AnyBody>;
 
-/** Whether a body has the form that the programs of this project use. */
+/** Whether a body has the shape that our own nodes expect. */
 export function isBody(body: AnyBody): body is Body {
   const { type, msg_id: id, in_reply_to: inReplyTo } = body;
   return typeof type === 'string' && isOptionalInteger(id) && isOptionalInteger(inReplyTo);
@@ -41,15 +38,15 @@ function isOptionalInteger(value: BigJson | undefined): boolean {
   return value === undefined || Number.isSafeInteger(value);
 }
 
-/** Whether an endpoint is a client. Messages of clients have no latency, and are counted separately. */
+/** Whether an endpoint is a client. Client messages have no latency and are counted separately. */
 export function isClient(endpoint: string): boolean {
   return endpoint.startsWith('c');
 }
 
-/** Whether a message comes from a client or goes to one. */
+/** Whether a message is to or from a client. */
 export function involvesClient({ src, dest }: Pick<AnyMessage, 'src' | 'dest'>): boolean {
   return isClient(src) || isClient(dest);
 }
 
-/** The fields that every body may have, whatever its type. */
+/** The fields that any body can have, regardless of its type. */
 export const HEADER_FIELDS: ReadonlySet<string> = new Set(['type', 'msg_id', 'in_reply_to']);

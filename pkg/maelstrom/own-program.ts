@@ -1,9 +1,9 @@
-/** Reads the arguments of one of the project's own nodes. */
+/** Parses the command-line arguments for a built-in solution. */
 import { parseArgs } from 'node:util';
 import { GLOMERS, type Variants } from './glomers/registry.ts';
 import type { Program } from './node/node.ts';
 
-/** @throws if the arguments are not valid. */
+/** @throws if the arguments are invalid. */
 export function ownProgram(
   name: string,
   argv: readonly string[],
@@ -20,11 +20,13 @@ function chooseVariant(variants: Variants, wanted: string | undefined) {
   const name = wanted ?? [...variants.keys()][0] ?? '';
   const program = variants.get(name);
   if (program !== undefined) return program;
-  throw new RangeError(`no variant "${name}"; the variants are ${[...variants.keys()].join(', ')}`);
+  throw new RangeError(
+    `Unknown variant "${name}". Choose from ${[...variants.keys()].join(', ')}.`,
+  );
 }
 
 function parseSeed(text: string): number {
   const seed = Number(text);
   if (Number.isSafeInteger(seed)) return seed;
-  throw new RangeError(`--seed ${text}: expected a whole number`);
+  throw new RangeError(`--seed must be an integer, but got ${text}.`);
 }

@@ -1,8 +1,8 @@
 /**
- * Challenge 3, broadcast: every value that one node receives soon reaches all nodes. The node only stores the values.
- * Gossip delivers each value to the other nodes exactly once, and repairs losses.
+ * Challenge 3, broadcast: every value sent to one node must quickly reach all nodes. The node itself only stores the
+ * values. The gossip layer delivers each value to the other nodes exactly once and recovers from message loss.
  *
- * The challenges 3a to 3e differ in how values travel: see the strategies in `gossip/`.
+ * Challenges 3a through 3e differ in how values are propagated. See the strategies in `gossip/`.
  */
 import type { BigJson } from '../json.ts';
 import { badShape } from '../../wire/schema.ts';
@@ -17,7 +17,7 @@ export function broadcastNode(strategy: GossipStrategy): Program {
 
     node.on('broadcast', ({ message }) => {
       if (!['number', 'bigint', 'string'].includes(typeof message) || message === undefined) {
-        throw badShape(message, 'message', 'a number or a text');
+        throw badShape(message, 'message', 'a number or a string');
       }
       if (!values.has(message)) {
         values.add(message);

@@ -1,25 +1,24 @@
 /**
- * Challenge 4, counters, by gossip alone. Every addition is a rumor, and the value is the sum of all rumors
- * that this node has received. This is correct because gossip delivers each rumor exactly once: unlike a
- * union, a sum must not include a part twice. No service is needed, so a node that is cut off answers like
- * any other, and receives the missing additions after the partition.
+ * Challenge 4, counters, using only gossip. Each addition is a rumor, and the counter's value is the sum of all rumors
+ * that this node has received. This relies on exactly-once delivery because, unlike set union, addition isn't
+ * idempotent. There's no dependency on a service, so a partitioned node keeps responding and catches up once the
+ * partition heals.
  *
- * Additions within a short time are combined into one rumor, so a thousand additions per second do not cause
- * a thousand rumors.
+ * Additions that arrive close together are combined, so a thousand additions per second don't create a thousand rumors.
  */
 import { asInteger } from '../../wire/schema.ts';
 import type { Program } from '../node/node.ts';
 import { Rumors } from './gossip/rumors.ts';
 import type { GossipStrategy } from './gossip/strategy.ts';
 
-/** Additions within this many ms are combined. */
+/** The window for combining additions into one rumor. */
 const COMBINE_MS = 20;
 const SIGNED = { min: Number.MIN_SAFE_INTEGER };
 
 export function counterNode(strategy: GossipStrategy): Program {
   return (node) => {
     let value = 0;
-    /** The sum of the local additions that have not been published yet. */
+    /** The sum of the local additions that haven't been published yet. */
     let unpublished = 0;
     const rumors = new Rumors(node, strategy, (delta) => {
       value += asInteger(delta, 'delta', SIGNED);

@@ -1,6 +1,6 @@
 /**
- * Challenge 1, echo: the basic form of every node. A handler gets a message of some type, and returns the reply. The
- * library handles `msg_id` and `in_reply_to`.
+ * Challenge 1, echo, which shows the basic structure of a node. A handler receives messages of one type and returns the
+ * response. The library takes care of `msg_id` and `in_reply_to`.
  */
 import type { Node } from '../node/node.ts';
 

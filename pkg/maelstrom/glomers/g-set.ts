@@ -1,8 +1,8 @@
 /**
- * A grow-only set: the broadcast of challenge 3 with other message types. Elements are compared as JSON.
+ * A grow-only set. This is the challenge 3 broadcast with different message types. Elements are compared as JSON.
  *
- * It shows why broadcast needs no order: a union is the same in whatever order, and however often, its parts
- * arrive. So the set converges without any coordination.
+ * It shows why broadcast doesn't need ordering. Set union is commutative and idempotent, so reordered or duplicated
+ * elements don't change the result, and the set converges without any coordination.
  */
 import { jsonText, type BigJson } from '../json.ts';
 import { badShape } from '../../wire/schema.ts';

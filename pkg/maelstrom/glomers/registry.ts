@@ -1,4 +1,4 @@
-/** The project's own nodes: the list of challenges, with the variants of each solution. */
+/** The built-in solutions to each challenge, and their variants. */
 import type { Program } from '../node/node.ts';
 import { broadcastNode } from './broadcast.ts';
 import { counterNode } from './counter.ts';
@@ -18,12 +18,12 @@ import { seqKvCounterNode } from './seq-kv-counter.ts';
 import { txnNode } from './txn.ts';
 import { uniqueIdsNode } from './unique-ids.ts';
 
-/** The programs of one challenge by variant name. The first is the default. */
+/** The solutions to one challenge, by variant name. The first is the default. */
 export type Variants = ReadonlyMap<string, Program>;
 
-/** For 3d: the median should be below 150 ms with a latency of 100 ms. */
+/** Tuned for 3d, to keep the median latency under 150 ms when the network latency is 100 ms. */
 const DIRECT_WINDOW_MS = 50;
-/** For 3e: a round takes 1.5 s with a latency of 100 ms, as the median should be below 1 s. */
+/** Tuned for 3e. With 100 ms of network latency, a round takes 1.5 s, which keeps the median latency under 1 s. */
 const BATCHED = { pauseMs: 1250, gatherMs: { minMs: 25, maxMs: 300 }, hubTimeoutMs: 2500 };
 const STAR = { pauseMs: 0, gatherMs: { minMs: 0, maxMs: 0 }, hubTimeoutMs: 1000 };
 

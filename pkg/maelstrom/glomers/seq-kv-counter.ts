@@ -1,28 +1,28 @@
 /**
- * The usual solution of challenge 4: a grow-only counter with the service `seq-kv`.
+ * The standard solution to challenge 4: a grow-only counter built on the `seq-kv` service.
  *
- * Each node writes its own key, which contains the sum of the additions at this node. No other node writes it, so no
- * compare-and-set is needed. A node sends one write at a time, as the network may reorder messages. Additions in the
- * meantime are included in the next write. The value of the counter is the sum of all keys.
+ * Each node stores the sum of its own additions under its own key. No other node writes that key, so there's no need
+ * for compare-and-set. A node keeps only one write in flight because the network can reorder messages, and additions
+ * that arrive in the meantime go into the next write. The counter's value is the sum over all keys.
  *
- * Reading is the difficult part. The store is sequentially consistent: it may always answer from a past state, as long
- * as that is not older than what the client has already seen. But a client that writes has seen the newest state, and
- * never reads an older one afterwards. So a node writes its own key before it reads the others. Every write includes a
- * unique string, as the store may apply a write that changes nothing to a past state.
+ * Reads are the hard part. The store is only sequentially consistent, so it can return any past state that's no older
+ * than what the client has already seen. However, a write brings the client up to the latest state, and it never reads
+ * an older one after that. So a node writes its own key before it reads the others. Every write includes a unique
+ * string, because the store is free to apply a no-op write to a past state.
  *
- * A process may be the successor of one that was killed, so it reads the node's key before it first writes it. To see
- * the newest value, it writes another key before that.
+ * A process might be replacing one that was killed, so it reads the node's key before writing it for the first time. To
+ * make sure that this read is up to date, it first writes a different key.
  *
- * Partitions do not affect services. If the store does not reply in time, the client gets an error.
+ * Partitions don't affect services. If the store doesn't respond in time, the client gets an error.
  */
 import { asArray, asInteger } from '../../wire/schema.ts';
 import { errorBody } from '../errors.ts';
 import type { Answer, Node, Request } from '../node/node.ts';
 import { KeyValue, isMissing } from '../node/services.ts';
 
-/** Two calls in a row must end within the 5 s for which clients wait. */
+/** Two consecutive calls must finish within the client's 5 s timeout. */
 const LIMITS = { deadlineMs: 2000 };
-const UNAVAILABLE = errorBody('temporarily-unavailable', 'seq-kv does not answer');
+const UNAVAILABLE = errorBody('temporarily-unavailable', "seq-kv isn't responding");
 
 export function seqKvCounterNode(node: Node): void {
   const store = new KeyValue(node, 'seq-kv', LIMITS);
@@ -32,7 +32,7 @@ export function seqKvCounterNode(node: Node): void {
   let restored = false;
   let waiting: ((answer: Answer) => void)[] = [];
 
-  /** Writes this node's subtotal, after which its reads see the newest state. */
+  /** Writes this node's subtotal, which ensures that subsequent reads see the latest state. */
   const write = (done: (answer: Answer) => void): void => {
     waiting.push(done);
     if (!writing) writeNext();
@@ -50,7 +50,7 @@ export function seqKvCounterNode(node: Node): void {
     if (restored) save();
     else restore(save, end);
   };
-  /** Adds the subtotal that earlier processes of this node have stored. */
+  /** Adds the subtotal that this node stored before it restarted. */
   const restore = (then: () => void, fail: (answer: Answer) => void): void => {
     store.write(`started:${node.id}`, uniqueText(), (written) => {
       if (!written.ok) return fail(written);
@@ -68,7 +68,7 @@ export function seqKvCounterNode(node: Node): void {
     total += asInteger(delta, 'delta');
     write((answer) => {
       if (answer.ok) node.reply(request, { type: 'add_ok' });
-      else node.reply(request, errorBody('crash', 'seq-kv does not answer'));
+      else node.reply(request, errorBody('crash', "seq-kv isn't responding"));
     });
   });
 
@@ -80,7 +80,7 @@ export function seqKvCounterNode(node: Node): void {
   });
 }
 
-/** Reads the subtotals of all other nodes, adds the node's own, and replies. */
+/** Reads every other node's subtotal, adds this node's own, and responds with the sum. */
 function replyWithSum(node: Node, store: KeyValue, request: Request, own: number): void {
   let value = own;
   let pending = node.others.length;

@@ -1,18 +1,18 @@
 /**
- * Challenge 6, transactions over registers that are available whatever the network does. A node applies a transaction
- * to its own copy in one step, answers, and sends the writes to the others as one rumor.
+ * Challenge 6, totally available transactions over registers. A node applies a transaction to its local copy in one
+ * step, responds to the client, and sends the writes to the other nodes as a single rumor.
  *
- * - Read uncommitted (no dirty write, G0). All writes of a transaction have the same timestamp: a Lamport clock, then
- *   the id of the node. The last writer wins. So if two transactions write the same keys, the same one wins for all of
- *   them, on every node, in whatever order the rumors arrive.
- * - Read committed (no G1). Nothing is ever rolled back, so no aborted value is read (G1a). Only the last write of a
- *   transaction to each key is stored and sent, and all of them at once, so no intermediate value is read (G1b). The
- *   timestamp of a transaction is above those of all that it has read or overwritten. So dependencies are ordered by
- *   timestamps, and there are no cycles (G1c).
- * - Total availability: a transaction needs no other node, so it never waits.
+ * - Read uncommitted (no dirty writes, G0): All writes in a transaction share one timestamp, made of a Lamport clock
+ *   and the node ID, and the last writer wins. If two transactions write the same keys, the same transaction wins for
+ *   every key on every node, regardless of the order in which the rumors arrive.
+ * - Read committed (no G1): Nothing is ever rolled back, so there are no aborted reads (G1a). Only a transaction's last
+ *   write to each key is stored and sent, and those writes are applied atomically, so there are no intermediate reads
+ *   (G1b). A transaction's timestamp is higher than that of any value it read or overwrote, so dependencies follow
+ *   timestamp order and can't form a cycle (G1c).
+ * - Total availability: A transaction doesn't involve any other node, so it never blocks.
  *
- * It does not prevent lost updates: two nodes may read the same value and write different ones. Preventing that
- * requires agreement, and so a majority.
+ * This doesn't prevent lost updates, where two nodes read the same value and then write different ones. Preventing them
+ * requires consensus, and therefore a majority.
  */
 import { asArray, asInteger, asOneOf, asRecord, asString } from '../../wire/schema.ts';
 import { asJson, jsonText, type BigJson } from '../json.ts';
@@ -33,7 +33,7 @@ interface Register {
 
 type MicroOp = readonly [f: 'r' | 'w', key: BigJson, value: BigJson];
 
-/** Writes within this many ms are sent together. */
+/** The batching window for replicating writes. */
 const REPLICATE_MS = 20;
 const OPS_MAX = 10_000;
 

@@ -1,9 +1,8 @@
 /**
- * Challenge 2, unique ids: an id consists of the id of the node, and a number that the node has not used before. Nodes
- * have different ids and each uses a number only once, so no two results are equal. No communication is needed, so a
- * node that is cut off continues at full speed.
+ * Challenge 2, unique IDs. Each ID combines the node's ID with a counter. Node IDs are distinct and a node never reuses
+ * a counter value, so IDs can't collide. This requires no communication, so partitions don't slow a node down.
  *
- * A restarted node counts from 1 again, so the id also contains the node's incarnation.
+ * The counter resets when a node restarts, so the ID also includes the node's incarnation.
  */
 import type { Node } from '../node/node.ts';
 

@@ -1,7 +1,4 @@
-/**
- * A message in the form that a node's host transports: the body, with its type as the `kind` under which the host
- * counts it. The host adds the addresses.
- */
+/** Wraps a body for transport by a node's host, which adds the addresses and counts messages by `kind` (the type). */
 import { isPayload } from '../../algorithms/gossip/rumor.ts';
 import { isBody, type Body } from '../message.ts';
 import { isRecord } from '../../core/json.ts';
@@ -15,10 +12,7 @@ export function envelope(body: Body): Envelope {
   return { kind: body.type, body };
 }
 
-/**
- * Parses an incoming envelope.
- * @returns undefined when it has another shape.
- */
+/** Parses an incoming envelope. Returns undefined if it's malformed. */
 export function parseEnvelope(message: unknown): Envelope | undefined {
   const body = isRecord(message) ? message['body'] : undefined;
   return isPayload(body) && isRecord(body) && isBody(body) ? envelope(body) : undefined;

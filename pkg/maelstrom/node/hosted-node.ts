@@ -1,7 +1,7 @@
 /**
- * A node with its host, as real processes and virtual time both run it. It replies to `init` itself, creates the `Node`,
- * and passes all other messages to it. Messages that arrive before `init` are buffered, because other nodes may be
- * initialized earlier.
+ * Combines a node with its host, for use in both real processes and virtual time. It handles `init` itself by creating
+ * the `Node`, then passes all other messages to that node. Messages that arrive before `init` are buffered, because
+ * other nodes might be initialized first.
  */
 import { inspect } from 'node:util';
 import { millis, type NodeId } from '../../core/ids.ts';
@@ -15,11 +15,11 @@ import { envelope, type Envelope } from './envelope.ts';
 import { Node, type Program } from './node.ts';
 import { parseInit, type IncomingLine } from './parse-message.ts';
 
-/** The parts of a process that don't depend on how its messages travel. */
+/** The process settings that don't depend on the transport. */
 export interface NodeSetup {
   /** See `NodeOptions.incarnation`. */
   readonly incarnation: number;
-  /** The seed of `node.random`. Each node derives its own stream from it. */
+  /** The seed for `node.random`. Each node derives its own stream from it. */
   readonly seed: number;
   /** The program's `Promise` class, if it runs in its own realm. */
   readonly Promise?: PromiseConstructor;
@@ -32,11 +32,11 @@ interface HostedNodeOptions extends NodeSetup {
   /** Sends a message, given as one line of JSON. */
   readonly write: (line: string) => void;
   readonly log: (line: string) => void;
-  /** While this is true, timers wait. */
+  /** Timers are deferred while this returns true. */
   readonly congested: () => boolean;
 }
 
-/** The most messages buffered before `init`. Beyond that, new ones are dropped. */
+/** The maximum number of messages to buffer before `init`. Any further messages are dropped. */
 const BEFORE_INIT_MAX = 4096;
 
 export class HostedNode {
@@ -55,7 +55,7 @@ export class HostedNode {
   receive(message: IncomingLine): void {
     const { src, body } = message;
     if (body.type === 'init') {
-      // A second `init` gets a reply, but has no effect.
+      // A duplicate `init` is acknowledged, but has no effect.
       if (this.host === undefined) this.#start(body);
       this.#send(src, { type: 'init_ok', in_reply_to: body.msg_id ?? 0 });
       for (const early of this.#beforeInit.splice(0)) this.receive(early);
@@ -95,7 +95,7 @@ export class HostedNode {
   }
 }
 
-/** Programs log anything, including errors, maps, and circular objects, which JSON can't show. */
+/** Programs can log anything, including errors, maps, and circular objects, which JSON can't represent. */
 function logLine(fact: Fact): string {
   try {
     return jsonText({ ...fact, text: printable(fact['text']) });

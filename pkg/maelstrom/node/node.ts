@@ -1,11 +1,11 @@
 /**
- * The library for nodes of a challenge: handlers by message type, replies, calls with a deadline, and timers. A program
- * is a function that gets a `Node` and defines its behaviour:
+ * The node library for the challenges. It provides message handlers, responses, RPCs with deadlines, and timers. A
+ * program is a function that takes a `Node` and defines its behavior:
  *
  *     (node) => node.on('echo', ({ echo }) => ({ type: 'echo_ok', echo }))
  *
- * A node is a process: it collects the effects of a step, and the host performs them. So the same program runs on stdin
- * and stdout, over TCP, and in the simulator. Code after an `await` runs between steps, which requires a `NodeDriver`.
+ * A node is a `Process`: it collects each step's effects for the host to perform. This lets the same program run over
+ * stdio, over TCP, and in the simulator. Code after an `await` runs between steps, which requires a `NodeDriver`.
  */
 import { millis, nodeId, type Millis, type NodeId } from '../../core/ids.ts';
 import type { JsonObject } from '../../core/json.ts';
@@ -17,22 +17,22 @@ import type { Body } from '../message.ts';
 import { envelope, type Envelope } from './envelope.ts';
 import { RpcError, toRpcError } from './rpc-error.ts';
 
-/** An incoming request with its sender. */
+/** An incoming request and its sender. */
 export interface Request {
   readonly from: NodeId;
   readonly body: Body;
 }
 
-/** @returns the body of the reply or a promise for it, or nothing to reply later (`Node.reply`) or not at all. */
+/** Returns the response body or a promise for it. Return nothing to respond later (`Node.reply`) or not at all. */
 export type Handler = (body: Body, request: Request) => Body | void | PromiseLike<Body | void>;
 
-/** The result of a call: the body of the reply, or the code and text of an error. A timeout has code 0. */
+/** The result of a call: either the response body or an error code and message. A timeout has code 0. */
 export type Answer =
   | { readonly ok: true; readonly body: Body }
   | { readonly ok: false; readonly code: number; readonly text: string };
 
 export interface CallLimits {
-  /** The call fails if no reply has arrived after this many ms. Default: 5,000, like Maelstrom's clients. */
+  /** How long to wait for a response before failing, in ms. Defaults to 5,000, like Maelstrom's clients. */
   readonly deadlineMs?: number;
   /** How often to resend the request, in ms. Retries have the same `msg_id`, so the request must be idempotent. */
   readonly retryMs?: number;
@@ -41,22 +41,22 @@ export interface CallLimits {
 /** What a node needs from its host to act between steps. */
 interface NodeDriver {
   readonly now: () => Millis;
-  /** Requests a step, so that the host performs the effects that are waiting. */
+  /** Requests a step so that the host performs any pending effects. */
   readonly flush: () => void;
   /** In virtual time, a program has its own `Promise` class and microtask queue. */
   readonly Promise: PromiseConstructor;
 }
 
-/** Defines the behaviour of a node. */
+/** Defines a node's behavior. */
 export type Program = (node: Node) => void;
 
 interface NodeOptions {
   readonly self: NodeId;
   /** All nodes, including this one. */
   readonly ids: readonly NodeId[];
-  /** Differs after each restart of the node, so that values can stay unique although a crash loses all memory. */
+  /** Changes on every restart, so that a node can generate unique values even though a crash erases its memory. */
   readonly incarnation: number;
-  /** The random stream of this node. */
+  /** This node's random stream. */
   readonly random: Random;
   readonly driver?: NodeDriver;
 }
@@ -89,17 +89,17 @@ export class Node implements Process<Envelope> {
     program(this);
   }
 
-  /** Milliseconds since the start of the process. */
+  /** Milliseconds since the process started. */
   get now(): Millis {
     return this.#isInStep ? this.#now : (this.#driver?.now() ?? this.#now);
   }
 
-  /** The number of calls that wait for a reply. */
+  /** The number of calls that are waiting for a response. */
   get openCalls(): number {
     return this.#calls.size;
   }
 
-  /** Sets the handler for a message type. If it throws or its promise is rejected, the reply is an error. */
+  /** Sets the handler for a message type. If the handler throws or rejects, the sender gets an error response. */
   on(type: string, handler: Handler): this {
     this.#handlers.set(type, handler);
     return this;
@@ -109,17 +109,17 @@ export class Node implements Process<Envelope> {
     this.#perform({ kind: 'send', to: nodeId(to), body: envelope(body) });
   }
 
-  /** Replies to a request, unless it has no `msg_id`. */
+  /** Responds to a request. Does nothing if the request has no `msg_id`. */
   reply({ from, body: { msg_id: id } }: Request, body: Body): void {
     if (id !== undefined) this.send(from, { ...body, in_reply_to: id });
   }
 
-  /** Replies to a request with an error. */
+  /** Responds to a request with an error. */
   refuse(request: Request, error: RpcError): void {
     this.reply(request, error.body);
   }
 
-  /** Sends a request to another node or a service. `done` is called once, with the reply or at the deadline. */
+  /** Sends a request to another node or a service. `done` is called once, with the response or a timeout error. */
   call(to: string, body: Body, done: (answer: Answer) => void, limits: CallLimits = {}): void {
     const { deadlineMs = 5000, retryMs = Infinity } = limits;
     const id = this.#calls.nextId();
@@ -129,10 +129,10 @@ export class Node implements Process<Envelope> {
       const leftMs = endsAt - this.now;
       if (leftMs <= 0) {
         this.#calls.take(id);
-        return done({ ok: false, code: 0, text: `${to} has not answered "${body.type}" in time` });
+        return done({ ok: false, code: 0, text: `The "${body.type}" request to ${to} timed out` });
       }
       this.#setTimer(`call:${id}`, Math.min(retryMs, leftMs), () => {
-        // A timer may fire slightly early, and there's no point in resending just before the deadline.
+        // A timer can fire slightly early, and there's no point in resending just before the deadline.
         if (retryMs < leftMs && this.now < endsAt) this.send(to, request);
         wait();
       });
@@ -142,7 +142,7 @@ export class Node implements Process<Envelope> {
     wait();
   }
 
-  /** Like `call`, but resolves with the body of the reply. An error reply or a timeout rejects with an `RpcError`. */
+  /** Like `call`, but resolves with the response body. Rejects with an `RpcError` on an error response or timeout. */
   rpc(to: string, body: Body, limits?: CallLimits): Promise<Body> {
     return new (this.#driver?.Promise ?? Promise)((resolve, reject) => {
       const done = (answer: Answer): void =>
@@ -166,7 +166,7 @@ export class Node implements Process<Envelope> {
     return () => this.#clearTimer(timer);
   }
 
-  /** Writes an entry to the node's log, which goes to stderr under a runner. */
+  /** Writes an entry to the node's log, which goes to stderr when the node runs under Maelstrom. */
   log(text: string, fields: JsonObject = {}): void {
     this.#perform({ kind: 'emit', fact: { kind: 'log', text, ...fields } });
   }
@@ -193,7 +193,7 @@ export class Node implements Process<Envelope> {
 
   #perform(effect: Effect<Envelope>): void {
     this.#effects.push(effect);
-    // If other effects are waiting, a step has already been requested.
+    // If other effects are pending, a step has already been requested.
     if (!this.#isInStep && this.#effects.length === 1) this.#driver?.flush();
   }
 
@@ -206,7 +206,10 @@ export class Node implements Process<Envelope> {
     const { type } = request.body;
     const handler = this.#handlers.get(type);
     if (handler === undefined) {
-      this.refuse(request, new RpcError('not-supported', `${this.id} knows no "${type}"`));
+      this.refuse(
+        request,
+        new RpcError('not-supported', `${this.id} has no handler for "${type}"`),
+      );
       return;
     }
     const succeed = (body: Body | void): void => {
@@ -216,7 +219,7 @@ export class Node implements Process<Envelope> {
       const refusal = toRpcError(error);
       this.refuse(request, refusal);
       if (refusal.number === ERROR_KINDS.crash.code)
-        this.log(`the handler of "${type}" has thrown`, {
+        this.log(`The "${type}" handler threw an error`, {
           error: String(Object(error).stack ?? refusal.message),
         });
     };
@@ -229,7 +232,7 @@ export class Node implements Process<Envelope> {
     }
   }
 
-  /** Completes the call. Late and repeated replies find no call, and are ignored. */
+  /** Completes a call. Late and duplicate responses don't match an open call, so they're ignored. */
   #handleReply(id: number, body: Body): void {
     const done = this.#calls.take(id);
     this.#clearTimer(`call:${id}`);

@@ -1,4 +1,4 @@
-/** Parses an incoming line of the protocol. */
+/** Parses one line of input as a protocol message. */
 import { parseJson } from '../json.ts';
 import { LabError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -12,7 +12,7 @@ export interface IncomingLine {
   readonly body: Body;
 }
 
-/** @throws {LabError} `ERR_BAD_SHAPE`, with the field and its value. */
+/** @throws {LabError} `ERR_BAD_SHAPE`, naming the invalid field and its value. */
 export function parseMessage(line: string): IncomingLine {
   const fields = asRecord(parseLine(line), 'message');
   const body: unknown = fields['body'];
@@ -25,13 +25,10 @@ export function parseMessage(line: string): IncomingLine {
   return { src: asNodeId(fields['src'], 'src'), dest: asNodeId(fields['dest'], 'dest'), body };
 }
 
-/**
- * Parses the body of `init`.
- * @throws {LabError} `ERR_BAD_SHAPE`.
- */
+/** Parses the body of an `init` message. @throws {LabError} `ERR_BAD_SHAPE` if it's malformed. */
 export function parseInit(body: Body): { readonly self: NodeId; readonly ids: readonly NodeId[] } {
   const ids: unknown = body['node_ids'];
-  if (!Array.isArray(ids)) throw badShape(ids, 'init.node_ids', 'a list of ids');
+  if (!Array.isArray(ids)) throw badShape(ids, 'init.node_ids', 'a list of IDs');
   return {
     self: asNodeId(body['node_id'], 'init.node_id'),
     ids: ids.map((id, index) => asNodeId(id, `init.node_ids[${index}]`)),
@@ -42,11 +39,11 @@ function parseLine(line: string): unknown {
   try {
     return parseJson(line);
   } catch {
-    throw new LabError('ERR_BAD_SHAPE', `not JSON: ${line.slice(0, 120)}`);
+    throw new LabError('ERR_BAD_SHAPE', `Invalid JSON: ${line.slice(0, 120)}`);
   }
 }
 
-/** The value comes from the JSON parser, so any object will do. The caller checks `type` and the ids. */
+/** The value comes from the JSON parser, so any object will do. The caller checks `type` and the IDs. */
 function isBody(value: unknown): value is Body {
   return isRecord(value);
 }

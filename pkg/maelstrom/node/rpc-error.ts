@@ -1,10 +1,10 @@
-/** An error of the protocol. A handler throws it to send an error reply, and a failed `rpc` rejects with it. */
+/** A protocol error. A handler throws it to send an error response, and a failed `rpc` rejects with it. */
 import { LabError } from '../../core/errors.ts';
 import { ERROR_KINDS, type ErrorName } from '../errors.ts';
 import type { Body } from '../message.ts';
 
 export class RpcError extends LabError {
-  /** The error code of the protocol. Codes from 1000 on are defined by the user. */
+  /** The protocol's error code. Codes 1000 and up are user-defined. */
   readonly number: number;
 
   constructor(name: ErrorName | number, text: string) {
@@ -19,7 +19,7 @@ export class RpcError extends LabError {
   }
 }
 
-/** Converts what a handler has thrown: `malformed-request` for an invalid request, `crash` for unexpected errors. */
+/** Converts a handler's exception to `malformed-request` if the request was invalid, or `crash` if unexpected. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   // In virtual time, a program's errors come from another realm and fail `instanceof Error`.

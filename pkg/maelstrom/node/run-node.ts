@@ -1,14 +1,11 @@
-/**
- * The entry point of a node program. It has its own file to keep the types of Node.js out of the package's
- * declarations.
- */
+/** The entry point for node programs. It's a separate file to keep Node.js types out of the package's declarations. */
 import type { Program } from './node.ts';
 import { WallClock } from '../../net/wall-clock.ts';
 import { serveOnStdio } from './stdio-node.ts';
 
 /**
- * Runs a program as a node on the standard streams of this process. Called by the main file of a node.
- * @param seed Fixes the numbers of `node.random`, which still differ between nodes. By default, every process gets new ones.
+ * Runs a program as a node over this process's standard streams. Call this from your node's main file.
+ * @param seed Makes `node.random` repeatable. Each node still gets its own stream. Defaults to a new seed per process.
  */
 export function runNode(
   program: Program,

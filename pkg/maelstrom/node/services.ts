@@ -1,6 +1,6 @@
 /**
- * Clients of the services that the runner offers: the stores `lin-kv`, `seq-kv` and `lww-kv`, and the
- * timestamp oracle `lin-tso`. Each operation returns a promise, like `Node.rpc`, or takes a callback, like `Node.call`.
+ * Clients for the runner's services: the `lin-kv`, `seq-kv`, and `lww-kv` stores, and the `lin-tso` timestamp oracle.
+ * Each operation either returns a promise, like `Node.rpc`, or takes a callback, like `Node.call`.
  * Source: Maelstrom, `doc/services.md`.
  */
 import type { BigJson } from '../json.ts';
@@ -12,10 +12,7 @@ import { RpcError } from './rpc-error.ts';
 type StoreName = 'lin-kv' | 'seq-kv' | 'lww-kv';
 type Done = (answer: Answer) => void;
 
-/**
- * The client for the linearizable, the sequential and the eventually consistent store, which have the same
- * interface.
- */
+/** A client for the linearizable, sequentially consistent, or eventually consistent store. They share one API. */
 export class KeyValue {
   readonly #node: Node;
   readonly #store: StoreName;
@@ -27,7 +24,7 @@ export class KeyValue {
     this.#limits = limits;
   }
 
-  /** Reads a key, or fails with error 20 (`isMissing`). A callback finds the value in `body.value`. */
+  /** Reads a key. Fails with error 20 (`isMissing`) if it doesn't exist. A callback gets the value in `body.value`. */
   read(key: BigJson): Promise<BigJson>;
   read(key: BigJson, done: Done): void;
   read(key: BigJson, done?: Done): Promise<BigJson> | void {
@@ -41,8 +38,8 @@ export class KeyValue {
   }
 
   /**
-   * Changes a key from one value to another, or fails with error 22 (`isOutdated`).
-   * @param from The expected value; `undefined` also creates a key that was never written.
+   * Compares and sets a key. Fails with error 22 (`isOutdated`) if the current value isn't `from`.
+   * @param from The expected value. Pass `undefined` to create the key if it doesn't exist.
    */
   cas(key: BigJson, from: BigJson | undefined, to: BigJson): Promise<Body>;
   cas(key: BigJson, from: BigJson | undefined, to: BigJson, done: Done): void;
@@ -58,7 +55,7 @@ export class KeyValue {
   }
 }
 
-/** Requests a number from `lin-tso` that is greater than all earlier ones. */
+/** Requests a timestamp from `lin-tso` that's greater than all previous timestamps. */
 export function nextTimestamp(node: Node): Promise<number>;
 export function nextTimestamp(node: Node, done: Done): void;
 export function nextTimestamp(node: Node, done?: Done): Promise<number> | void {
@@ -66,12 +63,12 @@ export function nextTimestamp(node: Node, done?: Done): Promise<number> | void {
   return node.rpc('lin-tso', { type: 'ts' }).then(({ ts }) => Number(ts));
 }
 
-/** Whether an `Answer` or a caught error says that the key was never written. */
+/** Whether an `Answer` or a caught error indicates that the key doesn't exist. */
 export function isMissing(result: unknown): boolean {
   return codeOf(result) === ERROR_KINDS['key-does-not-exist'].code;
 }
 
-/** Whether an `Answer` or a caught error says that `cas` found another value. */
+/** Whether an `Answer` or a caught error indicates that `cas` found a different value. */
 export function isOutdated(result: unknown): boolean {
   return codeOf(result) === ERROR_KINDS['precondition-failed'].code;
 }

@@ -10,10 +10,10 @@ import { HostedNode, type NodeSetup } from './hosted-node.ts';
 import type { Program } from './node.ts';
 import { parseMessage } from './parse-message.ts';
 
-/** Longer lines of stdin are skipped and reported. */
+/** Longer input lines are reported and skipped. */
 const LINE_CHARACTERS_MAX = 16_777_216;
 
-/** When more bytes than this wait to be written, the node stops reading, and its timers wait. */
+/** When the output buffer exceeds this size, the node stops reading input and defers its timers. */
 const CONGESTED_BYTES = 1_048_576;
 
 interface StdioOptions extends NodeSetup {
@@ -26,7 +26,7 @@ export function serveOnStdio(program: Program, options: StdioOptions): void {
   const { input, output, errors } = options.streams;
   const log = (line: string): void => void errors.write(`${line}\n`);
   const congested = (): boolean => output.writableLength > CONGESTED_BYTES;
-  /** The lines of one turn of the event loop are written together. */
+  /** Buffers the output from one turn of the event loop so that it's written all together. */
   let unwritten = '';
   const flush = (): void => {
     output.write(unwritten);
@@ -45,12 +45,12 @@ export function serveOnStdio(program: Program, options: StdioOptions): void {
       // With one task per message, promise callbacks run before the next message, as they do in virtual time.
       setImmediate(() => node.receive(message));
     } catch (error) {
-      log(`line ${number} of stdin is not a message: ${errorText(error)}`);
+      log(`Line ${number} of stdin isn't a valid message: ${errorText(error)}`);
     }
   };
   const lines = new LineSplitter(handleLine, {
     charactersMax: LINE_CHARACTERS_MAX,
-    onTooLong: (_, number) => log(`line ${number} of stdin is too long; it was skipped`),
+    onTooLong: (_, number) => log(`Skipped line ${number} of stdin because it's too long`),
   });
   input.setEncoding('utf8');
   input.on('data', (piece: string) => lines.push(piece));
@@ -59,7 +59,7 @@ export function serveOnStdio(program: Program, options: StdioOptions): void {
     input.resume();
     node.host?.drained();
   });
-  // The runner no longer reads the output, so there is nothing left to do.
+  // The runner has stopped reading our output, so there's nothing left to do.
   output.on('error', () => {
     node.host?.stop();
     input.destroy();

@@ -1,6 +1,6 @@
 /**
- * The only kind of message between gossiping nodes. Maelstrom counts messages, so a batch combines several messages of
- * the gossip engine. It may also carry its sender's digest.
+ * A batch is the only type of message that gossiping nodes exchange. Maelstrom counts messages, so we pack several
+ * gossip engine messages into each batch. A batch can also carry its sender's digest.
  */
 import type { BigJson } from '../../json.ts';
 import { asIdSpans, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
@@ -15,20 +15,20 @@ export const GOSSIP_BATCH_TYPE = 'gossip';
 
 export interface GossipBatch {
   readonly messages: readonly ReliableMessage[];
-  /** The sender's digest: the ids of all its rumors, including those in this batch. Empty if it was left out. */
+  /** The sender's digest: the IDs of all its rumors, including the ones in this batch. Empty if omitted. */
   readonly has: readonly IdSpan[];
-  /** The role of the batch in a round (`hub-strategy.ts`); absent outside of rounds. */
+  /** The batch's role in a round (see `hub-strategy.ts`). Omitted if the batch isn't part of a round. */
   readonly round?: RoundRole | undefined;
 }
 
 /**
- * `collect`: from a node to the hub, which forwards its rumors. `spread`: from the hub to all nodes. `answer`: like
- * `spread`, but to a node whose `collect` the hub has received.
+ * A `collect` batch goes from a node to the hub, which forwards its rumors. A `spread` batch goes from the hub to every
+ * node. An `answer` batch is like `spread`, but goes to a node whose `collect` batch the hub received.
  */
 export type RoundRole = (typeof ROUND_ROLES)[number];
 const ROUND_ROLES = ['collect', 'spread', 'answer'] as const;
 
-/** The most messages in one batch. */
+/** The maximum number of messages per batch. */
 const MESSAGES_MAX = 100_000;
 
 export function gossipBatchBody({ messages, has, round }: GossipBatch): Body {
@@ -40,19 +40,16 @@ export function gossipBatchBody({ messages, has, round }: GossipBatch): Body {
   };
 }
 
-/**
- * Parses an incoming batch.
- * @throws {LabError} `ERR_BAD_SHAPE`.
- */
+/** Parses an incoming batch. @throws {LabError} `ERR_BAD_SHAPE` if it's malformed. */
 export function asGossipBatch({ messages, has = [], round }: Body): GossipBatch {
   return {
     messages: asArray(messages, 'messages', MESSAGES_MAX).map((message) => {
       const parsed = parseReliableMessage(message);
-      if (parsed === undefined) throw badShape(message, 'messages', 'messages of the gossip');
+      if (parsed === undefined) throw badShape(message, 'messages', 'gossip messages');
       return parsed;
     }),
-    // The digest may cover any number of ids: the engine does not enumerate those that it has received without a gap,
-    // or its own.
+    // It's safe for the digest to cover any number of IDs, because the engine never enumerates its own IDs or the ones
+    // that it has received contiguously.
     has: asIdSpans(has, 'has', Number.MAX_SAFE_INTEGER),
     round: round === undefined ? undefined : asOneOf(round, 'round', ROUND_ROLES),
   };

@@ -1,16 +1,16 @@
 /**
- * The gossip strategy of rounds through a hub. Every node collects its new rumors and sends them to the hub in one
- * batch. The hub merges the batches and sends the result to all nodes. So a round costs 2 (n - 1) batches, however much
- * they contain: the minimum with which every node learns everything, if messages go in one direction at a time. Source
- * of the bound: F. Harary, A. Schwenk 1974, "The communication problem on graphs and digraphs".
+ * A gossip strategy that works in rounds through a hub. Each node collects its new rumors and sends them to the hub in
+ * one batch. The hub merges the batches and sends the result to every node. A round therefore costs 2(n - 1) batches
+ * regardless of their size, which is the minimum for every node to learn everything using one-way messages (F. Harary
+ * and A. Schwenk 1974, "The communication problem on graphs and digraphs").
  *
- * Rounds stay synchronized without a common clock, as all nodes receive the hub's batch at about the same time. Each
- * node then pauses for `pauseMs` and sends its rumors, so that all batches reach the hub together. After the first one
- * the hub waits slightly longer than the others usually take, and sends the result. A value waits for half a round on
- * average, and then takes two hops.
+ * Rounds stay synchronized without a shared clock because all nodes receive the hub's batch at about the same time.
+ * Each node then waits for `pauseMs` before sending its rumors, so the batches reach the hub together. When the first
+ * batch arrives, the hub waits slightly longer than the rest usually take, then sends the result. On average, a value
+ * waits for half a round and then takes two hops.
  *
- * Every batch of a round carries its sender's digest, and nodes request what they lack. If the hub lags behind a node,
- * that node sends it a batch. A hub that does not reply is replaced (`HubSelector`).
+ * Every batch in a round carries its sender's digest, and nodes request any rumors they're missing. If a node sees that
+ * the hub has fallen behind, it sends the hub a batch. An unresponsive hub is replaced (see `HubSelector`).
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { DelayEstimate } from '../../../algorithms/gossip/reliable/delays.ts';
@@ -22,11 +22,11 @@ import type { GossipBatch } from './batch.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
 interface RoundSettings {
-  /** The time from a batch of the hub to the next batch to the hub; 0: no pause. A round takes two hops longer. */
+  /** The wait between receiving the hub's batch and sending our own. A round takes this long plus two hops. */
   readonly pauseMs: number;
-  /** How long the hub waits for the other batches of a round after the first. */
+  /** How long the hub waits for the remaining batches after the first batch of a round arrives. */
   readonly gatherMs: { readonly minMs: number; readonly maxMs: number };
-  /** A hub that has not replied for this long is suspected. */
+  /** How long to wait for the hub to respond before suspecting that it has failed. */
   readonly hubTimeoutMs: number;
 }
 
@@ -38,9 +38,9 @@ export function hubStrategy(settings: RoundSettings): GossipStrategy {
   };
 }
 
-/** The next round begins at least this many pauses after the last one, as timers may fire slightly early. */
+/** The minimum time between rounds, as a multiple of `pauseMs`. It's less than 1 because timers can fire early. */
 const IN_STEP_PAUSES = 0.95;
-/** If no batch arrives in step with the rounds, the hub sends its rumors after this many pauses. */
+/** If no batch arrives on schedule, the hub sends its rumors anyway after this multiple of `pauseMs`. */
 const FALLBACK_PAUSES = 1.5;
 
 class HubRounds implements RumorForwarder {
@@ -49,11 +49,11 @@ class HubRounds implements RumorForwarder {
   readonly #settings: RoundSettings;
   readonly #hub: HubSelector;
   readonly #laggards: LaggardDetector;
-  /** How long after the first batch of a round the other batches arrive. */
+  /** Estimates how long the remaining batches take to arrive after the first batch of a round. */
   readonly #lateness: DelayEstimate;
   /** The nodes whose batches the hub will acknowledge with its next result. */
   readonly #collected = new Set<NodeId>();
-  /** Whether the batch being processed addresses this node as the hub, so that its rumors must be forwarded. */
+  /** Whether the current batch treats this node as the hub, in which case we must forward its rumors. */
   #collecting = false;
   /** When the last batch from the hub arrived. */
   #hubBatchAt = -Infinity;
@@ -81,7 +81,7 @@ class HubRounds implements RumorForwarder {
     const { id: self, others } = this.#node;
     const hub = this.#hub.id;
     if (hub === self || this.#collecting) return others.filter((id) => id !== from && id !== root);
-    // The node's own rumors, and those that did not come through the hub.
+    // Send the hub our own rumors, and any that didn't come from the hub.
     return from === hub ? [] : [hub];
   }
 
@@ -106,26 +106,26 @@ class HubRounds implements RumorForwarder {
     this.#collecting = false;
   }
 
-  /** When the hub sends its rumors if no round starts before. */
+  /** The time at which the hub sends its rumors if no round has started by then. */
   get #fallbackAt(): number {
     return this.#spreadAt + FALLBACK_PAUSES * this.#settings.pauseMs;
   }
 
-  /** Handles a batch that addresses this node as the hub. */
+  /** Handles a batch that treats this node as the hub. */
   #collect(from: NodeId): void {
     const { now } = this.#node;
     const { pauseMs, gatherMs } = this.#settings;
     if (now - this.#roundBeganAt > gatherMs.maxMs) this.#roundBeganAt = now;
     else this.#lateness.sample(now - this.#roundBeganAt, now);
     this.#collected.add(from);
-    // A node that is out of step waits for the others. Otherwise the hub would get out of step with them.
+    // Make an early node wait for the others. Otherwise, it would pull the hub out of sync with them.
     const inStep = now >= this.#spreadAt + IN_STEP_PAUSES * pauseMs;
     this.#scheduleSpread(inStep ? now + this.#lateness.waitMs(now) : this.#fallbackAt);
   }
 
   /**
-   * Cancels the timeout if the digest covers all that was sent. A reply alone is not enough: it may be the reply to an
-   * earlier batch, while the last one was lost.
+   * Cancels the timeout if the hub's digest covers everything we sent. A response alone isn't enough, because it
+   * could be for an earlier batch while the latest batch was lost.
    */
   #acknowledge(has: readonly IdSpan[]): void {
     if (!spansCover(has, this.#sentDigest)) return;
@@ -160,7 +160,7 @@ class HubRounds implements RumorForwarder {
     this.#cancelHubTimeout ??= this.#node.after(afterMs, () => {
       this.#cancelHubTimeout = undefined;
       if (this.#hubBatchAt <= since) return this.#replaceHub(hub, since);
-      // The hub is alive. If nothing was sent for this long, the last batch was lost, and is sent again.
+      // The hub is alive. If our last batch is older than the timeout, assume that it was lost and send another.
       const leftMs = this.#sentAt + this.#settings.hubTimeoutMs - this.#node.now;
       if (leftMs <= 0) this.#sendToHub();
       else this.#awaitReply(leftMs);
@@ -168,8 +168,8 @@ class HubRounds implements RumorForwarder {
   }
 
   /**
-   * Drops the queue for the old hub. The receivers of the next batch see in its digest what they have missed, and
-   * request it.
+   * Switches hubs and drops the old hub's queue. Nodes that receive our next batch use its digest to find and
+   * request the rumors that they missed.
    */
   #replaceHub(hub: NodeId, sentAt: number): void {
     this.#hub.markTimedOut(hub, sentAt);
@@ -177,7 +177,7 @@ class HubRounds implements RumorForwarder {
     this.#sendToHub();
   }
 
-  /** Makes sure that the hub sends its result no later than `at`. */
+  /** Ensures that the hub sends its result no later than `at`. */
   #scheduleSpread(at: number): void {
     if (this.#nextSpread !== undefined) {
       if (this.#nextSpread.at <= at) return;
@@ -198,12 +198,13 @@ class HubRounds implements RumorForwarder {
 }
 
 /**
- * Selects the hub: the first node in the list that this node does not suspect, which may be itself. Nodes need not
- * agree, as any node that is addressed as the hub forwards to all.
+ * Selects the hub, which is the first node in the list that this node doesn't suspect (possibly itself). Nodes don't
+ * have to agree on the hub, because any node that's treated as the hub forwards rumors to all the others.
  *
- * No node is suspected until the hub times out. Then all nodes are suspected that have sent nothing since the
- * unanswered batch. So a node that is cut off from the hub becomes its own hub, and sends to all others itself. The
- * nodes that receive its batches soon agree on the first node among them. Any message from a node clears the suspicion.
+ * No node is suspected until the hub times out. At that point, we suspect every node that's been silent since we sent
+ * the unacknowledged batch. A node that's partitioned from the hub thus becomes its own hub and sends to all nodes. The
+ * nodes that it can reach soon converge on whichever of them is listed first. Any message clears suspicion of its
+ * sender.
  */
 class HubSelector {
   readonly #self: NodeId;
@@ -225,7 +226,7 @@ class HubSelector {
     this.#lastSeenAt.set(from, now);
   }
 
-  /** Records that the hub has not replied to the batch sent at `sentAt`. */
+  /** Records that the hub didn't respond to the batch sent at `sentAt`. */
   markTimedOut(hub: NodeId, sentAt: number): void {
     this.#suspected.add(hub);
     for (const id of this.#ids) {

@@ -1,7 +1,7 @@
 /**
- * Detects laggards: peers that lack rumors which this node has had for a long time, because one of the two was cut off.
- * Anti-entropy would find them too, but only one peer at a time. The digest in a laggard's batch reveals it at once.
- * The node then sends its own digest, and the peer requests the missing rumors.
+ * Detects laggards, which are peers that missed old rumors because of a partition. Anti-entropy would eventually find
+ * them, but it checks only one peer at a time, whereas the digest in a laggard's batch reveals the gap immediately.
+ * This node then sends its own digest, and the peer requests the missing rumors.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import { spansCover, type IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
@@ -9,29 +9,26 @@ import type { Node } from '../../node/node.ts';
 import type { GossipBatch } from './batch.ts';
 import type { GossipOutbox } from './strategy.ts';
 
-/** A rumor that a node has had for this long has reached all other reachable nodes. */
+/** We assume that a rumor has reached every reachable node after this long. */
 const PROPAGATION_MS = 1000;
 
-/** This node's digest at some time. */
+/** This node's digest at a point in time. */
 interface DigestSnapshot {
   readonly at: number;
   readonly digest: readonly IdSpan[];
 }
 
-/** When a laggard last got this node's digest. */
+/** Tracks when we last sent our digest to a laggard. */
 interface Backoff {
   readonly sentAt: number;
-  /**
-   * The minimum time until the peer gets the digest again. It doubles each time, as the peer may lack a rumor that no
-   * node can send any more.
-   */
+  /** The minimum wait before resending. It doubles each time, in case no node can supply the missing rumor anymore. */
   readonly delayMs: number;
 }
 
 export class LaggardDetector {
   readonly #node: Pick<Node, 'now'>;
   readonly #outbox: Pick<GossipOutbox, 'digest'>;
-  /** The latest two snapshots, at least `PROPAGATION_MS` apart. */
+  /** The two most recent snapshots, taken at least `PROPAGATION_MS` apart. */
   #earlier: DigestSnapshot = { at: -Infinity, digest: [] };
   #later: DigestSnapshot = this.#earlier;
   readonly #backoffs = new Map<NodeId, Backoff>();
@@ -41,7 +38,7 @@ export class LaggardDetector {
     this.#outbox = outbox;
   }
 
-  /** Whether the sender of a batch should get this node's digest now. Must be called before the batch is processed. */
+  /** Whether to send our digest to the batch's sender now. Call this before processing the batch. */
   shouldSendDigest(from: NodeId, { has }: GossipBatch): boolean {
     if (has.length === 0) return false;
     const { now } = this.#node;

@@ -1,12 +1,12 @@
 /**
- * The gossip strategies without rounds: rumors are pushed at once, or after a short batching window.
+ * Gossip strategies that don't use rounds. They push rumors immediately or after a short batching window.
  *
- * | strategy   | pushes to                                   | losses are repaired by             |
- * | ---------- | ------------------------------------------- | ---------------------------------- |
- * | `flood`    | the given neighbours, except the sender     | nothing                            |
- * | `topology` | the same                                    | receipts, and probing silent peers |
- * | `tree`     | neighbours in a tree that the nodes compute | digests                            |
- * | `direct`   | all nodes, from the origin                  | digests                            |
+ * | Strategy   | Pushes to                                  | Recovers from loss with                  |
+ * | ---------- | ------------------------------------------ | ---------------------------------------- |
+ * | `flood`    | The given neighbors, except the sender     | Nothing                                  |
+ * | `topology` | The given neighbors, except the sender     | Acknowledgments and probing silent peers |
+ * | `tree`     | Neighbors in a tree that the nodes compute | Digests                                  |
+ * | `direct`   | All nodes, directly from the origin        | Digests                                  |
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { RumorRoutes } from '../../../algorithms/gossip/reliable/context.ts';
@@ -15,7 +15,7 @@ import type { Node } from '../../node/node.ts';
 import { LaggardDetector } from './laggards.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
-/** On a tree nothing arrives twice. On other graphs the engine ignores what it already has. */
+/** Flooding a tree never produces duplicates. On other graphs, the engine ignores them. */
 export const floodStrategy: GossipStrategy = {
   settings: { syncMs: Infinity },
   sendsDigests: false,
@@ -28,7 +28,7 @@ export const topologyStrategy: GossipStrategy = {
   start: (node, outbox, neighbours) => windowedForwarder(node, outbox, 0, toNeighbours(neighbours)),
 };
 
-/** The number of children in the tree. With 25 nodes, each is at most two links from the root. */
+/** The tree's branching factor. With 25 nodes, each node is at most two hops from the root. */
 const BRANCHING = 4;
 
 export const treeStrategy: GossipStrategy = {
@@ -46,7 +46,7 @@ export const treeStrategy: GossipStrategy = {
   },
 };
 
-/** @param windowMs Rumors published within this time are sent together. */
+/** @param windowMs Rumors published within this window are sent together. */
 export function directStrategy(windowMs: number): GossipStrategy {
   return {
     settings: {},
@@ -62,7 +62,7 @@ function toNeighbours(neighbours: () => readonly NodeId[]): RumorRoutes {
   return (_, from) => neighbours().filter((id) => id !== from);
 }
 
-/** @param windowMs The time from the first queued rumor until all queues are sent. */
+/** @param windowMs How long to wait after the first rumor is queued before flushing all queues. */
 function windowedForwarder(
   node: Node,
   outbox: GossipOutbox,

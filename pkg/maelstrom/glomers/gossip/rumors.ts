@@ -1,10 +1,10 @@
 /**
- * Runs the project's gossip engine (`pkg/algorithms/gossip/reliable`) in a node of a challenge: what one node publishes, all
- * others receive exactly once. The engine provides ids, storage, repair and anti-entropy. The strategy
- * (`GossipStrategy`) decides to which peers rumors are pushed, and when batches are sent.
+ * Runs the gossip engine (`pkg/algorithms/gossip/reliable`) inside a Maelstrom node. Anything that one node publishes
+ * is delivered to every other node exactly once. The engine provides IDs, storage, repair, and anti-entropy. The
+ * `GossipStrategy` decides which peers to push rumors to, and when to send batches.
  *
- * Pushed rumors are queued until the strategy sends them. All other messages serve to detect or repair losses, so they
- * are sent at once, together with everything queued for the same peer.
+ * Pushed rumors are queued until the strategy sends them. All other messages exist to detect or repair loss, so they're
+ * sent immediately, along with anything else that's queued for the same peer.
  */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Json as Payload, JsonObject } from '../../../core/json.ts';
@@ -23,11 +23,11 @@ import type { Node } from '../../node/node.ts';
 import { asGossipBatch, gossipBatchBody, GOSSIP_BATCH_TYPE, type GossipBatch } from './batch.ts';
 import type { GossipOutbox, RumorForwarder, GossipStrategy } from './strategy.ts';
 
-/** The common settings of all strategies: small payloads, a slow network, and a test that may last for hours. */
+/** Settings shared by all strategies, tuned for small payloads, a slow network, and tests that can run for hours. */
 const RUMOR_SETTINGS: Partial<ReliableSettings> = {
   receipts: false,
   lazyPeers: 0,
-  // All missing rumors fit into one batch, so they are requested at once.
+  // All missing rumors fit in one batch, so request them all together.
   graftsMax: 4096,
   graftMs: 200,
   graftAgainMs: 400,
@@ -42,14 +42,14 @@ export class Rumors implements GossipOutbox {
   readonly #strategy: GossipStrategy;
   readonly #forwarder: RumorForwarder;
   readonly #deliver: (payload: BigJson) => void;
-  /** The timers of the engine, each with the function that cancels it. */
+  /** A cancel function for each of the engine's timers. */
   readonly #timers = new Map<string, () => void>();
   readonly #outgoing = new Map<NodeId, ReliableMessage[]>();
-  /** The peers whose queue holds a message that must be sent at once. */
+  /** The peers that have a queued message that must be sent immediately. */
   readonly #urgent = new Set<NodeId>();
   #neighbours: readonly NodeId[] = [];
 
-  /** @param deliver Called once for every rumor of another node. */
+  /** @param deliver Called once for each rumor published by another node. */
   constructor(node: Node, strategy: GossipStrategy, deliver: (payload: BigJson) => void) {
     this.#node = node;
     this.#strategy = strategy;
@@ -105,7 +105,7 @@ export class Rumors implements GossipOutbox {
     const { messages, has } = batch;
     this.#forwarder.beforeBatch(from, batch);
     for (const body of messages) this.#step({ kind: 'message', from, body });
-    // Processed after the rumors in the batch, so that only what is still missing counts as missing.
+    // Process the digest last so that we don't request rumors that arrived in this batch.
     if (has.length > 0) this.#step({ kind: 'message', from, body: { kind: 'ihave', ids: has } });
     this.#forwarder.afterBatch();
   }
@@ -168,8 +168,7 @@ export class Rumors implements GossipOutbox {
 }
 
 /**
- * Converts a value to a payload of the gossip engine. Payloads cannot hold large integers, so such values are sent as
- * JSON text.
+ * Converts a value to a gossip payload. Payloads can't hold large integers, so we send those values as JSON strings.
  */
 function pack(value: BigJson): Payload {
   return isPayload(value) && !isPacked(value) ? value : { json: jsonText(value) };
@@ -184,7 +183,7 @@ function isPacked(payload: Payload): payload is { readonly json: string } {
   return typeof payload['json'] === 'string';
 }
 
-/** A node without an entry has no neighbours. This happens on a line with a single node. */
+/** A node that isn't in the topology has no neighbors. This happens with a single-node line topology. */
 function neighboursOf(self: NodeId, topology: unknown): readonly NodeId[] {
   const list = asRecord(topology, 'topology')[self] ?? [];
   return asArray(list, `topology.${self}`, 100_000).map((id) => asNodeId(id, `topology.${self}`));

@@ -1,7 +1,4 @@
-/**
- * The interface of gossip strategies. A strategy decides to which peers rumors are pushed, when they are sent, and how
- * losses are repaired.
- */
+/** The gossip strategy interface. A strategy decides where and when to push rumors, and how to recover from loss. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { IdSpan } from '../../../algorithms/gossip/reliable/id-spans.ts';
 import type { RumorRoutes } from '../../../algorithms/gossip/reliable/context.ts';
@@ -9,13 +6,13 @@ import type { ReliableSettings } from '../../../algorithms/gossip/reliable/setti
 import type { Node } from '../../node/node.ts';
 import type { GossipBatch, RoundRole } from './batch.ts';
 
-/** The queued messages of a node, by peer. The strategy decides when they are sent. */
+/** A node's outgoing message queues, one per peer. The strategy decides when to flush them. */
 export interface GossipOutbox {
-  /** The ids of all rumors that this node has. */
+  /** The IDs of all rumors that this node has. */
   readonly digest: readonly IdSpan[];
   /**
-   * Sends the queued messages for these peers, in one batch each.
-   * @param options `always`: also to peers with an empty queue. `round`: see `GossipBatch`.
+   * Sends each of these peers its queued messages as one batch.
+   * @param options Set `always` to send a batch even if the queue is empty. For `round`, see `GossipBatch`.
    */
   send(
     to: readonly NodeId[],
@@ -25,21 +22,21 @@ export interface GossipOutbox {
   discard(to: NodeId): void;
 }
 
-/** The stateful part of a strategy: one instance per node. */
+/** The stateful part of a strategy. Each node has its own instance. */
 export interface RumorForwarder {
   readonly routes: RumorRoutes;
-  /** Called when rumors were queued for pushing: they were published here, or arrived in a batch. */
+  /** Called after rumors are queued for pushing, whether they were published locally or arrived in a batch. */
   onRumorsQueued(): void;
-  /** Called when a batch has arrived, before its messages are processed. */
+  /** Called when a batch arrives, before its messages are processed. */
   beforeBatch(from: NodeId, letter: GossipBatch): void;
-  /** Called after the messages of the batch were processed. */
+  /** Called after a batch's messages have been processed. */
   afterBatch(): void;
 }
 
 export interface GossipStrategy {
-  /** The gossip settings that differ from `RUMOR_SETTINGS`. */
+  /** Overrides for `RUMOR_SETTINGS`. */
   readonly settings: Partial<ReliableSettings>;
-  /** Whether batches of pushed rumors carry their sender's digest, so that the receiver can request what it lacks. */
+  /** Whether batches of pushed rumors include the sender's digest, so the receiver can request what it's missing. */
   readonly sendsDigests: boolean;
   start(node: Node, outbox: GossipOutbox, neighbours: () => readonly NodeId[]): RumorForwarder;
 }

@@ -1,12 +1,11 @@
 /**
- * Challenge 5c, logs without a service: each log belongs to one node, chosen by a hash of its key. The owner assigns
- * the offsets in its memory, so there are no conflicts.
+ * Challenge 5c, logs without a storage service. Each log is owned by one node, chosen by hashing its key. The owner
+ * assigns offsets in memory, so there are no conflicts.
  *
- * - A message sent to another node is forwarded to the owner. Messages for the same owner within a short time are
- *   batched.
- * - The owner replicates its appends with the gossip of challenge 3, which also batches messages and repairs losses. So
- *   every node has all logs, and answers polls immediately, up to the first gap.
- * - Committed offsets spread in the same way. They only increase, so no agreement is needed.
+ * - Other nodes forward messages to the owner, batching any that arrive close together.
+ * - The owner replicates its appends using the gossip layer from challenge 3, which batches messages and recovers from
+ *   loss. Every node therefore has every log and can respond to polls immediately, up to the first gap.
+ * - Committed offsets are replicated the same way. They only increase, so they don't require consensus.
  */
 import { murmur3 } from '../../../core/random.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -24,7 +23,7 @@ const FORWARD_MS = 10;
 const REPLICATE_MS = 50;
 const APPENDS_MAX = 100_000;
 
-/** A message that is forwarded to the owner of its log, and the request that waits for its offset. */
+/** A message that's forwarded to its log's owner, and the client request that's waiting for its offset. */
 interface ForwardedSend {
   readonly key: string;
   readonly message: BigJson;
@@ -36,7 +35,7 @@ export function efficientKafkaNode(node: Node): void {
   const commits = new CommittedOffsets();
   const forwarded = new Map<NodeId, ForwardedSend[]>();
   const rumors = new Rumors(node, directStrategy(REPLICATE_MS), (update) => {
-    const { key, offset, message, committed } = asRecord(update, 'news');
+    const { key, offset, message, committed } = asRecord(update, 'update');
     if (committed !== undefined) commits.commit(asOffsetMap(committed));
     else logs.of(asString(key, 'key')).put(asInteger(offset, 'offset'), asJson(message, 'message'));
   });
@@ -56,7 +55,7 @@ export function efficientKafkaNode(node: Node): void {
       for (const [index, { key, message, request }] of sends.entries()) {
         const offset = offsets[index];
         if (offset === undefined) {
-          node.refuse(request, new RpcError('crash', `${owner} has not answered`));
+          node.refuse(request, new RpcError('crash', `${owner} didn't confirm the append`));
         } else {
           logs.of(key).put(offset, message);
           node.reply(request, { type: 'send_ok', offset });
@@ -99,15 +98,15 @@ export function efficientKafkaNode(node: Node): void {
   }));
 }
 
-/** The owner of a log. All nodes compute the same owner. */
+/** Returns the owner of a log. Every node computes the same result. */
 export function ownerOf(key: string, ids: readonly NodeId[]): NodeId {
   const codes = Array.from(key, (character) => (character.codePointAt(0) ?? 0) & 0xff);
   const owner = ids[murmur3(codes, 0) % ids.length];
-  if (owner === undefined) throw new RpcError('abort', 'there are no nodes');
+  if (owner === undefined) throw new RpcError('abort', 'The cluster has no nodes');
   return owner;
 }
 
-/** The offsets of the forwarded messages, in order. Empty if the call failed: it is then unknown what was appended. */
+/** Returns the forwarded messages' offsets, in order. Empty if the call failed, which leaves the outcome unknown. */
 function offsetsOf(answer: Answer): readonly number[] {
   if (!answer.ok) return [];
   return asArray(answer.body['offsets'], 'offsets', APPENDS_MAX).map((offset) =>

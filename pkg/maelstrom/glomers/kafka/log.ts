@@ -1,14 +1,14 @@
-/** A log of messages by offset, and the committed offsets. Entries never change. */
+/** Message logs indexed by offset, and their committed offsets. Log entries are immutable. */
 import { getOrInsert } from '../../../core/maps.ts';
 import type { BigJson } from '../../json.ts';
 
-/** An entry in the form in which it is polled. */
+/** An entry in the format that `poll` returns. */
 export type KafkaEntry = readonly [offset: number, message: BigJson];
 
-/** The most entries of one log in a reply. The next poll continues after them. */
+/** The maximum number of entries per log in a poll response. The next poll picks up the rest. */
 const POLL_ENTRIES_MAX = 500;
 
-/** The messages of a log from an offset on, with their offsets. */
+/** Returns a log's entries, starting at `offset`. */
 export function kafkaEntriesFrom(messages: readonly BigJson[], offset = 0): KafkaEntry[] {
   const first = Math.max(0, offset);
   return messages.slice(first, first + POLL_ENTRIES_MAX).map((message, i) => [first + i, message]);
@@ -16,7 +16,7 @@ export function kafkaEntriesFrom(messages: readonly BigJson[], offset = 0): Kafk
 
 export class KafkaLog {
   readonly #messages: BigJson[] = [];
-  /** Messages that arrived before an earlier one. */
+  /** Messages that arrived out of order and are waiting for a gap to be filled. */
   readonly #outOfOrder = new Map<number, BigJson>();
 
   /** @returns the offset of the new message. */
@@ -24,7 +24,7 @@ export class KafkaLog {
     return this.#messages.push(message) - 1;
   }
 
-  /** Stores a message whose offset another node has assigned. It can be read once all earlier messages have arrived. */
+  /** Stores a message at an offset assigned by another node. It's readable once all earlier messages have arrived. */
   put(offset: number, message: BigJson): void {
     if (offset < this.#messages.length) return;
     this.#outOfOrder.set(offset, message);
@@ -37,13 +37,13 @@ export class KafkaLog {
     }
   }
 
-  /** The entries from an offset on, up to the first gap. */
+  /** Returns the entries from `offset` up to the first gap. */
   readFrom(offset: number): KafkaEntry[] {
     return kafkaEntriesFrom(this.#messages, offset);
   }
 }
 
-/** Logs by key, created when needed. */
+/** Logs by key, created on demand. */
 export class KafkaLogs {
   readonly #logs = new Map<string, KafkaLog>();
 
@@ -58,11 +58,11 @@ export class KafkaLogs {
   }
 }
 
-/** Committed offsets. They only increase, so the order and number of updates do not matter. */
+/** Committed offsets only increase, so reordered or duplicated updates are harmless. */
 export class CommittedOffsets {
   readonly #offsets = new Map<string, number>();
 
-  /** @returns whether any offset has increased. */
+  /** @returns whether any offset increased. */
   commit(offsets: ReadonlyMap<string, number>): boolean {
     let increased = false;
     for (const [key, offset] of offsets) {

@@ -1,10 +1,10 @@
 /**
- * Challenge 5b, logs on several nodes that share `lin-kv`. Each log is one value there, the list of its
- * messages, and an append is a compare-and-set. So the offset is assigned and the message written in one
- * step. With a separate counter there would be a gap between the two, and readers would have to wait at it.
+ * Challenge 5b, logs on multiple nodes that share `lin-kv`. Each log is stored as a single list of messages, and an
+ * append is a compare-and-set. This assigns the offset and writes the message atomically. With a separate counter,
+ * there would be a gap between those two steps, and readers would have to wait for it to be filled.
  *
- * The costs are the reason for 5c: every request goes to the service and carries the whole list, and if
- * several nodes append at the same time, all but one have to try again.
+ * This design is expensive, which is what motivates 5c. Every request goes to the service and carries the whole list,
+ * and when several nodes append concurrently, all but one have to retry.
  */
 import type { BigJson } from '../../json.ts';
 import { getOrInsert } from '../../../core/maps.ts';
@@ -16,7 +16,7 @@ import { KeyValue, isMissing, isOutdated } from '../../node/services.ts';
 import { kafkaEntriesFrom } from './log.ts';
 import { asKeys, asOffsets, asSend } from './requests.ts';
 
-/** The most messages in one log. */
+/** The maximum number of messages per log. */
 const LOG_MAX = 1_000_000;
 
 export function multiKafkaNode(node: Node): void {
@@ -26,7 +26,7 @@ export function multiKafkaNode(node: Node): void {
   const reader = (kind: string) => (key: string, done: ValueCallback) =>
     cell(`${kind}:${key}`).read(done);
 
-  /** Starts an operation for each key at the same time, and replies when all have ended. */
+  /** Runs an operation on all keys concurrently, and responds once they've all finished. */
   const replyAfter = (
     request: Request,
     keys: Iterable<string>,
@@ -101,18 +101,18 @@ function messagesOf(log: BigJson | undefined): readonly BigJson[] {
   return Array.isArray(log) ? log : [];
 }
 
-/** After this many conflicts in a row an update fails, as contention alone does not explain so many. */
+/** An update fails after this many consecutive conflicts, which is more than contention alone would cause. */
 const ATTEMPTS_MAX = 100;
 
 /**
- * A value in `lin-kv` that several nodes change: read, compute, compare-and-set, and try again if another
- * node was faster. The last value is cached, so a change takes a single request as long as no other node
- * changes it.
+ * A `lin-kv` value that multiple nodes update. An update reads the value, computes a new one, and does a
+ * compare-and-set, retrying if another node got there first. We cache the last known value, so an uncontended update
+ * takes only one request.
  */
 class Cell {
   readonly #store: KeyValue;
   readonly #key: string;
-  /** The last known value; undefined if the key does not exist. */
+  /** The last known value, or undefined if the key doesn't exist. */
   #cached: BigJson | undefined;
 
   constructor(store: KeyValue, key: string) {
@@ -120,7 +120,7 @@ class Cell {
     this.#key = key;
   }
 
-  /** @param done Called with the value; undefined if the key does not exist. */
+  /** @param done Called with the value, or with undefined if the key doesn't exist. */
   read(done: ValueCallback): void {
     this.#store.read(this.#key, (answer) => {
       if (!answer.ok && !isMissing(answer)) return done(undefined, answer);
@@ -130,9 +130,8 @@ class Cell {
   }
 
   /**
-   * Changes the value.
-   * @param change Returns the new value for the old one; undefined: no change is needed.
-   * @param done Called with the value after the change, or with the reason why it failed.
+   * @param change Computes the new value from the old one, or returns undefined if no change is needed.
+   * @param done Called with the updated value, or with the failure.
    */
   update(
     change: (value: BigJson | undefined) => BigJson | undefined,

@@ -1,4 +1,4 @@
-/** Parses the requests of the workload `kafka`. All functions throw `ERR_BAD_SHAPE`. */
+/** Parses requests for the `kafka` workload. Each function throws `ERR_BAD_SHAPE` on invalid input. */
 import type { BigJson } from '../../json.ts';
 import { asArray, asInteger, asRecord, asString, badShape } from '../../../wire/schema.ts';
 import type { Body } from '../../message.ts';
@@ -10,7 +10,7 @@ export function asSend({ key, msg }: Body): { readonly key: string; readonly mes
   return { key: asString(key, 'key'), message: msg };
 }
 
-/** For `poll` and `commit_offsets`. */
+/** Parses a `poll` or `commit_offsets` request. */
 export function asOffsets({ offsets }: Body): ReadonlyMap<string, number> {
   return asOffsetMap(offsets);
 }
@@ -20,7 +20,7 @@ export function asOffsetMap(value: unknown): ReadonlyMap<string, number> {
   return new Map(entries.map(([key, offset]) => [key, asInteger(offset, `offsets.${key}`)]));
 }
 
-/** For `list_committed_offsets`. */
+/** Parses a `list_committed_offsets` request. */
 export function asKeys({ keys }: Body): readonly string[] {
   return asArray(keys, 'keys', KEYS_MAX).map((key) => asString(key, 'keys'));
 }

@@ -1,4 +1,4 @@
-/** Challenge 5a, logs on one node: an offset is a position in a list. */
+/** Challenge 5a, logs on a single node. An offset is just an index into an array. */
 import type { Node } from '../../node/node.ts';
 import { CommittedOffsets, KafkaLogs } from './log.ts';
 import { asKeys, asOffsets, asSend } from './requests.ts';

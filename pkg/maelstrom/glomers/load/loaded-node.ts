@@ -1,10 +1,8 @@
 /**
- * A node of challenge 3 together with its clients, as the process of a node of the lab. The clients are on the same
- * machine, so their requests are answered in the same step. Each operation becomes a fact,
+ * Runs a challenge 3 node and its clients as a single process in a broadcast experiment. The clients are local, so each
+ * request completes within one step, and only messages between nodes use the network. Each operation emits an event:
  *
  *     {kind: 'operation', f: 'broadcast' | 'read', value}
- *
- * and only messages between nodes use the network.
  */
 import { millis, nodeId, type Millis, type NodeId } from '../../../core/ids.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
@@ -29,7 +27,7 @@ const CLIENT = nodeId('c0');
 const OPERATION_TIMER = 'operation';
 
 export const CLIENT_FACTS = declareFacts({
-  /** The node has answered a client: with the value of a broadcast, or with all values for a read. */
+  /** The node responded to a client. `value` holds the broadcast value, or all the values that a read returned. */
   operation: { f: oneOf('broadcast', 'read'), value: anyJson },
 });
 
@@ -37,7 +35,7 @@ export class LoadedNode implements Process<Envelope> {
   readonly #options: LoadedNodeOptions;
   #operations: readonly ClientOperation[];
   #node: Node | undefined;
-  /** Messages that arrived before the start. */
+  /** Messages that arrived before the node started. */
   #beforeStart: Event<Envelope>[] = [];
 
   constructor(options: LoadedNodeOptions) {
@@ -61,7 +59,7 @@ export class LoadedNode implements Process<Envelope> {
     return this.#node?.view() ?? {};
   }
 
-  /** Creates the node. A restarted process skips the operations that were due before now. */
+  /** Creates the node. A restarted process skips any operations that are already overdue. */
   #start(now: Millis): Effect<Envelope>[] {
     const { self, plan, random } = this.#options;
     const program = GLOMERS.get('broadcast')?.get(plan.variant) ?? (() => {});
@@ -99,7 +97,7 @@ export class LoadedNode implements Process<Envelope> {
     return effects;
   }
 
-  /** Sends a client request to the node, and separates the reply from the node's other effects. */
+  /** Sends a client request to the node and separates the response from the node's other effects. */
   #request(body: Body, now: Millis): { reply: Body | undefined; effects: Effect<Envelope>[] } {
     const request = envelope({ ...body, msg_id: 1 });
     const all = this.#node?.step({ kind: 'message', from: CLIENT, body: request }, now) ?? [];

@@ -1,32 +1,32 @@
 /**
- * The resolved parameters of a run of `experiment: broadcast`: challenge 3 over the lab's own networks. The
- * operations of the clients, with their nodes and times, are drawn before the run.
+ * The resolved parameters for `experiment: broadcast`, which runs challenge 3 over TCP or in the simulator. The node
+ * and time for each client operation are chosen at random before the run.
  */
 import type { CrashPoint } from '../../../core/crash-point.ts';
 import type { Millis, NodeId } from '../../../core/ids.ts';
 
 export interface BroadcastPlan {
   readonly experiment: 'broadcast';
-  /** All nodes, in id order. */
+  /** All nodes, sorted by ID. */
   readonly ids: readonly NodeId[];
   readonly crashes: readonly CrashPoint[];
   /** The run ends after this time, even if operations are still pending. */
   readonly forMs: Millis;
-  /** The longest delay that the lab adds to a message. Absent: none. */
+  /** The maximum injected message delay. Omitted if there's no delay. */
   readonly delayMs?: Millis;
-  /** The share of messages that the lab drops. Absent: none. */
+  /** The fraction of messages to drop. Omitted if there's no loss. */
   readonly loss?: number;
-  /** The variant of the node of challenge 3, as in `cmd/glomers/broadcast.js`. */
+  /** The variant of the challenge 3 solution, as in `cmd/glomers/broadcast.js`. */
   readonly variant: string;
-  /** The neighbours of each node, as sent in the `topology` request. */
+  /** Each node's neighbors, as sent in the `topology` request. */
   readonly topology: Readonly<Record<string, readonly string[]>>;
-  /** In order of time. */
+  /** Sorted by time. */
   readonly operations: readonly ClientOperation[];
 }
 
 export interface ClientOperation {
   readonly node: NodeId;
   readonly atMs: Millis;
-  /** The value to broadcast; null for a read. */
+  /** The value to broadcast, or null for a read. */
   readonly value: number | null;
 }
